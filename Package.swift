@@ -203,14 +203,24 @@ let gateway: [Module] = [
 // MARK: Cells: processes in namespaces
 
 let cells: [Module] = [
-  library("Node", in: "Sources/Cells", ["CLinux", "JSON", "Linux", "Net", "System"]),
+  library("Node", in: "Sources/Cells", ["CLinux", "JSON", "KernelEvents", "Linux", "Net", "System"]),
   tests("Node", ["CLinux", "JSON", "Linux", "Net", "System"]),
   library(
     "CellService", in: "Sources/Cells",
     [
-      "Bytes", "Control", "Crypto", "Gateway", "HTTP", "HTTPServer", "JSON", "Linux", "Logging", "Model", "Net", "Node",
-      "Store", "System", "WebSocket",
+      "Bytes", "Control", "Crypto", "Gateway", "HTTP", "HTTPServer", "Identity", "Images", "JSON", "KernelEvents", "Linux", "Logging", "Model",
+      "Net", "Node", "Secrets", "Store", "System", "WebSocket",
     ], resources: [.embedInCode("Contract")]),
+  library(
+    "Discovery", in: "Sources/Cells",
+    ["CellService", "GRPC", "Gateway", "HTTP", "HTTPServer", "JSON", "Logging", "Model", "Net", "Node", "Store"],
+    resources: [.embedInCode("Contract")]),
+  library(
+    "AuraeAPI", in: "Sources/Cells",
+    [
+      "Arguments", "CellService", "Control", "GRPC", "Gateway", "HTTPServer", "Identity", "JSON", "KernelEvents", "Linux",
+      "Logging", "Model", "Net", "Node", "Protobuf", "Store", "System",
+    ], plugins: ["ProtobufGenerator"]),
   library(
     "CellCommands", in: "Sources/Cells", ["Arguments", "Client", "HTTPClient", "JSON", "Model", "System", "WebSocket"]),
 ]
@@ -343,6 +353,16 @@ let host: [Module] = [
     ["Arguments", "Client", "Crypto", "HostPackages", "JSON", "Model", "Packages", "Version"]),
 ]
 
+// MARK: Images: root file systems and how to start them
+
+let images: [Module] = [
+  library(
+    "ImageService", in: "Sources/Images",
+    ["Gateway", "HTTP", "HTTPClient", "HTTPServer", "Images", "JSON", "Logging", "Model", "Secrets"],
+    resources: [.embedInCode("Contract")]),
+  library("ImageCommands", in: "Sources/Images", ["Arguments", "Client", "JSON", "Model"]),
+]
+
 // MARK: Secrets: passwords and keys
 
 let secrets: [Module] = [
@@ -359,14 +379,14 @@ let programs: [Module] = [
   executable(
     "aetherd", in: "Sources",
     [
-      "AppService", "Arguments", "AutomatonService", "CLinux", "CellService", "Control", "Gateway", "HTTPServer",
-      "HostService", "Identity", "JSON", "Linux", "Logging", "Model", "Net", "SecretService", "Store", "System",
+      "AppService", "Arguments", "AuraeAPI", "AutomatonService", "CLinux", "CellService", "Control", "Discovery", "Gateway", "HTTPServer",
+      "HostService", "Identity", "ImageService", "JSON", "Linux", "Logging", "Model", "Net", "SecretService", "Store", "System",
       "Telemetry", "Version", "YAML",
     ]),
   executable(
     "aether", in: "Sources",
     ["Arguments", "Client", "HTTPClient", "JSON", "Model", "Version"]
-      + ["AppCommands", "AutomatonCommands", "CellCommands", "HostCommands", "SecretCommands"]),
+      + ["AppCommands", "AutomatonCommands", "CellCommands", "HostCommands", "ImageCommands", "SecretCommands"]),
   tests(
     "aether",
     [
@@ -402,7 +422,7 @@ let tools: [Module] = [
 ]
 
 let modules =
-  core + base + platform + resources + fleet + gateway + cells + automata + apps + host + secrets + programs + tools
+  core + base + platform + resources + fleet + gateway + cells + automata + apps + host + images + secrets + programs + tools
 
 extension Module {
   var target: Target {

@@ -23,22 +23,54 @@ paths:
       operationId: exec
       tags: [workloads]
       summary: "Run a command inside a cell"
-      description: "A WebSocket with subprotocol `aether.exec.v1`. The first byte of a binary message is its channel - 0 stdin, 1 stdout, 2 stderr, 3 end of stdin, 4 terminal size (two big-endian 16-bit numbers, columns and rows), 5 exit status (JSON)."
+      description: "A WebSocket with subprotocol `aether.exec.v1`. The first byte of a binary message is its channel - 0 stdin, 1 stdout, 2 stderr, 3 end of stdin, 4 terminal size (two big-endian 16-bit numbers, columns and rows), 5 exit status (JSON), 6 a signal for the command (one byte)."
       parameters:
         - {$ref: "#/components/parameters/Name"}
         - {$ref: "#/components/parameters/Command"}
         - {$ref: "#/components/parameters/TTY"}
         - {$ref: "#/components/parameters/Stdin"}
-        - {name: columns, in: query, description: "Initial width of the terminal", schema: {type: integer, minimum: 1, maximum: 65535, default: 80}}
-        - {name: rows, in: query, description: "Initial height of the terminal", schema: {type: integer, minimum: 1, maximum: 65535, default: 24}}
+        - {$ref: "#/components/parameters/Columns"}
+        - {$ref: "#/components/parameters/Rows"}
+        - {name: user, in: query, description: "USER or USER:GROUP, by name or number", schema: {type: string}}
+        - {name: directory, in: query, description: Working directory, schema: {type: string}}
+        - {name: env, in: query, description: "NAME=VALUE; repeat the parameter for each", style: form, explode: true, schema: {type: array, items: {type: string, pattern: "^[^=]+="}}}
       responses:
         "101":
           description: "The connection has been upgraded to a WebSocket"
         "409": {$ref: "#/components/responses/Conflict"}
         "422": {$ref: "#/components/responses/FailedPrecondition"}
         "426": {$ref: "#/components/responses/UpgradeRequired"}
+  /v1/runs:
+    get:
+      operationId: run
+      tags: [workloads]
+      summary: "Create a cell and run one command in it"
+      description: "A WebSocket like that of `exec`. The client first sends a text message - JSON with `name`, and the specifications `cell` and `process` - and nothing else until it gets channel 7. When the command has ended, the cell gives up its ports, or is deleted if it has `autoRemove`."
+      parameters:
+        - {$ref: "#/components/parameters/TTY"}
+        - {$ref: "#/components/parameters/Stdin"}
+        - {$ref: "#/components/parameters/Columns"}
+        - {$ref: "#/components/parameters/Rows"}
+      responses:
+        "101":
+          description: "The connection has been upgraded to a WebSocket"
+        "426": {$ref: "#/components/responses/UpgradeRequired"}
+  /v1/events:
+    get:
+      operationId: processEvents
+      tags: [workloads]
+      summary: "Recent changes of phases; with `follow` signals, starts and exits of processes from now on"
+      parameters:
+        - {$ref: "#/components/parameters/Follow"}
+        - {name: cell, in: query, description: "Only this cell and the cells in it", schema: {type: string}}
+      responses:
+        "200":
+          description: "One JSON object per line, with `time` and `type`"
+          content: {application/x-ndjson: {schema: {type: string}}}
 components:
   parameters:
+    Columns: {name: columns, in: query, description: "Initial width of the terminal", schema: {type: integer, minimum: 1, maximum: 65535, default: 80}}
+    Rows: {name: rows, in: query, description: "Initial height of the terminal", schema: {type: integer, minimum: 1, maximum: 65535, default: 24}}
     LogsSince: {name: since, in: query, description: "Only lines since this time (RFC 3339, UTC)", schema: {type: string, format: date-time, maxLength: 30}}
     Stream: {name: stream, in: query, description: Which output stream, schema: {type: string, enum: [stdout, stderr, all], default: all}}
     Command: {name: command, in: query, required: true, description: "Program and arguments; repeat the parameter for each", style: form, explode: true, schema: {type: array, minItems: 1, maxItems: 256, items: {type: string}}}

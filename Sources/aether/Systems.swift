@@ -3,9 +3,11 @@ import AutomatonCommands
 import CellCommands
 import Client
 import HostCommands
+import ImageCommands
 import SecretCommands
 
 /// The systems that this command line supports.
 let systems: [CommandSet] = [
-  CellCommands.all, AutomatonCommands.all, AppCommands.all, HostCommands.all, SecretCommands.all,
+  CellCommands.all, AutomatonCommands.all, AppCommands.all, ImageCommands.all, SecretCommands.all,
+  HostCommands.all,
 ]

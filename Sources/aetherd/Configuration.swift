@@ -25,6 +25,7 @@ struct Configuration: Sendable {
   var tokens = Access.Settings()
   /// Further authorities whose client certificates are accepted.
   var authorities: [AuthoritySettings] = []
+  var identity: GivenIdentity?
   var rate = Rate()
   var log = Log()
   var services = systems
@@ -89,6 +90,9 @@ extension Configuration {
       .value(
         "on-exit", nil, "WHAT", "What happens to workloads when the daemon ends [default: keep]",
         choices: OnExit.allCases.map(\.rawValue)),
+      .value(
+        "identity", nil, "DIR", "Serve with svid.pem and bundle.pem of this directory, which somebody else renews",
+        completion: .directories),
       .flag(
         "dev-issuer", nil, "Issue tokens to every client on loopback. For development only; prints a warning"),
     ] + systems.flatMap(\.options) + [
@@ -107,6 +111,7 @@ extension Configuration {
     }
     if let listen = arguments.value("listen") { self.listen = listen }
     if let onExit = arguments.value("on-exit").flatMap(OnExit.init(rawValue:)) { self.onExit = onExit }
+    identity = arguments.value("identity").map(GivenIdentity.init)
     if arguments.flag("dev-issuer") { usesDevelopmentIssuer = true }
     for index in services.indices { services[index].take(arguments) }
     if let level = arguments.value("log-level") { log.level = level }

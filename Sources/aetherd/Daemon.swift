@@ -40,7 +40,7 @@ enum Daemon {
       configuration.tokens,
       users: try UserIssuer.open(
         configuration.paths.issuer, authority: certificates.directory.authority.certificate),
-      certificates: certificates, development: development)
+      certificates: certificates, development: development, identity: configuration.identity)
 
     var options = StoreOptions()
     options.changesMax = Int64(configuration.changesKept)
@@ -64,6 +64,7 @@ enum Daemon {
     var context = ServiceContext(
       folders: configuration.paths.services, store: store,
       audit: try AuditLog(directory: configuration.paths.audit), metrics: metrics)
+    context.certificates = certificates
     for service in configuration.services { context.services.append(try await service.start(context)) }
     let controller = Controller(store: store, drivers: context.services.compactMap(\.driver))
     try await controller.start()
@@ -71,6 +72,8 @@ enum Daemon {
     let gateway = Gateway(
       context, controller: controller, access: access, configuration: gatewayConfiguration(configuration))
     let group = try EventLoopGroup(count: 2)
+    var ends: [@Sendable () async -> Void] = []
+    for service in context.services { ends.append(try await service.serve(gateway, on: group)) }
     let server = try HTTPServer.bind(
       try configuration.listenAddress(), group: group, tls: try access.tls.context(access.tls.gateway),
       configuration: gateway.serverConfiguration(), router: gateway.router())
@@ -96,6 +99,7 @@ enum Daemon {
     renewal.cancel()
     logger.info("stopping", ["work": .string(configuration.onExit.rawValue)])
     gateway.setReady(false)
+    for end in ends.reversed() { await end() }
     await server.shutdown(grace: drainTime)
     await control.shutdown(grace: drainTime)
     await controller.stop()

@@ -1,12 +1,15 @@
 import AppService
+import AuraeAPI
 import AutomatonService
 import CellService
+import Discovery
 import Gateway
 import HostService
+import ImageService
 import SecretService
 
-/// The systems of this daemon, in the order of their start. Secrets come first, since others read them.
+/// The systems of this daemon, in the order of their start: those that others use come first.
 let systems: [any ServicePlan] = [
-  Planned<SecretService>(), Planned<HostService>(), Planned<CellService>(), Planned<AutomatonService>(),
-  Planned<AppService>(),
+  Planned<SecretService>(), Planned<ImageService>(), Planned<HostService>(), Planned<CellService>(), Planned<DiscoveryService>(), Planned<AuraeService>(),
+  Planned<AutomatonService>(), Planned<AppService>(),
 ]

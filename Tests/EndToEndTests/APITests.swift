@@ -9,7 +9,12 @@ import Testing
     try PythonPeer.run(program, ["\(aether.port)", aether.authority] + arguments)
   }
 
-  private let fast = "rate: {requestsPerSecond: 100000, burst: 100000}\n"
+  /// Generated names of images lead to a proxy that does not exist, not to the Internet.
+  private var fast: String {
+    get throws {
+      "rate: {requestsPerSecond: 100000, burst: 100000}\nimages: {proxy: 'http://127.0.0.1:\(try Installation.freePort())'}\n"
+    }
+  }
 
   @Test func badInputIsRefused() async throws {
     let aether = try Installation(configuration: fast)
@@ -82,6 +87,8 @@ import Testing
           + "response_schema_conformance,negative_data_rejection,ignored_auth",
         // WebSocket upgrades are not simple requests; WebSocketTests and the tour cover them.
         "--exclude-path", "/v1/watch", "--exclude-path", "/v1/cells/{name}/exec", "--exclude-path", "/v1/app-events",
+        // One more, a stream without an end, and one that needs a registry; NodeScenarioTests cover them.
+        "--exclude-path", "/v1/runs", "--exclude-path", "/v1/events", "--exclude-path", "/v1/image-pulls",
       ])
     #expect(contract.status == 0, "\(contract.output.suffix(6000))\(contract.errors.suffix(2000))")
   }

@@ -13,7 +13,8 @@ import YAML
   /// everything in the description.
   @Test(arguments: [
     ("Gateway/Gateway", "openapi"), ("Cells/CellService", "cells"), ("Automata/AutomatonService", "automata"),
-    ("Apps/AppService", "apps"), ("Host/HostService", "host"),
+    ("Apps/AppService", "apps"), ("Host/HostService", "host"), ("Images/ImageService", "images"),
+    ("Secrets/SecretService", "secrets"), ("Cells/Discovery", "discovery"),
   ])
   func routesAndContractAgree(_ module: String, _ part: String) throws {
     let folder = ContractTests.root.appendingPathComponent("Sources/\(module)").path

@@ -94,15 +94,15 @@ import Testing
 
 @Suite struct ExecTests {
   @Test func endsAsTheCommandDid() throws {
-    #expect(try ExecCommand.status(of: ["code": 0]) == 0)
-    #expect(try ExecCommand.status(of: ["code": 255]) == 255)
-    #expect(try ExecCommand.status(of: ["signal": 9]) == 137)
-    #expect(try ExecCommand.status(of: ["code": .null, "signal": 15]) == 143)
+    #expect(try Attachment.status(of: ["code": 0]) == 0)
+    #expect(try Attachment.status(of: ["code": 255]) == 255)
+    #expect(try Attachment.status(of: ["signal": 9]) == 137)
+    #expect(try Attachment.status(of: ["code": .null, "signal": 15]) == 143)
     // An exit message without a valid status is not a success.
-    #expect(try ExecCommand.status(of: [:]) == 1)
-    #expect(try ExecCommand.status(of: ["signal": .integer(.max)]) == 255)
+    #expect(try Attachment.status(of: [:]) == 1)
+    #expect(try Attachment.status(of: ["signal": .integer(.max)]) == 255)
     #expect(throws: APIError(.notFound, "gone")) {
-      try ExecCommand.status(of: ["error": ["code": "NOT_FOUND", "message": "gone"]])
+      try Attachment.status(of: ["error": ["code": "NOT_FOUND", "message": "gone"]])
     }
   }
 }

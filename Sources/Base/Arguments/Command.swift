@@ -10,7 +10,7 @@ public struct Command: Sendable {
   public var subcommands: [Command]
   /// Hidden from help and completion.
   public var isHidden: Bool
-  /// It runs another command: all words after the first operand belong to that one, options too.
+  /// After its operands, the first word that is none of its options begins a command, as if `--` stood before it.
   public var runsCommand: Bool
   /// Returns the exit status; `nil` for a command that only groups others.
   public var run: (@Sendable (ParsedArguments) async throws -> Int32)?

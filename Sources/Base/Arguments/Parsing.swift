@@ -27,6 +27,10 @@ extension Command {
         parsed.rest = Array(arguments[index...])
         break
       }
+      if command.runsCommand, positional.count == command.operands.count, !options.contains(where: { $0.begins(argument) }) {
+        parsed.rest = Array(arguments[(index - 1)...])
+        break
+      }
       if argument == "--help" || argument == "-h" {
         wantsHelp = true
       } else if argument.hasPrefix("--") {
@@ -49,10 +53,6 @@ extension Command {
         options += next.options
       } else {
         positional.append(argument)
-        guard command.runsCommand else { continue }
-        parsed.rest = Array(arguments[index...])
-        if parsed.rest.first == "--" { parsed.rest.removeFirst() }
-        break
       }
     }
 
@@ -68,6 +68,13 @@ extension Command {
   /// `; did you mean X?` with the closest of `names`, or an empty string.
   static func suggestion(_ word: String, _ names: [String], prefix: String) -> String {
     Spelling.nearest(to: word, among: names).map { "; did you mean \(prefix)\($0)?" } ?? ""
+  }
+}
+
+extension Option {
+  /// Whether an argument is this option, alone or with more.
+  fileprivate func begins(_ argument: String) -> Bool {
+    argument.prefix { $0 != "=" } == "--\(name)" || short.map { argument.hasPrefix("-\($0)") } == true
   }
 }
 

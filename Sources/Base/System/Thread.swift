@@ -17,6 +17,18 @@ public struct Thread: @unchecked Sendable {
     pthread_detach(try Thread(name: name, stackBytes: stackBytes, takesSignals: takesSignals, body).id)
   }
 
+  /// Runs work that blocks on a thread of its own, not on those that tasks share.
+  public static func run<Value: Sendable>(name: String, _ work: @escaping @Sendable () -> Value) async -> Value {
+    await withCheckedContinuation { continuation in
+      do throws(SystemError) {
+        try start(name: name, stackBytes: 1 << 20, takesSignals: false) { continuation.resume(returning: work()) }
+      } catch {
+        // Without threads, slow is better than not at all.
+        continuation.resume(returning: work())
+      }
+    }
+  }
+
   /// Starts a thread that must be joined.
   public init(
     name: String, stackBytes: Int = 8 << 20, takesSignals: Bool = true, _ body: sending @escaping () -> Void

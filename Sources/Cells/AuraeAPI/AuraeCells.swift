@@ -1,87 +1,97 @@
-import CellService
-import Control
 import GRPC
 import Gateway
 import JSON
 import Logging
 import Model
+import Node
 import Protobuf
+import Store
 
 /// `aurae.cells.v0.CellService`. Its cells and executables are ordinary resources: `aether get` shows them, and cells
 /// declared elsewhere are listed here.
 struct AuraeCells: AuraeCellsV0.CellServiceService {
-  let resources: NodeResources
-  /// Whether this machine can set `memory.min` and `memory.high`.
-  let hasMemoryProtection: Bool
-  private let logger = Logger("aurae")
-
-  init(resources: NodeResources, hasMemoryProtection: Bool) {
-    self.resources = resources
-    self.hasMemoryProtection = hasMemoryProtection
-  }
+  let node: NodeRuntime
 
   // MARK: Cells
 
   func allocate(
     _ request: AuraeCellsV0.CellServiceAllocateRequest, _ context: GRPCContext
   ) async throws -> AuraeCellsV0.CellServiceAllocateResponse {
-    let caller = try resources.caller(context)
-    var cell = try FieldCheck.required(request.cell, "cell")
-    cell.name = try FieldCheck.cellName(cell.name, "cell.name")
-    let spec = try CellTranslation.spec(cell, hasMemoryProtection: hasMemoryProtection)
-    if !hasMemoryProtection, [cell.memory?.min, cell.memory?.high].contains(where: { $0 ?? 0 > 0 }) {
-      logger.warning(
-        "memory.min and memory.high are not set: this machine has the memory controller in cgroup v1",
-        ["cell": .string(cell.name)])
-    }
-    if let parent = ResourceName.parent(cell.name) { _ = try await find(parent, caller) }
-    let resource = Resource(
-      kind: "Cell",
-      metadata: Metadata(
-        name: cell.name, owner: caller.user, annotations: [CellTranslation.requestAnnotation: cell.jsonText()]),
-      spec: spec)
-    let created = try await resources.create(resource, by: caller) { $0.phase == "Running" || $0.phase == "Failed" }
-    if created.phase == "Failed" {
-      try await resources.delete(created)
-      throw GRPCError(.internal, created.status["message"]?.stringValue ?? "the cell could not be created")
-    }
+    let resources = try NodeResources.ofCall()
+    let cell = try checked(request.cell)
+    let spec = try CellTranslation.spec(cell, isPrivileged: resources.isPrivileged)
+    try resources.authorize(.apply, "Cell", cell.name)
+    if let parent = ResourceName.parent(cell.name) { _ = try await resources.cell(parent) }
+    _ = try await resources.create("Cell", cell.name, spec, annotations: [CellTranslation.requestAnnotation: cell.jsonText()])
     var response = AuraeCellsV0.CellServiceAllocateResponse()
     response.cellName = cell.name
     response.cgroupV2 = true
     return response
   }
 
+  /// The cell of a request, with its canonical name.
+  private func checked(_ cell: AuraeCellsV0.Cell?) throws(GRPCError) -> AuraeCellsV0.Cell {
+    var cell = try FieldCheck.required(cell, "cell")
+    cell.name = try FieldCheck.cellName(cell.name, "cell.name")
+    if cell.name == CellTranslation.nodeCell { throw FieldCheck.failure("cell.name", "Invalid") }
+    if !CellTranslation.hasMemoryProtection, [cell.memory?.min, cell.memory?.high].contains(where: { $0 ?? 0 > 0 }) {
+      Logger("aurae").warning(
+        "memory.min and memory.high are not set: this machine has the memory controller in cgroup v1",
+        ["cell": .string(cell.name)])
+    }
+    return cell
+  }
+
+  func update(
+    _ request: AuraeCellsV0.CellServiceUpdateRequest, _ context: GRPCContext
+  ) async throws -> AuraeCellsV0.CellServiceUpdateResponse {
+    let resources = try NodeResources.ofCall()
+    let cell = try checked(request.cell)
+    try resources.authorize(.apply, "Cell", cell.name)
+    let (before, now) = try await change(cell.name, resources) { spec in
+      spec["limits"] = try CellTranslation.limits(cell, replacing: spec["limits"])
+      if let frozen = request.frozen { spec["paused"] = .bool(frozen) }
+    }
+    guard now.phase == "Failed" || (now.phase == "Degraded" && before.phase != "Degraded") else { return .init() }
+    _ = try await change(cell.name, resources) { ($0["limits"], $0["paused"]) = (before.spec["limits"], before.spec["paused"]) }
+    throw GRPCError(.internal, now.status["message"]?.stringValue ?? "")
+  }
+
+  /// Returns when the node has applied the change, or has failed to.
+  private func change(
+    _ name: String, _ resources: NodeResources, _ body: (inout JSONObject) throws -> Void
+  ) async throws -> (before: Resource, now: Resource) {
+    while true {
+      let before = try await resources.cell(name)
+      var (changed, spec) = (before, before.spec.objectValue ?? [:])
+      try body(&spec)
+      changed.spec = .object(spec)
+      do {
+        let stored = try await resources.gateway.replace(before, with: changed, by: resources.caller)
+        let now = try await resources.gateway.store.wait(for: stored) { $0.observedGeneration >= stored.metadata.generation }
+        if let now { return (before, now) }
+      } catch StoreError.conflict { continue }
+    }
+  }
+
   func free(
     _ request: AuraeCellsV0.CellServiceFreeRequest, _ context: GRPCContext
   ) async throws -> AuraeCellsV0.CellServiceFreeResponse {
-    let caller = try resources.caller(context)
+    let resources = try NodeResources.ofCall()
     let name = try FieldCheck.cellName(request.cellName, "cell_name")
-    try await resources.delete(try await find(name, caller))
-    return AuraeCellsV0.CellServiceFreeResponse()
+    try resources.authorize(.delete, "Cell", name)
+    try await resources.delete(try await resources.cell(name))
+    return .init()
   }
 
   func list(
     _ request: AuraeCellsV0.CellServiceListRequest, _ context: GRPCContext
   ) async throws -> AuraeCellsV0.CellServiceListResponse {
-    let caller = try resources.caller(context)
-    var all: [Resource] = []
-    var next: String?
-    repeat {
-      let page = try await resources.gateway.store.list(kind: "Cell", owner: caller.user, limit: 1000, continue: next)
-      all += page.items
-      next = page.continue
-    } while next != nil
-    let present = all.filter { resource in
-      !resource.isDeleting && ["Running", "Paused", "Degraded"].contains(resource.phase ?? "")
-        && resource.metadata.name != CellTranslation.nodeCell
+    let resources = try NodeResources.ofCall()
+    let cells = try await resources.gateway.store.all(kind: "Cell", owner: resources.caller.user).filter { cell in
+      !cell.isDeleting && cell.status["readyAt"] != nil && cell.metadata.name != CellTranslation.nodeCell
+        && resources.allows(.get, "Cell", cell.metadata.name)
     }
-    var response = AuraeCellsV0.CellServiceListResponse()
-    response.cells = tree(present)
-    return response
-  }
-
-  /// Cells below those that contain them.
-  private func tree(_ cells: [Resource]) -> [AuraeCellsV0.CellGraphNode] {
     let names = Set(cells.map(\.metadata.name))
     let inside = Dictionary(grouping: cells) { cell in
       ResourceName.parent(cell.metadata.name).flatMap { names.contains($0) ? $0 : nil } ?? ""
@@ -94,84 +104,95 @@ struct AuraeCells: AuraeCellsV0.CellServiceService {
         return node
       }
     }
-    return nodes(in: "")
-  }
-
-  /// - Throws: `notFound` with the outermost cell that is missing.
-  private func find(_ name: String, _ caller: Caller) async throws -> Resource {
-    var found: Resource?
-    var path = ""
-    for part in name.split(separator: "/") {
-      path += path.isEmpty ? "\(part)" : "/\(part)"
-      found = try await resources.find(ResourceKey(owner: caller.user, kind: "Cell", name: path))
-      if found == nil { throw GRPCError(.notFound, "cell '\(path)' not found") }
-    }
-    guard let found else { throw GRPCError(.notFound, "cell '\(name)' not found") }
-    return found
+    var response = AuraeCellsV0.CellServiceListResponse()
+    response.cells = nodes(in: "")
+    return response
   }
 
   // MARK: Executables
 
+  /// Without a name, the cell whose processes run on the node itself.
+  private func cellName(_ name: String?) throws(GRPCError) -> String {
+    try FieldCheck.cellName(name ?? CellTranslation.nodeCell, "cell_name")
+  }
+
   func start(
     _ request: AuraeCellsV0.CellServiceStartRequest, _ context: GRPCContext
   ) async throws -> AuraeCellsV0.CellServiceStartResponse {
-    let caller = try resources.caller(context)
-    let name = try request.cellName.map { name throws(GRPCError) in try FieldCheck.cellName(name, "cell_name") }
+    let resources = try NodeResources.ofCall()
+    let cellName = try cellName(request.cellName)
     let executable = try FieldCheck.required(request.executable, "executable")
-    _ = try FieldCheck.text(executable.name, "executable.name")
-    _ = try FieldCheck.text(executable.command, "executable.command")
-    let cell = try await cell(name, caller)
-    let process = Resource(
-      kind: "Process",
-      metadata: Metadata(
-        name: CellTranslation.processName(executable.name, in: cell.metadata.name), owner: caller.user,
-        annotations: [CellTranslation.executableAnnotation: executable.name]),
-      spec: CellTranslation.process(
-        executable, user: request.uid, group: request.gid,
-        isIsolated: cell.spec["namespaces"]?["mount"]?.boolValue ?? true))
-    let started = try await resources.create(process, by: caller) { process in
-      ["Running", "Completed", "Failed"].contains(process.phase ?? "")
+    let name = CellTranslation.processName(try FieldCheck.text(executable.name, "executable.name"), in: cellName)
+    let command = try FieldCheck.text(executable.command, "executable.command")
+    try resources.authorize(.apply, "Process", name)
+    if request.cellName == nil {
+      do {
+        _ = try await resources.create("Cell", cellName, CellTranslation.spec(.init(), isPrivileged: resources.isPrivileged))
+      } catch StoreError.alreadyExists {}
     }
-    let last = started.status["lastExit"]
-    if last?["reason"] == "StartFailed" {
-      try await resources.delete(started)
-      throw GRPCError(.internal, last?["message"]?.stringValue ?? "the command could not be started")
-    }
+    let cell = try await resources.cell(cellName)
     var response = AuraeCellsV0.CellServiceStartResponse()
-    response.pid = Int32(clamping: started.status["pid"]?.integerValue ?? last?["pid"]?.integerValue ?? 0)
-    response.uid = request.uid ?? 0
-    response.gid = request.gid ?? 0
+    (response.uid, response.gid) = (request.uid ?? 0, request.gid ?? 0)
+    var annotations = [CellTranslation.executableAnnotation: executable.name]
+    if !executable.description.isEmpty { annotations[CellTranslation.descriptionAnnotation] = executable.description }
+    let spec = CellTranslation.process(
+      command, user: response.uid, group: response.gid,
+      isPrivileged: resources.isPrivileged && cell.spec["namespaces"]?["user"] == false)
+    let status = await status(of: try await resources.create("Process", name, spec, annotations: annotations), in: cell)
+    (response.pid, response.nodePid) = (status.pid, status.nodePid)
     return response
   }
 
   func stop(
     _ request: AuraeCellsV0.CellServiceStopRequest, _ context: GRPCContext
   ) async throws -> AuraeCellsV0.CellServiceStopResponse {
-    let caller = try resources.caller(context)
-    let name = try request.cellName.map { name throws(GRPCError) in try FieldCheck.cellName(name, "cell_name") }
-    let executable = try FieldCheck.text(request.executableName, "executable_name")
-    let cell = try await name.map { try await find($0, caller).metadata.name } ?? CellTranslation.nodeCell
-    let key = ResourceKey(
-      owner: caller.user, kind: "Process", name: CellTranslation.processName(executable, in: cell))
-    guard let process = try await resources.find(key) else {
-      throw GRPCError(.notFound, "executable '\(executable)' not found")
+    let resources = try NodeResources.ofCall()
+    let cellName = try cellName(request.cellName)
+    let name = CellTranslation.processName(try FieldCheck.text(request.executableName, "executable_name"), in: cellName)
+    try resources.authorize(.delete, "Process", name)
+    let cell = try await request.cellName == nil ? resources.find("Cell", cellName) : resources.cell(cellName)
+    guard let cell, let process = try await resources.find("Process", name) else {
+      throw GRPCError(.notFound, "executable '\(request.executableName)' not found")
     }
+    // Fails for a process that the node does not have, which is deleted all the same.
+    let state = try? await node.stopProcess(
+      cell: cell.metadata.uid, process: process.metadata.uid, grace: .milliseconds(request.gracePeriodMs ?? 0))
     try await resources.delete(process)
-    return AuraeCellsV0.CellServiceStopResponse()
+    var response = AuraeCellsV0.CellServiceStopResponse()
+    response.exit = state?.exitReason.map(CellTranslation.exit)
+    return response
   }
 
-  /// The cell of a request; without a name the one whose processes run on the node itself, created when first needed.
-  private func cell(_ name: String?, _ caller: Caller) async throws -> Resource {
-    if let name { return try await find(name, caller) }
-    let key = ResourceKey(owner: caller.user, kind: "Cell", name: CellTranslation.nodeCell)
-    if let found = try await resources.find(key) { return found }
-    let resource = Resource(
-      kind: "Cell", metadata: Metadata(name: key.name, owner: key.owner),
-      spec: ["namespaces": CellTranslation.namespaces(process: false, network: false)])
-    do {
-      return try await resources.create(resource, by: caller) { $0.phase == "Running" || $0.phase == "Failed" }
-    } catch let error as GRPCError where error.code == .alreadyExists {
-      return try await cell(nil, caller)
+  func inspect(
+    _ request: AuraeCellsV0.CellServiceInspectRequest, _ context: GRPCContext
+  ) async throws -> AuraeCellsV0.CellServiceInspectResponse {
+    let resources = try NodeResources.ofCall()
+    let name = try cellName(request.cellName)
+    try resources.authorize(.get, "Cell", name)
+    var response = AuraeCellsV0.CellServiceInspectResponse()
+    guard let cell = try await request.cellName == nil ? resources.find("Cell", name) : resources.cell(name) else { return response }
+    for key in try await resources.gateway.store.keys(of: "Process", inside: cell.key)
+    where ResourceName.parent(key.name) == name && resources.allows(.get, key.kind, key.name) {
+      guard let process = try await resources.find(key.kind, key.name) else { continue }
+      response.executables.append(await status(of: process, in: cell))
     }
+    return response
+  }
+
+  private func status(of process: Resource, in cell: Resource) async -> AuraeCellsV0.ExecutableStatus {
+    var status = AuraeCellsV0.ExecutableStatus()
+    status.name = CellTranslation.executableName(of: process)
+    status.description = process.metadata.annotations[CellTranslation.descriptionAnnotation] ?? ""
+    if let found = try? await node.status(cell: cell.metadata.uid, process: process.metadata.uid) {
+      (status.pid, status.nodePid) = (found.innerPid, found.pid)
+      status.exit = found.state.exitReason.map(CellTranslation.exit)
+    } else if let last = process.status["lastExit"] {
+      // It ended before the cell was created again, as after a reboot.
+      status.exit = AuraeCellsV0.ExitStatus()
+      status.exit?.reason = last["reason"]?.stringValue ?? ""
+      status.exit?.message = last["message"]?.stringValue ?? ""
+      status.exit?.code = last["exitCode"]?.integerValue.map { Int32(clamping: $0) }
+    }
+    return status
   }
 }

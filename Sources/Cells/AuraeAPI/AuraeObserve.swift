@@ -1,4 +1,5 @@
-import Control
+import CellService
+import KernelEvents
 import GRPC
 import Gateway
 import Logging
@@ -8,19 +9,20 @@ import Store
 
 /// `aurae.observe.v0.ObserveService`.
 struct AuraeObserve: AuraeObserveV0.ObserveServiceService {
-  let resources: NodeResources
   let node: NodeRuntime
 
   func getAuraeDaemonLogStream(
     _ request: AuraeObserveV0.GetAuraeDaemonLogStreamRequest,
     _ responses: GRPCResponses<AuraeObserveV0.GetAuraeDaemonLogStreamResponse>, _ context: GRPCContext
   ) async throws {
-    do { try resources.caller(context).requireAdministrator() } catch let error as APIError { throw GRPCError(error) }
-    for await record in LogSystem.shared.records() {
+    try NodeResources.ofCall().caller.requireAdministrator()
+    let records = LogSystem.shared.records()
+    try await responses.begin()
+    for await record in records {
       var line: [UInt8] = []
       LogFormat.text.write(record, to: &line)
       var response = AuraeObserveV0.GetAuraeDaemonLogStreamResponse()
-      response.item = item("auraed", line, seconds: record.time.components.seconds)
+      response.item = item("auraed", line, milliseconds: Int64(record.time / .milliseconds(1)))
       try await responses.send(response)
     }
   }
@@ -29,7 +31,7 @@ struct AuraeObserve: AuraeObserveV0.ObserveServiceService {
     _ request: AuraeObserveV0.GetSubProcessStreamRequest,
     _ responses: GRPCResponses<AuraeObserveV0.GetSubProcessStreamResponse>, _ context: GRPCContext
   ) async throws {
-    let caller = try resources.caller(context)
+    let resources = try NodeResources.ofCall()
     let stream: LogEntry.Stream
     switch request.channelType {
     case .stdout: stream = .output
@@ -37,54 +39,98 @@ struct AuraeObserve: AuraeObserveV0.ObserveServiceService {
     case .unspecified: throw GRPCError(.notFound, "channel_type is unspecified; accepted: stdout, stderr")
     case .unrecognized(let number): throw GRPCError(.invalidArgument, "channel_type \(number) is not known")
     }
-    let (cell, process) = try await find(request.processId, caller)
-    let name = process.metadata.annotations[CellTranslation.executableAnnotation]
-    let channel = "\(name ?? process.metadata.name)::\(stream.rawValue)"
+    let (cell, process) = try await find(request.processId, resources)
+    let channel = CellTranslation.executableName(of: process) + (stream == .output ? "::stdout" : "::stderr")
     let lines: LogReader
     do {
       lines = try node.logs(cell: cell, process: process.metadata.uid, stream: stream, follow: true).open()
     } catch { throw GRPCError(.notFound, error.description) }
+    try await responses.begin()
     try await withThrowingTaskGroup(of: Void.self) { group in
       group.addTask {
-        try await untilDeleted(process)
+        try await resources.gateway.store.wait(for: process)
         await lines.finish()
       }
       defer { group.cancelAll() }
       while let batch = await lines.next() {
         for line in batch {
           var response = AuraeObserveV0.GetSubProcessStreamResponse()
-          response.item = item(channel, line.bytes, seconds: Int64(line.time / 1_000_000_000))
+          response.item = item(channel, line.bytes, milliseconds: Int64(line.time / 1_000_000))
           try await responses.send(response)
         }
       }
     }
   }
 
-  private func item(_ channel: String, _ line: [UInt8], seconds: Int64) -> AuraeObserveV0.LogItem {
+  func getPosixSignalsStream(
+    _ request: AuraeObserveV0.GetPosixSignalsStreamRequest,
+    _ responses: GRPCResponses<AuraeObserveV0.GetPosixSignalsStreamResponse>, _ context: GRPCContext
+  ) async throws {
+    let resources = try NodeResources.ofCall()
+    let cell = try await cell(request.workload ?? .init(), resources)
+    guard let kernel = try? await node.processEvents.kernel(), kernel.kinds.contains(.signals) else {
+      throw GRPCError(.unimplemented, "signals cannot be observed: \(KernelEvents.unavailableReason ?? "eBPF failed")")
+    }
+    func send(_ event: KernelEvent) async throws {
+      guard case .signal(let number, _, _, _) = event.kind else { return }
+      var response = AuraeObserveV0.GetPosixSignalsStreamResponse()
+      response.signal = AuraeObserveV0.Signal()
+      response.signal?.signal = number
+      response.signal?.processId = event.innerProcess > 0 ? event.innerProcess : event.process
+      try await responses.send(response)
+    }
+    defer { withExtendedLifetime(kernel) {} }
+    if cell == nil, resources.caller.isAdministrator {
+      let events = kernel.stream()
+      try await responses.begin()
+      for await case .event(let event) in events { try await send(event) }
+    } else {
+      let wants = resources.gateway.eventFilter(cell: cell, for: resources.caller)
+      let events = await node.processEvents.subscribe { wants($0.owner, $0.cell) }
+      try await responses.begin()
+      while let element = await events.next() { if case .event(let event, _) = element { try await send(event) } }
+    }
+  }
+
+  /// - Returns: the name of a cell, which need not exist yet; `nil` for the whole node.
+  private func cell(_ workload: AuraeObserveV0.Workload, _ resources: NodeResources) async throws -> String? {
+    switch workload.workloadType {
+    case .unspecified: return nil
+    case .podSandbox, .vm: throw GRPCError(.notFound, "workload '\(workload.id)' not found")
+    case .unrecognized(let number): throw GRPCError(.invalidArgument, "workload_type \(number) is not known")
+    case .cell:
+      var name = try FieldCheck.cellName(workload.id, "workload.id")
+      if try await resources.find("Cell", name) == nil {
+        // Aurae ignores the case here.
+        let all = try await resources.gateway.store.all(kind: "Cell", owner: resources.caller.user).map(\.metadata.name)
+        name = all.first { $0.lowercased() == name.lowercased() && resources.allows(.get, "Cell", $0) } ?? name
+      }
+      try resources.authorize(.get, "Cell", name)
+      return name
+    }
+  }
+
+  private func item(_ channel: String, _ line: [UInt8], milliseconds: Int64) -> AuraeObserveV0.LogItem {
     var item = AuraeObserveV0.LogItem()
     item.channel = channel
     item.line = String(decoding: line.last == 0x0A ? line.dropLast() : line[...], as: UTF8.self)
-    item.timestamp = seconds
+    (item.timestamp, item.timestampMs) = (milliseconds / 1000, milliseconds)
     return item
   }
 
-  /// The process with that pid, which may have ended since.
-  private func find(_ pid: Int32, _ caller: Caller) async throws -> (cell: String, process: Resource) {
-    for cell in await node.list() {
-      for process in cell.processes where process.pid == pid && pid > 0 {
-        guard cell.configuration.owner == caller.user || caller.isAdministrator else { continue }
-        let key = ResourceKey(owner: cell.configuration.owner, kind: "Process", name: process.configuration.name)
-        if let found = try await resources.find(key), found.metadata.uid == process.configuration.id {
-          return (cell.configuration.id, found)
-        }
+  /// The latest process with that pid on the node or in its cell, which may have ended since.
+  private func find(_ pid: Int32, _ resources: NodeResources) async throws -> (cell: String, process: Resource) {
+    var found: [(cell: String, process: Resource)] = []
+    for cell in await node.list() where cell.configuration.owner.isExactly(resources.caller.user) {
+      for status in cell.processes where pid > 0 && (status.pid == pid || status.innerPid == pid) {
+        let name = status.configuration.name
+        guard resources.allows(.logs, "Process", name), let process = try await resources.find("Process", name) else { continue }
+        found.append((cell.configuration.id, process))
       }
     }
-    throw GRPCError(.notFound, "process \(pid) not found")
-  }
-
-  private func untilDeleted(_ process: Resource) async throws {
-    let filter = ChangeFilter(kind: process.kind, owner: process.metadata.owner, name: process.metadata.name)
-    for try await change in try resources.gateway.store.changes(since: process.metadata.revision, filter: filter)
-    where change.type == .deleted || change.resource.metadata.uid != process.metadata.uid { return }
+    guard let latest = found.max(by: { $0.process.metadata.createdAt < $1.process.metadata.createdAt }) else {
+      throw GRPCError(.notFound, "process \(pid) not found")
+    }
+    return latest
   }
 }

@@ -1,4 +1,6 @@
+import Control
 import GRPC
+import Node
 import JSON
 import Linux
 import Model
@@ -10,13 +12,17 @@ enum CellTranslation {
   static let requestAnnotation = "aurae/cell"
   /// The annotation with the name of an executable, which can be any text.
   static let executableAnnotation = "aurae/executable"
+  static let descriptionAnnotation = "aurae/description"
   /// The cell of executables that run on the node itself.
   static let nodeCell = "aurae-node"
 
-  /// - Parameters:
-  ///   - name: already checked.
-  ///   - hasMemoryProtection: whether this machine can set `memory.min` and `memory.high`.
-  static func spec(_ cell: AuraeCellsV0.Cell, hasMemoryProtection: Bool) throws(GRPCError) -> JSON {
+  /// Whether this machine can set `memory.min` and `memory.high`.
+  static let hasMemoryProtection = (try? CgroupHierarchy.detect())?.unifiedControllers.contains("memory") == true
+
+  /// Checks the controllers of a request.
+  ///
+  /// - Returns: `limits`, in which those that the request has are replaced.
+  static func limits(_ cell: AuraeCellsV0.Cell, replacing limits: JSON? = nil) throws(GRPCError) -> JSON {
     try FieldCheck.range(cell.cpu?.weight, 1...10_000, "cell.cpu.weight")
     try FieldCheck.notNegative(cell.cpu?.max, "cell.cpu.max")
     let cpus = try FieldCheck.cpuset(cell.cpuset?.cpus, "cell.cpuset.cpus")
@@ -26,45 +32,47 @@ enum CellTranslation {
     try FieldCheck.notNegative(memory?.low, "cell.memory.low")
     try FieldCheck.notNegative(memory?.high, "cell.memory.high")
     try FieldCheck.notNegative(memory?.max, "cell.memory.max")
-    var limits: JSONObject = [:]
-    func set(_ name: String, _ value: Int64?) { if let value, value > 0 { limits[name] = .integer(value) } }
-    set("cpuWeight", cell.cpu?.weight.map { Int64($0) })
-    set("cpuQuota", cell.cpu?.max)
-    if limits["cpuQuota"] != nil { set("cpuPeriod", cell.cpu?.period.map { Int64(clamping: $0) }) }
-    if let cpus { limits["cpus"] = .string(cpus) }
-    if let nodes { limits["memoryNodes"] = .string(nodes) }
-    set("memoryLow", memory?.low)
-    set("memory", memory?.max)
-    if hasMemoryProtection {
-      set("memoryMin", memory?.min)
-      set("memoryHigh", memory?.high)
+    var limits = limits?.objectValue ?? [:]
+    func set(_ name: String, _ value: Int64?) { limits[name] = value.flatMap { $0 > 0 ? .integer($0) : nil } }
+    if let cpu = cell.cpu {
+      set("cpu", nil)
+      set("cpuWeight", cpu.weight.map { Int64($0) })
+      set("cpuQuota", cpu.max)
+      set("cpuPeriod", cpu.period.map { Int64(clamping: $0) })
     }
-    var spec: JSONObject = ["namespaces": namespaces(process: cell.isolateProcess, network: cell.isolateNetwork)]
-    if !limits.isEmpty { spec["limits"] = .object(limits) }
-    // Programs may write anywhere, but not into the node's own files.
-    if cell.isolateProcess { spec["root"] = ["mode": "overlay"] }
+    if cell.cpuset != nil { (limits["cpus"], limits["memoryNodes"]) = (cpus.map { .string($0) }, nodes.map { .string($0) }) }
+    if let memory {
+      set("memoryLow", memory.low)
+      set("memory", memory.max)
+      set("memoryMin", hasMemoryProtection ? memory.min : nil)
+      set("memoryHigh", hasMemoryProtection ? memory.high : nil)
+    }
+    return .object(limits)
+  }
+
+  /// - Parameter isPrivileged: the cell has the users and files of the node, as with Aurae; otherwise those of an
+  ///   ordinary cell.
+  static func spec(_ cell: AuraeCellsV0.Cell, isPrivileged: Bool) throws(GRPCError) -> JSON {
+    let process = JSON.bool(cell.isolateProcess)
+    var spec: JSONObject = [
+      "limits": try limits(cell),
+      "namespaces": [
+        "mount": process, "pid": process, "ipc": process, "uts": process, "network": .bool(cell.isolateNetwork),
+        "user": .bool(!isPrivileged),
+      ],
+    ]
+    if cell.isolateProcess { spec["domainname"] = .string(ResourceName.leaf(cell.name)) }
+    if cell.isolateProcess, isPrivileged { spec["root"] = ["mode": "readWrite"] }
     return .object(spec)
   }
 
-  static func namespaces(process: Bool, network: Bool) -> JSON {
-    [
-      "mount": .bool(process), "pid": .bool(process), "ipc": .bool(process), "uts": .bool(process),
-      "network": .bool(network), "cgroup": true, "user": false,
-    ]
-  }
-
-  /// The cell as its clients declared it, or as its resource describes it.
+  /// The cell as its resource describes it; controllers exactly as a client asked for them, unless they have changed.
   static func cell(of resource: Resource) -> AuraeCellsV0.Cell {
-    if let text = resource.metadata.annotations[requestAnnotation],
-      let cell = try? AuraeCellsV0.Cell(jsonText: text)
-    {
-      return cell
-    }
     let limits = resource.spec["limits"]
     func number(_ name: String) -> Int64? { limits?.quantity(name, .bytes) }
     var cell = AuraeCellsV0.Cell()
     cell.name = resource.metadata.name
-    if limits?["cpu"] != nil || limits?["cpuWeight"] != nil || limits?["cpuQuota"] != nil {
+    if ["cpu", "cpuWeight", "cpuQuota", "cpuPeriod"].contains(where: { limits?[$0] != nil }) {
       var cpu = AuraeCellsV0.CpuController()
       cpu.weight = limits?["cpuWeight"]?.integerValue.map { UInt64($0) }
       cpu.max = limits?["cpuQuota"]?.integerValue ?? limits?.quantity("cpu", .cpu).map { $0 * 100 }
@@ -83,6 +91,11 @@ enum CellTranslation {
       (memory.high, memory.max) = (number("memoryHigh"), number("memory"))
       cell.memory = memory
     }
+    if let text = resource.metadata.annotations[requestAnnotation], let asked = try? AuraeCellsV0.Cell(jsonText: text),
+      (try? Self.limits(asked)).map(Fingerprint.init) == Fingerprint(limits ?? [:])
+    {
+      (cell.cpu, cell.cpuset, cell.memory) = (asked.cpu, asked.cpuset, asked.memory)
+    }
     cell.isolateProcess = resource.spec["namespaces"]?["pid"]?.boolValue ?? true
     cell.isolateNetwork = resource.spec["namespaces"]?["network"]?.boolValue ?? true
     return cell
@@ -98,19 +111,33 @@ enum CellTranslation {
     return "\(cell)/\(words.isEmpty ? "" : words + "-")\(String(hash, radix: 36))"
   }
 
-  static func process(
-    _ executable: AuraeCellsV0.Executable, user: UInt32?, group: UInt32?, isIsolated: Bool
-  ) -> JSON {
+  /// - Parameter isPrivileged: it acts on the node as any of the node's processes does.
+  static func process(_ command: String, user: UInt32, group: UInt32, isPrivileged: Bool) -> JSON {
     var spec: JSONObject = [
-      "command": ["sh", "-c", .string(executable.command)], "restart": ["policy": "never"],
+      "command": ["sh", "-c", .string(command)], "restart": ["policy": "never"], "user": .integer(Int64(user)),
+      "group": .integer(Int64(group)),
     ]
-    if let user { spec["user"] = .integer(Int64(user)) }
-    if let group { spec["group"] = .integer(Int64(group)) }
-    // Without isolation, it is meant to act on the node as its root.
-    if !isIsolated {
-      spec["capabilities"] = .array(Capabilities.effective.memberNames.map { .string($0) })
-      spec["seccomp"] = "unconfined"
+    if isPrivileged { spec["seccomp"] = "unconfined" }
+    if isPrivileged, user == 0 {
+      spec["capabilities"] = .array(Capabilities.effective.memberNames.map { .string(LinuxCapability.plain($0)) })
     }
     return .object(spec)
+  }
+
+  static func executableName(of process: Resource) -> String {
+    process.metadata.annotations[executableAnnotation] ?? ResourceName.leaf(process.metadata.name)
+  }
+
+  static func exit(_ reason: ExitReason) -> AuraeCellsV0.ExitStatus {
+    var exit = AuraeCellsV0.ExitStatus()
+    exit.message = reason.description
+    switch reason {
+    case .code(let code): (exit.reason, exit.code) = (code == 0 ? "Completed" : "Error", code)
+    case .signal(let signal): (exit.reason, exit.signal) = ("Signaled", signal)
+    case .outOfMemory: (exit.reason, exit.signal) = ("OOMKilled", PosixSignal.kill.rawValue)
+    case .startFailed: exit.reason = "StartFailed"
+    case .cellLost: exit.reason = "Lost"
+    }
+    return exit
   }
 }

@@ -5,7 +5,7 @@ import Model
 /// clients may compare.
 enum FieldCheck {
   private static let cpuset = #"^([0-9]+(-[0-9]+)?(,([0-9]+(-[0-9]+)?|$))*)?$"#
-  private static let name = "^[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?(/…)*$"
+  private static let component = "^[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?$"
 
   static func failure(_ path: String, _ problem: String) -> GRPCError {
     GRPCError(.failedPrecondition, "Field = \(path); \(problem)")
@@ -23,7 +23,7 @@ enum FieldCheck {
 
   static func range(_ value: UInt64?, _ range: ClosedRange<UInt64>, _ path: String) throws(GRPCError) {
     guard let value else { return }
-    if value < range.lowerBound { throw failure(path, "Minimum = \(range.lowerBound) units") }
+    if value < range.lowerBound { throw failure(path, "Minimum = \(range.lowerBound) unit") }
     if value > range.upperBound { throw failure(path, "Maximum = \(range.upperBound) units") }
   }
 
@@ -33,10 +33,13 @@ enum FieldCheck {
 
   /// - Returns: the name without slashes at its ends.
   static func cellName(_ value: String, _ path: String) throws(GRPCError) -> String {
-    let trimmed = value.drop { $0 == "/" }
-    let name = String(trimmed.prefix(through: trimmed.lastIndex { $0 != "/" } ?? trimmed.startIndex))
-    if value.isEmpty || trimmed.isEmpty { throw failure(path, "Required") }
-    guard ResourceName.isValid(name) else { throw failure(path, "  Regex = \(Self.name)") }
+    var name = String(value.drop { $0 == "/" })
+    while name.hasSuffix("/") { name.removeLast() }
+    if name.isEmpty { throw failure(path, "Required") }
+    guard name.split(separator: "/").count <= ResourceName.componentCountMax else {
+      throw failure(path, "Maximum = \(ResourceName.componentCountMax) components")
+    }
+    guard ResourceName.isValid(name) else { throw failure(path, " Regex = \(component)") }
     return name
   }
 
@@ -52,7 +55,7 @@ enum FieldCheck {
       return (1...2).contains(ends.count)
         && ends.allSatisfy { !$0.isEmpty && $0.utf8.allSatisfy { (0x30...0x39).contains($0) } }
     }
-    guard isList else { throw failure(path, "  Regex = \(cpuset)") }
+    guard isList else { throw failure(path, " Regex = \(cpuset)") }
     return parts.joined(separator: ",")
   }
 }

@@ -1,71 +1,64 @@
-import Control
 import GRPC
 import Gateway
+import Glibc
 import JSON
 import Model
 import Store
 
-/// Declares resources for a caller and waits for their effect, since Aurae's calls return when the work is done.
+/// The resources of one caller. Changes wait for their effect, since Aurae's calls return when the work is done.
 struct NodeResources: Sendable {
+  @TaskLocal static var current: NodeResources?
+
   let gateway: Gateway
+  let caller: Caller
 
-  func caller(_ context: GRPCContext) throws(GRPCError) -> Caller {
-    do { return try gateway.caller(of: context.peer, owner: context.metadata["aether-owner"]) } catch {
-      throw GRPCError(error)
-    }
+  /// Those of the call that this task handles.
+  static func ofCall() throws(GRPCError) -> NodeResources {
+    guard let current else { throw GRPCError(.unauthenticated) }
+    return current
   }
 
-  func find(_ key: ResourceKey) async throws -> Resource? {
-    guard let resource = try await gateway.present(key), !resource.isDeleting else { return nil }
-    return resource
+  /// Whether the caller's work may be root on the node.
+  var isPrivileged: Bool { caller.isAdministrator && geteuid() == 0 }
+
+  func authorize(_ action: AccessAction, _ kind: String, _ name: String) throws(APIError) {
+    try gateway.authorize(action, kind: kind, name: name, by: caller)
   }
 
-  /// Creates a resource, and returns it once `isDone`.
-  func create(_ resource: Resource, by caller: Caller, until isDone: (Resource) throws -> Bool) async throws -> Resource
-  {
-    do {
-      let created = try await gateway.create(resource, by: caller)
-      return try await wait(created, until: isDone) ?? created
-    } catch let error as APIError { throw GRPCError(error) } catch let error as StoreError {
-      throw GRPCError(error.apiError)
+  func allows(_ action: AccessAction, _ kind: String, _ name: String) -> Bool {
+    gateway.allows(action, kind: kind, name: name, by: caller)
+  }
+
+  func find(_ kind: String, _ name: String) async throws -> Resource? {
+    try await gateway.present(ResourceKey(owner: caller.user, kind: kind, name: name)).flatMap { $0.isDeleting ? nil : $0 }
+  }
+
+  /// - Throws: `notFound` with the outermost cell that is missing.
+  func cell(_ name: String) async throws -> Resource {
+    if let found = try await find("Cell", name) { return found }
+    if let parent = ResourceName.parent(name) { _ = try await cell(parent) }
+    throw GRPCError(.notFound, "cell '\(name)' not found")
+  }
+
+  /// Creates a resource, and returns it when the node has started it. Nothing is left of one that cannot be started.
+  func create(_ kind: String, _ name: String, _ spec: JSON, annotations: [String: String] = [:]) async throws -> Resource {
+    let resource = Resource(kind: kind, metadata: Metadata(name: name, owner: caller.user, annotations: annotations), spec: spec)
+    // Calls for one name take turns.
+    if let leaving = try await gateway.present(resource.key), leaving.isDeleting { try await gateway.store.wait(for: leaving) }
+    let created = try await gateway.create(resource, by: caller)
+    let now = try await gateway.store.wait(for: created) { now in
+      let isWaiting = now.status["reason"] == "CellNotReady" && now.status["message"]?.stringValue?.contains(":") == false
+      return !now.isDeleting && !isWaiting && ![nil, "Creating", "Starting"].contains(now.phase)
     }
+    guard let now else { throw GRPCError(.notFound, "'\(name)' was removed while it started") }
+    guard now.status["readyAt"] == nil, now.status["startedAt"] == nil else { return now }
+    try await delete(now)
+    throw GRPCError(now.phase == "Pending" ? .failedPrecondition : .internal, "'\(name)': \(now.status["message"]?.stringValue ?? "")")
   }
 
   /// Deletes a resource with everything in it, and returns when nothing of it is left.
   func delete(_ resource: Resource) async throws {
-    do {
-      try await gateway.delete(resource.key)
-      _ = try await wait(resource) { _ in false }
-    } catch let error as StoreError { throw GRPCError(error.apiError) }
-  }
-
-  /// - Returns: the resource when `isDone`; `nil` when it has been removed.
-  private func wait(_ resource: Resource, until isDone: (Resource) throws -> Bool) async throws -> Resource? {
-    let filter = ChangeFilter(kind: resource.kind, owner: resource.metadata.owner, name: resource.metadata.name)
-    while true {
-      let revision = gateway.store.revision
-      guard let now = try await gateway.present(resource.key), now.metadata.uid == resource.metadata.uid else {
-        return nil
-      }
-      if try isDone(now) { return now }
-      do {
-        for try await change in try gateway.store.changes(since: revision, filter: filter) {
-          if change.type == .deleted { return nil }
-          if try isDone(change.resource) { return change.resource }
-        }
-      } catch {
-        // The revision is older than the change history: read the resource again.
-        guard case StoreError.compacted = error else { throw error }
-      }
-      try Task.checkCancellation()
-    }
-  }
-}
-
-extension GRPCError {
-  /// Aurae's codes: invalid fields are FAILED_PRECONDITION.
-  init(_ error: APIError) {
-    let code = error.code == .invalid ? .failedPrecondition : GRPCStatusCode(rawValue: Int32(error.code.grpcStatus))
-    self.init(code ?? .unknown, error.message)
+    try await gateway.delete(resource.key)
+    try await gateway.store.wait(for: resource)
   }
 }

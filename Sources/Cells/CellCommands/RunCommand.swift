@@ -1,8 +1,8 @@
 import Arguments
 import Client
-import Glibc
 import JSON
 import Model
+import WebSocket
 
 /// `aether run`: an image, a cell and a process in one line.
 enum RunCommand {
@@ -10,87 +10,78 @@ enum RunCommand {
     "run", "Run an image in a new cell",
     discussion: """
       examples:
-        aether run -it debian:12 bash
+        aether run --rm -it debian:12 bash
         aether run nginx.tar -p 8080:80
         aether run -d --name db -v ./data:/var/lib/postgresql/data -e POSTGRES_PASSWORD=x postgres:16
-      IMAGE is a name such as debian:12, or an archive or folder on this machine. In the foreground, the cell is deleted
-      when the command ends, or with this program; with -d it stays until `aether delete cell NAME`. Ports are published
-      on 127.0.0.1 unless an address is given. There is no access to other networks without --egress.
+      IMAGE is a name such as debian:12, or an archive or folder on this machine. The command begins after -- or with the
+      first word after IMAGE that is not one of these options.
+      Without --rm the cell and its files stay until `aether delete cell NAME`. Ports are published on 127.0.0.1 unless an
+      address is given. There is no access to other networks without --egress.
       """,
-    options: [
-      .flag("detach", "d", "Run in the background and print the cell's name"),
-      .flag("stdin", "i", "Pass standard input to the command"), .flag("tty", "t", "Allocate a terminal"),
-      .flag("rm", nil, "Delete the cell when the command ends; always so in the foreground"),
-      .value("name", nil, "NAME", "Name of the cell"),
-      .value("env", "e", "NAME=VALUE", "Environment variable; NAME alone: with its value here", isRepeatable: true),
-      .value("publish", "p", "HOSTPORT:PORT", "Publish a port on the node", isRepeatable: true),
-      .value("volume", "v", "FOLDER:TARGET", "Mount a folder of the node; :ro for reading only", isRepeatable: true),
-      .value("tmpfs", nil, "TARGET", "Mount an empty file system in memory", isRepeatable: true),
-      .value("memory", "m", "SIZE", "Maximum memory, such as 512m"),
-      .value("cpus", nil, "CORES", "Maximum CPU time in cores, such as 1.5"),
-      .value("pids-limit", nil, "COUNT", "Maximum number of processes"),
-      .value("directory", "w", "DIR", "Working directory"),
-      .value("user", "u", "USER", "User, or USER:GROUP, by name or number"),
-      .value("entrypoint", nil, "PROGRAM", "Run this instead of the image's entry point"),
-      .value("hostname", nil, "NAME", "Hostname"), .flag("read-only", nil, "The root file system cannot be written"),
-      .value("network", nil, "NAME", "Private network that is shared with other cells"),
-      .value("egress", nil, "HOST", "Allow connections to this host, HOST:PORT, or all", isRepeatable: true),
-      .value("restart", nil, "POLICY", "With -d: when it ends", choices: ["never", "onFailure", "always"]),
-      .value("pull", nil, "WHEN", "Fetch the image from its registry", choices: ["missing", "always", "never"]),
-    ],
+    options: Attachment.options + RunOptions.all,
     operands: [Operand("IMAGE", "such as debian:12 or nginx.tar", completion: .files)], runsCommand: true
   ) { arguments in
-    let isDetached = arguments.flag("detach")
-    if isDetached, arguments.flag("rm") || arguments.flag("stdin") || arguments.flag("tty") {
-      throw UsageError("-d cannot be combined with --rm, -i or -t", path: arguments.path)
-    }
-    if !isDetached, arguments.isGiven("restart") { throw UsageError("--restart needs -d", path: arguments.path) }
+    var options = try RunOptions(arguments)
     let client = try APIClient(arguments)
-    let image = try await ImageSource(arguments.operand("IMAGE") ?? "").name(client)
-    let options = RunOptions(arguments, image: image)
-    let process = try options.process()
-    _ = try await client.call("POST", "/v1/cells", body: try options.cell(image: image))
-    guard isDetached else {
-      let progress = Task { try await tellProgress(options.name, client) }
-      defer { progress.cancel() }
-      var query = ["delete=true"]
-      if let program = arguments.value("entrypoint") {
-        query.append("command=\(APIClient.segment(program))")
-      } else {
-        query.append("entrypoint=true")
-      }
-      return try await ExecCommand.connect(arguments, client, cell: options.name, query: query)
+    if let image = try await image(arguments, client) { try options.use(image) }
+    if arguments.flag("detach") {
+      try await declare(options, client)
+      try Output.write(options.name + "\n")
+      return 0
     }
-    _ = try await client.call("POST", "/v1/processes", body: process)
-    let progress = Task { try await tellProgress(options.name, client) }
-    defer { progress.cancel() }
-    try await waitForStart("\(options.name)/main", client)
-    try Output.write(options.name + "\n")
-    return 0
+    let attachment = try await Attachment("/v1/runs", hasInput: options.hasInput, arguments, client)
+    let request: JSON = ["name": .string(options.name), "cell": .object(options.cell), "process": .object(options.process)]
+    try await attachment.socket.send(request.text())
+    if let status = try await attachment.receive() { return status }
+    return try await attachment.run(forwardsSignals: true)
   }
 
-  /// Prints what the daemon does until the cell exists, such as how much of an image has arrived.
-  private static func tellProgress(_ cell: String, _ client: APIClient) async throws {
-    var last = ""
-    while !Task.isCancelled {
-      try await Task.sleep(for: .milliseconds(700))
-      let status = try await client.call("GET", "/v1/cells/\(APIClient.segment(cell))")["status"]
-      guard status?["phase"] != "Running" else { return }
-      guard let message = status?["message"]?.stringValue, message != last else { continue }
-      Output.error(message)
-      last = message
+  /// Loads or fetches the image where that must happen before the cell is declared.
+  private static func image(_ arguments: ParsedArguments, _ client: APIClient) async throws -> JSON? {
+    let source = ImageSource(arguments.operand("IMAGE") ?? "")
+    if source.isPath { return try await source.load(nil, client) }
+    if arguments.value("pull") == "always" { return try await source.pull(client) }
+    guard arguments.flag("detach") || arguments.flag("publish-all") else { return nil }
+    do { return try await client.call("GET", "/v1/images/" + APIClient.segment(source.text)) } catch let error as APIError
+      where error.code == .notFound && arguments.value("pull") != "never"
+    {
+      return try await source.pull(client)
     }
   }
 
-  /// - Throws: ``APIError`` with the reason when the process cannot run.
-  private static func waitForStart(_ process: String, _ client: APIClient) async throws {
-    try await Waiting.poll(.now + .seconds(3600)) {
-      let status = try await client.call("GET", "/v1/processes/\(APIClient.segment(process))")["status"]
-      let phase = status?["phase"]?.stringValue ?? ""
-      if phase == "Failed", status?["startedAt"] == nil {
-        throw APIError(.failedPrecondition, "\(process): \(status?["message"]?.stringValue ?? phase)")
+  /// Returns when the process has been started. If it cannot be, nothing is left.
+  private static func declare(_ options: RunOptions, _ client: APIClient) async throws {
+    let (cell, process) = (options.name, options.name + "/main")
+    func resource(_ kind: String, _ name: String, _ spec: JSONObject) -> JSON {
+      ["kind": .string(kind), "metadata": ["name": .string(name)], "spec": .object(spec)]
+    }
+    // Until the process has started the cell must stay, so that a failure can be read.
+    var spec = options.cell
+    spec["autoRemove"] = nil
+    let path = "/v1/cells/" + APIClient.segment(cell)
+    _ = try await client.call("POST", "/v1/cells", body: resource("Cell", cell, spec))
+    do {
+      try await wait(path, for: "readyAt", client)
+      _ = try await client.call("POST", "/v1/processes", body: resource("Process", process, options.process))
+      try await wait("/v1/processes/" + APIClient.segment(process), for: "startedAt", client)
+      if spec != options.cell { _ = try await client.call("PUT", path, body: resource("Cell", cell, options.cell)) }
+    } catch {
+      // The first error is the one to tell.
+      _ = try? await client.call("DELETE", path)
+      try? await Waiting.poll(.now + .seconds(10)) { (try await client.call("GET", path).isNull, "") }
+      throw error
+    }
+  }
+
+  /// Waits until the status of a resource has a field, or says why it will not.
+  private static func wait(_ path: String, for field: String, _ client: APIClient) async throws {
+    try await Waiting.poll(.now + .seconds(300)) {
+      let status = try await client.call("GET", path)["status"] ?? [:]
+      let message = status["message"]?.stringValue ?? "it has not started"
+      if status[field] == nil, ["Failed", "BackOff", "Pending"].contains(status["phase"]?.stringValue) {
+        throw APIError(.failedPrecondition, message)
       }
-      return (["Running", "BackOff", "Completed", "Failed"].contains(phase), status?["message"]?.stringValue ?? phase)
+      return (status[field] != nil, message)
     }
   }
 }

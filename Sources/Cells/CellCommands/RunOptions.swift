@@ -3,149 +3,217 @@ import Client
 import Glibc
 import JSON
 import Model
+import System
 
-/// The resources that `aether run` declares, from options that people know from container engines.
+/// The specifications that `aether run` declares, from options that people know from container engines.
 struct RunOptions {
+  static let all: [Option] = [
+    .flag("interactive", nil, "The same as -i"), .flag("detach", "d", "Run in the background and print the cell's name"),
+    .flag("rm", nil, "Delete the cell when the command ends"), .value("name", nil, "NAME", "Name of the cell"),
+    .value("env-file", nil, "FILE", "Environment variables, one NAME=VALUE a line", isRepeatable: true, completion: .files),
+    .value("secret", nil, "NAME", "Files in /run/secrets/NAME; VARIABLE=NAME:KEY for a variable", isRepeatable: true),
+    .value("publish", "p", "HOSTPORT:PORT", "Publish a port on the node", isRepeatable: true),
+    .flag("publish-all", "P", "Publish the ports that the image names, with the same numbers"),
+    .value("volume", "v", "FOLDER:TARGET", "Mount a folder of the node; :ro for reading only", isRepeatable: true),
+    .value("tmpfs", nil, "TARGET[:SIZE]", "Mount an empty file system in memory", isRepeatable: true),
+    .value("memory", "m", "SIZE", "Maximum memory, such as 512m"),
+    .value("cpus", nil, "CORES", "Maximum CPU time in cores, such as 1.5"),
+    .value("pids-limit", nil, "COUNT", "Maximum number of processes"),
+    .value("entrypoint", nil, "PROGRAM", "Run this instead of the image's entry point"),
+    .value("hostname", nil, "NAME", "Hostname"), .flag("read-only", nil, "The root file system cannot be written"),
+    .value("network", nil, "NAME", "Private network that is shared with other cells; host; none"),
+    .value("egress", nil, "HOST", "Allow connections to this host, HOST:PORT, or all", isRepeatable: true),
+    .value("restart", nil, "POLICY", "With -d: when it ends", choices: restartPolicies.keys.sorted()),
+    .value("pull", nil, "WHEN", "Fetch the image from its registry", choices: ["missing", "always", "never"]),
+  ]
+
+  private static let restartPolicies = [
+    "no": "never", "never": "never", "on-failure": "onFailure", "onFailure": "onFailure", "always": "always",
+    "unless-stopped": "always",
+  ]
+
   private let arguments: ParsedArguments
   let name: String
+  private(set) var cell: JSONObject = [:]
+  private(set) var process: JSONObject = [:]
 
-  init(_ arguments: ParsedArguments, image: String) {
+  var hasInput: Bool { arguments.flag("stdin") || arguments.flag("interactive") }
+
+  init(_ arguments: ParsedArguments) throws {
     self.arguments = arguments
+    let image = arguments.operand("IMAGE") ?? ""
     name = arguments.value("name") ?? RunOptions.name(for: image)
+    guard ResourceName.isValid(name) else { throw refusal("name", name, ResourceName.accepted) }
+    if arguments.isGiven("restart"), !arguments.flag("detach") { throw UsageError("--restart needs -d", path: arguments.path) }
+    if arguments.flag("detach"), hasInput, !arguments.flag("tty") {
+      throw UsageError("-d has no standard input; -dit keeps a shell running", path: arguments.path)
+    }
+    setRoot(image, pulls: arguments.value("pull") != "never")
+    try readCell()
+    try readProcess()
   }
 
   /// The name of an image without its registry and tag, and a random number.
   private static func name(for image: String) -> String {
-    let leaf = (image.split(separator: "/").last ?? "run").prefix { $0 != ":" && $0 != "@" }
-    let plain = leaf.map { $0.isASCII && ($0.isLetter || $0.isNumber) ? $0 : "-" }
-    let trimmed = String(String(plain).prefix(40)).split(separator: "-").joined(separator: "-")
-    return (trimmed.isEmpty ? "run" : trimmed) + "-" + String(UInt32.random(in: 0x1000...0xFFFF), radix: 16)
+    let leaf = (image.split(separator: "/").last ?? "").prefix { !":@.".contains($0) }.prefix(40)
+    let words = leaf.split { !($0.isASCII && ($0.isLetter || $0.isNumber)) }
+    return (words.isEmpty ? "run" : words.joined(separator: "-")) + "-" + String(UInt32.random(in: 0x1000_0000 ... .max), radix: 16)
   }
 
-  func cell(image: String) throws -> JSON {
+  /// - Parameter image: as the daemon describes it.
+  mutating func use(_ image: JSON) throws {
+    // A registry could have something else under the name of an archive.
+    if ImageSource(arguments.operand("IMAGE") ?? "").isPath { setRoot(image["name"]?.stringValue ?? "", pulls: false) }
+    guard arguments.flag("publish-all") else { return }
+    let given = cell["ports"]?.arrayValue ?? []
+    let exposed = try (image["configuration"]?["ports"]?.arrayValue ?? []).flatMap { try ports($0.stringValue ?? "") }
+    cell["ports"] = .array(given + exposed.filter { port in !given.contains { $0["port"] == port["port"] } })
+  }
+
+  private mutating func setRoot(_ image: String, pulls: Bool) {
     var root: JSONObject = ["image": .string(image)]
-    if let pull = arguments.value("pull") { root["pull"] = .string(pull) }
+    if !pulls { root["pull"] = "never" }
     if arguments.flag("read-only") { root["mode"] = "readOnly" }
-    var spec: JSONObject = ["root": .object(root)]
-    var limits: JSONObject = [:]
-    for (option, field) in [("memory", "memory"), ("cpus", "cpu"), ("pids-limit", "processes")] {
-      guard let text = arguments.value(option) else { continue }
-      limits[field] = Int64(text).map { .integer($0) } ?? .string(option == "memory" ? RunOptions.size(text) : text)
-    }
-    if !limits.isEmpty { spec["limits"] = .object(limits) }
-    if let hostname = arguments.value("hostname") { spec["hostname"] = .string(hostname) }
-    let ports = try arguments.all("publish").map(port)
-    if !ports.isEmpty { spec["ports"] = .array(ports) }
-    let mounts = try arguments.all("volume").map(volume) + arguments.all("tmpfs").map(memory)
-    if !mounts.isEmpty { spec["mounts"] = .array(mounts) }
-    spec["network"] = try network()
-    return ["kind": "Cell", "metadata": ["name": .string(name)], "spec": .object(spec)]
+    cell["root"] = .object(root)
   }
 
-  /// The process of a detached run.
-  func process() throws -> JSON {
-    var spec: JSONObject = ["restart": ["policy": .string(arguments.value("restart") ?? "never")]]
+  private mutating func readCell() throws {
+    var limits: JSONObject = [:]
+    limits["memory"] = try arguments.value("memory").map { try size($0, option: "memory") }
+    limits["cpu"] = arguments.value("cpus").map { .string($0.hasPrefix(".") ? "0" + $0 : $0) }
+    limits["processes"] = arguments.value("pids-limit").map { Int64($0).map(JSON.integer) ?? .string($0) }
+    if !limits.isEmpty { cell["limits"] = .object(limits) }
+    cell["hostname"] = arguments.value("hostname").map { .string($0) }
+    if arguments.flag("rm") { cell["autoRemove"] = true }
+    let ports = try arguments.all("publish").flatMap(ports)
+    if !ports.isEmpty { cell["ports"] = .array(ports) }
+    var mounts = try arguments.all("volume").map(volume) + arguments.all("tmpfs").map(memory)
+    for secret in arguments.all("secret") where !secret.contains("=") {
+      mounts.append(["secret": .string(secret), "target": .string("/run/secrets/" + secret)])
+    }
+    // A mount must not hide those below it.
+    mounts.sort { $0["target"]?.stringValue ?? "" < $1["target"]?.stringValue ?? "" }
+    if !mounts.isEmpty { cell["mounts"] = .array(mounts) }
+    var network: JSONObject = [:]
+    switch arguments.value("network") {
+    case nil, "none": break
+    case "host": cell["namespaces"] = ["network": false]
+    case let name?: network["name"] = .string(name)
+    }
+    let destinations = arguments.all("egress")
+    if !destinations.isEmpty { network["egress"] = destinations == ["all"] ? "all" : .array(try destinations.map(destination)) }
+    if !network.isEmpty { cell["network"] = .object(network) }
+  }
+
+  private mutating func readProcess() throws {
     if let program = arguments.value("entrypoint") {
-      spec["command"] = .array(([program] + arguments.rest).map { .string($0) })
+      process["command"] = .array(((program.isEmpty ? [] : [program]) + arguments.rest).map { .string($0) })
     } else if !arguments.rest.isEmpty {
-      spec["args"] = .array(arguments.rest.map { .string($0) })
+      process["args"] = .array(arguments.rest.map { .string($0) })
     }
     var environment: JSONObject = [:]
-    for text in arguments.all("env") {
-      let (name, value) = try RunOptions.variable(text, arguments)
-      environment[name] = .string(value)
+    for text in try arguments.all("env-file").flatMap(lines) + arguments.all("env") {
+      if let (name, value) = try RunOptions.variable(text, arguments) { environment[name] = .string(value) }
     }
-    if !environment.isEmpty { spec["environment"] = .object(environment) }
-    if let directory = arguments.value("directory") { spec["directory"] = .string(directory) }
-    if let user = arguments.value("user") { spec["user"] = Int64(user).map { .integer($0) } ?? .string(user) }
-    return ["kind": "Process", "metadata": ["name": .string("\(name)/main")], "spec": .object(spec)]
+    for text in arguments.all("secret") where text.contains("=") {
+      let parts = text.split { $0 == "=" || $0 == ":" }.map(String.init)
+      guard parts.count == 3 else { throw refusal("secret", text, "NAME, or VARIABLE=NAME:KEY") }
+      environment[parts[0]] = ["secret": .string(parts[1]), "key": .string(parts[2])]
+    }
+    if !environment.isEmpty { process["environment"] = .object(environment) }
+    process["directory"] = arguments.value("workdir").map { .string($0) }
+    process["user"] = arguments.value("user").map { .string($0) }
+    guard arguments.flag("detach") else { return }
+    process["restart"] = ["policy": .string(RunOptions.restartPolicies[arguments.value("restart") ?? ""] ?? "never")]
+    if arguments.flag("tty") { process["tty"] = true }
   }
 
   // MARK: Single options
 
-  /// `NAME=VALUE`, or `NAME` with the value that it has here.
-  static func variable(_ text: String, _ arguments: ParsedArguments) throws(UsageError) -> (String, String) {
+  private func refusal(_ option: String, _ text: String, _ accepted: String) -> UsageError {
+    UsageError("--\(option) is \"\(text)\"; accepted: \(accepted)", path: arguments.path)
+  }
+
+  /// `NAME=VALUE`, or `NAME` with the value that it has here; `nil` if it has none.
+  static func variable(_ text: String, _ arguments: ParsedArguments) throws(UsageError) -> (String, String)? {
     let name = String(text.prefix { $0 != "=" })
-    guard !name.isEmpty else { throw UsageError("--env is \"\(text)\"; accepted: NAME=VALUE", path: arguments.path) }
-    if name.count < text.count { return (name, String(text.dropFirst(name.count + 1))) }
-    return (name, getenv(name).map { String(cString: $0) } ?? "")
-  }
-
-  /// Container engines write 512m for what is 512Mi here.
-  static func size(_ text: String) -> String {
-    let units: [Character: String] = ["k": "Ki", "m": "Mi", "g": "Gi", "b": ""]
-    guard let last = text.last, let unit = units[last], Int64(text.dropLast()) != nil else { return text }
-    return text.dropLast() + unit
-  }
-
-  /// `[ADDRESS:]HOSTPORT:PORT[/udp]`
-  func port(_ text: String) throws(UsageError) -> JSON {
-    let parts = text.split(separator: "/", omittingEmptySubsequences: false)
-    let numbers = parts[0].split(separator: ":", omittingEmptySubsequences: false)
-    guard parts.count <= 2, ["tcp", "udp"].contains(parts.count == 2 ? parts[1] : "tcp"), numbers.count >= 2,
-      let port = UInt16(numbers[numbers.count - 1]), let hostPort = UInt16(numbers[numbers.count - 2]), port > 0,
-      hostPort > 0
-    else {
-      throw UsageError(
-        "--publish is \"\(text)\"; accepted: HOSTPORT:PORT such as 8080:80, 0.0.0.0:8080:80 or 5353:53/udp",
-        path: arguments.path)
+    guard !name.isEmpty, !name.contains(where: \.isWhitespace) else {
+      throw UsageError("\"\(name)\" is not the name of a variable; accepted: NAME=VALUE", path: arguments.path)
     }
-    var json: JSONObject = ["port": .integer(Int64(port)), "hostPort": .integer(Int64(hostPort))]
-    if parts.count == 2, parts[1] == "udp" { json["protocol"] = "udp" }
+    if name.count < text.count { return (name, String(text.dropFirst(name.count + 1))) }
+    return getenv(name).map { (name, String(cString: $0)) }
+  }
+
+  /// Without comments. Quotes are part of a value, as for Docker.
+  private func lines(of file: String) throws -> [String] {
+    let bytes = try File.read(file, mustExist: true) ?? []
+    guard !bytes.contains(0), let text = String(validating: bytes, as: UTF8.self) else {
+      throw refusal("env-file", file, "a file in UTF-8")
+    }
+    return text.split { $0 == "\n" || $0 == "\r\n" || $0 == "\r" }.map { String($0.drop { $0.isWhitespace || $0 == "\u{FEFF}" }) }
+      .filter { !$0.isEmpty && !$0.hasPrefix("#") }
+  }
+
+  /// For container engines 512m, 512M and 512MB are all 512Mi.
+  private func size(_ text: String, option: String) throws(UsageError) -> JSON {
+    let number = text.prefix { $0.isNumber || $0 == "." }
+    let unit = text.dropFirst(number.count).lowercased()
+    let power = ["", "k", "m", "g", "t"].firstIndex { [$0, $0 + "b", $0 + "i", $0 + "ib"].contains(unit) }
+    guard let power, let value = Double(number), let bytes = Int64(exactly: (value * Double(1 << (10 * power))).rounded()) else {
+      throw refusal(option, text, "a size such as 512m or 1.5g")
+    }
+    return .integer(bytes)
+  }
+
+  /// `[[ADDRESS:]HOSTPORT:]PORT[/udp]`, also with ranges.
+  private func ports(_ text: String) throws(UsageError) -> [JSON] {
+    func range(_ text: Substring?) -> ClosedRange<UInt16>? {
+      let ends = (text ?? "").split(separator: "-", omittingEmptySubsequences: false).map { UInt16($0) ?? 0 }
+      return ends.count <= 2 && ends[0] > 0 && ends[0] <= ends[ends.count - 1] ? ends[0]...ends[ends.count - 1] : nil
+    }
+    let parts = text.lowercased().split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
+    let numbers = parts[0].split(separator: ":", omittingEmptySubsequences: false)
+    guard parts.count == 1 || ["tcp", "udp"].contains(parts[1]), let inside = range(numbers.last),
+      let outside = range(numbers.suffix(2).first), inside.count == outside.count
+    else { throw refusal("publish", text, "HOSTPORT:PORT such as 8080:80, 0.0.0.0:8080:80 or 5353:53/udp") }
     let address = numbers.dropLast(2).joined(separator: ":").filter { $0 != "[" && $0 != "]" }
-    if !address.isEmpty { json["hostAddress"] = .string(address) }
-    return .object(json)
+    return zip(inside, outside).map { port, hostPort in
+      var json: JSONObject = ["port": .integer(Int64(port)), "hostPort": .integer(Int64(hostPort))]
+      if parts.last == "udp" { json["protocol"] = "udp" }
+      if !address.isEmpty { json["hostAddress"] = .string(address) }
+      return .object(json)
+    }
   }
 
   /// `FOLDER:TARGET[:ro]`
-  func volume(_ text: String) throws -> JSON {
+  private func volume(_ text: String) throws -> JSON {
     let parts = text.split(separator: ":", omittingEmptySubsequences: false).map(String.init)
-    let accepted = "FOLDER:TARGET or FOLDER:TARGET:ro, such as ./data:/var/lib/data"
-    guard (2...3).contains(parts.count), parts[1].hasPrefix("/"), parts.count == 2 || ["ro", "rw"].contains(parts[2])
-    else { throw UsageError("--volume is \"\(text)\"; accepted: \(accepted)", path: arguments.path) }
-    guard parts[0].contains("/") || parts[0] == "." else {
-      throw UsageError(
-        "--volume is \"\(text)\": there are no named volumes; accepted: \(accepted)", path: arguments.path)
+    guard (2...3).contains(parts.count), parts[1].hasPrefix("/"), parts.count == 2 || ["ro", "rw"].contains(parts[2]),
+      parts[0].contains("/") || parts[0].hasPrefix(".")
+    else {
+      throw refusal("volume", text, "FOLDER:TARGET or FOLDER:TARGET:ro, such as ./data:/var/lib/data; there are no named volumes")
     }
+    // An absolute path may be one of another machine.
+    guard parts[0].hasPrefix("/") || Files.exists(parts[0]) else { throw refusal("volume", text, "a file or folder that exists") }
     return [
-      "source": .string(try RunOptions.absolute(parts[0])), "target": .string(parts[1]),
-      "mode": parts.last == "ro" && parts.count == 3 ? "readOnly" : "readWrite",
+      "source": .string(Files.resolved(parts[0])), "target": .string("/" + parts[1].split(separator: "/").joined(separator: "/")),
+      "mode": parts.last == "ro" ? "readOnly" : "readWrite", "keepOwners": true,
     ]
   }
 
-  /// Without `.` and `..`, which the daemon refuses.
-  private static func absolute(_ path: String) throws(APIError) -> String {
-    guard let real = realpath(path, nil) else { throw APIError(.invalid, "\(path): \(String(cString: strerror(errno)))") }
-    defer { free(real) }
-    return String(cString: real)
-  }
-
   /// `TARGET[:SIZE]`
-  func memory(_ text: String) throws(UsageError) -> JSON {
+  private func memory(_ text: String) throws(UsageError) -> JSON {
     let parts = text.split(separator: ":", maxSplits: 1).map(String.init)
-    guard let target = parts.first, target.hasPrefix("/") else {
-      throw UsageError("--tmpfs is \"\(text)\"; accepted: TARGET or TARGET:SIZE, such as /tmp:64m", path: arguments.path)
-    }
-    let size = parts.count > 1 ? parts[1].replacing("size=", with: "") : "64Mi"
-    return ["tmpfs": .string(RunOptions.size(size)), "target": .string(target)]
+    guard let target = parts.first, target.hasPrefix("/") else { throw refusal("tmpfs", text, "TARGET or TARGET:SIZE, such as /tmp:64m") }
+    return ["tmpfs": try size(parts.count > 1 ? parts[1].replacing("size=", with: "") : "64m", option: "tmpfs"), "target": .string(target)]
   }
 
-  private func network() throws -> JSON? {
-    let destinations = arguments.all("egress")
-    guard arguments.value("network") != nil || !destinations.isEmpty else { return nil }
-    var network: JSONObject = [:]
-    if let name = arguments.value("network") { network["name"] = .string(name) }
-    if destinations == ["all"] {
-      network["egress"] = "all"
-    } else if !destinations.isEmpty {
-      network["egress"] = .array(
-        destinations.map { text in
-          // HOST:PORT, but not an IPv6 address.
-          let parts = text.split(separator: ":")
-          guard parts.count == 2, let port = Int64(parts[1]) else { return ["to": .string(text)] }
-          return ["to": .string(String(parts[0])), "ports": [.integer(port)]]
-        })
-    }
-    return .object(network)
+  /// `HOST[:PORT]`
+  private func destination(_ text: String) throws(UsageError) -> JSON {
+    if text == "all" { throw refusal("egress", text, "all alone, or destinations") }
+    // More parts are an IPv6 address.
+    let parts = text.split(separator: ":", omittingEmptySubsequences: false)
+    guard parts.count == 2, let port = Int64(parts[1]) else { return ["to": .string(text)] }
+    return ["to": .string(String(parts[0])), "ports": [.integer(port)]]
   }
 }

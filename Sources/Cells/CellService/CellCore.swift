@@ -50,6 +50,7 @@ struct CellCore: WorkloadCore {
     let progress = decide(cell, view, &plan)
     if plan.command?.isRemoval == true { isExpected = false }
     problem = hosting == .notYet && progress.phase == "Failed" ? progress.message : ""
+    plan.wantsDeletion = declared.spec?.removesItself == true && !view.children.isEmpty && view.children.allSatisfy(\.hasEnded)
     plan.status = status(progress, cell, view)
     return plan
   }

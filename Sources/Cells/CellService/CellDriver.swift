@@ -32,10 +32,14 @@ public struct CellDriver: Driver {
       case .createCell(let id, let key, let parent, let spec):
         var cell = try configuration(id, key, spec)
         cell.ancestors = parent.map { [$0] } ?? []
-        do throws(NodeFailure) { try await supplies.supply(&cell, spec, owner: key.owner) } catch {
+        let secrets: [SecretFiles]
+        do throws(NodeFailure) {
+          secrets = try await supplies.files(spec.mounts, owner: key.owner)
+          try await supplies.supply(&cell, spec)
+        } catch {
           return .failure(error)
         }
-        do throws(NodeError) { return .success(observation(try await node.createCell(cell))) } catch {
+        do throws(NodeError) { return .success(observation(try await node.createCell(cell, secrets: secrets))) } catch {
           if error != .cellExists(id) { supplies.release(id) }
           throw error
         }
@@ -60,8 +64,9 @@ public struct CellDriver: Driver {
         }
         return .success(observation(try await node.startProcess(cell: cell, process), cell))
       case .stopProcess(let id, let cell, let rule):
+        let ofImage = rule.prefersImageSignal ? try await node.defaults(cell: cell).stopSignal : nil
         _ = try await node.stopProcess(
-          cell: cell, process: id, signal: PosixSignal(rawValue: rule.signal), grace: rule.gracePeriod)
+          cell: cell, process: id, signal: ofImage ?? PosixSignal(rawValue: rule.signal), grace: rule.gracePeriod)
         return .success(await present(id, cell))
       case .removeProcess(let id, let cell):
         try await node.removeProcess(cell: cell, process: id)
@@ -151,9 +156,13 @@ public struct CellDriver: Driver {
     var stats = try? await node.stats(cell: workload)
     if stats == nil, let host { stats = try? await node.stats(cell: host, process: workload) }
     guard let stats else { return nil }
-    return WorkloadUsage(
+    var usage = WorkloadUsage(
       cpuNanoseconds: stats.cpuNanoseconds, memoryBytes: stats.memoryBytes ?? 0,
       taskCount: Int(clamping: stats.tasks ?? 0))
+    for (name, pressure) in [("cpu", stats.cpuPressure), ("memory", stats.memoryPressure), ("io", stats.ioPressure)] {
+      usage.pressure[name] = pressure.map { .number($0.someAverage10) }
+    }
+    return usage
   }
 
   public func liveStatus(of workloads: [WorkloadID]) async -> [WorkloadID: JSONObject] {
@@ -163,10 +172,7 @@ public struct CellDriver: Driver {
   // MARK: Observations
 
   private func present(_ process: WorkloadID, _ cell: WorkloadID) async -> ProcessObservation? {
-    guard let status = try? await node.status(cell: cell),
-      let found = status.processes.first(where: { $0.configuration.id == process })
-    else { return nil }
-    return observation(found, cell)
+    (try? await node.status(cell: cell, process: process)).flatMap { observation($0, cell) }
   }
 
   private func observation(_ status: CellStatus) -> CellObservation {

@@ -1,4 +1,5 @@
 import Control
+import Images
 import JSON
 import Model
 
@@ -53,6 +54,17 @@ enum CellKind {
     if root?["image"] != nil, !spec.namespaces.mount {
       throw .invalid("spec.root.image", "needs spec.namespaces.mount")
     }
+    if case .image(let name, _) = spec.root {
+      if !name.trimmingPrefix("sha256:").allSatisfy(\.isHexDigit) {
+        do { _ = try ImageReference(name) } catch { throw .invalid("spec.root.image", "cannot be used: \(error.message)") }
+      }
+      if spec.rootMode == .readWrite {
+        throw .invalid("spec.root.mode", "is readWrite, but images do not change", accepted: "overlay, readOnly")
+      }
+    }
+    if spec.hasDaemon, spec.root != .path("/") || spec.rootMode != .readOnly || !spec.namespaces.mount || !spec.namespaces.user {
+      throw .invalid("spec.daemon", "needs the default spec.root, spec.namespaces.mount and spec.namespaces.user")
+    }
     let ports = spec.publishedPorts
     for (index, port) in ports.enumerated() {
       if let first = ports[..<index].firstIndex(where: { $0.host.overlaps(port.host) }) {
@@ -78,8 +90,8 @@ enum CellKind {
       throw .invalid(
         "spec.network", "needs spec.namespaces.network", accepted: "no network: this cell uses the network of the node")
     }
-    if resource.spec["hostname"] != nil, !spec.namespaces.uts {
-      throw .invalid("spec.hostname", "needs spec.namespaces.uts")
+    for field in ["hostname", "domainname"] where resource.spec[field] != nil && !spec.namespaces.uts {
+      throw .invalid("spec.\(field)", "needs spec.namespaces.uts")
     }
     if !spec.mounts.isEmpty, !spec.namespaces.mount {
       throw .invalid("spec.mounts", "needs spec.namespaces.mount")

@@ -66,7 +66,6 @@ public struct CellLimits: Sendable, Equatable {
     if cpuMillicores != nil, cpuQuota != nil || cpuPeriod != nil {
       throw .invalid("\(path).cpuQuota", "cannot be combined with \(path).cpu", accepted: "one of them")
     }
-    if cpuPeriod != nil, cpuQuota == nil { throw .invalid("\(path).cpuPeriod", "needs \(path).cpuQuota") }
     for (name, list) in [("cpus", cpus), ("memoryNodes", memoryNodes)] where list.map(CgroupLimits.isNumberList) == false {
       throw .invalid("\(path).\(name)", "is \"\(list?.prefix(80) ?? "")\"", accepted: "numbers and ranges such as 0-3,6")
     }
@@ -86,10 +85,8 @@ public struct CellLimits: Sendable, Equatable {
     var limits = CgroupLimits(
       cpuMillicores: cpuMillicores, cpuWeight: cpuWeight, memoryBytes: memoryBytes, swapBytes: swapBytes,
       processCount: processCount)
-    if let cpuQuota {
-      limits.cpuQuotaMicroseconds = UInt64(cpuQuota)
-      limits.cpuPeriodMicroseconds = UInt64(cpuPeriod ?? 100_000)
-    }
+    if let cpuQuota { limits.cpuQuotaMicroseconds = UInt64(cpuQuota) }
+    if let cpuPeriod { limits.cpuPeriodMicroseconds = UInt64(cpuPeriod) }
     limits.cpus = cpus
     limits.memoryNodes = memoryNodes
     limits.memoryHigh = memoryHigh.map { UInt64($0) }

@@ -10,11 +10,14 @@ extension CellKind {
     for member in spec["namespaces"]?.objectValue?.members ?? [] where member.value == false {
       requests.append(.init("spec.namespaces.\(member.name)", .namespace(member.name)))
     }
+    if spec["daemon"] == true { requests.append(.init("spec.daemon", .unconfined)) }
     let root = spec["root"]
     if let path = root?["path"]?.stringValue, path != "/" {
       // With its own root, the cell's user 0 owns what the node's root owns.
       requests.append(.init("spec.root.path", .path(path, isModest: false)))
-    } else if root?["mode"] == "overlay" {
+    } else if root?["mode"] == "readWrite" {
+      requests.append(.init("spec.root.mode", .path("/", isModest: false)))
+    } else if root?["mode"] == "overlay", root?["image"] == nil {
       requests.append(.init("spec.root.mode", .overlay))
     }
     for (index, mount) in (spec["mounts"]?.arrayValue ?? []).enumerated() {

@@ -7,19 +7,23 @@ import Node
 /// API routes of cells and processes beyond their resources.
 struct CellRoutes: Sendable {
   let gateway: Gateway
-  let node: NodeRuntime
+  let driver: CellDriver
+
+  var node: NodeRuntime { driver.node }
 
   var all: [Route] {
     [
       Route(.get, "/v1/processes/{name}/logs", logs),
       Route(.get, "/v1/cells/{name}/exec", exec),
+      Route(.get, "/v1/runs", run),
+      Route(.get, "/v1/events", events),
     ]
   }
 }
 
 extension APIError {
   /// Converts an error of the node to an API error.
-  init(node error: NodeError) {
+  public init(node error: NodeError) {
     let code: APIError.Code =
       switch error {
       case .invalid: .invalid

@@ -7,6 +7,7 @@ import Images
 import JSON
 import Logging
 import Model
+import Net
 import Node
 import Secrets
 import Store
@@ -32,15 +33,14 @@ public struct CellService: Service {
   }
 
   public let node: NodeRuntime
-  private let supplies: CellSupplies
+  private var supplies: CellSupplies
   private let store: ResourceStore
 
   public init(_ settings: Settings, _ context: ServiceContext) async throws {
     store = context.store
     node = try await NodeRuntime.start(CellService.options(settings, context.folders))
-    supplies = CellSupplies(
-      images: context.services.lazy.compactMap { $0 as? any ImageProvider }.first,
-      secrets: context.services.lazy.compactMap { $0 as? any SecretSource }.first)
+    supplies = CellSupplies(images: context.service((any ImageProvider).self), secrets: context.service((any SecretSource).self))
+    supplies.tenants = context.certificates.map { TenantDaemons(directory: context.folders.runtime + "/tenants", certificates: $0) }
     supplies.keepOnly(Set(await node.list().map(\.configuration.id)))
     let adoption = node.adoption
     Logger("aetherd").info(
@@ -52,7 +52,13 @@ public struct CellService: Service {
   }
 
   public var driver: (any Driver)? { CellDriver(node, supplies) }
-  public func routes(_ gateway: Gateway) -> [Route] { CellRoutes(gateway: gateway, node: node).all }
+  public func routes(_ gateway: Gateway) -> [Route] { CellRoutes(gateway: gateway, driver: CellDriver(node, supplies)).all }
+
+  public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
+    try await CellRoutes(gateway: gateway, driver: CellDriver(node, supplies)).finishInterruptedRuns()
+    let renewal = Task { await supplies.tenants?.keepValid() }
+    return { renewal.cancel() }
+  }
 
   public func stop(endsWork: Bool) async {
     if endsWork {

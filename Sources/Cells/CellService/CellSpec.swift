@@ -22,7 +22,7 @@ public struct CellSpec: WorkloadSpec, Equatable {
     case image(String, pull: PullPolicy)
   }
 
-  public enum RootMode: String, Sendable { case readOnly, overlay }
+  public enum RootMode: String, Sendable { case readOnly, overlay, readWrite }
 
   public struct Mount: Sendable, Equatable {
     public enum Source: Sendable, Equatable {
@@ -55,11 +55,17 @@ public struct CellSpec: WorkloadSpec, Equatable {
   public var mounts: [Mount]
   /// `nil`: the last component of the name.
   public var hostname: String?
+  public var domainname: String?
+  /// Its entry point is a daemon of its own.
+  public var hasDaemon: Bool
+  /// It is deleted when its processes have ended.
+  public var removesItself: Bool
+  public var services: [ServiceSpec]
   public var ports: [Port]
   /// `nil`: loopback only.
   public var network: CellNetworkSpec?
   public var isPaused: Bool
-  /// Identifies the fields that only a new cell can apply: `namespaces`, `root`, `mounts`, `hostname`.
+  /// Identifies the fields that only a new cell can apply, such as `namespaces`, `root` and `mounts`.
   public var fingerprint: Fingerprint
   /// What `fingerprint` was when `namespaces.user` was false by default. A cell created then keeps running; only a new
   /// one gets the stricter isolation. `nil`: the specification sets the field explicitly.
@@ -97,6 +103,10 @@ public struct CellSpec: WorkloadSpec, Equatable {
         keepsOwners: mount.flag("keepOwners"))
     }
     hostname = spec["hostname"]?.stringValue
+    domainname = spec["domainname"]?.stringValue
+    hasDaemon = spec.flag("daemon") ?? false
+    removesItself = spec.flag("autoRemove") ?? false
+    services = try ServiceSpec.list(spec["services"], path: "spec.services")
     ports = (spec["ports"]?.arrayValue ?? []).map { port in
       Port(
         port: UInt16(clamping: port["port"]?.integerValue ?? 0),
@@ -106,9 +116,10 @@ public struct CellSpec: WorkloadSpec, Equatable {
     }
     network = try spec["network"].map { json throws(APIError) in try CellNetworkSpec(json, path: "spec.network") }
     isPaused = spec.flag("paused") ?? false
-    fingerprint = Fingerprint(spec.members("namespaces", "root", "mounts", "hostname"))
+    let fixed = spec.members("namespaces", "root", "mounts", "hostname", "domainname", "daemon")
+    fingerprint = Fingerprint(fixed)
     if json["namespaces"]?["user"] == nil {
-      var earlier = spec.members("namespaces", "root", "mounts", "hostname").objectValue ?? [:]
+      var earlier = fixed.objectValue ?? [:]
       var namespaces = earlier["namespaces"]?.objectValue ?? [:]
       namespaces["user"] = false
       earlier["namespaces"] = .object(namespaces)

@@ -7,10 +7,11 @@ import Node
 import Secrets
 import Synchronization
 
-/// What cells and processes get from other systems: images and secrets.
+/// What cells and processes get from other systems: images, secrets and identities.
 public struct CellSupplies: Sendable {
   private let images: (any ImageProvider)?
   private let secrets: (any SecretSource)?
+  var tenants: TenantDaemons?
   /// Images that cells wait for.
   private let awaited = Awaited()
 
@@ -23,13 +24,23 @@ public struct CellSupplies: Sendable {
     self.secrets = secrets
   }
 
-  /// Fills in the root of an image and files with secrets.
-  func supply(_ cell: inout CellConfiguration, _ spec: CellSpec, owner: String) async throws(NodeFailure) {
-    for mount in spec.mounts {
+  /// The values of secrets that are mounted.
+  func files(_ mounts: [CellSpec.Mount], owner: String) async throws(NodeFailure) -> [SecretFiles] {
+    var files: [SecretFiles] = []
+    for mount in mounts {
       guard case .secret(let name) = mount.source else { continue }
       let values = try await values(of: name, owner: owner)
-      cell.secrets.append(SecretFiles(target: mount.target, files: values.mapValues { $0.exposed() }))
+      files.append(SecretFiles(target: mount.target, files: values.mapValues { $0.exposed() }))
     }
+    return files
+  }
+
+  /// Fills in what an image or a daemon of its own gives a cell.
+  func supply(_ cell: inout CellConfiguration, _ spec: CellSpec) async throws(NodeFailure) {
+    if spec.hasDaemon {
+      do { try tenants?.supply(&cell) } catch { throw NodeFailure(.node, code: "NoIdentity", message: "spec.daemon: \(error)") }
+    }
+    let owner = cell.owner
     guard case .image(let name, let pull) = spec.root else { return }
     guard let images else { throw NodeFailure(.node, code: "NoImages", message: "this daemon has no images") }
     let id = cell.id
@@ -40,6 +51,7 @@ public struct CellSupplies: Sendable {
       try images.hold(image, by: id)
       cell.root.layers = image.layers
       cell.root.isImage = true
+      if spec.rootMode == .overlay { cell.root.mode = .overlay(upper: try images.snapshot(for: id)) }
       cell.defaults = ProcessDefaults(image.configuration)
     } catch {
       throw NodeFailure(.node, code: "ImageUnavailable", message: "\(name): \(error)")
@@ -55,7 +67,12 @@ public struct CellSupplies: Sendable {
       guard let value = try await values(of: reference.secret, owner: owner)[reference.key] else {
         throw NodeFailure(.node, code: "NoSecret", message: "secret \(reference.secret) has no value \(reference.key)")
       }
-      variables[name] = String(decoding: value.exposed(), as: UTF8.self)
+      guard let text = String(validating: value.exposed(), as: UTF8.self), !text.utf8.contains(0) else {
+        throw NodeFailure(
+          .node, code: "NoSecret",
+          message: "\(reference.key) of secret \(reference.secret) is not text, which a variable needs; mount the secret")
+      }
+      variables[name] = text
     }
     return variables
   }
@@ -79,11 +96,14 @@ public struct CellSupplies: Sendable {
     return messages
   }
 
-  func release(_ cell: WorkloadID) { images?.release(cell) }
+  func release(_ cell: WorkloadID) {
+    images?.release(cell)
+    tenants?.release(cell)
+  }
 
-  /// Releases the images of cells that no longer exist.
+  /// Releases what cells had that no longer exist.
   func keepOnly(_ cells: Set<WorkloadID>) {
-    for holder in images?.holders ?? [] where !cells.contains(holder) { images?.release(holder) }
+    for cell in (images?.holders ?? []).union(tenants?.cells ?? []).subtracting(cells) { release(cell) }
   }
 }
 
@@ -94,9 +114,11 @@ extension ProcessDefaults {
     arguments = image.command
     for variable in image.environment {
       let name = variable.prefix { $0 != "=" }
+      if name.isEmpty { continue }
       environment[String(name)] = String(variable.dropFirst(name.count + 1))
     }
-    directory = image.directory.isEmpty ? nil : image.directory
+    directory = image.directory.isEmpty ? nil : (image.directory.hasPrefix("/") ? "" : "/") + image.directory
+    directories = (directory.map { [$0] } ?? []) + image.volumes.filter { $0.hasPrefix("/") }
     user = image.user.isEmpty ? nil : image.user
     stopSignal = image.stopSignal.flatMap { text in
       (SignalName.number(text.hasPrefix("SIG") ? text : "SIG" + text) ?? Int32(text)).map { PosixSignal(rawValue: $0) }

@@ -49,7 +49,7 @@ extension CellRoutes {
       try await withThrowingTaskGroup(of: Void.self) { group in
         if follow {
           group.addTask { [self] in
-            try await waitForEnd(of: process)
+            try await gateway.store.wait(for: process) { $0.hasEnded }
             await lines.finish()
           }
         }
@@ -64,27 +64,7 @@ extension CellRoutes {
     return HTTPResponse(status: .ok, headers: headers, body: body)
   }
 
-  /// Returns when a process has ended and will not be restarted, or when it is deleted.
-  private func waitForEnd(of process: Resource) async throws {
-    let filter = ChangeFilter(kind: process.kind, owner: process.metadata.owner, name: process.metadata.name)
-    while true {
-      let revision = gateway.store.revision
-      guard let now = try await gateway.present(process.key), now.metadata.uid == process.metadata.uid, !now.hasEnded
-      else {
-        return
-      }
-      do {
-        for try await change in try gateway.store.changes(since: revision, filter: filter) {
-          if change.type == .deleted || change.resource.hasEnded { return }
-        }
-      } catch {
-        // The revision is older than the change history: read the process again.
-        guard case .compacted = error else { throw error }
-      }
-      try Task.checkCancellation()
-    }
   }
-}
 
 extension Resource {
   /// Whether the process has ended and will not run again as it is declared now.

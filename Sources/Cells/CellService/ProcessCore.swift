@@ -10,6 +10,7 @@ struct ProcessCore: WorkloadCore {
   private var declared: Declared<ProcessSpec>
   private var history: ProcessHistory
   private var isRunning = false
+  private var hasEnded = false
 
   init(resource: Resource) {
     declared = Declared(resource)
@@ -26,7 +27,7 @@ struct ProcessCore: WorkloadCore {
 
   var summary: WorkloadSummary {
     WorkloadSummary(
-      workload: declared.workload, isDeleting: declared.isDeleting, hosting: .ready, isRunning: isRunning,
+      workload: declared.workload, isDeleting: declared.isDeleting, hosting: .ready, isRunning: isRunning, hasEnded: hasEnded,
       restarts: history.restarts, memoryLimit: declared.spec?.limits.memoryBytes)
   }
 
@@ -39,6 +40,8 @@ struct ProcessCore: WorkloadCore {
     var plan = Plan()
     let progress = decide(process, view, &plan)
     isRunning = process?.isRunning ?? false
+    // Only when it is stored, so that watchers see how it ended.
+    hasEnded = ["Completed", "Failed"].contains(progress.phase) && view.resource.phase == progress.phase
     history.isStopping = false
     switch (view.inFlight ?? plan.command) as? CellCommand {
     case .stopProcess: history.isStopping = true

@@ -50,7 +50,7 @@ enum ProcessKind {
     if spec.userName != nil, spec.group != nil {
       throw .invalid("spec.group", "cannot be combined with a name in spec.user", accepted: "user: USER:GROUP")
     }
-    for name in (spec.environment.keys + spec.secrets.keys).sorted() where name.isEmpty || name.contains("=") {
+    for name in (Array(spec.environment.keys) + spec.secrets.keys).sorted() where name.isEmpty || name.contains("=") {
       throw .invalid("spec.environment", "has the invalid name \"\(name.prefix(80))\"", accepted: "a name without =")
     }
     for (index, name) in spec.capabilities.enumerated() where !LinuxCapability.names.contains(name) {

@@ -7,6 +7,8 @@ import Node
 public struct StopRule: Sendable, Equatable {
   public var signal: Int32
   public var gracePeriod: Duration
+  /// No signal was declared, so that of the cell's image comes before `signal`.
+  var prefersImageSignal = false
 
   public init(signal: Int32 = StopRule.terminate, gracePeriod: Duration = .seconds(5)) {
     self.signal = signal
@@ -91,7 +93,7 @@ public struct ProcessSpec: WorkloadSpec, Equatable {
     if json["user"] == nil { inherited.insert(.user) }
     if json["stop"]?["signal"] == nil { inherited.insert(.stopSignal) }
     if json["capabilities"] == nil { inherited.insert(.capabilities) }
-    // They were part of the schema, and so of the fingerprints of running processes.
+    // These defaults were part of the schema, and so of the fingerprints of running processes.
     spec = spec.completed(["directory": "/", "user": 0])
     (environment, secrets) = ([:], [:])
     for member in spec["environment"]?.objectValue?.members ?? [] {
@@ -124,6 +126,7 @@ public struct ProcessSpec: WorkloadSpec, Equatable {
     self.stop = StopRule(
       signal: stop?["signal"]?.stringValue.flatMap { SignalName.number($0) } ?? StopRule.terminate,
       gracePeriod: .milliseconds(stop?.quantity("gracePeriod", .duration) ?? 5000))
+    self.stop.prefersImageSignal = inherited.contains(.stopSignal)
     restart = RestartRule(spec["restart"], policy: .always)
     var identity = spec.objectValue ?? [:]
     identity["restart"] = nil

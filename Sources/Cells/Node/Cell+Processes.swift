@@ -1,6 +1,7 @@
 import System
 import CLinux
 import Glibc
+import KernelEvents
 import Linux
 import Net
 
@@ -24,6 +25,7 @@ extension Cell {
       if let input = old.input { close(input) }
     }
     var process = Process(configuration: configuration)
+    process.configuration.secrets = [:]
     process.isTethered = isTethered
     processes[configuration.id] = process
     // Kept in a local variable: the table's entry may be replaced during the await.
@@ -32,6 +34,7 @@ extension Cell {
       if let groups = context.groups {
         made = try await makeGroup(configuration, groups)
         processes[configuration.id]?.group = made
+        context.processEvents.register(made, of: configuration, in: self.configuration)
         try allowStart(in: made)
       } else if !configuration.limits.isEmpty {
         throw NodeError.unavailable(feature: "limits", reason: context.groupsReason)
@@ -178,7 +181,7 @@ extension Cell {
     // For root the permitted set survives an exec; for other users capabilities have to be ambient.
     message.field(
       AI_TAG_CAPABILITIES, numbers: configuration.capabilities.rawValue,
-      configuration.user == 0 && configuration.userName == nil ? 0 : configuration.capabilities.rawValue)
+      (configuration.user == 0 && configuration.userName == nil) || configuration.areCapabilitiesForRoot ? 0 : configuration.capabilities.rawValue)
     for limit in configuration.resourceLimits {
       message.field(AI_TAG_RLIMIT, numbers: limit.resource.rawValue, Int32(0), limit.soft, limit.hard)
     }
@@ -201,9 +204,15 @@ extension Cell {
     let running = ProcessState.running(pid: pid, startedAt: state.started_ns)
     processes[process]?.state = running
     processes[process]?.input = input
+    processes[process]?.innerPid = Int32(clamping: state.pid)
+    report(.executed, of: process)
     if processes[process]?.isTethered == false {
       context.events.send(.process(cell: id, process: process, running))
     }
+  }
+
+  private func report(_ kind: KernelEvent.Kind, of process: String) {
+    if let process = processes[process] { context.processEvents.report(kind, of: process, in: configuration) }
   }
 
   func outputDropped(_ process: String, _ state: ai_state) {
@@ -284,6 +293,7 @@ extension Cell {
     let state = ProcessState.exited(reason, startedAt: start, at: time)
     processes[process]?.state = state
     processes[process]?.waiters = []
+    for kind in reason.events { report(kind, of: process) }
     if known.configuration.terminal == nil, let input = known.input {
       close(input)
       processes[process]?.input = nil

@@ -7,14 +7,10 @@ import Net
 /// Creating, adopting and removing a cell.
 extension Cell {
   /// Creates the cell. When it throws, nothing of it is left.
-  func start() async throws(NodeError) {
+  func start(secrets: [SecretFiles]) async throws(NodeError) {
     let hadState = Files.isDirectory(context.directories.cell(id))
-    defer {
-      for file in secretFiles { close(file) }
-      secretFiles = []
-    }
     do throws(NodeError) {
-      try launch()
+      try launch(secrets)
       try persist()
       if let error = await untilReady() { throw error }
       do { try group?.allowChildren() } catch { throw NodeError(error, step: "create cell") }
@@ -28,7 +24,7 @@ extension Cell {
     }
   }
 
-  private func launch() throws(NodeError) {
+  private func launch(_ secrets: [SecretFiles]) throws(NodeError) {
     let directories = context.directories
     do {
       try prepareDirectories()
@@ -59,10 +55,16 @@ extension Cell {
         roles.append(AI_FD_OOM)
       }
       defer { if oom >= 0 { close(oom) } }
+      let contents = secrets.isEmpty ? -1 : try FileDescriptor.sealed(secrets.flatMap(\.bytes), name: "secrets").release()
+      defer { if contents >= 0 { close(contents) } }
+      if contents >= 0 {
+        descriptors.append(contents)
+        roles.append(AI_FD_SECRETS)
+      }
       let (ours, theirs) = try MessageSocket.pair()
       defer { close(theirs) }
       try openLink(ours)
-      let message = try setup(roles: roles)
+      let message = try setup(roles: roles, secrets: secrets)
       if message.isTooLong {
         throw NodeError.invalid(field: "mounts", message: "their paths exceed a total of \(AI_MESSAGE_MAX) bytes")
       }
@@ -110,7 +112,7 @@ extension Cell {
     return hasUsers ? configuration.namespaces.intersection([.user, .network, .ipc, .uts]) : []
   }
 
-  private func setup(roles: [ai_fd_role]) throws(SystemError) -> InitRequest {
+  private func setup(roles: [ai_fd_role], secrets: [SecretFiles]) throws(SystemError) -> InitRequest {
     let namespaces = configuration.namespaces
     var flags: UInt32 = 0
     if hasUsers { flags |= (isTwoStage ? AI_CELL_TWO_STAGES : AI_CELL_USER_NAMESPACE).rawValue }
@@ -132,6 +134,7 @@ extension Cell {
     }
     if namespaces.contains(.uts) {
       message.field(AI_TAG_HOSTNAME, configuration.effectiveHostname)
+      if let name = configuration.domainname { message.field(AI_TAG_DOMAINNAME, name) }
     }
     if namespaces.contains(.mount) {
       let run = context.directories.runCell(id)
@@ -145,26 +148,9 @@ extension Cell {
       try Files.makeDirectory(run + "/root", mode: 0o700)
       message.field(AI_TAG_STAGE, run + "/root")
       for step in plan.steps(configuration) { message.mount(step) }
-      for secret in configuration.secrets { for step in try steps(secret) { message.mount(step) } }
+      for step in secrets.flatMap(\.steps) { message.mount(step) }
     }
     return message
-  }
-
-  /// A file system in memory with the files, which is then made read-only.
-  private func steps(_ secret: SecretFiles) throws(SystemError) -> [MountStep] {
-    let size = secret.files.values.reduce(64 << 10) { $0 + ($1.count + 4095) & ~4095 }
-    var steps = [
-      MountStep(
-        AI_MOUNT_FILE_SYSTEM, [.noSetUser, .noDevices, .noExecute, .create], source: "tmpfs", target: secret.target,
-        options: "mode=755,size=\(size)")
-    ]
-    for (name, bytes) in secret.files.sorted(by: { $0.key < $1.key }) {
-      let file = try FileDescriptor.sealed(bytes, name: "secret").release()
-      secretFiles.append(file)
-      steps.append(
-        MountStep(AI_MOUNT_COPY, .create, source: "/proc/\(getpid())/fd/\(file)", target: "\(secret.target)/\(name)"))
-    }
-    return steps + [MountStep(AI_MOUNT_READ_ONLY, target: secret.target)]
   }
 
   /// Returns nil when the cell is ready, otherwise the reason why it is not.
@@ -223,6 +209,7 @@ extension Cell {
         continue
       }
       processes[found.id] = Process(configuration: found, group: context.groups?.find("\(configuration.groupPath)/\(found.id)"))
+      context.processEvents.register(processes[found.id]?.group, of: found, in: configuration)
     }
   }
 
@@ -269,6 +256,7 @@ extension Cell {
       return
     }
     processes[process]?.logBytesDropped = state.log_dropped
+    processes[process]?.innerPid = Int32(clamping: state.pid)
     if state.exited_ns != 0 {
       if known.state.isRunning { processExited(process, state) }
       return

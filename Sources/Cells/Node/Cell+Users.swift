@@ -41,7 +41,7 @@ extension Cell {
         message: "accepted is 0 to \(last); a cell with namespaces.user: false accepts every id of the node")
     }
     let network = process.capabilities.intersection([.netBindService, .netAdmin, .netRaw])
-    if !network.isEmpty, !configuration.namespaces.contains(.network) {
+    if !network.isEmpty, !process.areCapabilitiesForRoot, !configuration.namespaces.contains(.network) {
       throw .invalid(
         field: "capabilities",
         message: "\(network.memberNames.joined(separator: ", ")) in the node's own network needs a cell with "

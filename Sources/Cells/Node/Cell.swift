@@ -9,7 +9,7 @@ import Net
 actor Cell {
   nonisolated let loop: EventLoop
   nonisolated let portLoop: EventLoop
-  /// The configuration it was created with; later changes are in `limits`, `ports` and `labels`.
+  /// The configuration it was created with, without secrets; later changes are in `limits`, `ports` and `labels`.
   nonisolated let configuration: CellConfiguration
   nonisolated let context: NodeContext
 
@@ -21,6 +21,7 @@ actor Cell {
     var state: ProcessState = .starting { didSet { if let pid = state.pid { self.pid = pid } } }
     /// Of the last run.
     var pid: Int32 = 0
+    var innerPid: Int32 = 0
     var group: Cgroup?
     var usage: ProcessUsage?
     var logBytesDropped: UInt64 = 0
@@ -51,8 +52,6 @@ actor Cell {
   var endWaiters: [CheckedContinuation<Void, Never>] = []
   var readyWaiter: CheckedContinuation<NodeError?, Never>?
   var startOutcome: NodeError??
-  /// Files in memory that the supervisor copies while it sets up the root.
-  var secretFiles: [Int32] = []
   var processes: [String: Process] = [:]
   var isPaused = false
   var proxies: [PortProxy] = []
@@ -232,8 +231,10 @@ actor Cell {
     guard life == .running else { throw .notRunning(id) }
     var refusal: NodeError?
     if wanted != limits {
-      guard let group else { throw .unavailable(feature: "limits", reason: context.groupsReason) }
+      guard var group else { throw .unavailable(feature: "limits", reason: context.groupsReason) }
       do {
+        group = try group.extended(to: wanted.controllers)
+        self.group = group
         try group.update(wanted.replacing(limits))
         limits = wanted
       } catch {
@@ -264,7 +265,7 @@ actor Cell {
 
   private func status(of process: Process) -> ProcessStatus {
     ProcessStatus(
-      configuration: process.configuration, state: process.state, pid: process.pid, usage: process.usage,
+      configuration: process.configuration, state: process.state, pid: process.pid, innerPid: process.innerPid, usage: process.usage,
       logBytesDropped: process.logBytesDropped)
   }
 

@@ -18,8 +18,13 @@ public struct CellConfiguration: Sendable, Equatable {
   public var root: RootFileSystem
   /// Mounted into the root, in this order.
   public var mounts: [Mount]
-  /// Directories of files that exist in memory only; not stored.
-  public var secrets: [SecretFiles] = []
+  /// Mounted before `mounts`. The daemon has chosen them, so they may lie in its own directories; not stored.
+  public var provided: [Mount] = []
+  /// Whether processes can create cells of their own. Nothing in /proc and /sys is masked then, since the kernel would
+  /// refuse to mount them again; not stored.
+  public var allowsNesting = false
+  /// The NIS domain name; nil: that of the node. Not stored.
+  public var domainname: String?
   /// nil: the id, truncated to 64 bytes.
   public var hostname: String?
   public var ports: [PublishedPort]
@@ -61,6 +66,8 @@ public struct ProcessDefaults: Sendable, Equatable {
   public var arguments: [String] = []
   public var environment: [String: String] = [:]
   public var directory: String?
+  /// Directories that are created if the root lacks them; not stored.
+  public var directories: [String] = []
   /// `USER` or `USER:GROUP`, each a name or a number.
   public var user: String?
   public var stopSignal: PosixSignal?
@@ -81,7 +88,7 @@ public struct RootFileSystem: Sendable, Equatable {
     case overlay(upper: String?)
   }
 
-  /// Directories on the node, topmost first; more than one only with `overlay`.
+  /// Directories on the node, topmost first; more than one only with `overlay`, or those of an image.
   public var layers: [String]
   public var mode: Mode
   /// The layers are those of an image, which the daemon keeps in a directory that cells cannot see otherwise.
@@ -93,6 +100,9 @@ public struct RootFileSystem: Sendable, Equatable {
   }
 
   public static let host = RootFileSystem()
+
+  /// The node's own files with everything that is mounted there, as processes outside of cells have them.
+  var isShared: Bool { layers == ["/"] && mode == .readWrite }
 
   public static func directory(_ path: String, _ mode: Mode = .readOnly) -> RootFileSystem {
     RootFileSystem(layers: [path], mode: mode)
@@ -112,18 +122,6 @@ public enum Mount: Sendable, Equatable {
     switch self {
     case .bind(_, let target, _, _, _), .memory(let target, _): target
     }
-  }
-}
-
-/// Files in the memory of a cell.
-public struct SecretFiles: Sendable, Equatable {
-  public var target: String
-  /// Contents by name.
-  public var files: [String: [UInt8]]
-
-  public init(target: String, files: [String: [UInt8]]) {
-    self.target = target
-    self.files = files
   }
 }
 

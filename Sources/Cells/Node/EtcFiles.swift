@@ -16,6 +16,7 @@ struct EtcFiles: Equatable {
     guard cell.namespaces.contains(.mount), cell.namespaces.contains(.uts) || cell.namespaces.contains(.network) else {
       return
     }
+    if cell.root.isShared, cell.network == nil { return }
     texts["hostname"] = name + "\n"
     var lines =
       cell.namespaces.contains(.network) ? "127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback\n" : hosts
@@ -24,7 +25,11 @@ struct EtcFiles: Equatable {
     if name.utf8.allSatisfy({ $0 > 0x20 && $0 != 0x7f && $0 != UInt8(ascii: "#") }) { lines += "127.0.1.1 \(name)\n" }
     texts["hosts"] = lines
     // Also when the cell has no network yet: it can get one while it runs.
-    if cell.namespaces.contains(.network) { texts["resolv.conf"] = CellResolver.configuration }
+    if cell.namespaces.contains(.network) {
+      texts["resolv.conf"] = CellResolver.configuration
+    } else if cell.root.isImage {
+      texts["resolv.conf"] = (try? Files.text("/etc/resolv.conf")).map { $0 + "\n" }
+    }
   }
 
   /// Creates the files in `directory` and returns the steps that mount or copy them into the cell.

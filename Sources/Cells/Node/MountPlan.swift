@@ -67,6 +67,8 @@ struct MountPlan {
   static let readOnly = ["/proc/bus", "/proc/fs", "/proc/irq", "/proc/sys", "/proc/sysrq-trigger"]
   /// Directories in the node's own root that are private to its users.
   static let hiddenOfHost = ["/home", "/root"]
+  /// Keys of the node that other programs keep. Aurae's scripts put the key of the authority there.
+  static let keysOfHost = ["/etc/aurae/pki"]
 
   var hidden: Hidden
   /// The supervisor stays outside of the cell's user namespace, if the cell has one.
@@ -89,6 +91,7 @@ struct MountPlan {
         ? MountStep(
           AI_MOUNT_FILE_SYSTEM, [.noSetUser, .noDevices, .noExecute, .create], source: "proc", target: "/proc")
         : MountStep(AI_MOUNT_BIND, [.recursive, .readOnly, .create], source: "/proc", target: "/proc"))
+    if cell.root.isShared { return steps + masks(cell) + files + cell.mounts.flatMap(self.steps) }
     steps.append(
       ownSys
         ? MountStep(
@@ -113,7 +116,9 @@ struct MountPlan {
     }
     steps += masks(cell)
     steps += files
-    for mount in cell.mounts { steps += self.steps(mount) }
+    steps += cell.defaults.directories.map { MountStep(AI_MOUNT_DIRECTORY, .create, target: $0) }
+    steps += (cell.provided + cell.mounts).flatMap(self.steps)
+    if cell.allowsNesting { return steps }
     steps += hidden.kernel.map { MountStep(AI_MOUNT_MASK, target: $0) }
     if ownProc { steps += MountPlan.readOnly.map { MountStep(AI_MOUNT_READ_ONLY, target: $0) } }
     return steps
@@ -127,20 +132,24 @@ struct MountPlan {
     let recursive: MountStep.Attributes = isPrivileged ? [] : .recursive
     let first = root.layers.first ?? "/"
     let owners: MountStep.Attributes = first == "/" ? [] : .owners
+    let layers = root.layers.map { MountStep(AI_MOUNT_LAYER, $0 == "/" ? [.owners, .publicOnly] : .owners, source: $0) }
     switch root.mode {
+    case .readOnly where root.isImage: return layers + [MountStep(AI_MOUNT_ROOT_OVERLAY, [.noDevices, .readOnly])]
+    case .readWrite where root.isShared: return [MountStep(AI_MOUNT_ROOT_BIND, .recursive, source: first)]
     case .readOnly: return [MountStep(AI_MOUNT_ROOT_BIND, [.readOnly, .noDevices, recursive, owners], source: first)]
     case .readWrite: return [MountStep(AI_MOUNT_ROOT_BIND, [.noDevices, recursive, owners], source: first)]
     case .overlay(let upper):
-      return root.layers.map { MountStep(AI_MOUNT_LAYER, $0 == "/" ? [.owners, .publicOnly] : .owners, source: $0) }
-        + [MountStep(AI_MOUNT_ROOT_OVERLAY, .noDevices, source: upper ?? "")]
+      // What a cell writes over an image does not outlive it, so nothing needs to wait for the disk.
+      return layers + [MountStep(AI_MOUNT_ROOT_OVERLAY, .noDevices, source: upper ?? "", options: root.isImage ? "volatile" : "")]
     }
   }
 
   /// Masks are empty and read-only; where the cell has a mount below a masked directory, a small writable tmpfs is
   /// used.
   private func masks(_ cell: CellConfiguration) -> [MountStep] {
+    let ofHost = MountPlan.keysOfHost + (cell.root.isShared ? [] : MountPlan.hiddenOfHost)
     let paths = cell.root.layers.flatMap { layer in
-      (layer == "/" ? MountPlan.hiddenOfHost : []) + hidden.daemon.compactMap { $0.relative(to: layer) }
+      (layer == "/" ? ofHost : []) + hidden.daemon.compactMap { $0.relative(to: layer) }
     }
     return paths.map { path in
       cell.mounts.contains { $0.target.isWithin(path) }

@@ -41,6 +41,7 @@ final class NodeContext: Sendable {
   let initExecutable: FileDescriptor
   let filter: [UInt8]
   let events = EventHub()
+  let processEvents = ProcessEvents()
   /// Held while this runtime uses the directories.
   let lock: FileDescriptor
   let favor: FileDescriptor?

@@ -1,6 +1,7 @@
 import System
 import CLinux
 import Glibc
+import KernelEvents
 import Linux
 
 /// The features that are available on this machine to this user.
@@ -62,6 +63,7 @@ public struct NodeFeatures: Sendable, Equatable {
     add("overlay", hasOverlay ? nil : "the kernel does not support overlay file systems")
     let status = (try? Files.text("/proc/self/status")) ?? ""
     add("seccomp", status.contains("\nSeccomp:") ? nil : "the kernel was built without seccomp")
+    add("kernelEvents", KernelEvents.unavailableReason)
     return NodeFeatures(features: features)
   }
 

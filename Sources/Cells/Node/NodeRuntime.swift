@@ -186,7 +186,7 @@ public actor NodeRuntime {
   // MARK: Cells
 
   /// Creates a cell. When it throws, nothing of it is left.
-  public func createCell(_ configuration: CellConfiguration) async throws(NodeError) -> CellStatus {
+  public func createCell(_ configuration: CellConfiguration, secrets: [SecretFiles] = []) async throws(NodeError) -> CellStatus {
     var configuration = configuration
     if let parent = configuration.ancestors.last {
       configuration.ancestors = try cell(parent).configuration.ancestors + [parent]
@@ -200,7 +200,7 @@ public actor NodeRuntime {
     next += 1
     cells[configuration.id] = cell
     do throws(NodeError) {
-      try await cell.start()
+      try await cell.start(secrets: secrets)
     } catch {
       cells[configuration.id] = nil
       throw error
@@ -295,6 +295,26 @@ public actor NodeRuntime {
 
   public func status(cell id: String) async throws(NodeError) -> CellStatus { try await cell(id).status() }
 
+  public func status(cell id: String, process: String) async throws(NodeError) -> ProcessStatus {
+    try await cell(id).status(process: process)
+  }
+
+  /// What the image of a cell says about its processes.
+  public func defaults(cell id: String) throws(NodeError) -> ProcessDefaults { try cell(id).configuration.defaults }
+
+  /// Opens a TCP socket in the network of a cell, not connected and non-blocking. The caller closes it.
+  public func openSocket(cell id: String) async throws(NodeError) -> Int32 { try await cell(id).openSocket(SOCK_STREAM) }
+
+  /// Replaces the services under whose names the cells of its network find a cell.
+  public nonisolated func announce(_ services: [AnnouncedService], cell id: String) {
+    context.networks.state.withLock { $0.services[id] = services.isEmpty ? nil : services }
+  }
+
+  /// The addresses of a cell in its network; none if it has loopback only.
+  public nonisolated func addresses(cell id: String) -> [IPNetwork] {
+    context.networks.state.withLock { $0.members[id]?.rules.addresses ?? [] }
+  }
+
   /// Freezes or thaws every process of a cell.
   public func setPaused(cell id: String, _ paused: Bool) async throws(NodeError) {
     try await cell(id).setPaused(paused)
@@ -373,6 +393,9 @@ public actor NodeRuntime {
 
   /// Events from now on. A listener that lags far behind loses the oldest events.
   public nonisolated func events() -> AsyncStream<NodeEvent> { context.events.stream() }
+
+  /// Signals, starts and ends of everything that runs in cells.
+  public nonisolated var processEvents: ProcessEvents { context.processEvents }
 
   /// The log of a process, from its oldest kept entry, across rotations and restarts.
   ///

@@ -79,6 +79,8 @@ public struct ProcessConfiguration: Sendable, Equatable {
   public var resourceLimits: [ResourceLimit]
   /// The capabilities that it keeps; all others are dropped. Users other than root get them as ambient capabilities.
   public var capabilities: Capabilities
+  /// Users other than root get none of them.
+  var areCapabilitiesForRoot = false
   public var seccomp: Seccomp
   public var noNewPrivileges: Bool
   public var log: Log
@@ -115,12 +117,15 @@ public struct ProcessConfiguration: Sendable, Equatable {
     }
     if inherited.contains(.directory), let directory = defaults.directory { whole.directory = directory }
     if inherited.contains(.user), userName == nil { whole.userName = defaults.user }
-    if inherited.contains(.capabilities) { whole.capabilities = defaults.capabilities }
+    if inherited.contains(.capabilities) {
+      whole.capabilities = defaults.capabilities
+      whole.areCapabilitiesForRoot = true
+    }
     if inherited.contains(.stopSignal), let signal = defaults.stopSignal { whole.stopSignal = signal }
     return whole
   }
 
-  static let defaultPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+  public static let defaultPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
   /// `NAME=value` with defaults filled in, sorted by name.
   ///

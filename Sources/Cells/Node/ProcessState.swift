@@ -55,6 +55,8 @@ public struct ProcessStatus: Sendable, Equatable {
   public var state: ProcessState
   /// Pid of the last run on the node; 0 when it is not known.
   public var pid: Int32
+  /// The same as processes of the cell see it.
+  public var innerPid: Int32
   /// CPU time and peak memory of the whole run; known after its end.
   public var usage: ProcessUsage?
   /// Bytes of output that could not be written to the log (disk full).

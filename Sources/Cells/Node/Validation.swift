@@ -9,7 +9,7 @@ extension CellConfiguration {
       throw .invalid(field: "hostname", message: "accepted are 1 to 64 bytes")
     }
     if root.layers.isEmpty { throw .invalid(field: "root.layers", message: "at least one directory is needed") }
-    if root.layers.count > 1, root.mode == .readOnly || root.mode == .readWrite {
+    if root.layers.count > 1, !root.isImage, root.mode == .readOnly || root.mode == .readWrite {
       throw .invalid(field: "root.layers", message: "more than one directory needs the overlay mode")
     }
     for layer in root.layers { try validatePath(layer, field: "root.layers", isLayer: true) }
@@ -63,7 +63,7 @@ extension ProcessConfiguration {
     if environment.count > Int(AI_ENVIRONMENT_MAX) - 3 {
       throw .invalid(field: "environment", message: "at most \(AI_ENVIRONMENT_MAX - 3) variables")
     }
-    for (name, value) in environment where name.isEmpty || name.contains("=") || (name + value).utf8.contains(0) {
+    for (name, value) in environment.merging(secrets, uniquingKeysWith: { $1 }) where name.isEmpty || name.contains("=") || (name + value).utf8.contains(0) {
       throw .invalid(field: "environment.\(name)", message: "names without '=' and text without NUL are accepted")
     }
     try validatePath(directory, field: "directory")

@@ -10,6 +10,7 @@
 #include <linux/openat2.h>
 #include <sched.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/fsuid.h>
 #include <sys/stat.h>
@@ -240,26 +241,25 @@ static int mask(int root, const char *path) {
   return result;
 }
 
-// Copies a file of the host over the cell's own file, whatever that contains.
-static int copy_file(int root, const struct ai_mount *mount) {
-  char text[65536];
+// Copies up to `left` bytes over the cell's own file, whatever that contains.
+static int copy_file(int root, const struct ai_mount *mount, int from, size_t left) {
+  char text[4096];
   ssize_t count;
   // Opening a FIFO in a hostile root would block until it has a reader.
   struct open_how how = {.flags = O_WRONLY | O_TRUNC | O_NONBLOCK | O_CLOEXEC, .resolve = RESOLVE_IN_ROOT};
-  int from = open(mount->source, O_RDONLY | O_CLOEXEC), target = open_target(root, mount->target, 1, 1);
+  int target = open_target(root, mount->target, 1, 1);
   int to = target < 0 ? -1 : (int)syscall(SYS_openat2, root, mount->target, &how, sizeof how);
   int result = from < 0 || to < 0 ? -1 : 0;
-  while (!result && (count = read(from, text, sizeof text)) != 0)
+  for (; !result && (count = read(from, text, left < sizeof text ? left : sizeof text)) != 0; left -= (size_t)count)
     if (count < 0 || write(to, text, (size_t)count) != count) result = -1;
   int error = errno;
-  if (from >= 0) close(from);
   if (to >= 0) close(to);
   if (target >= 0) close(target);
   errno = error;
   return result;
 }
 
-static int do_mount(int root, const struct ai_mount *mount) {
+static int do_mount(int root, const struct ai_mount *mount, int secrets) {
   unsigned attributes = mount->attributes & AI_MOUNT_KERNEL_ATTRIBUTES;
   int recursive = (mount->attributes & AI_MOUNT_RECURSIVE) != 0;
   int create = (mount->attributes & AI_MOUNT_CREATE) != 0;
@@ -271,7 +271,15 @@ static int do_mount(int root, const struct ai_mount *mount) {
     case AI_MOUNT_MASK:
       return mask(root, mount->target);
     case AI_MOUNT_COPY:
-      return copy_file(root, mount);
+      tree = open(mount->source, O_RDONLY | O_CLOEXEC);
+      result = copy_file(root, mount, tree, SIZE_MAX);
+      goto end;
+    case AI_MOUNT_SECRET:
+      return copy_file(root, mount, secrets, strtoul(mount->options, NULL, 10));
+    case AI_MOUNT_DIRECTORY:
+      target = open_target(root, mount->target, 1, 0);
+      result = target < 0 ? -1 : 0;
+      goto end;
     case AI_MOUNT_READ_ONLY:
       target = open_target(root, mount->target, 0, 0);
       if (target < 0) return errno == ENOENT ? 0 : -1;
@@ -351,16 +359,18 @@ static int add_layer(const struct ai_mount *layer, const char *name) {
 }
 
 // Mounts an overlay of the layers `lower` (names as in lowerdir=) with `upper` and `work` in `above`.
-static int mount_overlay(const char *lower, const char *above, unsigned attributes, int in_user_namespace) {
+static int mount_overlay(const char *lower, const char *above, const char *more, unsigned attributes,
+                         int in_user_namespace) {
   char options[4096];
-  int length = snprintf(options, sizeof options, "lowerdir=%s,upperdir=%supper,workdir=%swork%s", lower, above, above,
-                        in_user_namespace ? ",userxattr" : "");
+  int length = snprintf(options, sizeof options, "lowerdir=%s,upperdir=%supper,workdir=%swork%s%s%s", lower, above, above,
+                        in_user_namespace ? ",userxattr" : "", *more ? "," : "", more);
   if (length >= (int)sizeof options) {
     errno = E2BIG;
     return -1;
   }
-  int tree = new_mount("overlay", options, attributes);
-  return tree < 0 || attach_at(tree, "root") ? -1 : tree;
+  // Not fsconfig(2): it takes values of up to 255 bytes, too few for the layers of a large image.
+  if (mount("overlay", "root", "overlay", attributes & MOUNT_ATTR_NODEV ? MS_NODEV : 0, options)) return -1;
+  return open("root", O_PATH | O_DIRECTORY | O_CLOEXEC);
 }
 
 static int mount_layers(const struct ai_setup *setup, uint32_t count, int stage, struct failure *failure) {
@@ -388,7 +398,7 @@ static int mount_layers(const struct ai_setup *setup, uint32_t count, int stage,
     above = "disk/";
   }
   // Otherwise the upper layer is in memory: it disappears with the cell and costs no disk writes.
-  int root = mount_overlay(lower, above, mount->attributes & AI_MOUNT_KERNEL_ATTRIBUTES, in_user_namespace);
+  int root = mount_overlay(lower, above, mount->options, mount->attributes, in_user_namespace);
   return root < 0 ? fail(failure, AI_STEP_ROOT, setup->mounts[0].source) : root;
 }
 
@@ -433,7 +443,7 @@ static int mount_directory(const struct ai_setup *setup, int stage, int *is_open
         chmod("upper", status.st_mode & 07777) || chown("upper", status.st_uid, status.st_gid))
       return fail(failure, AI_STEP_ROOT, mount->source);
     close(tree);
-    tree = mount_overlay("0", "", attributes & ~MOUNT_ATTR_RDONLY, (setup->flags & AI_CELL_TWO_STAGES) != 0);
+    tree = mount_overlay("0", "", "", attributes, (setup->flags & AI_CELL_TWO_STAGES) != 0);
     return tree < 0 ? fail(failure, AI_STEP_ROOT, mount->source) : tree;
   }
   if (set_attributes(tree, attributes, recursive ? AT_RECURSIVE : 0) || attach(tree, stage))
@@ -457,12 +467,15 @@ static int build(const struct ai_setup *setup, struct failure *failure) {
   int root = layers ? mount_layers(setup, layers, stage, failure) : mount_directory(setup, stage, &is_open, failure);
   close(stage);
   if (root < 0) return -1;
+  if (layers && setup->mounts[layers].attributes & MOUNT_ATTR_RDONLY) is_open = 1;
+  int secrets = take_fd(setup->roles, AI_FD_SECRETS);
   for (uint32_t i = layers + 1; i < setup->mount_count; i++) {
-    int result = do_mount(root, &setup->mounts[i]);
+    int result = do_mount(root, &setup->mounts[i], secrets);
     if (result == OWNERS_ARE_LOST) return fail(failure, AI_STEP_OWNERS, setup->mounts[i].source);
     if (result == SOURCE_IS_MISSING) return fail(failure, AI_STEP_MOUNT, setup->mounts[i].source);
     if (result) return fail(failure, AI_STEP_MOUNT, setup->mounts[i].target);
   }
+  if (secrets >= 0) close(secrets);
   if (is_open && set_attributes(root, MOUNT_ATTR_RDONLY, 0)) return fail(failure, AI_STEP_ROOT, "read-only");
   if (fchdir(root) || syscall(SYS_pivot_root, ".", ".") || umount2(".", DETACH) || chdir("/"))
     return fail(failure, AI_STEP_PIVOT, "");
@@ -473,6 +486,7 @@ static int build(const struct ai_setup *setup, struct failure *failure) {
 int build_root(const struct ai_setup *setup, struct failure *failure) {
   // Files created in the root belong to user 0 of the cell, and an idmapped file system accepts only mapped users.
   act_as(outside_uid(0), outside_gid(0), 1);
+  umask(022);
   int result = build(setup, failure), error = errno;
   act_as(0, 0, 1);
   errno = error;

@@ -85,6 +85,8 @@ int build_cell(const struct ai_setup *setup, struct failure *failure) {
   }
   if (setup->hostname && sethostname(setup->hostname, strlen(setup->hostname)))
     return fail(failure, AI_STEP_HOSTNAME, setup->hostname);
+  if (setup->domainname && setdomainname(setup->domainname, strlen(setup->domainname)))
+    return fail(failure, AI_STEP_HOSTNAME, setup->domainname);
   if (setup->flags & AI_CELL_OWN_ROOT && build_root(setup, failure)) return -1;
   if (!(setup->flags & AI_CELL_OWN_ROOT) && chdir("/")) return fail(failure, AI_STEP_DIRECTORY, "/");
   // The capabilities needed to start processes, and those that processes may have. With a user namespace, processes get

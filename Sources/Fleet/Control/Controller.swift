@@ -80,18 +80,10 @@ public actor Controller {
   /// - Returns: the revision from which to watch for changes.
   private func listResources() async throws(StoreError) -> Int64 {
     var all: [Resource] = []
-    var revision: Int64?
-    for kind in byKind.keys.sorted() {
-      var next: String?
-      repeat {
-        let page = try await store.list(kind: kind, limit: 1000, continue: next)
-        revision = revision ?? page.revision
-        all += page.items
-        next = page.continue
-      } while next != nil
-    }
+    let revision = store.revision
+    for kind in byKind.keys.sorted() { all += try await store.all(kind: kind) }
     step(.resourcesListed(all))
-    return revision ?? store.revision
+    return revision
   }
 
   private func follow(from start: Int64) async {
@@ -291,6 +283,7 @@ public actor Controller {
       {
         var members: JSONObject = ["memory": .integer(Int64(clamping: use.usage.memoryBytes))]
         if let cpu = use.cpuMillicores { members["cpu"] = .integer(cpu) }
+        if !use.usage.pressure.isEmpty { members["pressure"] = .object(use.usage.pressure) }
         status["usage"] = .object(members)
       }
       for member in live[uid]?.members ?? [] { status[member.name] = member.value }
@@ -308,6 +301,11 @@ public actor Controller {
 
   /// Recent events of a resource, oldest first.
   public func events(of key: ResourceKey) -> [EventRecord] { records[key] ?? [] }
+
+  /// Recent events of all resources of an owner, oldest first.
+  public func events(owner: String) -> [EventRecord] {
+    records.filter { $0.key.owner.isExactly(owner) }.flatMap(\.value).sorted { $0.at < $1.at }
+  }
 
   /// The workload that contains another one, or would contain it.
   public func host(of workload: WorkloadID) -> WorkloadID? {

@@ -47,6 +47,8 @@ public struct WorkloadUsage: Sendable, Equatable {
   public var memoryLimitBytes: UInt64?
   /// Processes and threads.
   public var taskCount: Int
+  /// Percent of the last ten seconds in which some process waited, by resource: `cpu`, `memory`, `io`.
+  public var pressure: JSONObject = [:]
 
   public init(cpuNanoseconds: UInt64, memoryBytes: UInt64, memoryLimitBytes: UInt64? = nil, taskCount: Int) {
     self.cpuNanoseconds = cpuNanoseconds

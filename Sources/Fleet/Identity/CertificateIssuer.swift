@@ -94,6 +94,10 @@ public final class CertificateIssuer: Sendable {
 
   // MARK: Changes
 
+  /// Accepts the clients of one more authority; listeners do so after the next ``renew(_:)``. If it is known already,
+  /// its clients keep the roles that they have.
+  public func trust(_ authority: FurtherAuthority) { state.withLock { $0.trust.further.append(authority) } }
+
   /// Issues a certificate for the key of a signing request. It is listed on disk before this returns.
   public func issue(
     _ identity: WorkloadIdentity, for request: CertificateRequest, names: [SubjectAltName] = [],

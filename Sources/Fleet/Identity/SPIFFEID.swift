@@ -75,6 +75,8 @@ public enum WorkloadIdentity: Sendable, Hashable {
   case gateway(String)
   case node(String)
   case client(String)
+  /// A server in a cell, by the cell's uid. It is nobody's client.
+  case cell(String)
 
   public func spiffeID(in trustDomain: String) throws(IdentityError) -> SPIFFEID {
     let id = try SPIFFEID(trustDomain: trustDomain, path: "/\(kind)/\(name)")
@@ -91,7 +93,8 @@ public enum WorkloadIdentity: Sendable, Hashable {
     case "gateway": self = .gateway(segments[1])
     case "node": self = .node(segments[1])
     case "client": self = .client(segments[1])
-    default: throw .invalidArgument(field: "path", reason: "kind must be daemon, gateway, node or client")
+    case "cell": self = .cell(segments[1])
+    default: throw .invalidArgument(field: "path", reason: "kind must be daemon, gateway, node, client or cell")
     }
   }
 
@@ -101,16 +104,21 @@ public enum WorkloadIdentity: Sendable, Hashable {
     case .gateway: "gateway"
     case .node: "node"
     case .client: "client"
+    case .cell: "cell"
     }
   }
 
   public var name: String {
     switch self {
-    case .daemon(let name), .gateway(let name), .node(let name), .client(let name): name
+    case .daemon(let name), .gateway(let name), .node(let name), .client(let name), .cell(let name): name
     }
   }
 
   var usage: Set<ExtendedKeyUsage> {
-    if case .client = self { [.clientAuth] } else { [.serverAuth, .clientAuth] }
+    switch self {
+    case .client: [.clientAuth]
+    case .cell: [.serverAuth]
+    case .daemon, .gateway, .node: [.serverAuth, .clientAuth]
+    }
   }
 }

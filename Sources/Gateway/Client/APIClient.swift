@@ -80,6 +80,22 @@ public struct APIClient: Sendable {
         "POST", path, headers: ["content-type": "application/octet-stream"], content: .stream(length: length, write)))
   }
 
+  /// Sends a request whose response has one JSON value a line, and passes each on as it arrives.
+  ///
+  /// - Throws: also the error that a line reports.
+  public func lines(_ method: String, _ path: String, body: JSON? = nil, _ take: (JSON) throws -> Void) async throws {
+    var rest: [UInt8] = []
+    for try await piece in try await open(method, path, body: body, headers: ["accept": "application/x-ndjson"]).body {
+      let lines = (rest + piece).split(separator: 0x0A, omittingEmptySubsequences: false)
+      rest = Array(lines.last ?? [])
+      for line in lines.dropLast() {
+        let json = try JSON.parse(Array(line))
+        if let error = APIError(envelope: json) { throw error }
+        try take(json)
+      }
+    }
+  }
+
   private static func json(of response: HTTPClient.Response) async throws -> JSON {
     let bytes = try await response.body.collect(sizeMax: 256 << 20)
     return bytes.isEmpty ? .null : try JSON.parse(bytes, limits: JSONLimits(depthMax: 128, sizeMax: 256 << 20))

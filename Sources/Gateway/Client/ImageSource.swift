@@ -2,6 +2,7 @@ import Glibc
 import HTTPClient
 import JSON
 import Model
+import System
 
 /// An image as people give it on the command line: its name, or an archive or folder on this machine.
 public struct ImageSource: Sendable {
@@ -12,44 +13,61 @@ public struct ImageSource: Sendable {
 
   public init(_ text: String) { self.text = text }
 
-  /// Whether it is a file or folder. Names of images may look like files: `nginx.tar` is one only if it exists.
+  /// Whether it is a file or folder. A mistyped `nginx.tar` must not be fetched from a registry.
   public var isPath: Bool {
     ["/", "./", "../"].contains { text.hasPrefix($0) } || text == "."
-      || (Self.endings.contains { text.hasSuffix($0) } && access(text, F_OK) == 0)
+      || Self.endings.contains { text.hasSuffix($0) }
   }
 
-  /// The name with which the daemon finds the image; an archive or folder is loaded first, unless it has not changed.
-  public func name(_ client: APIClient) async throws -> String {
-    isPath ? try await load(nil, client)["name"]?.stringValue ?? text : text
+  /// Has the daemon fetch the image from its registry, and shows the progress on a terminal.
+  ///
+  /// - Returns: the image as the daemon describes it.
+  public func pull(_ client: APIClient) async throws -> JSON {
+    defer { Self.show(progress: "") }
+    var image = JSON.null
+    try await client.lines("POST", "/v1/image-pulls", body: ["name": .string(text)]) { line in
+      image = line
+      guard let bytes = line["bytes"]?.integerValue else { return }
+      let total = line["bytesTotal"]?.integerValue.map { " of \(Readable.bytes($0))" } ?? ""
+      let layers = "\(line["layersDone"]?.integerValue ?? 0) of \(line["layers"]?.integerValue ?? 0) layers"
+      Self.show(progress: "\(Readable.bytes(bytes))\(total), \(layers)")
+    }
+    guard image["digest"] != nil else {
+      throw APIError(.unavailable, "the connection ended before the image was complete; try again")
+    }
+    return image
   }
 
-  /// Loads an archive or folder.
+  private static func show(progress text: String) {
+    if isatty(STDERR_FILENO) == 1 { try? Output.write(Array("\r\(Readable.line(text))\u{1B}[K".utf8), to: STDERR_FILENO) }
+  }
+
+  /// Loads an archive or folder; `-`: an archive on standard input.
   ///
   /// - Parameter name: `nil`: the name in the archive, or that of the file.
   /// - Returns: the image as the daemon describes it.
   public func load(_ name: String?, _ client: APIClient) async throws -> JSON {
-    guard let real = realpath(text, nil) else {
-      throw APIError(.invalid, "\(text): \(String(cString: strerror(errno)))")
-    }
-    defer { free(real) }
-    let path = String(cString: real)
-    var query: [String] = []
-    if let name { query.append("name=\(APIClient.segment(name))") }
-    if client.context.socketPath != nil {
-      // A daemon on this machine reads the file itself.
-      query.append("path=\(APIClient.segment(path))")
-      return try await client.call("POST", "/v1/images?" + query.joined(separator: "&"))
-    }
+    let file = text == "-" ? dup(STDIN_FILENO) : open(text, O_RDONLY | O_CLOEXEC)
     var status = stat()
-    guard stat(path, &status) == 0, status.st_mode & S_IFMT == S_IFREG else {
-      throw APIError(
-        .invalid, "\(text) is a folder, which only a daemon on this machine can load; make an archive: tar -C \(text) -cf image.tar .")
+    guard file >= 0, fstat(file, &status) == 0 else { throw APIError(.invalid, "\(text): \(String(cString: strerror(errno)))") }
+    defer { close(file) }
+    Self.show(progress: "unpacking \(text)")
+    defer { Self.show(progress: "") }
+    let (path, type) = (Files.resolved(text), status.st_mode & S_IFMT)
+    let target = "/v1/images?" + (name.map { "name=\(APIClient.segment($0))&" } ?? "")
+    if type == S_IFDIR || (type == S_IFREG && text != "-" && client.context.token == nil && client.context.socketPath != nil) {
+      // A daemon on this machine reads the files itself.
+      let isLocal = client.context.socketPath != nil || ["://127.", "://localhost", "://[::1]"].contains { client.context.server.contains($0) }
+      guard isLocal else {
+        throw APIError(
+          .invalid, "\(text) is a folder, which only a daemon on this machine can load; make an archive: tar -C \(text) -cf image.tar .")
+      }
+      return try await client.call("POST", target + "path=\(APIClient.segment(path))")
     }
-    query.append("file=\(APIClient.segment(String(path.split(separator: "/").last ?? "image")))")
-    return try await client.upload("/v1/images?" + query.joined(separator: "&"), length: Int(status.st_size)) { writer in
-      let file = open(path, O_RDONLY | O_CLOEXEC)
-      guard file >= 0 else { throw APIError(.invalid, "\(path): \(String(cString: strerror(errno)))") }
-      defer { close(file) }
+    let fileName = text == "-" ? "image" : String(path.split(separator: "/").last ?? "image")
+    let length = type == S_IFREG && text != "-" ? Int(status.st_size) : nil
+    return try await client.upload(target + "file=\(APIClient.segment(fileName))", length: length) { writer in
+      var sent: Int64 = 0
       while true {
         var count = 0
         let piece = [UInt8](unsafeUninitializedCapacity: Self.pieceBytes) { buffer, used in
@@ -60,6 +78,8 @@ public struct ImageSource: Sendable {
         guard count >= 0 else { throw APIError(.invalid, "\(path): \(String(cString: strerror(errno)))") }
         if count == 0 { return }
         try await writer.write(piece)
+        sent += Int64(count)
+        Self.show(progress: "unpacking \(text): \(Readable.bytes(sent))")
       }
     }
   }

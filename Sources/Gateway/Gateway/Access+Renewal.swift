@@ -15,7 +15,7 @@ extension Access {
   public func renewCertificates(_ rotation: PKIDirectory.Rotation = .none) async throws(APIError) -> [String] {
     let renewed: [String]
     do { renewed = try await certificates.renew(rotation) } catch { throw APIError(error) }
-    users.use(certificates.directory.authority.certificate)
+    do { users.use(try tls.identity?.authority() ?? certificates.directory.authority.certificate) } catch { throw APIError(error) }
     do { try tls.reload() } catch {
       throw APIError(.unavailable, "the new certificates cannot be used: \(error)")
     }
@@ -27,9 +27,9 @@ extension Access {
   /// - Parameter report: called after each renewal and each failure.
   public func keepCertificatesValid(_ report: (Result<[String], APIError>) -> Void) async {
     while true {
-      // Looked at every hour, since the clock may be set.
+      // Looked at every hour, since the clock may be set; an identity that somebody else renews, every minute.
       let left = Duration.seconds(certificates.directory.renewalDue.seconds - UnixTime.now().seconds)
-      let pause = min(Access.renewalIntervalMax, max(Access.renewalIntervalMin, left))
+      let pause = min(Access.renewalIntervalMax, max(Access.renewalIntervalMin, tls.identity == nil ? left : .zero))
       do { try await Task.sleep(for: pause) } catch { return }
       do {
         let renewed = try await renewCertificates()

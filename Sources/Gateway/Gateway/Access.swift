@@ -1,4 +1,5 @@
 import Crypto
+import Glibc
 import HTTPClient
 import Identity
 import JSON
@@ -45,17 +46,21 @@ public struct Access: Sendable {
 
   /// - Throws: ``APIError`` that names an invalid setting.
   public init(
-    _ settings: Settings, users: UserIssuer, certificates: CertificateIssuer, development: DevelopmentIssuer?
+    _ settings: Settings, users: UserIssuer, certificates: CertificateIssuer, development: DevelopmentIssuer?, identity: GivenIdentity? = nil
   ) throws {
     self.users = users
     self.certificates = certificates
-    tls = ListenerTLS(certificates)
+    tls = ListenerTLS(certificates, identity: identity)
+    if let identity { users.use(try identity.authority()) }
     self.development = development
     namesAreAccounts = settings.namesAreAccounts
     verifier = TokenVerifier(
       [try users.trusted()] + (try settings.trusted().map { [$0] } ?? [])
         + (try development.map { [try $0.trusted()] } ?? []))
   }
+
+  /// The account that runs the daemon.
+  public static var ownAccount: String { LocalAccounts.name(geteuid()) }
 
   /// Identifies the account of this machine that opened the Unix socket.
   func authenticate(local peer: PeerCredentials) throws(APIError) -> Caller {

@@ -16,8 +16,14 @@ extension Gateway {
     try authorize(action, kind: kind, name.map { .one($0) } ?? .every, by: caller)
   }
 
+  /// The same as a question, for lists and streams, which leave out what is not allowed.
+  public func allows(_ action: AccessAction, kind: String, name: String, by caller: Caller) -> Bool {
+    caller.isAdministrator
+      || configuration.policy.access.allows(action, kind: kind, .one(name), owner: caller.user, by: caller.requester)
+  }
+
   /// - Parameter kind: `nil`: all kinds.
-  func authorize(
+  public func authorize(
     _ action: AccessAction, kind: String?, _ scope: AccessPolicy.Scope, by caller: Caller
   ) throws(APIError) {
     guard !caller.isAdministrator else { return }
@@ -42,7 +48,7 @@ extension Gateway {
 
   /// Rejects a resource that needs node rights which the caller does not have. Fields that are already stored may be
   /// sent again unchanged.
-  func authorize(
+  public func authorize(
     _ resource: Resource, _ kind: KindDefinition, previous: Resource?, by caller: Caller
   ) throws(APIError) {
     guard !caller.isAdministrator else { return }

@@ -3,9 +3,16 @@ import HTTPServer
 import Model
 import Synchronization
 
+/// Marks a call of another protocol.
+struct CallKey: HTTPContextKey, Sendable {
+  typealias Value = CallKey
+  var ownerForAdministrators: String?
+}
+
 extension Gateway {
   /// Runs a call of another protocol, such as gRPC, with everything that requests of the REST API get: identification
-  /// of the caller, rate limit, the owner's quota, metrics, and the audit entry.
+  /// of the caller, rate limit, the owner's quota, metrics, and the audit entry. Administrators have no rate limit
+  /// here, since the clients of other systems do not expect one.
   ///
   /// What the call does with resources is for `body` to authorize: ``authorize(_:kind:name:by:)``.
   ///
@@ -13,15 +20,18 @@ extension Gateway {
   ///   - name: such as `/aurae.cells.v0.CellService/Allocate`, for the audit log.
   ///   - authorization: the metadata `authorization`; a token takes precedence over the peer's certificate.
   ///   - owner: the metadata `aether-owner`, percent-encoded.
+  ///   - ownerForAdministrators: for whom they act without `owner`; `nil`: for themselves.
   ///   - isStream: whether it may take long: it then ends when the caller is no longer authenticated.
   /// - Throws: ``APIError``, whose code gives the status (`grpcStatus`).
   public func call<Value: Sendable>(
-    _ name: String, from peer: HTTPPeer, authorization: String? = nil, owner: String? = nil, isStream: Bool = false,
+    _ name: String, from peer: HTTPPeer, authorization: String? = nil, owner: String? = nil, ownerForAdministrators: String? = nil, isStream: Bool = false,
     _ body: @escaping @Sendable (Caller) async throws -> Value
   ) async throws(APIError) -> Value {
     var headers = HTTPHeaders()
     if let authorization { headers.add("authorization", authorization) }
     if let owner { headers.add("aether-owner", owner) }
+    var context = HTTPContext(peer: peer)
+    context[CallKey.self] = CallKey(ownerForAdministrators: ownerForAdministrators)
     let outcome = CallOutcome<Value>()
     let handler = HTTPHandler { _, context in
       let caller = try context.caller()
@@ -32,14 +42,13 @@ extension Gateway {
     }
     let observed = handler.wrapped(by: share).wrapped(by: authenticate).wrapped { request, context, next in
       do { return try await next(request, context) } catch {
-        let error = APIError(wrapping: error)
-        outcome.set(.failure(error))
+        outcome.set(.failure(APIError(wrapping: error)))
         throw error
       }
     }
     do {
       _ = try await observe(
-        HTTPRequest(head: HTTPRequestHead(method: .post, path: name, headers: headers)), HTTPContext(peer: peer),
+        HTTPRequest(head: HTTPRequestHead(method: .post, path: name, headers: headers)), context,
         observed)
     } catch { throw APIError(wrapping: error) }
     guard let result = outcome.get() else {

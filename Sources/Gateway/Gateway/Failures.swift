@@ -50,7 +50,7 @@ enum Failures {
 
 extension APIError {
   /// Converts any error to one for users. Errors that are not meant for users become `internal` without their text.
-  init(wrapping error: any Error) {
+  public init(wrapping error: any Error) {
     switch error {
     case let error as APIError: self = error
     case let error as StoreError: self = error.apiError

@@ -69,6 +69,7 @@ public final class Gateway: Sendable {
 
   /// Sets the response of `GET /readyz`.
   public func setReady(_ ready: Bool) { isReady.store(ready, ordering: .releasing) }
+  public var isServing: Bool { isReady.load(ordering: .acquiring) }
 
   /// All routes behind the middleware.
   ///

@@ -12,11 +12,17 @@ public final class ListenerTLS: Sendable {
   private let certificates: CertificateIssuer
   private let contexts = Mutex<[TLSContext]>([])
 
-  init(_ certificates: CertificateIssuer) { self.certificates = certificates }
+  /// What the gateway presents instead of a certificate of the daemon's own authority.
+  let identity: GivenIdentity?
+
+  init(_ certificates: CertificateIssuer, identity: GivenIdentity?) {
+    self.certificates = certificates
+    self.identity = identity
+  }
 
   /// For clients with a certificate, a token, or neither.
   public var gateway: TLSConfiguration {
-    var tls = configuration(certificates.directory.server, .optional)
+    var tls = configuration(identity?.pair ?? certificates.directory.server, .optional)
     tls.alpn = HTTPServer.alpn
     return tls
   }

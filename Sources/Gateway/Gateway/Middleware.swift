@@ -130,7 +130,8 @@ extension Gateway {
     if !isOpen || (request.path == "/metrics" && !isAnonymous) {
       var caller = try await caller(of: request, context)
       context[UserBoxKey.self]?.name = usesCertificate ? caller.spiffeID ?? caller.account : caller.account
-      try limitRate(of: caller.account)
+      if !caller.isAdministrator || context[CallKey.self] == nil { try limitRate(of: caller.account) }
+      if caller.isAdministrator, let owner = context[CallKey.self]?.ownerForAdministrators { caller.user = owner }
       try chooseOwner(of: &caller, request)
       context[UserBoxKey.self]?.owner =
         caller.seesAllOwners ? "*" : caller.user.isExactly(caller.account) ? nil : caller.user
@@ -141,9 +142,9 @@ extension Gateway {
     return try await next(request, context)
   }
 
-  /// A token is used on the Unix socket as well: the caller then has its rights, not those of the account.
+  /// A token or certificate is used on a Unix socket as well: the caller then has its rights, not those of the account.
   private func caller(of request: HTTPRequest, _ context: HTTPContext) async throws(APIError) -> Caller {
-    if let peer = context.peer.credentials, request.headers["authorization"] == nil {
+    if let peer = context.peer.credentials, !context.peer.isSecure, request.headers["authorization"] == nil {
       return try access.authenticate(local: peer)
     }
     if context.usesCertificate(request), let certificate = context.peer.certificate {

@@ -280,11 +280,23 @@ extension Gateway {
   /// - Throws: ``StoreError`` `alreadyExists`.
   public func create(_ resource: Resource, by caller: Caller) async throws -> Resource {
     let kind = try kinds.require(resource.kind)
+    try authorize(.apply, kind: kind.kind, name: resource.metadata.name, by: caller)
     if try await present(resource.key) != nil { throw StoreError.alreadyExists(resource.key) }
     var resource = resource
     resource.metadata.finalizers = kind.finalizers
     resource = try await checked(resource, kind, previous: nil, among: [:], by: caller)
     let outcome = try await store.transaction([.create(resource)], within: storeQuota(of: caller.user))
+    return outcome[0].resource ?? resource
+  }
+
+  /// Replaces `previous` in the same way, with the checks of `PUT /v1/{kinds}/{name}`.
+  ///
+  /// - Throws: ``StoreError`` `conflict` if that has been written since.
+  public func replace(_ previous: Resource, with resource: Resource, by caller: Caller) async throws -> Resource {
+    try authorize(.apply, kind: resource.kind, name: resource.metadata.name, by: caller)
+    let resource = try await checked(resource, try kinds.require(resource.kind), previous: previous, among: [:], by: caller)
+    let outcome = try await store.transaction(
+      [.update(resource, expected: previous.metadata.revision)], within: storeQuota(of: caller.user))
     return outcome[0].resource ?? resource
   }
 

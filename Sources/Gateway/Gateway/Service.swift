@@ -1,9 +1,11 @@
 import Arguments
 import Control
 import HTTPServer
+import Identity
 import JSON
 import Logging
 import Model
+import Net
 import Store
 import Telemetry
 
@@ -36,6 +38,10 @@ public protocol Service: Sendable {
   var bodyBytesMax: Int { get }
   /// Routes in addition to those that every kind has.
   func routes(_ gateway: Gateway) -> [Route]
+  /// Starts what needs the gateway, such as listeners for other protocols.
+  ///
+  /// - Returns: ends it, when the API stops accepting requests.
+  func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void
   /// Called when the API accepts requests.
   func ready()
   /// - Parameter endsWork: whether to stop its workloads as well.
@@ -49,6 +55,7 @@ extension Service {
   public var driver: (any Driver)? { nil }
   public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource { resource }
   public var bodyBytesMax: Int { 0 }
+  public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void { {} }
   public func ready() {}
 }
 
@@ -109,6 +116,8 @@ public struct ServiceContext: Sendable {
   public let store: ResourceStore
   public let audit: AuditLog
   public let metrics: MetricsRegistry
+  /// Issues identities to workloads.
+  public var certificates: CertificateIssuer?
   /// The services that were started before.
   public var services: [any Service] = []
 
@@ -117,6 +126,11 @@ public struct ServiceContext: Sendable {
     self.store = store
     self.audit = audit
     self.metrics = metrics
+  }
+
+  /// The service of that type or protocol, among those that were started before.
+  public func service<Wanted>(_ type: Wanted.Type = Wanted.self) -> Wanted? {
+    services.lazy.compactMap { $0 as? Wanted }.first
   }
 }
 

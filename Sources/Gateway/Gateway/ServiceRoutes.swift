@@ -30,7 +30,7 @@ extension Gateway {
     try request.checkQuery([])
     let text = try contract.withLock { contract in
       if let contract { return contract }
-      let parts = [PackageResources.openapi_yaml] + services.map { type(of: $0).contract }
+      let parts = [PackageResources.openapi_yaml] + services.map { type(of: $0).contract }.filter { !$0.isEmpty }
       let made = Array(YAML.text(try Contract.assemble(parts, kinds: kinds.kinds)).utf8)
       contract = made
       return made
@@ -40,7 +40,7 @@ extension Gateway {
 
   @Sendable private func ready(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     try request.checkQuery([])
-    guard isReady.load(ordering: .acquiring) else { throw APIError(.unavailable, "the daemon is starting or stopping") }
+    guard isServing else { throw APIError(.unavailable, "the daemon is starting or stopping") }
     return .text("ready\n")
   }
 

@@ -49,6 +49,9 @@ public struct GRPCRequests<Request: ProtobufMessage>: AsyncSequence, Sendable {
 public struct GRPCResponses<Response: ProtobufMessage>: Sendable {
   let call: ServerCall
 
+  /// Sends the headers now instead of with the first response. Some clients do nothing else until they have them.
+  public func begin() async throws { try await call.send([]) }
+
   /// Returns when there is room for another response.
   /// - Throws: `GRPCError` with `cancelled` when the client has disconnected.
   public func send(_ response: Response) async throws { try await call.send(MessageFraming.frame(response)) }

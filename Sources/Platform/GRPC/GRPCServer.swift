@@ -26,10 +26,10 @@ public struct GRPCRouter: Sendable {
   private let services: Set<String>
   private let limits: GRPCLimits
 
-  public init(_ services: [any GRPCService], limits: GRPCLimits = GRPCLimits()) {
+  public init(_ services: [any GRPCService], limits: GRPCLimits = GRPCLimits(), interceptor: GRPCMethod.Interceptor? = nil) {
     var methods: [String: GRPCMethod] = [:]
     for service in services {
-      for method in service.methods { methods["/\(type(of: service).serviceName)/\(method.name)"] = method }
+      for method in service.methods { methods["/\(type(of: service).serviceName)/\(method.name)"] = interceptor.map(method.intercepted) ?? method }
     }
     self.methods = methods
     self.services = Set(services.map { type(of: $0).serviceName })
@@ -130,9 +130,9 @@ public struct GRPCServer: Sendable {
   public static func bind(
     _ address: SocketAddress, group: EventLoopGroup, tls: TLSContext? = nil,
     configuration: HTTPServerConfiguration = HTTPServerConfiguration(), limits: GRPCLimits = GRPCLimits(),
-    services: [any GRPCService]
+    services: [any GRPCService], interceptor: GRPCMethod.Interceptor? = nil
   ) throws(NetError) -> GRPCServer {
-    let router = GRPCRouter(services, limits: limits)
+    let router = GRPCRouter(services, limits: limits, interceptor: interceptor)
     let server = try HTTPServer.bind(address, group: group, tls: tls, configuration: configuration) { stream in
       router.accept(stream)
     }

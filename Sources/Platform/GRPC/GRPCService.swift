@@ -51,6 +51,21 @@ public struct GRPCMethod: Sendable {
     self.init(name: name, kind: kind, body: .asynchronous(run))
   }
 
+  /// Runs around every call of a server. It must call `handler` in its own task or a child, unless it throws.
+  public typealias Interceptor =
+    @Sendable (GRPCContext, Kind, _ handler: @escaping @Sendable () async throws -> Void) async throws -> Void
+
+  func intercepted(by interceptor: @escaping Interceptor) -> GRPCMethod {
+    GRPCMethod(name: name, kind: kind) { call in
+      try await interceptor(GRPCContext(call: call), kind) {
+        switch body {
+        case .immediate(let answer): await call.finish(with: try answer(call))
+        case .asynchronous(let run): try await run(call)
+        }
+      }
+    }
+  }
+
   /// Whether the handler starts with the headers of the call instead of waiting for its only request.
   var readsRequests: Bool { kind == .clientStreaming || kind == .bidirectional }
 
@@ -83,6 +98,8 @@ public struct GRPCMethod: Sendable {
     GRPCMethod(name: name, kind: .serverStreaming) { call in
       let request = try call.onlyRequest(Request.self)
       try await body(request, GRPCResponses(call: call), GRPCContext(call: call))
+      // A stream that was cut short has not succeeded.
+      try Task.checkCancellation()
       await call.finish(with: [])
     }
   }

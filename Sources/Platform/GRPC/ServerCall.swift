@@ -195,13 +195,13 @@ final class ServerCall: HTTPStreamHandler, @unchecked Sendable {
   func send(_ frame: [UInt8]) async throws {
     if stream.loop.inEventLoop, !isFinished, !isClosed {
       respond()
-      stream.write(frame)
+      if !frame.isEmpty { stream.write(frame) }
       if stream.isWritable { return }
     } else {
       await stream.loop.run {
         guard !self.isFinished, !self.isClosed else { return }
         self.respond()
-        self.stream.write(frame)
+        if !frame.isEmpty { self.stream.write(frame) }
       }
     }
     try await withTaskCancellationHandler {

@@ -1,8 +1,8 @@
 import Synchronization
 
 /// The events that one listener has not read yet.
-final class EventQueue: Sendable {
-  typealias Element = KernelEvents.Element
+public final class EventQueue: Sendable {
+  public typealias Element = KernelEvents.Element
 
   /// With more, the oldest are dropped.
   static let elementsMax = 16_384
@@ -47,16 +47,26 @@ final class EventQueue: Sendable {
   }
 
   /// The wanted control groups, with those below them; nil: all.
-  let groups: Set<UInt64>?
+  let groups: Mutex<Set<UInt64>?>
   private let state = Mutex(State())
 
-  init(groups: Set<UInt64>?) { self.groups = groups }
+  public init(groups: Set<UInt64>?) { self.groups = Mutex(groups) }
+
+  /// Adds an event of another source than the kernel, whatever its group.
+  public func add(_ event: KernelEvent) { change { $0.add(.event(event)) } }
 
   /// - Parameter lost: how many events got lost after these.
   func add(_ events: [ObservedEvent], lost: UInt64) {
-    let (reader, element) = state.withLock { state -> (CheckedContinuation<Element?, Never>?, Element?) in
+    let groups = groups.withLock { $0 }
+    change { state in
       for observed in events where groups.map({ observed.isInside($0) }) ?? true { state.add(.event(observed.event)) }
       if lost > 0 { state.add(.lost(lost)) }
+    }
+  }
+
+  private func change(_ body: (inout State) -> Void) {
+    let (reader, element) = state.withLock { state -> (CheckedContinuation<Element?, Never>?, Element?) in
+      body(&state)
       guard state.reader != nil, let element = state.take() else { return (nil, nil) }
       defer { state.reader = nil }
       return (state.reader, element)
@@ -65,7 +75,7 @@ final class EventQueue: Sendable {
   }
 
   /// The next event; nil after `finish`. If somebody else is waiting for it, also nil.
-  func next() async -> Element? {
+  public func next() async -> Element? {
     await withCheckedContinuation { continuation in
       let answer = state.withLock { state -> Element?? in
         if let element = state.take() { return element }
@@ -78,7 +88,7 @@ final class EventQueue: Sendable {
   }
 
   /// Ends the stream after the events that were added.
-  func finish() {
+  public func finish() {
     let reader = state.withLock { state in
       defer { state.reader = nil }
       state.isFinished = true

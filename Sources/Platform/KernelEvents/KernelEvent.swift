@@ -77,7 +77,7 @@ public struct KernelEvent: Sendable, Equatable {
 }
 
 extension KernelEvent.Kind {
-  var option: KernelEvent.Kinds {
+  public var option: KernelEvent.Kinds {
     switch self {
     case .signal: .signals
     case .started: .starts

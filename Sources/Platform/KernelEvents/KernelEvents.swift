@@ -67,6 +67,26 @@ public final class KernelEvents: Sendable {
   /// - Parameter cgroups: ids of control groups (`Cgroup.id`). Events of the groups below them are included, up to seven
   ///   levels deep; also of groups that are created later. nil: all processes of the machine.
   public func stream(cgroups: Set<UInt64>? = nil) -> AsyncStream<Element> { listeners.stream(groups: cgroups) }
+
+  /// Fills a queue whose control groups change, until the result is released.
+  public func watch(_ queue: EventQueue) -> Watch { Watch(events: self, subscription: listeners.subscribe(queue)) }
+
+  public struct Watch: Sendable {
+    let events: KernelEvents
+    let subscription: Listeners.Subscription
+
+    public var kinds: KernelEvent.Kinds { events.kinds }
+
+    /// The kernel reports the new groups when this returns.
+    public func change(_ body: (inout Set<UInt64>) -> Void) {
+      subscription.queue.groups.withLock { groups in
+        var changed = groups.take() ?? []
+        body(&changed)
+        groups = changed
+      }
+      events.listeners.groupsChanged()
+    }
+  }
 }
 
 extension KernelEvents {

@@ -16,6 +16,14 @@ final class Listeners: Sendable {
 
   func stream(groups: Set<UInt64>?) -> AsyncStream<KernelEvents.Element> {
     let queue = EventQueue(groups: groups)
+    let subscription = subscribe(queue)
+    return AsyncStream(unfolding: { await subscription.queue.next() }, onCancel: { queue.finish() })
+  }
+
+  /// Called when a queue wants other groups.
+  func groupsChanged() { state.withLock { updateWatch($0) } }
+
+  func subscribe(_ queue: EventQueue) -> Subscription {
     let number = state.withLock { state -> Int in
       if state.watch == nil { queue.finish() }
       state.next += 1
@@ -23,8 +31,7 @@ final class Listeners: Sendable {
       updateWatch(state)
       return state.next
     }
-    let subscription = Subscription(listeners: self, number: number, queue: queue)
-    return AsyncStream(unfolding: { await subscription.queue.next() }, onCancel: { queue.finish() })
+    return Subscription(listeners: self, number: number, queue: queue)
   }
 
   /// Nobody is resumed while a lock is held: a task that is being cancelled holds its own lock, which resuming it needs,
@@ -55,7 +62,7 @@ final class Listeners: Sendable {
   private func updateWatch(_ state: State) {
     var wanted: Set<UInt64> = []
     for queue in state.queues.values {
-      guard let groups = queue.groups else {
+      guard let groups = queue.groups.withLock({ $0 }) else {
         state.watch?(nil)
         return
       }
@@ -65,7 +72,7 @@ final class Listeners: Sendable {
   }
 
   /// Exists as long as the stream.
-  private final class Subscription: Sendable {
+  final class Subscription: Sendable {
     let listeners: Listeners
     let number: Int
     let queue: EventQueue

@@ -66,7 +66,7 @@ public struct CgroupLimits: Sendable, Equatable {
   /// The controllers needed for these limits, by their v2 names.
   public var controllers: Set<String> {
     var controllers: Set<String> = []
-    if cpuWeight != nil || cpuQuotaMicroseconds != nil { controllers.insert("cpu") }
+    if cpuWeight != nil || cpuQuotaMicroseconds != nil || cpuPeriodMicroseconds != 100_000 { controllers.insert("cpu") }
     if cpus != nil || memoryNodes != nil { controllers.insert("cpuset") }
     if memoryMax != nil || memoryHigh != nil || memoryLow != nil || memoryMin != nil || swapMax != nil {
       controllers.insert("memory")
@@ -180,15 +180,24 @@ extension CgroupLimits {
     }
   }
 
+  /// nil: neither quota nor period is set.
+  private func quota(unlimited: String) -> String? {
+    guard let quota = cpuQuotaMicroseconds else { return cpuPeriodMicroseconds == 100_000 ? nil : unlimited }
+    return quota == CgroupLimits.unlimited ? unlimited : "\(quota)"
+  }
+
+  /// Stands for a limit that an update removes.
+  private static let unlimited: UInt64 = 1 << 62
+
   private func unifiedWrites(_ controller: String) -> [CgroupWrite] {
     var writes: [CgroupWrite] = []
     func add(_ file: String, _ value: UInt64?) {
-      if let value { writes.append(CgroupWrite(controller, file, "\(value)")) }
+      if let value { writes.append(CgroupWrite(controller, file, value == CgroupLimits.unlimited ? "max" : "\(value)")) }
     }
     switch controller {
     case "cpu":
       add("cpu.weight", cpuWeight)
-      if let quota = cpuQuotaMicroseconds {
+      if let quota = quota(unlimited: "max") {
         writes.append(CgroupWrite(controller, "cpu.max", "\(quota) \(cpuPeriodMicroseconds)"))
       }
     case "cpuset":
@@ -231,9 +240,9 @@ extension CgroupLimits {
     case "cpu":
       // 100 in v2 is 1024 in v1; v1 accepts 2 to 262144.
       add("cpu.shares", cpuWeight.map { max(2, $0 * 1024 / 100) })
-      if let quota = cpuQuotaMicroseconds {
+      if let quota = quota(unlimited: "-1") {
         add("cpu.cfs_period_us", cpuPeriodMicroseconds)
-        add("cpu.cfs_quota_us", quota)
+        writes.append(CgroupWrite(controller, "cpu.cfs_quota_us", quota))
       }
     case "cpuset":
       if let cpus { writes.append(CgroupWrite(controller, "cpuset.cpus", cpus)) }
@@ -294,22 +303,19 @@ extension CgroupLimits {
   /// These limits as an update of `earlier`: limits that were removed are set to their unlimited values.
   public func replacing(_ earlier: CgroupLimits) -> CgroupLimits {
     var limits = self
-    if memoryMax == nil, earlier.memoryMax != nil { limits.memoryMax = 1 << 62 }
-    if swapMax == nil, memoryMax == nil, earlier.memoryMax != nil || earlier.swapMax != nil { limits.swapMax = 1 << 62 }
+    if memoryMax == nil, earlier.memoryMax != nil { limits.memoryMax = Self.unlimited }
+    if swapMax == nil, memoryMax == nil, earlier.memoryMax != nil || earlier.swapMax != nil { limits.swapMax = Self.unlimited }
     if processesMax == nil, earlier.processesMax != nil { limits.processesMax = 4_194_304 }
     if cpuWeight == nil, earlier.cpuWeight != nil { limits.cpuWeight = 100 }
     if ioWeight == nil, earlier.ioWeight != nil { limits.ioWeight = 100 }
-    if memoryHigh == nil, earlier.memoryHigh != nil { limits.memoryHigh = 1 << 62 }
+    if memoryHigh == nil, earlier.memoryHigh != nil { limits.memoryHigh = Self.unlimited }
     if memoryLow == nil, earlier.memoryLow != nil { limits.memoryLow = 0 }
     if memoryMin == nil, earlier.memoryMin != nil { limits.memoryMin = 0 }
     if cpus == nil, earlier.cpus != nil { limits.cpus = CgroupLimits.everything("cpu/online") }
     if memoryNodes == nil, earlier.memoryNodes != nil { limits.memoryNodes = CgroupLimits.everything("node/online") }
-    limits.hugePages = earlier.hugePages.mapValues { _ in 1 << 62 }.merging(hugePages) { $1 }
+    limits.hugePages = earlier.hugePages.mapValues { _ in Self.unlimited }.merging(hugePages) { $1 }
     limits.devices = earlier.devices.map(\.withoutLimits) + devices
-    // 4096 cores.
-    if cpuQuotaMicroseconds == nil, earlier.cpuQuotaMicroseconds != nil {
-      limits.cpuQuotaMicroseconds = cpuPeriodMicroseconds * 4096
-    }
+    if cpuQuotaMicroseconds == nil, earlier.quota(unlimited: "") != nil { limits.cpuQuotaMicroseconds = Self.unlimited }
     return limits
   }
 }

@@ -17,6 +17,8 @@ public struct ConnectOptions: Sendable {
   public var peerName: TLSPeerName?
   /// Timeout for name resolution, connection and TLS handshake together.
   public var timeout: Duration = .seconds(10)
+  /// Opens the non-blocking socket of an attempt, such as one of another network namespace.
+  public var openSocket: (@Sendable () async throws(NetError) -> Int32)?
 
   public init() {}
 }
@@ -45,7 +47,7 @@ extension Connection {
       let attempt = ConnectAttempt(
         address: address, loop: loop, timeout: left / (addresses.count - index), options: options,
         makeHandler: makeHandler)
-      switch await attempt.result() {
+      switch await attempt.result(socket: try await options.openSocket?()) {
       case .success(let connection): return connection
       case .failure(let error): lastError = error
       }
@@ -96,17 +98,17 @@ private final class ConnectAttempt: ConnectionHandler, @unchecked Sendable {
     self.makeHandler = makeHandler
   }
 
-  func result() async -> Result<Connection, NetError> {
+  func result(socket: Int32?) async -> Result<Connection, NetError> {
     await withCheckedContinuation { continuation in
       loop.execute {
         self.continuation = continuation
-        self.begin()
+        self.begin(socket)
       }
     }
   }
 
-  private func begin() {
-    let descriptor = cnet_socket(address.family, Int32(SOCK_STREAM.rawValue))
+  private func begin(_ socket: Int32?) {
+    let descriptor = socket ?? cnet_socket(address.family, Int32(SOCK_STREAM.rawValue))
     guard descriptor >= 0 else {
       finish(.failure(.system(call: "socket", errno: -descriptor)))
       return

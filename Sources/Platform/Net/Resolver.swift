@@ -15,6 +15,8 @@ public enum Resolver {
     of host: String, port: UInt16, by deadline: MonotonicInstant
   ) async throws(NetError) -> [SocketAddress] {
     if let literal = SocketAddress(literal: host, port: port) { return [literal] }
+    // RFC 6761, section 6.3, which the C library does not follow.
+    if host.hasSuffix(".localhost") { return [.loopback(port: port)] }
     guard !host.isEmpty, host.utf8.count <= 253, !host.utf8.contains(0) else { throw .invalidAddress(host) }
     let result: Result<[SocketAddress], NetError> = await withCheckedContinuation { continuation in
       guard lookups.wrappingAdd(1, ordering: .relaxed).newValue <= lookupsMax else {

@@ -1,10 +1,25 @@
 import Linux
 import Net
 
+/// A service of a cell that answers at present.
+public struct AnnouncedService: Sendable, Equatable {
+  /// In lower case.
+  public var name: String
+  public var port: UInt16
+  public var transport: HostPort.Transport
+
+  public init(name: String, port: UInt16, transport: HostPort.Transport) {
+    self.name = name
+    self.port = port
+    self.transport = transport
+  }
+}
+
 /// Name resolution for cells.
 extension CellNetworks {
   private enum Meaning {
-    case cells([IPNetwork])
+    case records([NameRecord])
+    case noService
     case outside
     case refused
   }
@@ -16,13 +31,28 @@ extension CellNetworks {
       if let group = member.group, let own = network.name?.lowercased() {
         let peers = (state.groups[group]?.members ?? []).sorted().compactMap { state.members[$0]?.rules }
         let found = peers.filter { $0.network.hostName == name || "\($0.network.hostName).\(own)" == name }
-        if !found.isEmpty { return .cells(found.flatMap(\.addresses)) }
+        if !found.isEmpty { return .records(found.flatMap(\.addresses).map { .address($0) }) }
+        if name.hasSuffix(".service") {
+          let records = records(ofService: name, among: state.groups[group]?.members ?? [], state)
+          return records.isEmpty ? .noService : .records(records)
+        }
       }
       switch network.egress {
       case .none: return .refused
       case .all: return .outside
       case .only(let destinations): return destinations.contains { $0.matches(name) } ? .outside : .refused
       }
+    }
+  }
+
+  /// For `NAME.service` and `_NAME._tcp.service` (RFC 2782), in a random order, which spreads the clients.
+  private func records(ofService name: String, among cells: Set<String>, _ state: State) -> [NameRecord] {
+    cells.shuffled().flatMap { cell -> [NameRecord] in
+      let service = state.services[cell]?.first {
+        name == "\($0.name).service" || name == "_\($0.name)._\($0.transport.rawValue).service"
+      }
+      guard let service, let rules = state.members[cell]?.rules else { return [] }
+      return rules.addresses.map { .address($0) } + [.service(port: service.port, host: rules.network.hostName)]
     }
   }
 
@@ -34,9 +64,11 @@ extension CellNetworks {
       return NameMessage.reply(to: message, nil, .malformed)
     }
     switch meaning(of: question.name, for: id) {
-    case .cells(let addresses):
-      let wanted = addresses.filter { question.type == ($0.isIPv6 ? NameQuestion.ipv6 : NameQuestion.ipv4) }
-      return NameMessage.reply(to: message, question, .success, addresses: wanted)
+    case .records(let records):
+      return NameMessage.reply(
+        to: message, question, .success, records: records.filter { $0.type == question.type }, overTCP: overTCP)
+    case .noService:
+      return NameMessage.reply(to: message, question, .noSuchName, reason: "no cell of this network has a healthy \(question.name)")
     case .refused:
       return NameMessage.reply(
         to: message, question, .noSuchName, reason: "\(question.name) is not in the cell's spec.network.egress")

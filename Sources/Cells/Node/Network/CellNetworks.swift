@@ -38,6 +38,8 @@ final class CellNetworks: Sendable {
   struct State {
     var members: [String: Member] = [:]
     var groups: [Group: (number: Int, members: Set<String>)] = [:]
+    /// Healthy services, by cell.
+    var services: [String: [AnnouncedService]] = [:]
     var nextGroup = 0
     var next: UInt32
     var hasTable = false

@@ -37,6 +37,34 @@ struct NameQuestion: Equatable {
   }
 }
 
+/// A resource record of this server.
+enum NameRecord {
+  case address(IPNetwork)
+  /// SRV (RFC 2782).
+  case service(port: UInt16, host: String)
+
+  var type: UInt16 {
+    switch self {
+    case .address(let address): address.isIPv6 ? NameQuestion.ipv6 : NameQuestion.ipv4
+    case .service: 33
+    }
+  }
+
+  /// Empty for a host whose name is too long for DNS.
+  var bytes: [UInt8] {
+    var data: [UInt8]
+    switch self {
+    case .address(let address): data = address.address
+    case .service(let port, let host):
+      data = [0, 0, 0, 1, UInt8(port >> 8), UInt8(port & 255)]
+      for label in host.utf8.split(separator: 0x2e) { data += [UInt8(clamping: label.count)] + label }
+      data.append(0)
+    }
+    // Refers to the name in the question; TTL 5 s, since cells come and go.
+    return data.count > 255 ? [] : [0xc0, 12, 0, UInt8(type), 0, 1, 0, 0, 0, 5, 0, UInt8(data.count)] + data
+  }
+}
+
 enum NameMessage {
   /// Response codes (RFC 1035, 2136).
   enum Code: UInt8 { case success = 0, malformed = 1, serverFailure = 2, noSuchName = 3, notImplemented = 4 }
@@ -49,20 +77,24 @@ enum NameMessage {
   ///
   /// - Parameter reason: why the query is refused, as an extended DNS error (RFC 8914, "Prohibited").
   static func reply(
-    to message: [UInt8], _ question: NameQuestion?, _ code: Code, addresses: [IPNetwork] = [], reason: String? = nil
+    to message: [UInt8], _ question: NameQuestion?, _ code: Code, records: [NameRecord] = [], overTCP: Bool = false, reason: String? = nil
   ) -> [UInt8] {
     guard message.count >= 12 else { return [] }
     var reply = Array(message[..<2])
     // An authoritative answer that repeats the opcode and the recursion flag of the query, with recursion available.
     reply += [0x84 | message[2] & 0x79, 0x80 | code.rawValue]
     let hasExtensions = question?.hasExtensions == true
-    reply += [0, question == nil ? 0 : 1, 0, UInt8(addresses.count), 0, 0, 0, hasExtensions ? 1 : 0]
+    reply += [0, question == nil ? 0 : 1, 0, 0, 0, 0, 0, hasExtensions ? 1 : 0]
     guard let question else { return reply }
     reply += message[12..<question.end]
-    for address in addresses {
-      // Refers to the name in the question; TTL 5 s, since cells come and go.
-      reply += [0xc0, 12, 0, UInt8(address.isIPv6 ? NameQuestion.ipv6 : NameQuestion.ipv4), 0, 1, 0, 0, 0, 5, 0]
-      reply += [UInt8(address.address.count)] + address.address
+    for bytes in records.prefix(200).map(\.bytes) where !bytes.isEmpty {
+      // A datagram has 512 bytes, 11 of them for EDNS. Told that the answer is truncated, a client asks again over TCP.
+      guard overTCP || reply.count + bytes.count <= 501 else {
+        reply[2] |= 0x02
+        break
+      }
+      reply += bytes
+      reply[7] += 1
     }
     if hasExtensions {
       let text = Array((reason ?? "").utf8.prefix(200))

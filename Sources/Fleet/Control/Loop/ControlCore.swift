@@ -53,7 +53,7 @@ public struct ControlCore: Sendable {
     case writeStatus(ResourceKey, uid: WorkloadID, JSON)
     /// Answered by `finalizerRemoved`.
     case removeFinalizer(ResourceKey, uid: WorkloadID, String)
-    /// Deletes a resource whose parent is being deleted. Answered by `deletionMarked`.
+    /// Deletes a resource whose parent is being deleted, or whose core asks for it. Answered by `deletionMarked`.
     case markDeletion(ResourceKey, uid: WorkloadID)
     /// Replaces an earlier timer of that key; `nil` cancels it.
     case setTimer(TimerKey, Timestamp?)
@@ -303,7 +303,7 @@ public struct ControlCore: Sendable {
       entry.clearFailure()
     }
     // Children are deleted with their parent, even if the client that deleted it was interrupted.
-    if view.parent?.isDeleting == true { wakes.append(entry.markDeletion(resource, uid, now, &effects)) }
+    if view.parent?.isDeleting == true || plan.wantsDeletion { wakes.append(entry.markDeletion(resource, uid, now, &effects)) }
     if plan.isReleased, entry.inFlight == nil, children[resource.key] == nil {
       wakes.append(entry.release(resource, uid, now, &effects))
     } else if !entry.isFinalizing, !entry.isFinalized {

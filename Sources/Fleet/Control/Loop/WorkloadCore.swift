@@ -59,6 +59,8 @@ public struct Plan {
   public var wakeAt: Timestamp?
   /// For a resource that is being deleted: nothing of it is left on the node.
   public var isReleased = false
+  /// Its work is done, and its specification asks for its deletion then.
+  public var wantsDeletion = false
   /// The status is about to change anyway; it is reported only if it lasts.
   public var isTransient = false
 
@@ -84,13 +86,15 @@ public struct WorkloadSummary: Sendable, Equatable {
   public var isHost: Bool
   /// Something of it runs, or is being started, on the node.
   public var isRunning: Bool
+  /// It has ended and will not run again as it is declared now.
+  public var hasEnded: Bool
   public var restarts: Int64
   public var memoryLimit: Int64?
   /// Why it cannot host anything at present; empty if nothing is wrong.
   public var problem: String
 
   public init(
-    workload: WorkloadID, isDeleting: Bool, hosting: Hosting = .notYet, isHost: Bool = false, isRunning: Bool,
+    workload: WorkloadID, isDeleting: Bool, hosting: Hosting = .notYet, isHost: Bool = false, isRunning: Bool, hasEnded: Bool = false,
     restarts: Int64 = 0, memoryLimit: Int64? = nil, problem: String = ""
   ) {
     self.workload = workload
@@ -98,6 +102,7 @@ public struct WorkloadSummary: Sendable, Equatable {
     self.hosting = hosting
     self.isHost = isHost
     self.isRunning = isRunning
+    self.hasEnded = hasEnded
     self.restarts = restarts
     self.memoryLimit = memoryLimit
     self.problem = problem

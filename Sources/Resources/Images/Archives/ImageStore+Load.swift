@@ -140,7 +140,7 @@ extension ImageStore {
     rootFileSystem path: String, _ wanted: ImageReference?, _ file: ImageReference?, _ owner: String
   ) async throws(ImageError) -> StoredImage {
     let folder = try withDisk { () throws(SystemError) in try store.folder.makeTemporary() }
-    let result = await onThread("image-folder") { () -> Result<LayerContents, ImageError> in
+    let result = await Thread.run(name: "image-folder") { () -> Result<LayerContents, ImageError> in
       do throws(ImageError) {
         let stream = try DecodingStream("image-layer", isHashed: false) { content throws(ImageError) in
           try LayerWriter.unpack(content, into: folder)

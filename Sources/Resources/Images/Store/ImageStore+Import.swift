@@ -97,7 +97,7 @@ extension ImageStore {
     let known = store.state.withLock(\.catalog.layers)
     let folder = store.folder
     // The layers below must be on the disk before the index names them.
-    let stack = await onThread("image-stack") { () -> Result<LayerStack, ImageError> in
+    let stack = await Thread.run(name: "image-stack") { () -> Result<LayerStack, ImageError> in
       do throws(ImageError) {
         let stack = try LayerStack(layers, known, in: folder)
         try withDisk { () throws(SystemError) in try folder.sync() }

@@ -54,6 +54,10 @@ public final class ImageStore: Sendable {
     state.catalog = try readCatalog(folder, layersPresent: present)
     try withDisk { () throws(SystemError) in
       state.holds = try folder.holds()
+      let held = Set(state.holds.map { folder.snapshot(of: $0.holder.text) })
+      for name in try Files.names(in: folder.snapshots) where !held.contains("\(folder.snapshots)/\(name)") {
+        try FileTree.remove("\(folder.snapshots)/\(name)")
+      }
       _ = state.forgetUnusedLayers()
       for name in present where state.catalog.layers[name] == nil { try FileTree.remove("\(folder.layers)/\(name)") }
     }
@@ -120,8 +124,17 @@ public final class ImageStore: Sendable {
     }
   }
 
-  /// Gives up all images of a holder. ``prune()`` then deletes those that nothing else needs.
+  /// A folder for what a holder writes over its image.
+  public func snapshot(for holder: String) throws(ImageError) -> String {
+    let folder = store.folder.snapshot(of: holder)
+    try withDisk { () throws(SystemError) in _ = try Files.makeDirectory(folder, mode: 0o700) }
+    return folder
+  }
+
+  /// Gives up all images of a holder, and deletes its snapshot. ``prune()`` then deletes images that nothing else needs.
   public func release(_ holder: String) {
+    let unused = store.folder.temporaryName()
+    if rename(store.folder.snapshot(of: holder), unused) == 0 { Task { await delete([unused]) } }
     let holder = ExactString(holder)
     let released = store.state.withLock { state in
       let released = state.holds.filter { $0.holder == holder }
@@ -167,7 +180,7 @@ public final class ImageStore: Sendable {
 
   /// Deletes folders on a thread of its own, since large ones take seconds.
   func delete(_ folders: [String]) async {
-    await onThread("image-delete") {
+    await Thread.run(name: "image-delete") {
       for folder in folders {
         do throws(SystemError) { try FileTree.remove(folder) } catch {
           Self.logger.warning("cannot delete what images no longer need", ["error": LogValue(error)])
@@ -177,14 +190,3 @@ public final class ImageStore: Sendable {
   }
 }
 
-/// Runs work that blocks on a thread of its own, not on those that tasks share.
-func onThread<Value: Sendable>(_ name: String, _ work: @escaping @Sendable () -> Value) async -> Value {
-  await withCheckedContinuation { continuation in
-    do throws(SystemError) {
-      try Thread.start(name: name, stackBytes: 1 << 20, takesSignals: false) { continuation.resume(returning: work()) }
-    } catch {
-      // Without threads, slow is better than not at all.
-      continuation.resume(returning: work())
-    }
-  }
-}

@@ -13,6 +13,7 @@ import System
 /// | `configurations/DIGITS` | configurations by their SHA-256 |
 /// | `layers/NAME/files` | the files of a layer, as overlayfs reads them |
 /// | `holders/DIGITS` | who holds an image |
+/// | `snapshots/DIGITS` | what a holder has written over its image |
 /// | `new/` | what is not finished, or about to be deleted; emptied at the next start |
 /// | `lock` | locked while a daemon uses the store |
 struct StoreFolder: Sendable {
@@ -22,7 +23,10 @@ struct StoreFolder: Sendable {
   var configurations: String { "\(path)/configurations" }
   var layers: String { "\(path)/layers" }
   var holders: String { "\(path)/holders" }
+  var snapshots: String { "\(path)/snapshots" }
   var unfinished: String { "\(path)/new" }
+
+  func snapshot(of holder: String) -> String { "\(snapshots)/\(Hex.encode(Digest.sha256(holder.utf8)))" }
 
   /// The folder that is mounted.
   func files(of layer: String) -> String { "\(layers)/\(layer)/\(LayerWriter.filesName)" }
@@ -34,7 +38,7 @@ struct StoreFolder: Sendable {
     try Files.makeDirectories(path, mode: 0o700)
     // Layers have set-user-id programs, which no account of this machine may reach.
     if chmod(path, 0o700) != 0 { throw SystemError("chmod", path, errno: errno) }
-    for folder in [configurations, layers, holders, unfinished] { try Files.makeDirectory(folder, mode: 0o700) }
+    for folder in [configurations, layers, holders, snapshots, unfinished] { try Files.makeDirectory(folder, mode: 0o700) }
     let lock = try FileDescriptor.open("\(path)/lock", O_RDWR | O_CREAT, mode: 0o600)
     guard flock(lock.raw, LOCK_EX | LOCK_NB) == 0 else { throw SystemError("lock", path, errno: errno) }
     for name in try Files.names(in: unfinished) { try FileTree.remove("\(unfinished)/\(name)") }

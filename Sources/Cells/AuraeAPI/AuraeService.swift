@@ -1,0 +1,114 @@
+import CellService
+import GRPC
+import Gateway
+import Glibc
+import HTTPServer
+import Identity
+import Logging
+import Model
+import Net
+import Node
+import System
+
+/// Aurae's gRPC services, with mutual TLS on a Unix socket or TCP.
+public struct AuraeService: Service {
+  public static let contract: [UInt8] = []
+
+  private let settings: AuraeSettings
+  private let node: NodeRuntime
+  /// Aurae's own for the daemon of the machine.
+  private let usualSocket: String
+  private let logger = Logger("aurae")
+
+  public init(_ settings: AuraeSettings, _ context: ServiceContext) async throws {
+    guard let cells = context.service(CellService.self) else { throw APIError(.internal, "Aurae's API needs cells") }
+    self.settings = settings
+    node = cells.node
+    usualSocket = (context.folders.runtime == "/run/aether" ? "/run/aurae" : context.folders.runtime) + "/aurae.sock"
+  }
+
+  public func routes(_ gateway: Gateway) -> [Route] { [] }
+  public func stop(endsWork: Bool) async {}
+
+  public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
+    let health = GRPCHealth()
+    var services: [any GRPCService] = [AuraeCells(node: node), AuraeObserve(node: node), AuraeDiscovery()]
+    for service in services { health.set(.serving, for: type(of: service).serviceName) }
+    services.append(health)
+    services += GRPCReflection.services(for: services)
+    let tls = try await tls(gateway.access)
+    var configuration = HTTPServerConfiguration()
+    // Certificates say who may call, not accounts.
+    configuration.unixMode = 0o666
+    func bind(_ address: SocketAddress) throws -> GRPCServer {
+      if case .unix(let path) = address, let slash = path.lastIndex(of: "/") { try Files.makeDirectories(String(path[..<slash]), mode: 0o755) }
+      let server = try GRPCServer.bind(
+        address, group: group, tls: tls, configuration: configuration, services: services, interceptor: interceptor(gateway))
+      logger.info("Aurae's API is served", ["address": .string(server.address.description)])
+      return server
+    }
+    var servers: [GRPCServer] = []
+    if let addresses = try settings.addresses() {
+      do { servers = try addresses.map(bind) } catch { throw APIError(.unavailable, "aurae.listen: \(error)") }
+    } else {
+      // Aurae's own daemon may have the socket, which is no reason not to start.
+      do { servers = [try bind(SocketAddress(parsing: "unix:" + usualSocket))] } catch {
+        logger.warning("Aurae's API is not served; choose an address with aurae.listen", ["error": .init(error)])
+      }
+    }
+    return { [servers] in
+      health.shutDown()
+      for server in servers { await server.shutdown(grace: .seconds(1)) }
+    }
+  }
+
+  private func tls(_ access: Access) async throws -> TLSContext {
+    var tls = access.tls.aurae
+    guard let pki = settings.pki else { return try access.tls.context(tls) }
+    do {
+      access.certificates.trust(try FurtherAuthority(file: pki + "/ca.crt", roles: [Caller.administrator]))
+      try await access.renewCertificates()
+      tls.identity = TLSConfiguration.Identity(chain: .file(pki + "/_signed.server.crt"), key: .file(pki + "/server.key"))
+      return try access.tls.context(tls)
+    } catch {
+      throw APIError.invalid("aurae.pki", "cannot be used: \(error)", accepted: "a directory with ca.crt, _signed.server.crt and server.key")
+    }
+  }
+
+  /// Every call passes the gateway, which identifies the caller and writes the audit log.
+  private func interceptor(_ gateway: Gateway) -> GRPCMethod.Interceptor {
+    { [owner = settings.owner] context, kind, handler in
+      let metadata = context.metadata
+      do throws(APIError) {
+        try await gateway.call(
+          context.path, from: context.peer, authorization: metadata["authorization"], owner: metadata["aether-owner"],
+          ownerForAdministrators: owner, isStream: kind != .unary
+        ) { caller in
+          do {
+            try await NodeResources.$current.withValue(NodeResources(gateway: gateway, caller: caller)) { try await handler() }
+          } catch where context.isCancelled {
+            // The usual end of a stream.
+          } catch let error as GRPCError {
+            throw APIError(APIError.Code.allCases.first { $0.grpcStatus == error.code.rawValue } ?? .internal, error.message)
+          } catch let error as APIError where error.code == .invalid {
+            // Aurae's code for invalid fields.
+            throw APIError(.failedPrecondition, error.message)
+          }
+        }
+      } catch { throw GRPCError(GRPCStatusCode(rawValue: Int32(error.code.grpcStatus)) ?? .unknown, error.message) }
+    }
+  }
+}
+
+/// `aurae.discovery.v0.DiscoveryService`.
+private struct AuraeDiscovery: AuraeDiscoveryV0.DiscoveryServiceService {
+  func discover(
+    _ request: AuraeDiscoveryV0.DiscoverRequest, _ context: GRPCContext
+  ) async throws -> AuraeDiscoveryV0.DiscoverResponse {
+    let gateway = try NodeResources.ofCall().gateway
+    var response = AuraeDiscoveryV0.DiscoverResponse()
+    response.healthy = gateway.isServing
+    response.version = gateway.configuration.version
+    return response
+  }
+}

@@ -1,0 +1,54 @@
+import Arguments
+import Gateway
+import JSON
+import Model
+import Net
+
+/// The section `aurae` of the configuration.
+public struct AuraeSettings: ServiceSettings {
+  public static let section = "aurae"
+  public static let options: [Option] = [
+    .value("aurae-listen", nil, "ADDRESS", "Socket path or ADDRESS:PORT for Aurae's API", isRepeatable: true),
+    .value(
+      "aurae-pki", nil, "DIR", "Certificates in Aurae's layout; clients of that authority are administrators",
+      completion: .directories),
+  ]
+
+  /// `nil`: the usual socket.
+  private var listen: [String]?
+  /// A directory with `ca.crt`, `_signed.server.crt` and `server.key`.
+  private(set) var pki: String?
+  /// Whose cells administrators work with.
+  private(set) var owner = Access.ownAccount
+
+  public init() {}
+
+  public mutating func read(_ section: JSON) throws(APIError) {
+    var reader = try FieldReader(section, path: Self.section)
+    if let value = reader.optional("listen") { listen = value.stringValue == nil ? try reader.stringArray("listen") : value.stringValue.map { [$0] } }
+    _ = try addresses()
+    pki = try reader.optionalString("pki")
+    if let name = try reader.optionalString("owner") {
+      guard (1...255).contains(name.utf8.count) else { throw .invalid("aurae.owner", "is not a name", accepted: "1 to 255 bytes") }
+      owner = name
+    }
+    try reader.refuseUnknown()
+  }
+
+  public mutating func take(_ arguments: ParsedArguments) {
+    if arguments.isGiven("aurae-listen") { listen = arguments.all("aurae-listen") }
+    pki = arguments.value("aurae-pki") ?? pki
+  }
+
+  /// - Returns: `nil` if none were chosen.
+  func addresses() throws(APIError) -> [SocketAddress]? {
+    try listen?.map { text throws(APIError) in
+      guard let address = try? SocketAddress(parsing: text.hasPrefix("/") ? "unix:" + text : text) else {
+        throw .invalid(
+          "aurae.listen", "has \"\(text.prefix(200))\"",
+          accepted: "an absolute path of up to \(SocketAddress.unixPathBytesMax) bytes, or ADDRESS:PORT such as [::]:8080")
+      }
+      return address
+    }
+  }
+}

@@ -1,0 +1,36 @@
+import Arguments
+import Client
+import JSON
+import Model
+
+/// `aether discover`
+enum DiscoverCommand {
+  static let command = Command(
+    "discover", "List the services that cells announce, with their health",
+    discussion: "With NAME the exit status is 4 if no cell announces it, and 7 if none of them is healthy.",
+    options: [.value("output", "o", "FORMAT", "Output format", default: "table", choices: ["table", "json"])],
+    operands: [Operand("NAME", "only this service", .optional)]
+  ) { arguments in
+    let name = arguments.operand("NAME")
+    let answer = try await APIClient(arguments).call("GET", "/v1/services" + (name.map { "?name=\(APIClient.segment($0))" } ?? ""))
+    let items = answer["items"]?.arrayValue ?? []
+    if let name, items.isEmpty { throw APIError(.notFound, "no cell has \(name) in its spec.services") }
+    if arguments.value("output") == "json" {
+      try Output.write(answer.text(.pretty) + "\n")
+    } else if items.isEmpty {
+      Output.error("no services; cells announce them in spec.services")
+    } else {
+      var table = Table(["SERVICE", "CELL", "NETWORK", "ADDRESS", "PORT", "PUBLISHED", "HEALTH"])
+      for item in items {
+        func text(_ name: String) -> String { (item[name]?.arrayValue?.first ?? item[name])?.stringValue ?? "" }
+        table.add([
+          text("name"), text("cell"), Readable.line(text("network")), text("addresses"),
+          "\(item["port"]?.integerValue ?? 0)/\(text("protocol"))", text("published"),
+          item["healthy"] == true ? "healthy" : "unhealthy: " + Readable.line(text("message")),
+        ])
+      }
+      try Output.write(table.text)
+    }
+    return name == nil || items.contains { $0["healthy"] == true } ? 0 : APIError.Code.unavailable.exitStatus
+  }
+}

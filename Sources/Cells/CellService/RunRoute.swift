@@ -1,0 +1,133 @@
+import Control
+import Gateway
+import HTTPServer
+import JSON
+import Model
+import Node
+import Store
+import WebSocket
+
+/// A run: a new cell with one command, which belongs to the connection that asked for it.
+extension CellRoutes {
+  /// Marks the cell while the command runs, so that the next daemon can finish what a killed one began.
+  private static let runAnnotation = "aether/run"
+
+  @Sendable func run(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    try request.checkQuery(["tty", "stdin", "columns", "rows"])
+    let (caller, hasInput) = (try context.caller(), try request.queryFlag("stdin"))
+    let terminal = try CellRoutes.terminal(of: request)
+    try gateway.authorize(.exec, kind: "Cell", .some, by: caller)
+    let opened = ContinuousClock.now
+    return try WebSocketUpgrade.response(to: request, configuration: ExecConnection.configuration) { [self] socket in
+      var exit: JSON
+      do {
+        guard case .text(let text) = try await socket.receive(), let json = try? JSON.parse(text) else {
+          throw APIError(.invalid, "the first message must be JSON with name, cell and process")
+        }
+        // The caller was authenticated when the connection was opened.
+        guard .now - opened < .seconds(30) else { throw APIError(.requestTimeout, "the first message came too late") }
+        var (cell, command) = try await declare(json, by: caller)
+        command.terminal = terminal
+        do {
+          try await untilCreated(cell, socket)
+          try await socket.send([ExecChannel.ready.rawValue])
+          exit = await ExecConnection.run(command, hasInput: hasInput, in: cell.metadata.uid, of: node, socket)
+        } catch { exit = APIError(wrapping: error).json() }
+        // In a task of its own, which the end of the connection does not cancel.
+        try await Task { [cell, exit] in
+          guard let changed = try await finishRun(in: cell, hasFailed: exit["error"] != nil) else { return }
+          // Name and ports are free when the client learns of the end.
+          try await gateway.store.wait(for: changed) { !$0.isDeleting && $0.observedGeneration >= changed.metadata.generation }
+        }.value
+      } catch { exit = APIError(wrapping: error).json() }
+      try await socket.send([ExecChannel.exit.rawValue] + exit.bytes())
+    }
+  }
+
+  /// Checks the command as a process is checked, then stores the cell.
+  private func declare(_ json: JSON, by caller: Caller) async throws -> (Resource, ProcessConfiguration) {
+    var reader = try FieldReader(json, path: "")
+    let name = try reader.string("name")
+    let cell = Resource(
+      kind: "Cell", metadata: Metadata(name: name, owner: caller.user, annotations: [CellRoutes.runAnnotation: "attached"]),
+      spec: try reader.required("cell"))
+    let process = Resource(
+      kind: "Process", metadata: Metadata(name: name + "/main", owner: caller.user), spec: try reader.required("process"))
+    try reader.refuseUnknown()
+    for field in ["restart", "log", "stdin", "tty", "stop"] where process.spec[field] != nil {
+      throw APIError.invalid("process.\(field)", "is for declared processes only")
+    }
+    try gateway.authorize(.exec, kind: "Cell", name: name, by: caller)
+    try ProcessKind.validate(process, nil)
+    try gateway.authorize(process, ProcessKind.definition, previous: nil, by: caller)
+    let spec = try ProcessSpec(process.spec)
+    var command = try driver.configuration("run", process.key, spec)
+    do { command.secrets = try await driver.supplies.variables(spec.secrets, owner: caller.user) } catch {
+      throw APIError(.failedPrecondition, error.message)
+    }
+    return (try await gateway.create(cell, by: caller), command)
+  }
+
+  /// - Throws: with the reason when the cell cannot be created at present, and when the client leaves.
+  private func untilCreated(_ cell: Resource, _ socket: WebSocket) async throws {
+    let uid = cell.metadata.uid
+    let events = node.events()
+    try await withThrowingTaskGroup(of: Void.self) { group in
+      // The node knows it before the status is on the disk.
+      group.addTask { for await event in events where event == .cellCreated(uid) { return } }
+      group.addTask { [self] in
+        let now = try await gateway.store.wait(for: cell) { $0.phase != nil && $0.phase != "Creating" }
+        if now?.phase == "Running" || now?.phase == "Degraded" { return }
+        throw APIError(.failedPrecondition, now?.status["message"]?.stringValue ?? "the cell was deleted")
+      }
+      group.addTask {
+        _ = try await socket.receive()
+        throw CancellationError()
+      }
+      group.addTask { [self] in
+        var last = ""
+        while true {
+          try await Task.sleep(for: .seconds(1))
+          guard let text = driver.supplies.progress(of: [uid])[uid], text != last else { continue }
+          try await socket.send([ExecChannel.stderr.rawValue] + "aether: \(text)\n".utf8)
+          last = text
+        }
+      }
+      defer { group.cancelAll() }
+      try await group.next()
+    }
+  }
+
+  /// Deletes the cell of a run, or keeps its files and gives up its ports.
+  ///
+  /// - Returns: `nil` if it is gone.
+  @discardableResult
+  private func finishRun(in cell: Resource, hasFailed: Bool) async throws -> Resource? {
+    while var now = try await gateway.present(cell.key), now.metadata.uid == cell.metadata.uid {
+      do {
+        if hasFailed || now.isDeleting || now.spec["autoRemove"] == true {
+          return try await gateway.store.delete(now.key, uid: now.metadata.uid).resource
+        }
+        var spec = now.spec.objectValue ?? [:]
+        spec["ports"] = nil
+        now.spec = .object(spec)
+        now.metadata.annotations[CellRoutes.runAnnotation] = nil
+        return try await gateway.store.update(now, expected: now.metadata.revision)
+      } catch {
+        switch error {
+        case .conflict, .notFound, .replaced, .deleting: continue
+        default: throw error
+        }
+      }
+    }
+    return nil
+  }
+
+  /// Their commands have ended with the last daemon.
+  func finishInterruptedRuns() async throws {
+    for cell in try await gateway.store.all(kind: "Cell") where cell.metadata.annotations[CellRoutes.runAnnotation] != nil {
+      // A full disk must not keep the daemon from starting; the mark then stays for the next start.
+      _ = try? await finishRun(in: cell, hasFailed: false)
+    }
+  }
+}

@@ -1,0 +1,123 @@
+import CellService
+import GRPC
+import Glibc
+import Net
+import Node
+
+/// Checks one service from inside of its cell, so that a check reaches nothing that the cell cannot reach itself.
+struct HealthCheck: Sendable {
+  let service: ServiceSpec
+  let cell: String
+  let node: NodeRuntime
+  let loop: EventLoop
+
+  private static let outputBytesMax = 200
+
+  /// - Returns: why the check failed; `nil`: it passed.
+  func problem() async -> String? {
+    guard let probe = service.probe else { return nil }
+    return await withTaskGroup(of: String?.self) { group in
+      group.addTask {
+        do {
+          switch probe {
+          case .tcp: return try await connect(request: nil)
+          case .http(let path):
+            return try await connect(
+              request: "GET \(path) HTTP/1.1\r\nHost: localhost:\(service.probePort)\r\nUser-Agent: aether-check\r\nAccept: */*\r\n"
+                + "Connection: close\r\n\r\n")
+          case .grpc(let name): return try await call(name)
+          case .exec(let command): return try await run(command)
+          }
+        } catch { return String("\(error)".prefix(HealthCheck.outputBytesMax)) }
+      }
+      group.addTask {
+        try? await Task.sleep(for: service.timeout)
+        return "no answer within \(service.timeout)"
+      }
+      defer { group.cancelAll() }
+      return await group.next() ?? nil
+    }
+  }
+
+  /// The address that other cells are given: a server that listens on loopback alone is of no use to them.
+  private var endpoint: Endpoint {
+    .host(node.addresses(cell: cell).first?.description ?? "127.0.0.1", port: service.probePort)
+  }
+
+  private var options: ConnectOptions {
+    var options = ConnectOptions()
+    options.timeout = service.timeout
+    options.openSocket = { [node, cell] () async throws(NetError) in
+      do { return try await node.openSocket(cell: cell) } catch { throw .system(call: "socket", errno: ENETDOWN) }
+    }
+    return options
+  }
+
+  private func connect(request: String?) async throws -> String? {
+    let (answers, continuation) = AsyncStream.makeStream(of: [UInt8].self)
+    let connection = try await Connection.connect(to: endpoint, on: loop, options: options) { _ in Exchange(request, continuation) }
+    guard request != nil else { return nil }
+    defer { loop.execute { connection.close() } }
+    let words = String(decoding: await answers.first { _ in true } ?? [], as: UTF8.self).split(separator: " ")
+    guard words.count == 2, words[0].hasPrefix("HTTP/1."), let status = Int(words[1]) else { return "the answer is not HTTP/1" }
+    return (200..<400).contains(status) ? nil : "HTTP status \(status)"
+  }
+
+  private func call(_ name: String) async throws -> String? {
+    var configuration = GRPCClientConfiguration()
+    configuration.connect = options
+    configuration.timeout = service.timeout
+    let client = GRPCClient(endpoint, on: loop, configuration: configuration)
+    defer { Task { await client.close() } }
+    var request = GRPCHealthV1.HealthCheckRequest()
+    request.service = name
+    let status = try await GRPCHealthV1.HealthClient(client).check(request).status
+    return status == .serving ? nil : "gRPC health is \(status)"
+  }
+
+  private func run(_ arguments: [String]) async throws -> String? {
+    var command = ProcessConfiguration(id: "check", arguments: arguments)
+    command.inherited = [.directory, .user, .capabilities]
+    let session = try await node.exec(cell: cell, command)
+    await session.closeInput()
+    return await withTaskCancellationHandler {
+      var output: [UInt8] = []
+      while let piece = await session.read() {
+        switch piece {
+        case .output(let bytes), .errors(let bytes): output += bytes.prefix(HealthCheck.outputBytesMax - output.count)
+        }
+      }
+      let exit = await session.waitForExit()
+      let line = String(decoding: output.prefix { $0 != 0x0A }, as: UTF8.self)
+      return exit.isSuccess ? nil : "\(exit)" + (line.isEmpty ? "" : ": \(line)")
+    } onCancel: {
+      Task { try await session.kill() }
+    }
+  }
+}
+
+/// Sends a request and reports the start of the answer, up to its status code. The rest is read, so that the server does
+/// not log a broken connection.
+private final class Exchange: ConnectionHandler {
+  private let request: String?
+  private let answer: AsyncStream<[UInt8]>.Continuation
+  private var start: [UInt8] = []
+
+  init(_ request: String?, _ answer: AsyncStream<[UInt8]>.Continuation) {
+    self.request = request
+    self.answer = answer
+  }
+
+  func connected(_ connection: Connection) {
+    if let request { connection.write(Array(request.utf8)) } else { connection.close() }
+  }
+
+  func received(_ bytes: UnsafeRawBufferPointer, on connection: Connection) {
+    let wanted = "HTTP/1.1 200".utf8.count
+    guard start.count < wanted else { return }
+    start += bytes.prefix(wanted - start.count)
+    if start.count == wanted { answer.yield(start) }
+  }
+
+  func closed(_ reason: CloseReason, on connection: Connection) { answer.finish() }
+}

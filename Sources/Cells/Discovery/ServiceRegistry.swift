@@ -1,0 +1,127 @@
+import CellService
+import JSON
+import Logging
+import Model
+import Net
+import Node
+import Store
+
+/// The declared services and their health. Nothing of it is stored: a new daemon checks them all at once.
+actor ServiceRegistry {
+  private struct Instance {
+    var spec: ServiceSpec
+    var checks: Task<Void, Never>?
+    var isHealthy = false
+    var since = Timestamp.now()
+    /// Failed checks in a row.
+    var failures = 0
+    var problem: String?
+  }
+
+  private struct Cell {
+    var key: ResourceKey
+    var spec: CellSpec
+    /// By name.
+    var instances: [String: Instance] = [:]
+  }
+
+  /// A service that is starting is found soon, whatever its interval.
+  private static let firstPause = Duration.milliseconds(100)
+
+  private let node: NodeRuntime
+  private let logger = Logger("discovery")
+  /// By uid; only those with services.
+  private var cells: [String: Cell] = [:]
+
+  init(node: NodeRuntime) { self.node = node }
+
+  /// Follows the declared cells until the task is cancelled.
+  func follow(_ store: ResourceStore, on loop: EventLoop) async {
+    repeat {
+      do throws(StoreError) {
+        let revision = store.revision
+        let all = try await store.all(kind: "Cell")
+        for uid in Set(cells.keys).subtracting(all.map(\.metadata.uid)) { take(nil, uid, loop) }
+        for cell in all { take(cell, cell.metadata.uid, loop) }
+        for try await change in try store.changes(since: revision, filter: ChangeFilter(kind: "Cell")) {
+          take(change.type == .deleted ? nil : change.resource, change.resource.metadata.uid, loop)
+        }
+      } catch { logger.warning("watching failed; listing cells again", ["error": .init(error)]) }
+    } while (try? await Task.sleep(for: .seconds(1))) != nil
+    for uid in cells.keys { take(nil, uid, loop) }
+  }
+
+  /// Services that are declared as before keep their health.
+  private func take(_ resource: Resource?, _ uid: String, _ loop: EventLoop) {
+    guard cells[uid] != nil || resource?.spec["services"] != nil else { return }
+    var earlier = cells.removeValue(forKey: uid)?.instances ?? [:]
+    defer {
+      for instance in earlier.values { instance.checks?.cancel() }
+      announce(uid)
+    }
+    guard let resource, !resource.isDeleting, let spec = try? CellSpec(resource.spec), !spec.services.isEmpty else { return }
+    var cell = Cell(key: resource.key, spec: spec)
+    for service in spec.services {
+      let name = service.announced.name
+      if resource.phase != "Running", resource.phase != "Degraded" {
+        cell.instances[name] = Instance(spec: service, problem: "the cell is \(resource.phase ?? "Pending")")
+      } else if earlier[name]?.spec == service, earlier[name]?.checks != nil {
+        cell.instances[name] = earlier.removeValue(forKey: name)
+      } else {
+        let check = HealthCheck(service: service, cell: uid, node: node, loop: loop)
+        cell.instances[name] = Instance(spec: service, checks: Task { await keepChecking(check) }, problem: "not checked yet")
+      }
+    }
+    cells[uid] = cell
+  }
+
+  private func keepChecking(_ check: HealthCheck) async {
+    let (service, uid) = (check.service, check.cell)
+    var pause = ServiceRegistry.firstPause / 2
+    repeat {
+      let problem = await check.problem()
+      guard !Task.isCancelled, var instance = cells[uid]?.instances[service.announced.name] else { return }
+      let wasHealthy = instance.isHealthy
+      instance.problem = problem
+      instance.failures = problem == nil ? 0 : instance.failures + 1
+      instance.isHealthy = problem == nil || (wasHealthy && instance.failures < service.failuresMax)
+      if instance.isHealthy != wasHealthy { instance.since = .now() }
+      cells[uid]?.instances[service.announced.name] = instance
+      if instance.isHealthy != wasHealthy, let key = cells[uid]?.key {
+        // Without the reason, which may be the output of a command.
+        logger.info(
+          instance.isHealthy ? "service is healthy" : "service is unhealthy",
+          ["resource": .init(key), "service": .string(service.announced.name)])
+        announce(uid)
+      }
+      pause = instance.isHealthy ? service.interval : min(pause * 2, service.interval)
+    } while (try? await Task.sleep(for: pause)) != nil
+  }
+
+  private func announce(_ uid: String) {
+    node.announce(cells[uid]?.instances.values.filter(\.isHealthy).map(\.spec.announced) ?? [], cell: uid)
+  }
+
+  /// Ordered by service and cell.
+  func list(owner: String, where wants: @Sendable (_ cell: String, _ service: String) -> Bool) -> [JSON] {
+    var items: [(order: (String, String), json: JSON)] = []
+    for (uid, cell) in cells where cell.key.owner.isExactly(owner) {
+      for (name, instance) in cell.instances where wants(cell.key.name, name) {
+        let service = instance.spec.announced
+        let published = cell.spec.ports.filter { $0.port == service.port && $0.transport.rawValue == service.transport.rawValue }
+          .compactMap { SocketAddress(literal: $0.hostAddress, port: $0.hostPort) }
+        var json: JSONObject = [
+          "name": .string(name), "cell": .string(cell.key.name), "port": .integer(Int64(service.port)),
+          "protocol": .string(service.transport.rawValue),
+          "addresses": .array(node.addresses(cell: uid).map { .string($0.description) }),
+          "published": .array(published.map { .string($0.description) }), "healthy": .bool(instance.isHealthy),
+          "since": .string(instance.since.description),
+        ]
+        json["network"] = cell.spec.network?.name.map { .string($0) }
+        json["message"] = instance.problem.map { .string($0) }
+        items.append(((name, cell.key.name), .object(json)))
+      }
+    }
+    return items.sorted { $0.order < $1.order }.map(\.json)
+  }
+}

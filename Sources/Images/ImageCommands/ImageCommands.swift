@@ -1,0 +1,92 @@
+import Arguments
+import Client
+import JSON
+import Model
+
+/// Commands for images. `aether run` fetches what it needs by itself.
+public enum ImageCommands {
+  public static let all = CommandSet([
+    Command(
+      "image", "Container images on the node", subcommands: [pull, importArchive, list, remove, prune])
+  ])
+
+  private static let nameOperand = Operand("IMAGE", "such as debian:12 or ghcr.io/ada/shop:1.0")
+
+  private static let pull = Command(
+    "pull", "Fetch an image from its registry",
+    discussion: """
+      For a registry that wants a login, declare one first:
+        aether secret create ghcr --registry ghcr.io --username ada
+      """,
+    operands: [nameOperand]
+  ) { arguments in
+    try print(try await ImageSource(arguments.operand("IMAGE") ?? "").pull(APIClient(arguments)))
+    return 0
+  }
+
+  private static func print(_ image: JSON) throws {
+    try Output.write("\(image["name"]?.stringValue ?? "") \(image["digest"]?.stringValue ?? "")\n")
+  }
+
+  private static let importArchive = Command(
+    "import", "Load an image from an archive or folder",
+    discussion: """
+      Accepts what `docker save` and `podman save` write, an OCI image layout, and a root file system; archives also
+      compressed with gzip or zstd.
+      """,
+    options: [.value("name", nil, "IMAGE", "Name of the image; otherwise that in the archive, or that of the file")],
+    operands: [Operand("FILE", "archive or folder; - for standard input", completion: .files)]
+  ) { arguments in
+    let file = arguments.operand("FILE") ?? ""
+    try print(try await ImageSource(file).load(arguments.value("name"), APIClient(arguments)))
+    return 0
+  }
+
+  private static let list = Command(
+    "list", "List the images on the node",
+    options: [.value("output", "o", "FORM", "Form of the output", choices: ["table", "json"])]
+  ) { arguments in
+    let answer = try await APIClient(arguments).call("GET", "/v1/images")
+    if arguments.value("output") == "json" {
+      try Output.write(answer.text(.pretty) + "\n")
+      return 0
+    }
+    var table = Table(["NAME", "DIGEST", "SIZE", "AGE"])
+    for image in answer["items"]?.arrayValue ?? [] {
+      let names = (image["names"]?.arrayValue ?? []).compactMap(\.stringValue)
+      let age = image["createdAt"]?.stringValue.flatMap { Timestamp($0) }.map {
+        Readable.age(.milliseconds(Timestamp.now().milliseconds - $0.milliseconds))
+      }
+      for name in names.isEmpty ? [""] : names {
+        table.add([
+          name, String((image["digest"]?.stringValue ?? "").dropFirst(7).prefix(12)),
+          Readable.bytes(image["size"]?.integerValue ?? 0), age ?? "",
+        ])
+      }
+    }
+    try Output.write(table.text)
+    return 0
+  }
+
+  private static let remove = Command(
+    "remove", "Remove images; cells that use one keep it",
+    operands: [Operand("IMAGE", "name or digest", .atLeastOne)]
+  ) { arguments in
+    let client = try APIClient(arguments)
+    for name in arguments.allOperands("IMAGE") {
+      _ = try await client.call("DELETE", "/v1/images/\(APIClient.segment(name))")
+      try Output.write("image \(name) removed\n")
+    }
+    return 0
+  }
+
+  private static let prune = Command(
+    "prune", "Delete images of all users that have no name and that no cell uses"
+  ) { arguments in
+    let answer = try await APIClient(arguments).call("POST", "/v1/image-prunes")
+    let images = answer["images"]?.integerValue ?? 0
+    try Output.write(
+      "\(images) \(images == 1 ? "image" : "images") deleted, \(Readable.bytes(answer["bytes"]?.integerValue ?? 0))\n")
+    return 0
+  }
+}

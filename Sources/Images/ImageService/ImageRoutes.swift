@@ -1,0 +1,191 @@
+import Gateway
+import HTTP
+import HTTPServer
+import Images
+import JSON
+import Model
+import Synchronization
+
+/// Routes for images. Each user sees their own.
+struct ImageRoutes: Sendable {
+  let service: ImageService
+  let gateway: Gateway
+
+  var all: [Route] {
+    [
+      Route(.get, "/v1/images", list), Route(.post, "/v1/images", load), Route(.get, "/v1/images/{name}", show),
+      Route(.delete, "/v1/images/{name}", remove), Route(.post, "/v1/image-pulls", pull),
+      Route(.post, "/v1/image-prunes", prune),
+    ]
+  }
+
+  /// Who may read or declare any cell of an owner may do the same with that owner's images.
+  private func caller(_ context: HTTPContext, to action: AccessAction) throws(APIError) -> Caller {
+    let caller = try context.caller()
+    try gateway.authorize(action, kind: "Cell", .some, by: caller)
+    return caller
+  }
+
+  @Sendable private func list(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    try request.checkQuery([])
+    try request.requireAccept("application/json")
+    let images = service.store.images(owner: try caller(context, to: .get).user)
+    return try .json(text: JSON.object(["items": .array(images.map { $0.json() })]).bytes())
+  }
+
+  @Sendable private func show(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    try request.checkQuery([])
+    try request.requireAccept("application/json")
+    let (name, owner) = (context.parameter("name"), try caller(context, to: .get).user)
+    return .json(try told { () throws(ImageError) in try service.store.image(name, owner: owner).json(asked: name) })
+  }
+
+  @Sendable private func remove(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    try request.checkQuery([])
+    let (name, owner) = (context.parameter("name"), try caller(context, to: .apply).user)
+    do throws(ImageError) {
+      let image = try service.store.image(name, owner: owner)
+      try await service.store.remove(name, owner: owner)
+      return .json(image.json(asked: name))
+    } catch { throw APIError(image: error) }
+  }
+
+  @Sendable private func prune(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    try request.checkQuery([])
+    try context.caller().requireAdministrator()
+    do throws(ImageError) {
+      let count = try await service.store.prune()
+      return .json([
+        "images": .integer(Int64(count.images)), "layers": .integer(Int64(count.layers)),
+        "bytes": .integer(Int64(count.bytes)),
+      ])
+    } catch { throw APIError(image: error) }
+  }
+
+  /// Loads an archive: the body, or for administrators a file or folder of this machine.
+  @Sendable private func load(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    try request.checkQuery(["name", "path", "file"])
+    try request.requireAccept("application/json")
+    let caller = try caller(context, to: .apply)
+    let name = request.query("name").first
+    do throws(ImageError) {
+      let image: StoredImage
+      if let path = request.query("path").first {
+        do throws(APIError) { try caller.requireAdministrator() } catch {
+          throw ImageError(.unauthorized, "loading a path of the node needs the role admin; send an archive instead")
+        }
+        guard path.hasPrefix("/") else { throw ImageError(.invalidName, "path must be absolute") }
+        image = try await service.loaded.load(path, name: name, owner: caller.user, into: service.store)
+      } else {
+        let pieces = Pieces(request.body)
+        image = try await service.store.load(
+          name: name, fileName: request.query("file").first, owner: caller.user, next: { try await pieces.next() })
+      }
+      return .json(image.json(asked: name), status: .created)
+    } catch { throw APIError(image: error) }
+  }
+
+  // MARK: Pull
+
+  /// Sends how far the image has arrived, a line for each megabyte, and at last the image or the error.
+  @Sendable private func pull(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    try request.checkQuery([])
+    try request.requireAccept("application/x-ndjson")
+    let owner = try caller(context, to: .apply).user
+    var reader = try FieldReader(try await request.document(), path: "")
+    let name = try reader.string("name")
+    try reader.refuseUnknown()
+    let reference = try told { () throws(ImageError) in try ImageReference(name) }
+    let (lines, continuation) = AsyncThrowingStream.makeStream(of: JSON.self, bufferingPolicy: .bufferingNewest(16))
+    let task = Task { [service] in
+      do throws(ImageError) {
+        let image = try await service.pull(reference, owner: owner) { continuation.yield($0.json) }
+        continuation.yield(image.json(asked: name))
+        continuation.finish()
+      } catch { continuation.finish(throwing: APIError(image: error)) }
+    }
+    continuation.onTermination = { _ in task.cancel() }
+    // An error before the first byte has a status of its own.
+    var iterator = lines.makeAsyncIterator()
+    let first = try await iterator.next()
+    var headers = HTTPHeaders()
+    headers.add("content-type", "application/x-ndjson")
+    let body = HTTPResponse.Body.stream(length: nil) { writer in
+      if let first { try await writer.write(first.bytes() + [0x0A]) }
+      do { for try await line in lines { try await writer.write(line.bytes() + [0x0A]) } } catch let error as APIError {
+        try await writer.write(error.json(requestID: nil).bytes() + [0x0A])
+      }
+    }
+    return HTTPResponse(status: .ok, headers: headers, body: body)
+  }
+
+  private func told<Value>(_ body: () throws(ImageError) -> Value) throws(APIError) -> Value {
+    do throws(ImageError) { return try body() } catch { throw APIError(image: error) }
+  }
+}
+
+/// The body of a request, piece by piece.
+private actor Pieces {
+  private var iterator: HTTPRequestBody.AsyncIterator
+
+  init(_ body: HTTPRequestBody) { iterator = body.makeAsyncIterator() }
+
+  func next() async throws -> [UInt8]? {
+    var iterator = iterator
+    defer { self.iterator = iterator }
+    return try await iterator.next(isolation: self)
+  }
+}
+
+extension ImageProgress {
+  fileprivate var json: JSON {
+    var json: JSONObject = [
+      "layers": .integer(Int64(layers)), "layersDone": .integer(Int64(layersDone)), "bytes": .integer(Int64(bytes)),
+    ]
+    if let bytesTotal { json["bytesTotal"] = .integer(Int64(bytesTotal)) }
+    return .object(json)
+  }
+}
+
+extension StoredImage {
+  /// - Parameter asked: the name by which it was asked for.
+  fileprivate func json(asked: String? = nil) -> JSON {
+    let familiar = names.map { (try? ImageReference($0))?.familiar ?? $0 }
+    let asked = asked.flatMap { (try? ImageReference($0))?.familiar }
+    return [
+      "name": .string(familiar.first { $0 == asked } ?? familiar.first ?? digest),
+      "names": .array(familiar.map { .string($0) }), "digest": .string(digest), "owner": .string(owner),
+      "size": .integer(Int64(byteCount)), "layers": .integer(Int64(layers.count)),
+      "createdAt": .string(createdAt.description), "configuration": configuration.json,
+    ]
+  }
+}
+
+extension ImageConfiguration {
+  fileprivate var json: JSON {
+    [
+      "entrypoint": .array(entrypoint.map { .string($0) }), "command": .array(command.map { .string($0) }),
+      "environment": .array(environment.map { .string($0) }), "user": .string(user), "directory": .string(directory),
+      "ports": .array(ports.map { .string("\($0.number)/\($0.transport.rawValue)") }),
+      "volumes": .array(volumes.map { .string($0) }), "labels": .object(JSONObject(labels.sorted(by: <).map { ($0, .string($1)) })),
+      "architecture": .string(architecture), "os": .string(os),
+    ]
+  }
+}
+
+extension APIError {
+  init(image error: ImageError) {
+    var seconds: Int?
+    let code: Code
+    switch error.kind {
+    case .invalidName, .refused: code = .invalid
+    case .notFound: code = .notFound
+    case .unauthorized: code = .forbidden
+    case .rateLimited(let retryAfter): (code, seconds) = (.rateLimited, retryAfter.map { Int($0.components.seconds) })
+    case .unavailable, .cancelled: code = .unavailable
+    case .unsupported: code = .failedPrecondition
+    case .storage: code = .storageFull
+    }
+    self.init(code, error.message, retryAfterSeconds: seconds)
+  }
+}

@@ -1,0 +1,81 @@
+import Gateway
+import HTTPServer
+import Images
+import Logging
+import Model
+import Secrets
+import Synchronization
+
+/// Container images: pulled from registries or loaded from archives, and kept for the cells that use them.
+public struct ImageService: Service {
+  public static var contract: [UInt8] { PackageResources.images_yaml }
+
+  let store: ImageStore
+  private let options: PullOptions
+  private let secrets: (any SecretSource)?
+  private let arriving = Arriving()
+  let loaded = LoadedFiles()
+
+  /// Images on their way, for cells that wait for them.
+  private final class Arriving: Sendable {
+    struct Name: Hashable { var owner, image: String }
+    let progress = Mutex<[Name: ImageProgress]>([:])
+  }
+
+  public init(_ settings: ImageSettings, _ context: ServiceContext) async throws {
+    store = try ImageStore.open(context.folders.state + "/images")
+    options = settings.options
+    secrets = context.service((any SecretSource).self)
+  }
+
+  /// Archives of images are larger than any other request.
+  public var bodyBytesMax: Int { 64 << 30 }
+  public func routes(_ gateway: Gateway) -> [Route] { ImageRoutes(service: self, gateway: gateway).all }
+  public func stop(endsWork: Bool) async {}
+
+  /// Fetches an image from its registry, with the credentials of its owner.
+  func pull(
+    _ reference: ImageReference, owner: String, progress: @escaping @Sendable (ImageProgress) -> Void = { _ in }
+  ) async throws(ImageError) -> StoredImage {
+    var options = options
+    do throws(APIError) {
+      if let login = try await secrets?.credentials(registry: reference.registry, owner: owner) {
+        options.credentials[reference.registry] = PullOptions.Credentials(
+          user: login.username, password: String(decoding: login.password.exposed(), as: UTF8.self))
+      }
+    } catch { throw ImageError(.unauthorized, error.message) }
+    let name = Arriving.Name(owner: owner, image: reference.description)
+    defer { arriving.progress.withLock { _ = $0.removeValue(forKey: name) } }
+    return try await store.pull(reference, owner: owner, options: options) { [arriving] now in
+      arriving.progress.withLock { $0[name] = now }
+      progress(now)
+    }
+  }
+}
+
+extension ImageService: ImageProvider {
+  public func image(_ name: String, owner: String, pull policy: PullPolicy) async throws(ImageError) -> StoredImage {
+    switch policy {
+    case .never: return try store.image(name, owner: owner)
+    case .always: return try await pull(ImageReference(name), owner: owner)
+    case .missing:
+      do throws(ImageError) { return try store.image(name, owner: owner) } catch {
+        guard error.kind == .notFound else { throw error }
+        return try await pull(ImageReference(name), owner: owner)
+      }
+    }
+  }
+
+  public func progress(of name: String, owner: String) -> String? {
+    guard let reference = try? ImageReference(name) else { return nil }
+    let key = Arriving.Name(owner: owner, image: reference.description)
+    guard let progress = arriving.progress.withLock({ $0[key] }) else { return nil }
+    let total = progress.bytesTotal.map { " of \($0 / 1_000_000)" } ?? ""
+    return "pulling \(reference.familiar): \(progress.bytes / 1_000_000)\(total) MB"
+  }
+
+  public func hold(_ image: StoredImage, by holder: String) throws(ImageError) { try store.hold(image, by: holder) }
+  public func snapshot(for holder: String) throws(ImageError) -> String { try store.snapshot(for: holder) }
+  public func release(_ holder: String) { store.release(holder) }
+  public var holders: Set<String> { store.holders }
+}
