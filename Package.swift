@@ -208,7 +208,8 @@ let cells: [Module] = [
   library(
     "CellService", in: "Sources/Cells",
     [
-      "Bytes", "Control", "Crypto", "Gateway", "HTTP", "HTTPServer", "Identity", "Images", "JSON", "KernelEvents", "Linux", "Logging", "Model",
+      "Bytes", "Control", "Crypto", "Gateway", "HTTP", "HTTPServer", "Identity", "Images", "JSON", "KernelEvents",
+      "Linux", "Logging", "Model",
       "Net", "Node", "Secrets", "Store", "System", "WebSocket",
     ], resources: [.embedInCode("Contract")]),
   library(
@@ -218,7 +219,8 @@ let cells: [Module] = [
   library(
     "AuraeAPI", in: "Sources/Cells",
     [
-      "Arguments", "CellService", "Control", "GRPC", "Gateway", "HTTPServer", "Identity", "JSON", "KernelEvents", "Linux",
+      "Arguments", "CellService", "Control", "GRPC", "Gateway", "HTTPServer", "Identity", "JSON", "KernelEvents",
+      "Linux",
       "Logging", "Model", "Net", "Node", "Protobuf", "Store", "System",
     ], plugins: ["ProtobufGenerator"]),
   library(
@@ -379,8 +381,10 @@ let programs: [Module] = [
   executable(
     "aetherd", in: "Sources",
     [
-      "AppService", "Arguments", "AuraeAPI", "AutomatonService", "CLinux", "CellService", "Control", "Discovery", "Gateway", "HTTPServer",
-      "HostService", "Identity", "ImageService", "JSON", "Linux", "Logging", "Model", "Net", "SecretService", "Store", "System",
+      "AppService", "Arguments", "AuraeAPI", "AutomatonService", "CLinux", "CellService", "Control", "Discovery",
+      "Gateway", "HTTPServer",
+      "HostService", "Identity", "ImageService", "JSON", "Linux", "Logging", "Model", "Net", "SecretService", "Store",
+      "System",
       "Telemetry", "Version", "YAML",
     ]),
   executable(
@@ -422,7 +426,8 @@ let tools: [Module] = [
 ]
 
 let modules =
-  core + base + platform + resources + fleet + gateway + cells + automata + apps + host + images + secrets + programs + tools
+  core + base + platform + resources + fleet + gateway + cells + automata + apps + host + images + secrets + programs
+  + tools
 
 extension Module {
   var target: Target {

@@ -23,6 +23,15 @@
 
 #log: {level: info, format: text}             # debug, info, warning, error; text, json
 
+# Aurae's gRPC API, always with mutual TLS.
+#aurae:
+#  listen: [/run/aurae/aurae.sock]            # also ADDRESS:PORT; []: off
+#  pki: /etc/aurae/pki                        # default: the daemon's own authority
+
+#images:
+#  registries:
+#    docker.io: {mirrors: [mirror.example.com]}
+
 #apps:
 #  allowUnsigned: false                       # true: accept unsigned apps; for development only
 #  keys: /etc/aether/app-keys                 # up to 4 public keys, *.pem; default: apps/keys in the state directory

@@ -10,6 +10,7 @@ import SecretService
 
 /// The systems of this daemon, in the order of their start: those that others use come first.
 let systems: [any ServicePlan] = [
-  Planned<SecretService>(), Planned<ImageService>(), Planned<HostService>(), Planned<CellService>(), Planned<DiscoveryService>(), Planned<AuraeService>(),
+  Planned<SecretService>(), Planned<ImageService>(), Planned<HostService>(), Planned<CellService>(),
+  Planned<DiscoveryService>(), Planned<AuraeService>(),
   Planned<AutomatonService>(), Planned<AppService>(),
 ]

@@ -198,7 +198,8 @@ struct ScenarioRunner {
     let old = node[uid] as? CellObservation
     if let old { createdAt = old.createdAt }
     return CellObservation(
-      workload: uid, host: parent ?? old?.host, fingerprint: spec.fingerprint, liveFingerprint: spec.liveFingerprint, isPaused: isPaused,
+      workload: uid, host: parent ?? old?.host, fingerprint: spec.fingerprint, liveFingerprint: spec.liveFingerprint,
+      isPaused: isPaused,
       createdAt: createdAt)
   }
 

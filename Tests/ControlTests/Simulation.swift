@@ -341,7 +341,8 @@ struct Simulation {
     case CellCommand.createCell(let uid, _, let parent, let spec):
       guard node[uid] == nil else { throw conflict }
       node[uid] = CellObservation(
-        workload: uid, host: parent, fingerprint: spec.fingerprint, liveFingerprint: spec.liveFingerprint, isPaused: false,
+        workload: uid, host: parent, fingerprint: spec.fingerprint, liveFingerprint: spec.liveFingerprint,
+        isPaused: false,
         createdAt: now)
     case CellCommand.updateCell(let uid, _, let spec):
       guard var cell = node[uid] as? CellObservation else { throw conflict }

@@ -268,6 +268,7 @@ import Testing
     ("depth", TarBytes.make { $0.add(String(repeating: "a/", count: 300)) }, "300 parts"),
     ("long name", TarBytes.make { $0.add(String(repeating: "a", count: 256)) }, "File name too long"),
     ("cut off", Array(TarBytes.make { $0.add("a", [UInt8](repeating: 1, count: 2000)) }.prefix(1024)), "Truncated"),
+    ("one byte short", Array(TarBytes.make { $0.add("a", [1, 2, 3]) }.prefix(514)), "Truncated"),
     ("checksum", [0x62] + TarBytes.make { $0.add("a") }.dropFirst(), "Damaged"),
     ("no archive", Array(repeating: 0x61, count: 5000), "Unrecognized"),
   ]

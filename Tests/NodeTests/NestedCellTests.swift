@@ -69,7 +69,9 @@ import Testing
       cell.defaults.directory = "/usr"
       cell.defaults.user = "daemon"
       _ = try await node.createCell(cell)
-      func output(_ arguments: [String], _ change: (inout ProcessConfiguration) -> Void = { _ in }) async throws -> String {
+      func output(_ arguments: [String], _ change: (inout ProcessConfiguration) -> Void = { _ in }) async throws
+        -> String
+      {
         var program = ProcessConfiguration(id: "x", arguments: arguments)
         program.inherited = [.entryPoint, .directory, .user]
         change(&program)

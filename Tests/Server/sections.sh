@@ -38,6 +38,55 @@ run_work() {
   web=$(pid hello/web)
 }
 
+redis() { aether exec cache -- redis-cli "$@"; }
+run_redis() {
+  aether run -dP --name cache --restart always --memory 256m -v /srv/redis:/data redis --appendonly yes &&
+    timeout 120 bash -c 'until aether exec cache -- redis-cli ping | grep PONG; do sleep 1; done'
+}
+
+run_image() {
+  check "an image is imported" 'aether image import ./redis --name redis'
+  mkdir /srv/redis
+  check "it runs a command" 'aether run --rm -u root -v /srv/redis:/data --entrypoint chown redis redis /data'
+  check "it runs Redis with its data on a mount" 'run_redis && redis set answer 42 && grep -r answer /srv/redis'
+  check "the kernel reports its events" '
+    aether events -f --cell cache >/srv/events 2>&1 &
+    timeout 120 bash -c "until grep signals /srv/events; do sleep 0.5; done" && aether exec cache -- sh -c "kill -USR1 \$\$"
+    timeout 60 bash -c "until grep \"exit sh SIGUSR1\" /srv/events; do sleep 0.5; done"; kill $!
+    grep "signal sh SIGUSR1" /srv/events'
+  cache=$(pid cache/main)
+}
+
+nest_cells() {
+  disk=$(cat /sys/block/vda/dev)
+  cat >/srv/nested.yaml <<END
+kind: Cell
+metadata: {name: outer}
+spec:
+  limits: {cpuWeight: 50, cpuQuota: 40000, cpuPeriod: 50000, cpus: "0", memoryMin: 4096, memoryLow: 8192, memoryHigh: 48Mi,
+    memory: 64Mi, swap: 4096, processes: 77, hugePages: {2Mi: 2Mi}, ioWeight: 7, io: [{device: "$disk", reads: 9999}]}
+---
+{kind: Cell, metadata: {name: outer/inner}}
+END
+  check "limits reach the kernel as they are" '
+    aether apply -f /srv/nested.yaml && aether wait cell outer/inner --for phase=Running --timeout 60s &&
+      aether exec -w /sys/fs/cgroup outer -- cat cpu.{weight,max} memory.{min,low,high,max,swap.max} pids.max hugetlb.2MB.max io.{weight,max} |
+      xargs | tee /dev/stderr | grep "^50 40000 50000 4096 8192 50331648 67108864 4096 77 2097152 default 7 $disk .*riops=9999"'
+  check "they hold for a cell inside, until they are removed" '
+    [ "$(aether exec outer/inner -- nproc)" = 1 ] && aether apply -f - <<<"{kind: Cell, metadata: {name: outer}}" &&
+      aether wait cell outer --for phase=Running --timeout 60s && [ "$(aether exec outer/inner -- nproc)" = 2 ]'
+  check "a client of Aurae frees both" '
+    aether user add nova --role admin && aether pki issue nova --to /srv/nova && cd /srv/nova &&
+      printf "\0\0\0\0\7\n\5outer" | curl -sS -D - --cacert authority.pem --cert certificate.pem --key key.pem --data-binary @- \
+        -H "content-type: application/grpc" --unix-socket /var/run/aurae/aurae.sock -o /dev/null \
+        https://server.unsafe.aurae.io/aurae.cells.v0.CellService/Free && ! aether get cell outer/inner'
+  check "a tenant has a daemon with cells of its own" '
+    install -d -o 1000 -g 1000 /srv/team && aether apply -f $examples/tenant.yaml &&
+      timeout 120 bash -c "until aether exec team -- aether apply -f $examples/rootless.yaml; do sleep 1; done" &&
+      aether exec team -- aether wait process hello/web --for phase=Running --timeout 60s'
+  aether delete cell team >/dev/null
+}
+
 keep_work() {
   # systemd rewrites the controllers of the cgroups that it manages.
   check "limits survive a reload of systemd" '
@@ -56,6 +105,10 @@ upgrade() {
   check "apt upgrades the package" 'apt-get install -qy ./newer.deb && dpkg -s aether | grep "^Version: .*newer"'
   check "the new version runs" 'systemctl is-active aetherd && [ "$(systemctl show -p MainPID --value aetherd)" != "$before" ]'
   check "work survives an upgrade" same
+  check "Redis survives it, and answers at its port" '
+    [ -n "$cache" ] && [ "$(pid cache/main)" = "$cache" ] && exec 3<>/dev/tcp/127.0.0.1/6379 && echo "incr answer" >&3 &&
+      timeout 30 head -n 1 <&3 | grep 43'
+  check "its data outlives its cell" 'aether delete cell cache && run_redis && redis get answer | grep 43'
   check "the configuration survives an upgrade" 'grep warning /etc/aether/aetherd.yaml'
 }
 

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Tests the package on a standard Debian server, as root and as a user. scripts/test-server runs it there.
-# $0 is in a directory with aether.deb and newer.deb.
+# $0 is in a directory with aether.deb, newer.deb and the image `redis`.
 cd "$(dirname "$0")" || exit 1
 export DEBIAN_FRONTEND=noninteractive
 examples=/usr/share/doc/aether/examples
@@ -32,6 +32,8 @@ as() {
 
 install_package
 run_work
+run_image
+nest_cells
 keep_work
 upgrade
 ordinary_user

@@ -27,7 +27,9 @@ extension Command {
         parsed.rest = Array(arguments[index...])
         break
       }
-      if command.runsCommand, positional.count == command.operands.count, !options.contains(where: { $0.begins(argument) }) {
+      if command.runsCommand, positional.count == command.operands.count,
+        !options.contains(where: { $0.begins(argument) })
+      {
         parsed.rest = Array(arguments[(index - 1)...])
         break
       }

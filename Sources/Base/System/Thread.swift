@@ -21,7 +21,7 @@ public struct Thread: @unchecked Sendable {
   public static func run<Value: Sendable>(name: String, _ work: @escaping @Sendable () -> Value) async -> Value {
     await withCheckedContinuation { continuation in
       do throws(SystemError) {
-        try start(name: name, stackBytes: 1 << 20, takesSignals: false) { continuation.resume(returning: work()) }
+        try start(name: name, stackBytes: 8 << 20, takesSignals: false) { continuation.resume(returning: work()) }
       } catch {
         // Without threads, slow is better than not at all.
         continuation.resume(returning: work())

@@ -22,7 +22,8 @@ struct AuraeCells: AuraeCellsV0.CellServiceService {
     let spec = try CellTranslation.spec(cell, isPrivileged: resources.isPrivileged)
     try resources.authorize(.apply, "Cell", cell.name)
     if let parent = ResourceName.parent(cell.name) { _ = try await resources.cell(parent) }
-    _ = try await resources.create("Cell", cell.name, spec, annotations: [CellTranslation.requestAnnotation: cell.jsonText()])
+    _ = try await resources.create(
+      "Cell", cell.name, spec, annotations: [CellTranslation.requestAnnotation: cell.jsonText()])
     var response = AuraeCellsV0.CellServiceAllocateResponse()
     response.cellName = cell.name
     response.cgroupV2 = true
@@ -53,7 +54,9 @@ struct AuraeCells: AuraeCellsV0.CellServiceService {
       if let frozen = request.frozen { spec["paused"] = .bool(frozen) }
     }
     guard now.phase == "Failed" || (now.phase == "Degraded" && before.phase != "Degraded") else { return .init() }
-    _ = try await change(cell.name, resources) { ($0["limits"], $0["paused"]) = (before.spec["limits"], before.spec["paused"]) }
+    _ = try await change(cell.name, resources) {
+      ($0["limits"], $0["paused"]) = (before.spec["limits"], before.spec["paused"])
+    }
     throw GRPCError(.internal, now.status["message"]?.stringValue ?? "")
   }
 
@@ -68,7 +71,9 @@ struct AuraeCells: AuraeCellsV0.CellServiceService {
       changed.spec = .object(spec)
       do {
         let stored = try await resources.gateway.replace(before, with: changed, by: resources.caller)
-        let now = try await resources.gateway.store.wait(for: stored) { $0.observedGeneration >= stored.metadata.generation }
+        let now = try await resources.gateway.store.wait(for: stored) {
+          $0.observedGeneration >= stored.metadata.generation
+        }
         if let now { return (before, now) }
       } catch StoreError.conflict { continue }
     }
@@ -127,7 +132,8 @@ struct AuraeCells: AuraeCellsV0.CellServiceService {
     try resources.authorize(.apply, "Process", name)
     if request.cellName == nil {
       do {
-        _ = try await resources.create("Cell", cellName, CellTranslation.spec(.init(), isPrivileged: resources.isPrivileged))
+        _ = try await resources.create(
+          "Cell", cellName, CellTranslation.spec(.init(), isPrivileged: resources.isPrivileged))
       } catch StoreError.alreadyExists {}
     }
     let cell = try await resources.cell(cellName)
@@ -170,7 +176,9 @@ struct AuraeCells: AuraeCellsV0.CellServiceService {
     let name = try cellName(request.cellName)
     try resources.authorize(.get, "Cell", name)
     var response = AuraeCellsV0.CellServiceInspectResponse()
-    guard let cell = try await request.cellName == nil ? resources.find("Cell", name) : resources.cell(name) else { return response }
+    guard let cell = try await request.cellName == nil ? resources.find("Cell", name) : resources.cell(name) else {
+      return response
+    }
     for key in try await resources.gateway.store.keys(of: "Process", inside: cell.key)
     where ResourceName.parent(key.name) == name && resources.allows(.get, key.kind, key.name) {
       guard let process = try await resources.find(key.kind, key.name) else { continue }

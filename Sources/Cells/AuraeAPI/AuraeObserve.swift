@@ -39,7 +39,8 @@ struct AuraeObserve: AuraeObserveV0.ObserveServiceService {
     case .unspecified: throw GRPCError(.notFound, "channel_type is unspecified; accepted: stdout, stderr")
     case .unrecognized(let number): throw GRPCError(.invalidArgument, "channel_type \(number) is not known")
     }
-    let (cell, process) = try await find(request.processId, resources)
+    let (cell, process) = try await find(
+      request.processId, in: request.cellName.map { try FieldCheck.cellName($0, "cell_name") }, resources)
     let channel = CellTranslation.executableName(of: process) + (stream == .output ? "::stdout" : "::stderr")
     let lines: LogReader
     do {
@@ -119,12 +120,17 @@ struct AuraeObserve: AuraeObserveV0.ObserveServiceService {
   }
 
   /// The latest process with that pid on the node or in its cell, which may have ended since.
-  private func find(_ pid: Int32, _ resources: NodeResources) async throws -> (cell: String, process: Resource) {
+  private func find(_ pid: Int32, in wanted: String?, _ resources: NodeResources) async throws -> (
+    cell: String, process: Resource
+  ) {
     var found: [(cell: String, process: Resource)] = []
     for cell in await node.list() where cell.configuration.owner.isExactly(resources.caller.user) {
+      if let wanted, wanted != cell.configuration.name { continue }
       for status in cell.processes where pid > 0 && (status.pid == pid || status.innerPid == pid) {
         let name = status.configuration.name
-        guard resources.allows(.logs, "Process", name), let process = try await resources.find("Process", name) else { continue }
+        guard resources.allows(.logs, "Process", name), let process = try await resources.find("Process", name) else {
+          continue
+        }
         found.append((cell.configuration.id, process))
       }
     }

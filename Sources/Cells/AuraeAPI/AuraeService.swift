@@ -41,9 +41,12 @@ public struct AuraeService: Service {
     // Certificates say who may call, not accounts.
     configuration.unixMode = 0o666
     func bind(_ address: SocketAddress) throws -> GRPCServer {
-      if case .unix(let path) = address, let slash = path.lastIndex(of: "/") { try Files.makeDirectories(String(path[..<slash]), mode: 0o755) }
+      if case .unix(let path) = address, let slash = path.lastIndex(of: "/") {
+        try Files.makeDirectories(String(path[..<slash]), mode: 0o755)
+      }
       let server = try GRPCServer.bind(
-        address, group: group, tls: tls, configuration: configuration, services: services, interceptor: interceptor(gateway))
+        address, group: group, tls: tls, configuration: configuration, services: services,
+        interceptor: interceptor(gateway))
       logger.info("Aurae's API is served", ["address": .string(server.address.description)])
       return server
     }
@@ -68,10 +71,12 @@ public struct AuraeService: Service {
     do {
       access.certificates.trust(try FurtherAuthority(file: pki + "/ca.crt", roles: [Caller.administrator]))
       try await access.renewCertificates()
-      tls.identity = TLSConfiguration.Identity(chain: .file(pki + "/_signed.server.crt"), key: .file(pki + "/server.key"))
+      tls.identity = TLSConfiguration.Identity(
+        chain: .file(pki + "/_signed.server.crt"), key: .file(pki + "/server.key"))
       return try access.tls.context(tls)
     } catch {
-      throw APIError.invalid("aurae.pki", "cannot be used: \(error)", accepted: "a directory with ca.crt, _signed.server.crt and server.key")
+      throw APIError.invalid(
+        "aurae.pki", "cannot be used: \(error)", accepted: "a directory with ca.crt, _signed.server.crt and server.key")
     }
   }
 
@@ -85,11 +90,14 @@ public struct AuraeService: Service {
           ownerForAdministrators: owner, isStream: kind != .unary
         ) { caller in
           do {
-            try await NodeResources.$current.withValue(NodeResources(gateway: gateway, caller: caller)) { try await handler() }
-          } catch where context.isCancelled {
+            try await NodeResources.$current.withValue(NodeResources(gateway: gateway, caller: caller)) {
+              try await handler()
+            }
+          } catch  where context.isCancelled {
             // The usual end of a stream.
           } catch let error as GRPCError {
-            throw APIError(APIError.Code.allCases.first { $0.grpcStatus == error.code.rawValue } ?? .internal, error.message)
+            throw APIError(
+              APIError.Code.allCases.first { $0.grpcStatus == error.code.rawValue } ?? .internal, error.message)
           } catch let error as APIError where error.code == .invalid {
             // Aurae's code for invalid fields.
             throw APIError(.failedPrecondition, error.message)

@@ -25,11 +25,15 @@ public struct AuraeSettings: ServiceSettings {
 
   public mutating func read(_ section: JSON) throws(APIError) {
     var reader = try FieldReader(section, path: Self.section)
-    if let value = reader.optional("listen") { listen = value.stringValue == nil ? try reader.stringArray("listen") : value.stringValue.map { [$0] } }
+    if let value = reader.optional("listen") {
+      listen = value.stringValue == nil ? try reader.stringArray("listen") : value.stringValue.map { [$0] }
+    }
     _ = try addresses()
     pki = try reader.optionalString("pki")
     if let name = try reader.optionalString("owner") {
-      guard (1...255).contains(name.utf8.count) else { throw .invalid("aurae.owner", "is not a name", accepted: "1 to 255 bytes") }
+      guard (1...255).contains(name.utf8.count) else {
+        throw .invalid("aurae.owner", "is not a name", accepted: "1 to 255 bytes")
+      }
       owner = name
     }
     try reader.refuseUnknown()
@@ -46,7 +50,8 @@ public struct AuraeSettings: ServiceSettings {
       guard let address = try? SocketAddress(parsing: text.hasPrefix("/") ? "unix:" + text : text) else {
         throw .invalid(
           "aurae.listen", "has \"\(text.prefix(200))\"",
-          accepted: "an absolute path of up to \(SocketAddress.unixPathBytesMax) bytes, or ADDRESS:PORT such as [::]:8080")
+          accepted:
+            "an absolute path of up to \(SocketAddress.unixPathBytesMax) bytes, or ADDRESS:PORT such as [::]:8080")
       }
       return address
     }

@@ -40,7 +40,9 @@ enum CellTranslation {
       set("cpuQuota", cpu.max)
       set("cpuPeriod", cpu.period.map { Int64(clamping: $0) })
     }
-    if cell.cpuset != nil { (limits["cpus"], limits["memoryNodes"]) = (cpus.map { .string($0) }, nodes.map { .string($0) }) }
+    if cell.cpuset != nil {
+      (limits["cpus"], limits["memoryNodes"]) = (cpus.map { .string($0) }, nodes.map { .string($0) })
+    }
     if let memory {
       set("memoryLow", memory.low)
       set("memory", memory.max)

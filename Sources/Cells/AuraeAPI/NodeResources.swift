@@ -30,7 +30,9 @@ struct NodeResources: Sendable {
   }
 
   func find(_ kind: String, _ name: String) async throws -> Resource? {
-    try await gateway.present(ResourceKey(owner: caller.user, kind: kind, name: name)).flatMap { $0.isDeleting ? nil : $0 }
+    try await gateway.present(ResourceKey(owner: caller.user, kind: kind, name: name)).flatMap {
+      $0.isDeleting ? nil : $0
+    }
   }
 
   /// - Throws: `notFound` with the outermost cell that is missing.
@@ -41,19 +43,27 @@ struct NodeResources: Sendable {
   }
 
   /// Creates a resource, and returns it when the node has started it. Nothing is left of one that cannot be started.
-  func create(_ kind: String, _ name: String, _ spec: JSON, annotations: [String: String] = [:]) async throws -> Resource {
-    let resource = Resource(kind: kind, metadata: Metadata(name: name, owner: caller.user, annotations: annotations), spec: spec)
+  func create(_ kind: String, _ name: String, _ spec: JSON, annotations: [String: String] = [:]) async throws
+    -> Resource
+  {
+    let resource = Resource(
+      kind: kind, metadata: Metadata(name: name, owner: caller.user, annotations: annotations), spec: spec)
     // Calls for one name take turns.
-    if let leaving = try await gateway.present(resource.key), leaving.isDeleting { try await gateway.store.wait(for: leaving) }
+    if let leaving = try await gateway.present(resource.key), leaving.isDeleting {
+      try await gateway.store.wait(for: leaving)
+    }
     let created = try await gateway.create(resource, by: caller)
     let now = try await gateway.store.wait(for: created) { now in
-      let isWaiting = now.status["reason"] == "CellNotReady" && now.status["message"]?.stringValue?.contains(":") == false
+      let isWaiting =
+        now.status["reason"] == "CellNotReady" && now.status["message"]?.stringValue?.contains(":") == false
       return !now.isDeleting && !isWaiting && ![nil, "Creating", "Starting"].contains(now.phase)
     }
     guard let now else { throw GRPCError(.notFound, "'\(name)' was removed while it started") }
     guard now.status["readyAt"] == nil, now.status["startedAt"] == nil else { return now }
     try await delete(now)
-    throw GRPCError(now.phase == "Pending" ? .failedPrecondition : .internal, "'\(name)': \(now.status["message"]?.stringValue ?? "")")
+    throw GRPCError(
+      now.phase == "Pending" ? .failedPrecondition : .internal, "'\(name)': \(now.status["message"]?.stringValue ?? "")"
+    )
   }
 
   /// Deletes a resource with everything in it, and returns when nothing of it is left.

@@ -20,7 +20,9 @@ struct Attachment {
   private let hasTerminal: Bool
   private let hasInput: Bool
 
-  init(_ path: String, query: [String] = [], hasInput: Bool, _ arguments: ParsedArguments, _ client: APIClient) async throws {
+  init(_ path: String, query: [String] = [], hasInput: Bool, _ arguments: ParsedArguments, _ client: APIClient)
+    async throws
+  {
     hasTerminal = arguments.flag("tty")
     self.hasInput = hasInput
     if hasTerminal, hasInput, isatty(STDIN_FILENO) != 1 {
@@ -30,7 +32,8 @@ struct Attachment {
     if hasTerminal, let size = TerminalSize.now(), size.ws_col > 0, size.ws_row > 0 {
       query += ["columns=\(size.ws_col)", "rows=\(size.ws_row)"]
     }
-    socket = try await SocketClient(client).connect("\(path)?\(query.joined(separator: "&"))", subprotocol: "aether.exec.v1")
+    socket = try await SocketClient(client).connect(
+      "\(path)?\(query.joined(separator: "&"))", subprotocol: "aether.exec.v1")
   }
 
   /// - Returns: the exit status of the command.

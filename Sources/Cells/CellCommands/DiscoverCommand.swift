@@ -12,7 +12,8 @@ enum DiscoverCommand {
     operands: [Operand("NAME", "only this service", .optional)]
   ) { arguments in
     let name = arguments.operand("NAME")
-    let answer = try await APIClient(arguments).call("GET", "/v1/services" + (name.map { "?name=\(APIClient.segment($0))" } ?? ""))
+    let answer = try await APIClient(arguments).call(
+      "GET", "/v1/services" + (name.map { "?name=\(APIClient.segment($0))" } ?? ""))
     let items = answer["items"]?.arrayValue ?? []
     if let name, items.isEmpty { throw APIError(.notFound, "no cell has \(name) in its spec.services") }
     if arguments.value("output") == "json" {

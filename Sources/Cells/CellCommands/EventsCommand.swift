@@ -15,7 +15,9 @@ enum EventsCommand {
     options: [
       .flag("follow", "f", "Print events as they happen"),
       .value("cell", nil, "NAME", "Only this cell and the cells in it", completion: .dynamic("cells")),
-      .value("type", nil, "TYPE", "With -f: only these", choices: ["fork", "start", "exit", "signal", "oom"], isRepeatable: true),
+      .value(
+        "type", nil, "TYPE", "With -f: only these", choices: ["fork", "start", "exit", "signal", "oom"],
+        isRepeatable: true),
       .value("output", "o", "FORMAT", "Output format", default: "text", choices: ["text", "json"]),
     ]
   ) { arguments in
@@ -38,7 +40,9 @@ enum EventsCommand {
           }
         }
         if !follows { return 0 }
-      } catch where hasListened && attempts < 600 && (error is HTTPClientError || (error as? APIError)?.code == .unavailable) {}
+      } catch
+        where hasListened && attempts < 600 && (error is HTTPClientError || (error as? APIError)?.code == .unavailable)
+      {}
       if attempts == 0 { Output.error("the connection was lost; events are missing until the daemon is back") }
       attempts += 1
       try await Task.sleep(for: .milliseconds(500))

@@ -21,8 +21,8 @@ enum RunCommand {
     options: Attachment.options + RunOptions.all,
     operands: [Operand("IMAGE", "such as debian:12 or nginx.tar", completion: .files)], runsCommand: true
   ) { arguments in
-    var options = try RunOptions(arguments)
     let client = try APIClient(arguments)
+    var options = try RunOptions(arguments, isAdministrator: client.context.isLocalAdministrator || client.context.isDevelopmentAdministrator)
     if let image = try await image(arguments, client) { try options.use(image) }
     if arguments.flag("detach") {
       try await declare(options, client)
@@ -30,7 +30,9 @@ enum RunCommand {
       return 0
     }
     let attachment = try await Attachment("/v1/runs", hasInput: options.hasInput, arguments, client)
-    let request: JSON = ["name": .string(options.name), "cell": .object(options.cell), "process": .object(options.process)]
+    let request: JSON = [
+      "name": .string(options.name), "cell": .object(options.cell), "process": .object(options.process),
+    ]
     try await attachment.socket.send(request.text())
     if let status = try await attachment.receive() { return status }
     return try await attachment.run(forwardsSignals: true)
@@ -42,7 +44,8 @@ enum RunCommand {
     if source.isPath { return try await source.load(nil, client) }
     if arguments.value("pull") == "always" { return try await source.pull(client) }
     guard arguments.flag("detach") || arguments.flag("publish-all") else { return nil }
-    do { return try await client.call("GET", "/v1/images/" + APIClient.segment(source.text)) } catch let error as APIError
+    do { return try await client.call("GET", "/v1/images/" + APIClient.segment(source.text)) } catch let error
+      as APIError
       where error.code == .notFound && arguments.value("pull") != "never"
     {
       return try await source.pull(client)

@@ -8,9 +8,11 @@ import System
 /// The specifications that `aether run` declares, from options that people know from container engines.
 struct RunOptions {
   static let all: [Option] = [
-    .flag("interactive", nil, "The same as -i"), .flag("detach", "d", "Run in the background and print the cell's name"),
+    .flag("interactive", nil, "The same as -i"),
+    .flag("detach", "d", "Run in the background and print the cell's name"),
     .flag("rm", nil, "Delete the cell when the command ends"), .value("name", nil, "NAME", "Name of the cell"),
-    .value("env-file", nil, "FILE", "Environment variables, one NAME=VALUE a line", isRepeatable: true, completion: .files),
+    .value(
+      "env-file", nil, "FILE", "Environment variables, one NAME=VALUE a line", isRepeatable: true, completion: .files),
     .value("secret", nil, "NAME", "Files in /run/secrets/NAME; VARIABLE=NAME:KEY for a variable", isRepeatable: true),
     .value("publish", "p", "HOSTPORT:PORT", "Publish a port on the node", isRepeatable: true),
     .flag("publish-all", "P", "Publish the ports that the image names, with the same numbers"),
@@ -33,18 +35,23 @@ struct RunOptions {
   ]
 
   private let arguments: ParsedArguments
+  private let isAdministrator: Bool
   let name: String
   private(set) var cell: JSONObject = [:]
   private(set) var process: JSONObject = [:]
 
   var hasInput: Bool { arguments.flag("stdin") || arguments.flag("interactive") }
 
-  init(_ arguments: ParsedArguments) throws {
+  /// - Parameter isAdministrator: known to be one, who may mount private files for reading, too.
+  init(_ arguments: ParsedArguments, isAdministrator: Bool) throws {
+    self.isAdministrator = isAdministrator
     self.arguments = arguments
     let image = arguments.operand("IMAGE") ?? ""
     name = arguments.value("name") ?? RunOptions.name(for: image)
     guard ResourceName.isValid(name) else { throw refusal("name", name, ResourceName.accepted) }
-    if arguments.isGiven("restart"), !arguments.flag("detach") { throw UsageError("--restart needs -d", path: arguments.path) }
+    if arguments.isGiven("restart"), !arguments.flag("detach") {
+      throw UsageError("--restart needs -d", path: arguments.path)
+    }
     if arguments.flag("detach"), hasInput, !arguments.flag("tty") {
       throw UsageError("-d has no standard input; -dit keeps a shell running", path: arguments.path)
     }
@@ -57,7 +64,8 @@ struct RunOptions {
   private static func name(for image: String) -> String {
     let leaf = (image.split(separator: "/").last ?? "").prefix { !":@.".contains($0) }.prefix(40)
     let words = leaf.split { !($0.isASCII && ($0.isLetter || $0.isNumber)) }
-    return (words.isEmpty ? "run" : words.joined(separator: "-")) + "-" + String(UInt32.random(in: 0x1000_0000 ... .max), radix: 16)
+    return (words.isEmpty ? "run" : words.joined(separator: "-")) + "-"
+      + String(UInt32.random(in: 0x1000_0000 ... .max), radix: 16)
   }
 
   /// - Parameter image: as the daemon describes it.
@@ -101,7 +109,9 @@ struct RunOptions {
     case let name?: network["name"] = .string(name)
     }
     let destinations = arguments.all("egress")
-    if !destinations.isEmpty { network["egress"] = destinations == ["all"] ? "all" : .array(try destinations.map(destination)) }
+    if !destinations.isEmpty {
+      network["egress"] = destinations == ["all"] ? "all" : .array(try destinations.map(destination))
+    }
     if !network.isEmpty { cell["network"] = .object(network) }
   }
 
@@ -150,8 +160,10 @@ struct RunOptions {
     guard !bytes.contains(0), let text = String(validating: bytes, as: UTF8.self) else {
       throw refusal("env-file", file, "a file in UTF-8")
     }
-    return text.split { $0 == "\n" || $0 == "\r\n" || $0 == "\r" }.map { String($0.drop { $0.isWhitespace || $0 == "\u{FEFF}" }) }
-      .filter { !$0.isEmpty && !$0.hasPrefix("#") }
+    return text.split { $0 == "\n" || $0 == "\r\n" || $0 == "\r" }.map {
+      String($0.drop { $0.isWhitespace || $0 == "\u{FEFF}" })
+    }
+    .filter { !$0.isEmpty && !$0.hasPrefix("#") }
   }
 
   /// For container engines 512m, 512M and 512MB are all 512Mi.
@@ -159,7 +171,9 @@ struct RunOptions {
     let number = text.prefix { $0.isNumber || $0 == "." }
     let unit = text.dropFirst(number.count).lowercased()
     let power = ["", "k", "m", "g", "t"].firstIndex { [$0, $0 + "b", $0 + "i", $0 + "ib"].contains(unit) }
-    guard let power, let value = Double(number), let bytes = Int64(exactly: (value * Double(1 << (10 * power))).rounded()) else {
+    guard let power, let value = Double(number),
+      let bytes = Int64(exactly: (value * Double(1 << (10 * power))).rounded())
+    else {
       throw refusal(option, text, "a size such as 512m or 1.5g")
     }
     return .integer(bytes)
@@ -191,21 +205,30 @@ struct RunOptions {
     guard (2...3).contains(parts.count), parts[1].hasPrefix("/"), parts.count == 2 || ["ro", "rw"].contains(parts[2]),
       parts[0].contains("/") || parts[0].hasPrefix(".")
     else {
-      throw refusal("volume", text, "FOLDER:TARGET or FOLDER:TARGET:ro, such as ./data:/var/lib/data; there are no named volumes")
+      throw refusal(
+        "volume", text, "FOLDER:TARGET or FOLDER:TARGET:ro, such as ./data:/var/lib/data; there are no named volumes")
     }
     // An absolute path may be one of another machine.
-    guard parts[0].hasPrefix("/") || Files.exists(parts[0]) else { throw refusal("volume", text, "a file or folder that exists") }
+    guard parts[0].hasPrefix("/") || Files.exists(parts[0]) else {
+      throw refusal("volume", text, "a file or folder that exists")
+    }
     return [
-      "source": .string(Files.resolved(parts[0])), "target": .string("/" + parts[1].split(separator: "/").joined(separator: "/")),
-      "mode": parts.last == "ro" ? "readOnly" : "readWrite", "keepOwners": true,
+      "source": .string(Files.resolved(parts[0])),
+      "target": .string("/" + parts[1].split(separator: "/").joined(separator: "/")),
+      "mode": parts.last == "ro" ? "readOnly" : "readWrite", "keepOwners": .bool(parts.last != "ro" || isAdministrator),
     ]
   }
 
   /// `TARGET[:SIZE]`
   private func memory(_ text: String) throws(UsageError) -> JSON {
     let parts = text.split(separator: ":", maxSplits: 1).map(String.init)
-    guard let target = parts.first, target.hasPrefix("/") else { throw refusal("tmpfs", text, "TARGET or TARGET:SIZE, such as /tmp:64m") }
-    return ["tmpfs": try size(parts.count > 1 ? parts[1].replacing("size=", with: "") : "64m", option: "tmpfs"), "target": .string(target)]
+    guard let target = parts.first, target.hasPrefix("/") else {
+      throw refusal("tmpfs", text, "TARGET or TARGET:SIZE, such as /tmp:64m")
+    }
+    return [
+      "tmpfs": try size(parts.count > 1 ? parts[1].replacing("size=", with: "") : "64m", option: "tmpfs"),
+      "target": .string(target),
+    ]
   }
 
   /// `HOST[:PORT]`

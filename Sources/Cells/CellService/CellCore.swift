@@ -32,7 +32,8 @@ struct CellCore: WorkloadCore {
 
   var summary: WorkloadSummary {
     WorkloadSummary(
-      workload: declared.workload, isDeleting: declared.isDeleting, hosting: hosting, isHost: true, isRunning: isInside, restarts: 0,
+      workload: declared.workload, isDeleting: declared.isDeleting, hosting: hosting, isHost: true, isRunning: isInside,
+      restarts: 0,
       memoryLimit: declared.spec?.limits.memoryBytes, problem: problem)
   }
 
@@ -50,7 +51,8 @@ struct CellCore: WorkloadCore {
     let progress = decide(cell, view, &plan)
     if plan.command?.isRemoval == true { isExpected = false }
     problem = hosting == .notYet && progress.phase == "Failed" ? progress.message : ""
-    plan.wantsDeletion = declared.spec?.removesItself == true && !view.children.isEmpty && view.children.allSatisfy(\.hasEnded)
+    plan.wantsDeletion =
+      declared.spec?.removesItself == true && !view.children.isEmpty && view.children.allSatisfy(\.hasEnded)
     plan.status = status(progress, cell, view)
     return plan
   }

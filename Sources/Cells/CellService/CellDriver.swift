@@ -59,7 +59,8 @@ public struct CellDriver: Driver {
         return .success(nil)
       case .startProcess(let id, let key, let cell, let spec):
         var process = try configuration(id, key, spec)
-        do throws(NodeFailure) { process.secrets = try await supplies.variables(spec.secrets, owner: key.owner) } catch {
+        do throws(NodeFailure) { process.secrets = try await supplies.variables(spec.secrets, owner: key.owner) } catch
+        {
           return .failure(error)
         }
         return .success(observation(try await node.startProcess(cell: cell, process), cell))

@@ -56,13 +56,17 @@ enum CellKind {
     }
     if case .image(let name, _) = spec.root {
       if !name.trimmingPrefix("sha256:").allSatisfy(\.isHexDigit) {
-        do { _ = try ImageReference(name) } catch { throw .invalid("spec.root.image", "cannot be used: \(error.message)") }
+        do { _ = try ImageReference(name) } catch {
+          throw .invalid("spec.root.image", "cannot be used: \(error.message)")
+        }
       }
       if spec.rootMode == .readWrite {
         throw .invalid("spec.root.mode", "is readWrite, but images do not change", accepted: "overlay, readOnly")
       }
     }
-    if spec.hasDaemon, spec.root != .path("/") || spec.rootMode != .readOnly || !spec.namespaces.mount || !spec.namespaces.user {
+    if spec.hasDaemon,
+      spec.root != .path("/") || spec.rootMode != .readOnly || !spec.namespaces.mount || !spec.namespaces.user
+    {
       throw .invalid("spec.daemon", "needs the default spec.root, spec.namespaces.mount and spec.namespaces.user")
     }
     let ports = spec.publishedPorts

@@ -66,8 +66,10 @@ public struct CellLimits: Sendable, Equatable {
     if cpuMillicores != nil, cpuQuota != nil || cpuPeriod != nil {
       throw .invalid("\(path).cpuQuota", "cannot be combined with \(path).cpu", accepted: "one of them")
     }
-    for (name, list) in [("cpus", cpus), ("memoryNodes", memoryNodes)] where list.map(CgroupLimits.isNumberList) == false {
-      throw .invalid("\(path).\(name)", "is \"\(list?.prefix(80) ?? "")\"", accepted: "numbers and ranges such as 0-3,6")
+    for (name, list) in [("cpus", cpus), ("memoryNodes", memoryNodes)]
+    where list.map(CgroupLimits.isNumberList) == false {
+      throw .invalid(
+        "\(path).\(name)", "is \"\(list?.prefix(80) ?? "")\"", accepted: "numbers and ranges such as 0-3,6")
     }
     for member in json?["hugePages"]?.objectValue?.members ?? [] {
       guard let size = Quantity.parse(member.name, .bytes), CgroupLimits.hugePageName(UInt64(size)) != nil else {

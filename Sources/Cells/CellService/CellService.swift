@@ -39,8 +39,11 @@ public struct CellService: Service {
   public init(_ settings: Settings, _ context: ServiceContext) async throws {
     store = context.store
     node = try await NodeRuntime.start(CellService.options(settings, context.folders))
-    supplies = CellSupplies(images: context.service((any ImageProvider).self), secrets: context.service((any SecretSource).self))
-    supplies.tenants = context.certificates.map { TenantDaemons(directory: context.folders.runtime + "/tenants", certificates: $0) }
+    supplies = CellSupplies(
+      images: context.service((any ImageProvider).self), secrets: context.service((any SecretSource).self))
+    supplies.tenants = context.certificates.map {
+      TenantDaemons(directory: context.folders.runtime + "/tenants", certificates: $0)
+    }
     supplies.keepOnly(Set(await node.list().map(\.configuration.id)))
     let adoption = node.adoption
     Logger("aetherd").info(
@@ -52,7 +55,9 @@ public struct CellService: Service {
   }
 
   public var driver: (any Driver)? { CellDriver(node, supplies) }
-  public func routes(_ gateway: Gateway) -> [Route] { CellRoutes(gateway: gateway, driver: CellDriver(node, supplies)).all }
+  public func routes(_ gateway: Gateway) -> [Route] {
+    CellRoutes(gateway: gateway, driver: CellDriver(node, supplies)).all
+  }
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
     try await CellRoutes(gateway: gateway, driver: CellDriver(node, supplies)).finishInterruptedRuns()

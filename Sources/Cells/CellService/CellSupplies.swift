@@ -38,7 +38,9 @@ public struct CellSupplies: Sendable {
   /// Fills in what an image or a daemon of its own gives a cell.
   func supply(_ cell: inout CellConfiguration, _ spec: CellSpec) async throws(NodeFailure) {
     if spec.hasDaemon {
-      do { try tenants?.supply(&cell) } catch { throw NodeFailure(.node, code: "NoIdentity", message: "spec.daemon: \(error)") }
+      do { try tenants?.supply(&cell) } catch {
+        throw NodeFailure(.node, code: "NoIdentity", message: "spec.daemon: \(error)")
+      }
     }
     let owner = cell.owner
     guard case .image(let name, let pull) = spec.root else { return }
@@ -54,7 +56,7 @@ public struct CellSupplies: Sendable {
       if spec.rootMode == .overlay { cell.root.mode = .overlay(upper: try images.snapshot(for: id)) }
       cell.defaults = ProcessDefaults(image.configuration)
     } catch {
-      throw NodeFailure(.node, code: "ImageUnavailable", message: "\(name): \(error)")
+      throw NodeFailure(.node, code: "ImageUnavailable", message: "spec.root.image: \(error)")
     }
   }
 
@@ -70,7 +72,8 @@ public struct CellSupplies: Sendable {
       guard let text = String(validating: value.exposed(), as: UTF8.self), !text.utf8.contains(0) else {
         throw NodeFailure(
           .node, code: "NoSecret",
-          message: "\(reference.key) of secret \(reference.secret) is not text, which a variable needs; mount the secret")
+          message:
+            "\(reference.key) of secret \(reference.secret) is not text, which a variable needs; mount the secret")
       }
       variables[name] = text
     }

@@ -64,7 +64,7 @@ extension CellRoutes {
     return HTTPResponse(status: .ok, headers: headers, body: body)
   }
 
-  }
+}
 
 extension Resource {
   /// Whether the process has ended and will not run again as it is declared now.

@@ -43,11 +43,12 @@ extension CellDriver {
     ]
     cell.namespaces = namespaces.reduce(into: []) { if $1.0 { $0.insert($1.1) } }
     if case .path(let path) = spec.root { cell.root = RootFileSystem(layers: [path]) }
-    cell.root.mode = switch spec.rootMode {
-    case .readOnly: .readOnly
-    case .readWrite: .readWrite
-    case .overlay: .overlay(upper: nil)
-    }
+    cell.root.mode =
+      switch spec.rootMode {
+      case .readOnly: .readOnly
+      case .readWrite: .readWrite
+      case .overlay: .overlay(upper: nil)
+      }
     cell.domainname = spec.domainname
     cell.mounts = spec.mounts.compactMap { mount in
       switch mount.source {

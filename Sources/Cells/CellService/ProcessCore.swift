@@ -27,7 +27,8 @@ struct ProcessCore: WorkloadCore {
 
   var summary: WorkloadSummary {
     WorkloadSummary(
-      workload: declared.workload, isDeleting: declared.isDeleting, hosting: .ready, isRunning: isRunning, hasEnded: hasEnded,
+      workload: declared.workload, isDeleting: declared.isDeleting, hosting: .ready, isRunning: isRunning,
+      hasEnded: hasEnded,
       restarts: history.restarts, memoryLimit: declared.spec?.limits.memoryBytes)
   }
 

@@ -98,7 +98,9 @@ public struct ProcessSpec: WorkloadSpec, Equatable {
     (environment, secrets) = ([:], [:])
     for member in spec["environment"]?.objectValue?.members ?? [] {
       environment[member.name] = member.value.stringValue
-      guard let secret = member.value["secret"]?.stringValue, let key = member.value["key"]?.stringValue else { continue }
+      guard let secret = member.value["secret"]?.stringValue, let key = member.value["key"]?.stringValue else {
+        continue
+      }
       secrets[member.name] = SecretReference(secret: secret, key: key)
     }
     directory = spec["directory"]?.stringValue ?? "/"

@@ -28,6 +28,7 @@ extension CellRoutes {
         guard .now - opened < .seconds(30) else { throw APIError(.requestTimeout, "the first message came too late") }
         var (cell, command) = try await declare(json, by: caller)
         command.terminal = terminal
+        command.keepsDescendants = false
         do {
           try await untilCreated(cell, socket)
           try await socket.send([ExecChannel.ready.rawValue])
@@ -37,7 +38,9 @@ extension CellRoutes {
         try await Task { [cell, exit] in
           guard let changed = try await finishRun(in: cell, hasFailed: exit["error"] != nil) else { return }
           // Name and ports are free when the client learns of the end.
-          try await gateway.store.wait(for: changed) { !$0.isDeleting && $0.observedGeneration >= changed.metadata.generation }
+          try await gateway.store.wait(for: changed) {
+            !$0.isDeleting && $0.observedGeneration >= changed.metadata.generation
+          }
         }.value
       } catch { exit = APIError(wrapping: error).json() }
       try await socket.send([ExecChannel.exit.rawValue] + exit.bytes())
@@ -49,10 +52,12 @@ extension CellRoutes {
     var reader = try FieldReader(json, path: "")
     let name = try reader.string("name")
     let cell = Resource(
-      kind: "Cell", metadata: Metadata(name: name, owner: caller.user, annotations: [CellRoutes.runAnnotation: "attached"]),
+      kind: "Cell",
+      metadata: Metadata(name: name, owner: caller.user, annotations: [CellRoutes.runAnnotation: "attached"]),
       spec: try reader.required("cell"))
     let process = Resource(
-      kind: "Process", metadata: Metadata(name: name + "/main", owner: caller.user), spec: try reader.required("process"))
+      kind: "Process", metadata: Metadata(name: name + "/main", owner: caller.user),
+      spec: try reader.required("process"))
     try reader.refuseUnknown()
     for field in ["restart", "log", "stdin", "tty", "stop"] where process.spec[field] != nil {
       throw APIError.invalid("process.\(field)", "is for declared processes only")
@@ -125,7 +130,8 @@ extension CellRoutes {
 
   /// Their commands have ended with the last daemon.
   func finishInterruptedRuns() async throws {
-    for cell in try await gateway.store.all(kind: "Cell") where cell.metadata.annotations[CellRoutes.runAnnotation] != nil {
+    for cell in try await gateway.store.all(kind: "Cell")
+    where cell.metadata.annotations[CellRoutes.runAnnotation] != nil {
       // A full disk must not keep the daemon from starting; the mark then stays for the next start.
       _ = try? await finishRun(in: cell, hasFailed: false)
     }

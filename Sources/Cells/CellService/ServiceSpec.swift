@@ -40,7 +40,8 @@ public struct ServiceSpec: Sendable, Equatable {
       throw .invalid("\(path).name", "is \"\(name)\"", accepted: "a-z, 0-9 and -, not starting or ending with -")
     }
     announced = AnnouncedService(
-      name: name, port: UInt16(clamping: json["port"]?.integerValue ?? 0), transport: json["protocol"] == "udp" ? .udp : .tcp)
+      name: name, port: UInt16(clamping: json["port"]?.integerValue ?? 0),
+      transport: json["protocol"] == "udp" ? .udp : .tcp)
     let check = json["check"] ?? [:]
     let probes: [Probe] = [
       check["http"]?.stringValue.map { .http(path: $0) }, check["grpc"]?.stringValue.map { .grpc(service: $0) },

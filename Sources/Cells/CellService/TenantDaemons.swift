@@ -20,7 +20,9 @@ struct TenantDaemons: Sendable {
   var cells: [WorkloadID] { (try? Files.names(in: directory)) ?? [] }
 
   func supply(_ cell: inout CellConfiguration) throws {
-    guard geteuid() == 0 else { throw NodeError.unavailable(feature: "spec.daemon", reason: "it needs a daemon that runs as root") }
+    guard geteuid() == 0 else {
+      throw NodeError.unavailable(feature: "spec.daemon", reason: "it needs a daemon that runs as root")
+    }
     let (inside, identity) = (Self.inside, "\(directory)/\(cell.id)")
     try Files.makeDirectory(directory, mode: 0o700)
     try Files.makeDirectory(identity)
@@ -31,7 +33,9 @@ struct TenantDaemons: Sendable {
       [.bind(source: identity, target: inside + "/identity"), .memory(target: Self.state, bytes: 1 << 30)]
       + (try Self.files()).map { .bind(source: $1, target: "\(inside)/\($0)") }
     cell.defaults.user = "1000:1000"
-    cell.defaults.entryPoint = ["aetherd", "run", "--root", Self.state, "--identity", inside + "/identity", "--on-exit", "stop"]
+    cell.defaults.entryPoint = [
+      "aetherd", "run", "--root", Self.state, "--identity", inside + "/identity", "--on-exit", "stop",
+    ]
     cell.defaults.environment = [
       "PATH": "\(inside)/bin:\(ProcessConfiguration.defaultPath)", "LD_LIBRARY_PATH": inside + "/lib",
       "AETHER_SERVER": "unix://\(Self.state)/run/aetherd.sock",
@@ -44,7 +48,8 @@ struct TenantDaemons: Sendable {
     var files = ["bin/aetherd": daemon, "bin/aether-init": try InitProgram.path()]
     let client = daemon[..<(daemon.lastIndex(of: "/") ?? daemon.startIndex)] + "/aether"
     if Files.exists(String(client)) { files["bin/aether"] = String(client) }
-    for line in String(decoding: try Files.read("/proc/self/maps", limit: 64 << 20), as: UTF8.self).split(separator: "\n")
+    for line in String(decoding: try Files.read("/proc/self/maps", limit: 64 << 20), as: UTF8.self).split(
+      separator: "\n")
     where line.hasSuffix(".so") {
       files["lib/\(line.split(separator: "/").last ?? "")"] = String(line.drop { $0 != "/" })
     }
@@ -52,7 +57,8 @@ struct TenantDaemons: Sendable {
   }
 
   private func renew(_ cell: WorkloadID) throws(IdentityError) {
-    try GivenIdentity(directory: "\(directory)/\(cell)").renew(cell: cell, lifetime: Self.lifetime, by: certificates.directory)
+    try GivenIdentity(directory: "\(directory)/\(cell)").renew(
+      cell: cell, lifetime: Self.lifetime, by: certificates.directory)
   }
 
   func release(_ cell: WorkloadID) { try? Files.removeTree("\(directory)/\(cell)") }
@@ -62,7 +68,8 @@ struct TenantDaemons: Sendable {
     repeat {
       for cell in cells {
         do { try renew(cell) } catch {
-          Logger("aetherd").error("cannot renew the identity of a cell", ["cell": .string(cell), "error": .init(error)])
+          Logger("aetherd").error(
+            "cannot renew the identity of a cell", ["cell": .string(cell), "error": .init(error)])
         }
       }
     } while (try? await Task.sleep(for: Self.lifetime / 4)) != nil

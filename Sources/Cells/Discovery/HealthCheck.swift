@@ -23,7 +23,8 @@ struct HealthCheck: Sendable {
           case .tcp: return try await connect(request: nil)
           case .http(let path):
             return try await connect(
-              request: "GET \(path) HTTP/1.1\r\nHost: localhost:\(service.probePort)\r\nUser-Agent: aether-check\r\nAccept: */*\r\n"
+              request:
+                "GET \(path) HTTP/1.1\r\nHost: localhost:\(service.probePort)\r\nUser-Agent: aether-check\r\nAccept: */*\r\n"
                 + "Connection: close\r\n\r\n")
           case .grpc(let name): return try await call(name)
           case .exec(let command): return try await run(command)
@@ -55,11 +56,15 @@ struct HealthCheck: Sendable {
 
   private func connect(request: String?) async throws -> String? {
     let (answers, continuation) = AsyncStream.makeStream(of: [UInt8].self)
-    let connection = try await Connection.connect(to: endpoint, on: loop, options: options) { _ in Exchange(request, continuation) }
+    let connection = try await Connection.connect(to: endpoint, on: loop, options: options) { _ in
+      Exchange(request, continuation)
+    }
     guard request != nil else { return nil }
     defer { loop.execute { connection.close() } }
     let words = String(decoding: await answers.first { _ in true } ?? [], as: UTF8.self).split(separator: " ")
-    guard words.count == 2, words[0].hasPrefix("HTTP/1."), let status = Int(words[1]) else { return "the answer is not HTTP/1" }
+    guard words.count == 2, words[0].hasPrefix("HTTP/1."), let status = Int(words[1]) else {
+      return "the answer is not HTTP/1"
+    }
     return (200..<400).contains(status) ? nil : "HTTP status \(status)"
   }
 
@@ -77,6 +82,7 @@ struct HealthCheck: Sendable {
 
   private func run(_ arguments: [String]) async throws -> String? {
     var command = ProcessConfiguration(id: "check", arguments: arguments)
+    command.keepsDescendants = false
     command.inherited = [.directory, .user, .capabilities]
     let session = try await node.exec(cell: cell, command)
     await session.closeInput()

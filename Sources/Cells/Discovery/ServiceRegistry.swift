@@ -59,7 +59,9 @@ actor ServiceRegistry {
       for instance in earlier.values { instance.checks?.cancel() }
       announce(uid)
     }
-    guard let resource, !resource.isDeleting, let spec = try? CellSpec(resource.spec), !spec.services.isEmpty else { return }
+    guard let resource, !resource.isDeleting, let spec = try? CellSpec(resource.spec), !spec.services.isEmpty else {
+      return
+    }
     var cell = Cell(key: resource.key, spec: spec)
     for service in spec.services {
       let name = service.announced.name
@@ -69,7 +71,8 @@ actor ServiceRegistry {
         cell.instances[name] = earlier.removeValue(forKey: name)
       } else {
         let check = HealthCheck(service: service, cell: uid, node: node, loop: loop)
-        cell.instances[name] = Instance(spec: service, checks: Task { await keepChecking(check) }, problem: "not checked yet")
+        cell.instances[name] = Instance(
+          spec: service, checks: Task { await keepChecking(check) }, problem: "not checked yet")
       }
     }
     cells[uid] = cell
@@ -108,8 +111,10 @@ actor ServiceRegistry {
     for (uid, cell) in cells where cell.key.owner.isExactly(owner) {
       for (name, instance) in cell.instances where wants(cell.key.name, name) {
         let service = instance.spec.announced
-        let published = cell.spec.ports.filter { $0.port == service.port && $0.transport.rawValue == service.transport.rawValue }
-          .compactMap { SocketAddress(literal: $0.hostAddress, port: $0.hostPort) }
+        let published = cell.spec.ports.filter {
+          $0.port == service.port && $0.transport.rawValue == service.transport.rawValue
+        }
+        .compactMap { SocketAddress(literal: $0.hostAddress, port: $0.hostPort) }
         var json: JSONObject = [
           "name": .string(name), "cell": .string(cell.key.name), "port": .integer(Int64(service.port)),
           "protocol": .string(service.transport.rawValue),

@@ -181,7 +181,8 @@ extension Cell {
     // For root the permitted set survives an exec; for other users capabilities have to be ambient.
     message.field(
       AI_TAG_CAPABILITIES, numbers: configuration.capabilities.rawValue,
-      (configuration.user == 0 && configuration.userName == nil) || configuration.areCapabilitiesForRoot ? 0 : configuration.capabilities.rawValue)
+      (configuration.user == 0 && configuration.userName == nil) || configuration.areCapabilitiesForRoot
+        ? 0 : configuration.capabilities.rawValue)
     for limit in configuration.resourceLimits {
       message.field(AI_TAG_RLIMIT, numbers: limit.resource.rawValue, Int32(0), limit.soft, limit.hard)
     }
@@ -255,16 +256,15 @@ extension Cell {
   private func ended(_ process: String, _ reason: ExitReason, _ state: ai_state) {
     guard let known = processes[process] else { return }
     finish(process, reason, at: state.exited_ns, startedAt: state.started_ns)
-    // Descendants that a process left running end with it. Descendants of an `exec` command stay in the cell, as with
-    // other container tools.
+    let keepsDescendants = known.isTethered && known.configuration.keepsDescendants
     guard let group = known.group else {
-      if !known.isTethered {
+      if !keepsDescendants {
         Task(executorPreference: loop) { [weak self] in _ = try? await self?.signalGroup(process, SIGKILL) }
       }
       return
     }
     processes[process]?.group = nil
-    if known.isTethered {
+    if keepsDescendants {
       group.remove(retries: 0)
       return
     }

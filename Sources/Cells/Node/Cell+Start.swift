@@ -55,7 +55,8 @@ extension Cell {
         roles.append(AI_FD_OOM)
       }
       defer { if oom >= 0 { close(oom) } }
-      let contents = secrets.isEmpty ? -1 : try FileDescriptor.sealed(secrets.flatMap(\.bytes), name: "secrets").release()
+      let contents =
+        secrets.isEmpty ? -1 : try FileDescriptor.sealed(secrets.flatMap(\.bytes), name: "secrets").release()
       defer { if contents >= 0 { close(contents) } }
       if contents >= 0 {
         descriptors.append(contents)
@@ -208,7 +209,8 @@ extension Cell {
       guard let bytes = try? Files.read("\(directory)/\(name)"), let found = ProcessConfiguration(bytes: bytes) else {
         continue
       }
-      processes[found.id] = Process(configuration: found, group: context.groups?.find("\(configuration.groupPath)/\(found.id)"))
+      processes[found.id] = Process(
+        configuration: found, group: context.groups?.find("\(configuration.groupPath)/\(found.id)"))
       context.processEvents.register(processes[found.id]?.group, of: found, in: configuration)
     }
   }

@@ -265,7 +265,8 @@ actor Cell {
 
   private func status(of process: Process) -> ProcessStatus {
     ProcessStatus(
-      configuration: process.configuration, state: process.state, pid: process.pid, innerPid: process.innerPid, usage: process.usage,
+      configuration: process.configuration, state: process.state, pid: process.pid, innerPid: process.innerPid,
+      usage: process.usage,
       logBytesDropped: process.logBytesDropped)
   }
 

@@ -70,7 +70,9 @@ extension CgroupLimits {
     processesMax = unsigned(json["processesMax"])
     ioWeight = unsigned(json["ioWeight"])
     for pair in json["hugePages"]?.arrayValue ?? [] {
-      if let parts = pair.arrayValue, parts.count == 2, let size = unsigned(parts[0]) { hugePages[size] = unsigned(parts[1]) }
+      if let parts = pair.arrayValue, parts.count == 2, let size = unsigned(parts[0]) {
+        hugePages[size] = unsigned(parts[1])
+      }
     }
     devices = (json["devices"]?.arrayValue ?? []).compactMap { device in
       guard let major = id32(device["major"]), let minor = id32(device["minor"]) else { return nil }

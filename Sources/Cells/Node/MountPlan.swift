@@ -132,7 +132,9 @@ struct MountPlan {
     let recursive: MountStep.Attributes = isPrivileged ? [] : .recursive
     let first = root.layers.first ?? "/"
     let owners: MountStep.Attributes = first == "/" ? [] : .owners
-    let layers = root.layers.map { MountStep(AI_MOUNT_LAYER, $0 == "/" ? [.owners, .publicOnly] : .owners, source: $0) }
+    let layers = root.layers.map {
+      MountStep(AI_MOUNT_LAYER, $0 == "/" ? [.owners, .publicOnly] : .owners, source: $0)
+    }
     switch root.mode {
     case .readOnly where root.isImage: return layers + [MountStep(AI_MOUNT_ROOT_OVERLAY, [.noDevices, .readOnly])]
     case .readWrite where root.isShared: return [MountStep(AI_MOUNT_ROOT_BIND, .recursive, source: first)]
@@ -140,7 +142,9 @@ struct MountPlan {
     case .readWrite: return [MountStep(AI_MOUNT_ROOT_BIND, [.noDevices, recursive, owners], source: first)]
     case .overlay(let upper):
       // What a cell writes over an image does not outlive it, so nothing needs to wait for the disk.
-      return layers + [MountStep(AI_MOUNT_ROOT_OVERLAY, .noDevices, source: upper ?? "", options: root.isImage ? "volatile" : "")]
+      return layers + [
+        MountStep(AI_MOUNT_ROOT_OVERLAY, .noDevices, source: upper ?? "", options: root.isImage ? "volatile" : "")
+      ]
     }
   }
 

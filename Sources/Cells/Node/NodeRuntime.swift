@@ -186,7 +186,9 @@ public actor NodeRuntime {
   // MARK: Cells
 
   /// Creates a cell. When it throws, nothing of it is left.
-  public func createCell(_ configuration: CellConfiguration, secrets: [SecretFiles] = []) async throws(NodeError) -> CellStatus {
+  public func createCell(_ configuration: CellConfiguration, secrets: [SecretFiles] = []) async throws(NodeError)
+    -> CellStatus
+  {
     var configuration = configuration
     if let parent = configuration.ancestors.last {
       configuration.ancestors = try cell(parent).configuration.ancestors + [parent]
@@ -303,7 +305,9 @@ public actor NodeRuntime {
   public func defaults(cell id: String) throws(NodeError) -> ProcessDefaults { try cell(id).configuration.defaults }
 
   /// Opens a TCP socket in the network of a cell, not connected and non-blocking. The caller closes it.
-  public func openSocket(cell id: String) async throws(NodeError) -> Int32 { try await cell(id).openSocket(SOCK_STREAM) }
+  public func openSocket(cell id: String) async throws(NodeError) -> Int32 {
+    try await cell(id).openSocket(SOCK_STREAM)
+  }
 
   /// Replaces the services under whose names the cells of its network find a cell.
   public nonisolated func announce(_ services: [AnnouncedService], cell id: String) {

@@ -87,6 +87,8 @@ public struct ProcessConfiguration: Sendable, Equatable {
   public var stopSignal: PosixSignal
   public var stopGracePeriod: Duration
   public var inherited: Inherited = []
+  /// For `exec`: whether what it leaves in the background stays in the cell, as with other container tools.
+  public var keepsDescendants = true
 
   public init(id: String, name: String? = nil, arguments: [String]) {
     self.id = id

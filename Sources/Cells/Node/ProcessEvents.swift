@@ -122,7 +122,9 @@ public final class ProcessEvents: Sendable {
   func report(_ kind: KernelEvent.Kind, of process: Cell.Process, in cell: CellConfiguration) {
     let origin = Origin(owner: cell.owner, cell: cell.name, process: process.configuration.name)
     let (queues, id) = state.withLock { state in
-      let listeners = state.listeners.values.filter { $0.kernel?.kinds.contains(kind.option) != true && $0.wants(origin) }
+      let listeners = state.listeners.values.filter {
+        $0.kernel?.kinds.contains(kind.option) != true && $0.wants(origin)
+      }
       if !listeners.isEmpty {
         state.nextReport -= 1
         add(Group(origin: origin), state.nextReport, &state)
@@ -132,14 +134,16 @@ public final class ProcessEvents: Sendable {
     for queue in queues {
       let name = process.configuration.arguments.first?.split(separator: "/").last ?? ""
       queue.add(
-        KernelEvent(kind, time: wallTime(), cgroup: id, process: process.pid, innerProcess: process.innerPid, name: String(name)))
+        KernelEvent(
+          kind, time: wallTime(), cgroup: id, process: process.pid, innerProcess: process.innerPid, name: String(name)))
     }
   }
 
   private func add(_ group: Group, _ id: UInt64, _ state: inout State) {
     state.groups[id] = group
     guard state.groups.count >= state.sweepAt else { return }
-    let recent = state.nextReport...min(state.nextReport, .max - UInt64(Self.sweepInterval)) + UInt64(Self.sweepInterval)
+    let recent =
+      state.nextReport...min(state.nextReport, .max - UInt64(Self.sweepInterval)) + UInt64(Self.sweepInterval)
     state.groups = state.groups.filter { $1.cgroup != nil || recent.contains($0) }
     for (id, group) in state.groups where group.cgroup?.id != id { state.groups[id]?.cgroup = nil }
     state.sweepAt = state.groups.count + max(Self.sweepInterval, state.groups.count { $1.cgroup != nil })

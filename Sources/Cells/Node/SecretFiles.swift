@@ -19,7 +19,8 @@ public struct SecretFiles: Sendable {
     let memory = MountStep(
       AI_MOUNT_FILE_SYSTEM, [.noSetUser, .noDevices, .noExecute, .create], source: "tmpfs", target: target,
       options: "mode=755")
-    return [memory] + files.map { MountStep(AI_MOUNT_SECRET, .create, target: "\(target)/\($0)", options: "\($1.count)") }
+    return [memory]
+      + files.map { MountStep(AI_MOUNT_SECRET, .create, target: "\(target)/\($0)", options: "\($1.count)") }
       + [MountStep(AI_MOUNT_READ_ONLY, target: target)]
   }
 }

@@ -63,7 +63,8 @@ extension ProcessConfiguration {
     if environment.count > Int(AI_ENVIRONMENT_MAX) - 3 {
       throw .invalid(field: "environment", message: "at most \(AI_ENVIRONMENT_MAX - 3) variables")
     }
-    for (name, value) in environment.merging(secrets, uniquingKeysWith: { $1 }) where name.isEmpty || name.contains("=") || (name + value).utf8.contains(0) {
+    for (name, value) in environment.merging(secrets, uniquingKeysWith: { $1 })
+    where name.isEmpty || name.contains("=") || (name + value).utf8.contains(0) {
       throw .invalid(field: "environment.\(name)", message: "names without '=' and text without NUL are accepted")
     }
     try validatePath(directory, field: "directory")

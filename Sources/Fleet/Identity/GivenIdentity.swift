@@ -8,7 +8,9 @@ public struct GivenIdentity: Sendable {
   public init(directory: String) { self.directory = directory }
 
   /// One file, so that key and certificate are replaced together.
-  public var pair: PKIDirectory.Pair { PKIDirectory.Pair(certificate: directory + "/svid.pem", key: directory + "/svid.pem") }
+  public var pair: PKIDirectory.Pair {
+    PKIDirectory.Pair(certificate: directory + "/svid.pem", key: directory + "/svid.pem")
+  }
   private var bundle: String { directory + "/bundle.pem" }
 
   public func authority() throws(IdentityError) -> Certificate {

@@ -28,7 +28,8 @@ extension ResourceStore {
       guard let now = try await find(resource.key), now.metadata.uid == resource.metadata.uid else { return nil }
       if isDone(now) { return now }
       do throws(StoreError) {
-        for try await change in try changes(since: revision, filter: filter) where change.revision > now.metadata.revision {
+        for try await change in try changes(since: revision, filter: filter)
+        where change.revision > now.metadata.revision {
           if change.type == .deleted { return nil }
           if isDone(change.resource) { return change.resource }
         }

@@ -27,6 +27,8 @@ public struct Context: Sendable, Equatable {
     guard let path = socketPath, access(path, W_OK) != 0, errno == EACCES else { return nil }
     return LocalDaemon.refusal(path)
   }
+  /// Whether the account identifies the caller, which it does for administrators only.
+  public var isLocalAdministrator: Bool { socketPath != nil && token == nil }
   /// The URL to which paths are appended.
   public var baseURL: String { socketPath == nil ? server : "http://localhost" }
   /// The user according to the context, without asking the daemon.

@@ -39,7 +39,9 @@ public struct ImageSource: Sendable {
   }
 
   private static func show(progress text: String) {
-    if isatty(STDERR_FILENO) == 1 { try? Output.write(Array("\r\(Readable.line(text))\u{1B}[K".utf8), to: STDERR_FILENO) }
+    if isatty(STDERR_FILENO) == 1 {
+      try? Output.write(Array("\r\(Readable.line(text))\u{1B}[K".utf8), to: STDERR_FILENO)
+    }
   }
 
   /// Loads an archive or folder; `-`: an archive on standard input.
@@ -49,18 +51,26 @@ public struct ImageSource: Sendable {
   public func load(_ name: String?, _ client: APIClient) async throws -> JSON {
     let file = text == "-" ? dup(STDIN_FILENO) : open(text, O_RDONLY | O_CLOEXEC)
     var status = stat()
-    guard file >= 0, fstat(file, &status) == 0 else { throw APIError(.invalid, "\(text): \(String(cString: strerror(errno)))") }
+    guard file >= 0, fstat(file, &status) == 0 else {
+      throw APIError(.invalid, "\(text): \(String(cString: strerror(errno)))")
+    }
     defer { close(file) }
     Self.show(progress: "unpacking \(text)")
     defer { Self.show(progress: "") }
     let (path, type) = (Files.resolved(text), status.st_mode & S_IFMT)
     let target = "/v1/images?" + (name.map { "name=\(APIClient.segment($0))&" } ?? "")
-    if type == S_IFDIR || (type == S_IFREG && text != "-" && client.context.token == nil && client.context.socketPath != nil) {
+    if type == S_IFDIR
+      || (type == S_IFREG && text != "-" && client.context.isLocalAdministrator)
+    {
       // A daemon on this machine reads the files itself.
-      let isLocal = client.context.socketPath != nil || ["://127.", "://localhost", "://[::1]"].contains { client.context.server.contains($0) }
+      let isLocal =
+        client.context.socketPath != nil
+        || ["://127.", "://localhost", "://[::1]"].contains { client.context.server.contains($0) }
       guard isLocal else {
         throw APIError(
-          .invalid, "\(text) is a folder, which only a daemon on this machine can load; make an archive: tar -C \(text) -cf image.tar .")
+          .invalid,
+          "\(text) is a folder, which only a daemon on this machine can load; make an archive: tar -C \(text) -cf image.tar ."
+        )
       }
       return try await client.call("POST", target + "path=\(APIClient.segment(path))")
     }

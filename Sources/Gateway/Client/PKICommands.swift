@@ -67,6 +67,15 @@ public enum PKICommands {
     try Output.write(
       "\(try reader.string("id")) is valid until \(try reader.string("expiresAt"))\n"
         + written.map { "  \($0)\n" }.joined())
+    if isAurae {
+      let users = try await client.call("GET", "/v1/users")["items"]?.arrayValue ?? []
+      let user = users.first { $0["name"] == .string(name) }
+      if user?["roles"]?.arrayValue?.contains("admin") != true {
+        Output.error(
+          "\(name) may allocate only cells that isolate processes and network; everything that Aurae's daemon allows needs "
+            + (user == nil ? "`aether user add \(name) --role admin`" : "the role admin (aether user role)"))
+      }
+    }
     return 0
   }
 

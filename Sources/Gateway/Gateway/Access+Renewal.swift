@@ -15,7 +15,9 @@ extension Access {
   public func renewCertificates(_ rotation: PKIDirectory.Rotation = .none) async throws(APIError) -> [String] {
     let renewed: [String]
     do { renewed = try await certificates.renew(rotation) } catch { throw APIError(error) }
-    do { users.use(try tls.identity?.authority() ?? certificates.directory.authority.certificate) } catch { throw APIError(error) }
+    do { users.use(try tls.identity?.authority() ?? certificates.directory.authority.certificate) } catch {
+      throw APIError(error)
+    }
     do { try tls.reload() } catch {
       throw APIError(.unavailable, "the new certificates cannot be used: \(error)")
     }

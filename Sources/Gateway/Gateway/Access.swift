@@ -46,7 +46,8 @@ public struct Access: Sendable {
 
   /// - Throws: ``APIError`` that names an invalid setting.
   public init(
-    _ settings: Settings, users: UserIssuer, certificates: CertificateIssuer, development: DevelopmentIssuer?, identity: GivenIdentity? = nil
+    _ settings: Settings, users: UserIssuer, certificates: CertificateIssuer, development: DevelopmentIssuer?,
+    identity: GivenIdentity? = nil
   ) throws {
     self.users = users
     self.certificates = certificates

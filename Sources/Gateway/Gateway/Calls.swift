@@ -24,7 +24,8 @@ extension Gateway {
   ///   - isStream: whether it may take long: it then ends when the caller is no longer authenticated.
   /// - Throws: ``APIError``, whose code gives the status (`grpcStatus`).
   public func call<Value: Sendable>(
-    _ name: String, from peer: HTTPPeer, authorization: String? = nil, owner: String? = nil, ownerForAdministrators: String? = nil, isStream: Bool = false,
+    _ name: String, from peer: HTTPPeer, authorization: String? = nil, owner: String? = nil,
+    ownerForAdministrators: String? = nil, isStream: Bool = false,
     _ body: @escaping @Sendable (Caller) async throws -> Value
   ) async throws(APIError) -> Value {
     var headers = HTTPHeaders()
@@ -61,15 +62,16 @@ extension Gateway {
   private static func whileAdmitted<Value: Sendable>(
     _ caller: Caller, _ body: @escaping @Sendable () async throws -> Value
   ) async throws -> Value {
-    try await withThrowingTaskGroup(of: Value.self) { group in
+    try await withThrowingTaskGroup(of: Value?.self) { group in
       group.addTask { try await body() }
       group.addTask {
-        try await Share.untilRefused(Share.current, expiresAt: caller.expiresAt)
+        // When the call is cancelled, `body` says how it ends.
+        do { try await Share.untilRefused(Share.current, expiresAt: caller.expiresAt) } catch { return nil }
         throw APIError(.unauthenticated, "the token or certificate is no longer valid")
       }
       defer { group.cancelAll() }
-      guard let value = try await group.next() else { throw CancellationError() }
-      return value
+      for try await case let value? in group { return value }
+      throw CancellationError()
     }
   }
 }

@@ -83,7 +83,8 @@ extension Gateway {
       text: try await Share.work(on: page.byteCount) { [self] in
         let visible = page.items.filter { allows(.get, kind: kind.kind, name: $0.metadata.name, by: caller) }
         var answer: JSONObject = [
-          "items": .array(await controller.withLiveStatus(visible).map(shown).map(\.json)), "revision": .integer(page.revision),
+          "items": .array(await controller.withLiveStatus(visible).map(shown).map(\.json)),
+          "revision": .integer(page.revision),
         ]
         if let next = page.continue { answer["continue"] = .string(next) }
         return JSON.object(answer).bytes()

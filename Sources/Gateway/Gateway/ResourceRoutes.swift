@@ -294,7 +294,8 @@ extension Gateway {
   /// - Throws: ``StoreError`` `conflict` if that has been written since.
   public func replace(_ previous: Resource, with resource: Resource, by caller: Caller) async throws -> Resource {
     try authorize(.apply, kind: resource.kind, name: resource.metadata.name, by: caller)
-    let resource = try await checked(resource, try kinds.require(resource.kind), previous: previous, among: [:], by: caller)
+    let resource = try await checked(
+      resource, try kinds.require(resource.kind), previous: previous, among: [:], by: caller)
     let outcome = try await store.transaction(
       [.update(resource, expected: previous.metadata.revision)], within: storeQuota(of: caller.user))
     return outcome[0].resource ?? resource

@@ -27,7 +27,8 @@ enum RouteAccess: Sendable, Equatable {
     "GET /healthz": .free, "GET /readyz": .free, "GET /metrics": .free, "GET /.well-known/jwks.json": .free,
     "GET /v1/openapi.yaml": .free, "POST /v1/dev/token": .free, "GET /v1/version": .free, "GET /v1/kinds": .free,
     "GET /v1/quota": .free, "GET /v1/identities/daemon": .free, "GET /v1/identities/certificates/{name}": .free,
-    "GET /v1/images": .free, "POST /v1/images": .free, "GET /v1/images/{name}": .free, "DELETE /v1/images/{name}": .free,
+    "GET /v1/images": .free, "POST /v1/images": .free, "GET /v1/images/{name}": .free,
+    "DELETE /v1/images/{name}": .free,
     "POST /v1/image-pulls": .free, "GET /v1/runs": .free, "GET /v1/events": .free, "GET /v1/services": .free,
     "GET /v1/stats": .every(.get), "GET /v1/watch": .watched, "POST /v1/apply": .declared,
 

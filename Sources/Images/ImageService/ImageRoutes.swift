@@ -167,7 +167,8 @@ extension ImageConfiguration {
       "entrypoint": .array(entrypoint.map { .string($0) }), "command": .array(command.map { .string($0) }),
       "environment": .array(environment.map { .string($0) }), "user": .string(user), "directory": .string(directory),
       "ports": .array(ports.map { .string("\($0.number)/\($0.transport.rawValue)") }),
-      "volumes": .array(volumes.map { .string($0) }), "labels": .object(JSONObject(labels.sorted(by: <).map { ($0, .string($1)) })),
+      "volumes": .array(volumes.map { .string($0) }),
+      "labels": .object(JSONObject(labels.sorted(by: <).map { ($0, .string($1)) })),
       "architecture": .string(architecture), "os": .string(os),
     ]
   }

@@ -17,6 +17,10 @@ public struct TarError: Error, Sendable, Equatable, CustomStringConvertible {
 public final class TarReader {
   private let archive: OpaquePointer
   private let next: () -> UnsafeRawBufferPointer?
+  private var bytesRead: Int64 = 0
+  /// Where the contents of the current entry end in the archive.
+  private var contentsEnd: Int64 = 0
+  private let zeros = UnsafeMutableRawBufferPointer.allocate(byteCount: 512, alignment: 1)
 
   /// - Parameter next: gives the next bytes, which stay valid until the following call; `nil` at the end.
   public init(_ next: @escaping () -> UnsafeRawBufferPointer?) throws(TarError) {
@@ -31,14 +35,29 @@ public final class TarReader {
       { _, context, bytes in
         guard let context, let bytes else { return -1 }
         let reader = Unmanaged<TarReader>.fromOpaque(context).takeUnretainedValue()
-        let piece = reader.next()
+        let piece = reader.nextPiece()
         bytes.pointee = piece?.baseAddress
         return piece?.count ?? 0
       }, nil)
     guard status == ARCHIVE_OK else { throw TarError(of: archive) }
   }
 
-  deinit { archive_read_free(archive) }
+  deinit {
+    archive_read_free(archive)
+    zeros.deallocate()
+  }
+
+  /// Go's reader accepts an archive that ends with the last byte of a file, so there are images like that, such as
+  /// those of `umoci insert`. libarchive needs the rest of the block.
+  private func nextPiece() -> UnsafeRawBufferPointer? {
+    var piece = next()
+    if piece == nil, bytesRead == contentsEnd {
+      zeros.initializeMemory(as: UInt8.self, repeating: 0)
+      piece = UnsafeRawBufferPointer(rebasing: zeros.prefix(Int(-bytesRead & 511)))
+    }
+    bytesRead += Int64(piece?.count ?? 0)
+    return piece
+  }
 
   /// In a UTF-8 locale libarchive composes characters, so that two names can become one. In the C locale it fails to
   /// convert names of other than ASCII characters, says so in a warning, and gives them as they are in the archive.
@@ -59,6 +78,7 @@ public final class TarReader {
     guard let entry, status == ARCHIVE_OK || (status == ARCHIVE_WARN && hasPlainNames) else {
       throw TarError(of: archive)
     }
+    contentsEnd = archive_filter_bytes(archive, 0) &+ archive_entry_size(entry)
     return try TarEntry(entry)
   }
 

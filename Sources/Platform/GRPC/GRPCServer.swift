@@ -26,10 +26,14 @@ public struct GRPCRouter: Sendable {
   private let services: Set<String>
   private let limits: GRPCLimits
 
-  public init(_ services: [any GRPCService], limits: GRPCLimits = GRPCLimits(), interceptor: GRPCMethod.Interceptor? = nil) {
+  public init(
+    _ services: [any GRPCService], limits: GRPCLimits = GRPCLimits(), interceptor: GRPCMethod.Interceptor? = nil
+  ) {
     var methods: [String: GRPCMethod] = [:]
     for service in services {
-      for method in service.methods { methods["/\(type(of: service).serviceName)/\(method.name)"] = interceptor.map(method.intercepted) ?? method }
+      for method in service.methods {
+        methods["/\(type(of: service).serviceName)/\(method.name)"] = interceptor.map(method.intercepted) ?? method
+      }
     }
     self.methods = methods
     self.services = Set(services.map { type(of: $0).serviceName })

@@ -192,7 +192,9 @@ extension CgroupLimits {
   private func unifiedWrites(_ controller: String) -> [CgroupWrite] {
     var writes: [CgroupWrite] = []
     func add(_ file: String, _ value: UInt64?) {
-      if let value { writes.append(CgroupWrite(controller, file, value == CgroupLimits.unlimited ? "max" : "\(value)")) }
+      if let value {
+        writes.append(CgroupWrite(controller, file, value == CgroupLimits.unlimited ? "max" : "\(value)"))
+      }
     }
     switch controller {
     case "cpu":
@@ -304,7 +306,9 @@ extension CgroupLimits {
   public func replacing(_ earlier: CgroupLimits) -> CgroupLimits {
     var limits = self
     if memoryMax == nil, earlier.memoryMax != nil { limits.memoryMax = Self.unlimited }
-    if swapMax == nil, memoryMax == nil, earlier.memoryMax != nil || earlier.swapMax != nil { limits.swapMax = Self.unlimited }
+    if swapMax == nil, memoryMax == nil, earlier.memoryMax != nil || earlier.swapMax != nil {
+      limits.swapMax = Self.unlimited
+    }
     if processesMax == nil, earlier.processesMax != nil { limits.processesMax = 4_194_304 }
     if cpuWeight == nil, earlier.cpuWeight != nil { limits.cpuWeight = 100 }
     if ioWeight == nil, earlier.ioWeight != nil { limits.ioWeight = 100 }

@@ -45,8 +45,9 @@ class Client:
     def stop(self, cell, name, **fields):
         return self.call("Stop", cell_name=cell, executable_name=name, **fields).exit
 
-    def lines(self, pid, channel=1):
-        return self.observe.GetSubProcessStream(observe.GetSubProcessStreamRequest(process_id=pid, channel_type=channel), timeout=60)
+    def lines(self, pid, channel=1, **fields):
+        request = observe.GetSubProcessStreamRequest(process_id=pid, channel_type=channel, **fields)
+        return self.observe.GetSubProcessStream(request, timeout=60)
 
     def says(self, cell, command, **fields):
         line = next(self.lines(self.start(cell, "says", command, **fields).pid)).item.line
@@ -108,7 +109,7 @@ def life(node, aurae):
     name = "any text/ü"
     started = aurae.start("a/b", name, "echo $$ >&2; exit 3")
     same(aurae.ended("a/b").code, 3)
-    lines = aurae.lines(started.node_pid, 2)
+    lines = aurae.lines(started.pid, 2, cell_name="a/b")
     item = next(lines).item
     same((item.channel, item.line), (name + "::stderr", str(started.pid)))
     with fails("ALREADY_EXISTS"):

@@ -68,7 +68,8 @@ extension CellNetworks {
       return NameMessage.reply(
         to: message, question, .success, records: records.filter { $0.type == question.type }, overTCP: overTCP)
     case .noService:
-      return NameMessage.reply(to: message, question, .noSuchName, reason: "no cell of this network has a healthy \(question.name)")
+      return NameMessage.reply(
+        to: message, question, .noSuchName, reason: "no cell of this network has a healthy \(question.name)")
     case .refused:
       return NameMessage.reply(
         to: message, question, .noSuchName, reason: "\(question.name) is not in the cell's spec.network.egress")

@@ -77,7 +77,8 @@ enum NameMessage {
   ///
   /// - Parameter reason: why the query is refused, as an extended DNS error (RFC 8914, "Prohibited").
   static func reply(
-    to message: [UInt8], _ question: NameQuestion?, _ code: Code, records: [NameRecord] = [], overTCP: Bool = false, reason: String? = nil
+    to message: [UInt8], _ question: NameQuestion?, _ code: Code, records: [NameRecord] = [], overTCP: Bool = false,
+    reason: String? = nil
   ) -> [UInt8] {
     guard message.count >= 12 else { return [] }
     var reply = Array(message[..<2])

@@ -303,7 +303,9 @@ public struct ControlCore: Sendable {
       entry.clearFailure()
     }
     // Children are deleted with their parent, even if the client that deleted it was interrupted.
-    if view.parent?.isDeleting == true || plan.wantsDeletion { wakes.append(entry.markDeletion(resource, uid, now, &effects)) }
+    if view.parent?.isDeleting == true || plan.wantsDeletion {
+      wakes.append(entry.markDeletion(resource, uid, now, &effects))
+    }
     if plan.isReleased, entry.inFlight == nil, children[resource.key] == nil {
       wakes.append(entry.release(resource, uid, now, &effects))
     } else if !entry.isFinalizing, !entry.isFinalized {

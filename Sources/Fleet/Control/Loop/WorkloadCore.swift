@@ -94,7 +94,8 @@ public struct WorkloadSummary: Sendable, Equatable {
   public var problem: String
 
   public init(
-    workload: WorkloadID, isDeleting: Bool, hosting: Hosting = .notYet, isHost: Bool = false, isRunning: Bool, hasEnded: Bool = false,
+    workload: WorkloadID, isDeleting: Bool, hosting: Hosting = .notYet, isHost: Bool = false, isRunning: Bool,
+    hasEnded: Bool = false,
     restarts: Int64 = 0, memoryLimit: Int64? = nil, problem: String = ""
   ) {
     self.workload = workload

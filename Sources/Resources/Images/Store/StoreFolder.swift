@@ -38,7 +38,9 @@ struct StoreFolder: Sendable {
     try Files.makeDirectories(path, mode: 0o700)
     // Layers have set-user-id programs, which no account of this machine may reach.
     if chmod(path, 0o700) != 0 { throw SystemError("chmod", path, errno: errno) }
-    for folder in [configurations, layers, holders, snapshots, unfinished] { try Files.makeDirectory(folder, mode: 0o700) }
+    for folder in [configurations, layers, holders, snapshots, unfinished] {
+      try Files.makeDirectory(folder, mode: 0o700)
+    }
     let lock = try FileDescriptor.open("\(path)/lock", O_RDWR | O_CREAT, mode: 0o600)
     guard flock(lock.raw, LOCK_EX | LOCK_NB) == 0 else { throw SystemError("lock", path, errno: errno) }
     for name in try Files.names(in: unfinished) { try FileTree.remove("\(unfinished)/\(name)") }
