@@ -101,11 +101,11 @@ let platform: [Module] = [
   c("CLLHTTP"),
   library("HTTP", in: "Sources/Platform", ["CLLHTTP", "CNghttp2"]), tests("HTTP", ["PythonPeer"]),
   library("HTTPServer", in: "Sources/Platform", ["HTTP", "Net"]), tests("HTTPServer", ["HTTP", "Net", "PythonPeer"]),
-  system("CCurl", pkgConfig: "libcurl", apt: "libcurl4-openssl-dev"),
+  system("CCurl", apt: "libcurl4-openssl-dev"),
   c("CCurlShim", ["CCurl", "COpenSSLShim"]),
   library("HTTPClient", in: "Sources/Platform", ["CCurl", "CCurlShim", "System"]), tests("HTTPClient", ["PythonPeer"]),
   system("CWslay", apt: "libwslay-dev"),
-  library("WebSocket", in: "Sources/Platform", ["COpenSSL", "CWslay", "HTTP", "HTTPServer", "Net"]),
+  library("WebSocket", in: "Sources/Platform", ["COpenSSL", "COpenSSLShim", "CWslay", "HTTP", "HTTPServer", "Net"]),
   tests("WebSocket", ["HTTP", "HTTPServer", "Net", "PythonPeer"]),
   // Protobuf: runtime, and the plugin that generates what a target's protobuf.conf names
   library("Protobuf", in: "Sources/Platform", ["Bytes", "JSON"]),

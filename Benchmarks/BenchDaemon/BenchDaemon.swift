@@ -14,6 +14,8 @@ public final class BenchDaemon {
   public let authority: String
   /// The folder of the built programs.
   public let programs: String
+  /// The command line program as its administrator.
+  public let aether: [String]
   private let arguments: [String]
 
   /// - Parameters:
@@ -25,6 +27,7 @@ public final class BenchDaemon {
     let program = String(decoding: path[..<length].map { UInt8(bitPattern: $0) }, as: UTF8.self)
     programs = String(program[..<(program.lastIndex(of: "/") ?? program.startIndex)])
     let root = directory + "/daemon"
+    aether = [programs + "/aether", "--server", "unix://\(root)/run/aetherd.sock"]
     port = UInt16.random(in: 20_000..<32_000)
     address = "127.0.0.1:\(port)"
     authority = root + "/pki/bundle.pem"

@@ -15,7 +15,7 @@ public struct Command: Sendable {
   /// Runs it until it ends.
   /// - Returns: its standard output.
   /// - Throws: `Failure` with its output when it cannot be started or its exit code is not 0.
-  public func run() throws -> String {
+  public func run(onFirstOutput: () -> Void = {}) throws -> String {
     var ends: [Int32] = [-1, -1]
     guard pipe(&ends) == 0 else { throw Failure(description: "pipe: \(String(cString: strerror(errno)))") }
     _ = fcntl(ends[0], F_SETFD, FD_CLOEXEC)
@@ -32,6 +32,7 @@ public struct Command: Sendable {
       let count = read(ends[0], &buffer, buffer.count)
       if count < 0, errno == EINTR { continue }
       guard count > 0 else { break }
+      if text.isEmpty { onFirstOutput() }
       text += buffer[..<count]
     }
     var status: Int32 = 0

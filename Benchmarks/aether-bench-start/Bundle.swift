@@ -21,7 +21,8 @@ struct Bundle: Sendable {
     for name in ["bin", "dev", "etc", "proc", "run", "sys", "tmp"] {
       try Files.makeDirectories("\(directory)/rootfs/\(name)", mode: 0o755)
     }
-    try compile("int main(void) { return 0; }", to: root + "/bin/true")
+    try compile(
+      "#include <unistd.h>\nint main(void) { return write(1, \"hello\\n\", 6) != 6; }", to: root + "/bin/hello")
     try compile("#include <unistd.h>\nint main(void) { for (;;) pause(); }", to: root + "/bin/sleep")
     try Files.replace(directory + "/config.json", with: Array(Bundle.configuration.utf8), mode: 0o644)
   }
@@ -48,24 +49,24 @@ struct Bundle: Sendable {
     }
     return [
       Peer(name: "crun run", arguments: shell("crun run --bundle \(directory) \(id)")),
-      Peer(name: "runc run", arguments: ["sh", "-c", "exec runc run --bundle \(directory) \(id)"]),
+      Peer(name: "runc run", arguments: ["runc", "run", "--bundle", directory, id]),
       Peer(
         name: "bwrap",
         arguments: [
           "bwrap", "--unshare-all", "--ro-bind", root, "/", "--proc", "/proc", "--dev", "/dev", "--tmpfs", "/tmp",
-          "--cap-drop", "ALL", "/bin/true",
+          "--cap-drop", "ALL", "/bin/hello",
         ]),
       Peer(
         name: "unshare",
         arguments: ["unshare", "--mount", "--pid", "--net", "--ipc", "--uts", "--cgroup", "--fork", "true"]),
-      Peer(name: "the shell around crun alone", arguments: shell("true")),
+      Peer(name: "the shell around crun alone", arguments: shell(root + "/bin/hello")),
     ]
   }
 
   /// Like the output of `crun spec`, with our limits, no capabilities and no terminal.
   private static let configuration = """
     {"ociVersion": "1.0.0",
-     "process": {"terminal": false, "user": {"uid": 0, "gid": 0}, "args": ["/bin/true"], "env": ["PATH=/bin"], "cwd": "/",
+     "process": {"terminal": false, "user": {"uid": 0, "gid": 0}, "args": ["/bin/hello"], "env": ["PATH=/bin"], "cwd": "/",
        "capabilities": {"bounding": [], "effective": [], "permitted": []}, "noNewPrivileges": true},
      "root": {"path": "rootfs", "readonly": true}, "hostname": "start",
      "mounts": [

@@ -58,6 +58,7 @@ exit(await run(options))
     try await measureStarts(options, node, bundle, &report)
     try await measurePresence(options, node, bundle, &report)
     await node.shutdown()
+    try await ImageBench(bundle, runtime: runtime).measure(runs: options.runs, &report)
     let way = try await ThroughAPI(scratch)
     do {
       report.add(
@@ -129,7 +130,7 @@ func startOnce(_ node: NodeRuntime, _ bundle: Bundle) async throws -> [Double] {
   _ = try await node.createCell(cell)
   times.append(watch.seconds)
   watch = Stopwatch()
-  try await node.startProcess(cell: "start", ProcessConfiguration(id: "true", arguments: ["/bin/true"]))
+  try await node.startProcess(cell: "start", ProcessConfiguration(id: "true", arguments: ["/bin/hello"]))
   times.append(watch.seconds)
   watch = Stopwatch()
   let state = try await node.waitForExit(cell: "start", process: "true")

@@ -22,7 +22,8 @@ enum RunCommand {
     operands: [Operand("IMAGE", "such as debian:12 or nginx.tar", completion: .files)], runsCommand: true
   ) { arguments in
     let client = try APIClient(arguments)
-    var options = try RunOptions(arguments, isAdministrator: client.context.isLocalAdministrator || client.context.isDevelopmentAdministrator)
+    var options = try RunOptions(
+      arguments, isAdministrator: client.context.isLocalAdministrator || client.context.isDevelopmentAdministrator)
     if let image = try await image(arguments, client) { try options.use(image) }
     if arguments.flag("detach") {
       try await declare(options, client)

@@ -4,13 +4,16 @@ import Glibc
 import HTTPClient
 import JSON
 import Model
+import Synchronization
 
 /// A client for the API of a daemon: sends the token and converts error responses to ``APIError``.
 public struct APIClient: Sendable {
   public let context: Context
   /// The owner for whom an administrator acts, percent-encoded; `*` for all owners.
   public private(set) var owner: String?
-  private let http: HTTPClient
+  private let transport = Transport()
+
+  private final class Transport: Sendable { let client = Mutex<HTTPClient?>(nil) }
 
   public init(_ arguments: ParsedArguments) throws {
     var context = try APIClient.context(server: arguments.value("server"), name: arguments.value("context"))
@@ -38,10 +41,21 @@ public struct APIClient: Sendable {
 
   public init(_ context: Context) throws {
     self.context = context
+  }
+
+  /// Created by the first request: commands that only open a WebSocket start faster without it.
+  private func http() throws -> HTTPClient {
     let authority = context.authority.map { context.authorityIsText ? HTTPClient.PEM.text($0) : .file($0) }
-    http = try HTTPClient(
-      options: HTTPClient.Options(
-        tls: HTTPClient.TLS(authority: authority), unixSocketPath: context.socketPath, connectTimeout: .seconds(10)))
+    return try transport.client.withLock { client in
+      let made =
+        try client
+        ?? HTTPClient(
+          options: HTTPClient.Options(
+            tls: HTTPClient.TLS(authority: authority), unixSocketPath: context.socketPath, connectTimeout: .seconds(10))
+        )
+      client = made
+      return made
+    }
   }
 
   /// A client for the resources of all owners; only for lists.
@@ -114,6 +128,7 @@ public struct APIClient: Sendable {
     let request = HTTPClient.Request(
       method, context.baseURL + path, headers: headers,
       body: (body?.bytes() ?? bytes).map { .bytes($0) } ?? content)
+    let http = try http()
     let response: HTTPClient.Response
     do { response = try await http.send(request) } catch { throw unreachable(error) }
     guard !response.isSuccess else { return response }
@@ -167,6 +182,7 @@ public struct APIClient: Sendable {
       "POST", context.baseURL + "/v1/dev/token",
       headers: ["content-type": "application/json", "accept": "application/json"],
       body: .bytes(JSON.object(wanted).bytes()))
+    let http = try http()
     let response: HTTPClient.CompleteResponse
     do { response = try await http.fetch(request) } catch { throw unreachable(error) }
     let answer = try JSON.parse(response.body)

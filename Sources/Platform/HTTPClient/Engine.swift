@@ -39,7 +39,7 @@ final class Engine: @unchecked Sendable {
 
   static func start(idleConnectionsMax: Int) throws(HTTPClientError) -> Engine {
     guard isInitialized, let multi = curl_multi_init() else {
-      throw HTTPClientError(.other(Int(CURLE_FAILED_INIT.rawValue)), "libcurl cannot be initialized")
+      throw HTTPClientError(.other(Int(CURLE_FAILED_INIT.rawValue)), "libcurl cannot be loaded (package libcurl4)")
     }
     _ = aether_curl_multi_set_long(multi, CURLMOPT_MAXCONNECTS, idleConnectionsMax)
     let engine = Engine(multi: multi)

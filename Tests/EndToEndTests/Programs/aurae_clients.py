@@ -10,7 +10,9 @@ from concurrent.futures import ThreadPoolExecutor
 
 import grpc
 from grpc_health.v1 import health_pb2, health_pb2_grpc
-from grpc_reflection.v1alpha.proto_reflection_descriptor_database import ProtoReflectionDescriptorDatabase
+from grpc_reflection.v1alpha.proto_reflection_descriptor_database import (
+    ProtoReflectionDescriptorDatabase,
+)
 from node import PROJECT, Collected, free_port, main, read, same, scenario, until
 
 sys.path.append(PROJECT + "/proto")
@@ -55,7 +57,9 @@ class Client:
         return line
 
     def ended(self, cell):
-        return until(lambda: [e.exit for e in self.call("Inspect", cell_name=cell).executables if e.HasField("exit")])[0]
+        return until(lambda: [e.exit for e in self.call("Inspect", cell_name=cell).executables if e.HasField("exit")])[
+            0
+        ]
 
     def signals(self, cell=None):
         workload = {"workload_type": 1, "id": cell} if cell else None
@@ -66,7 +70,9 @@ class Client:
 
 
 def client(node, name="nova", role="--role admin", address=None):
-    node.sh(f"aether user add {name} {role}; aether pki issue {name} --aurae --to {name} --socket {node.root}/run/aurae.sock")
+    node.sh(
+        f"aether user add {name} {role}; aether pki issue {name} --aurae --to {name} --socket {node.root}/run/aurae.sock"
+    )
     config = tomllib.loads(read(f"{node.folder}/{name}/config"))
     files = (config["auth"][key] for key in ["ca_crt", "client_key", "client_crt"])
     return Client(address or "unix:" + config["system"]["socket"], *files)
@@ -100,10 +106,16 @@ def life(node, aurae):
     with fails("NOT_FOUND", "'a/x'"):
         aurae.allocate("a/x/y/z")
 
-    same(aurae.says("a/b", "echo $(hostname) $(cat /proc/sys/kernel/domainname /proc/1/comm) $(nproc)"), "b b aether-init 1")
+    same(
+        aurae.says("a/b", "echo $(hostname) $(cat /proc/sys/kernel/domainname /proc/1/comm) $(nproc)"),
+        "b b aether-init 1",
+    )
     same(aurae.says("a/b", f"echo x >{node.folder}/shared; echo $(ls {node.root}) $(grep -c : /proc/net/dev)"), "1")
     same(read(node.folder + "/shared"), "x")
-    same(aurae.says("a", "echo $(id -u) $(id -G) $(grep CapEff /proc/self/status)", uid=7, gid=8), "7 8 CapEff: " + "0" * 16)
+    same(
+        aurae.says("a", "echo $(id -u) $(id -G) $(grep CapEff /proc/self/status)", uid=7, gid=8),
+        "7 8 CapEff: " + "0" * 16,
+    )
     same(aurae.says(None, "readlink /proc/self/ns/mnt"), os.readlink("/proc/self/ns/mnt"))
 
     name = "any text/ü"
@@ -165,9 +177,16 @@ def invalid_fields(node):
     aurae = client(node)
     cases = [({"name": name}, "name; Required") for name in ["", "/"]]
     cases += [({"name": name}, "name;  Regex = ") for name in ["a_b", "-a", "a/_", "a//b", "a/../b", "x" * 64, "é"]]
-    cases += [({"cpuset": {"cpus": text}}, "cpuset.cpus;  Regex = ") for text in ["foo", "1:2", "1..3", "5-", ",1", "1,,2"]]
-    cases += [({"memory": {field: -1}}, f"memory.{field}; Minimum = 0 units") for field in ["min", "low", "high", "max"]]
-    cases += [({"cpu": {"weight": 0, "max": -1}}, "cpu.weight; Minimum = 1"), ({"cpu": {"weight": 10001}}, "cpu.weight; Maximum")]
+    cases += [
+        ({"cpuset": {"cpus": text}}, "cpuset.cpus;  Regex = ") for text in ["foo", "1:2", "1..3", "5-", ",1", "1,,2"]
+    ]
+    cases += [
+        ({"memory": {field: -1}}, f"memory.{field}; Minimum = 0 units") for field in ["min", "low", "high", "max"]
+    ]
+    cases += [
+        ({"cpu": {"weight": 0, "max": -1}}, "cpu.weight; Minimum = 1"),
+        ({"cpu": {"weight": 10001}}, "cpu.weight; Maximum"),
+    ]
     for cell, message in cases:
         with fails("FAILED_PRECONDITION", "Field = cell." + message):
             aurae.call("Allocate", cell={"name": "a"} | cell)
@@ -198,11 +217,16 @@ def limits_change_while_it_runs(node):
     pid = aurae.start("a/b", "sleeper", "exec sleep 1000").pid
     aurae.call("Update", cell={"name": "a", "cpuset": {"cpus": "0"}, "cpu": {"max": 20000, "period": 50000}})
     same(os.sched_getaffinity(pid), {0})
-    files = [f"{group}/{file}" for group in node.groups() for file in ["cpu.max", "cpu.cfs_quota_us", "cpu.cfs_period_us"]]
+    files = [
+        f"{group}/{file}" for group in node.groups() for file in ["cpu.max", "cpu.cfs_quota_us", "cpu.cfs_period_us"]
+    ]
     assert "20000 50000" in " ".join(read(file) for file in files if os.path.exists(file))
     with fails("INTERNAL"):
         aurae.call("Update", cell={"name": "a", "cpuset": {"cpus": "9999"}})
-    same(aurae.call("List").cells[0].cell, cells.Cell(name="a", cpuset={"cpus": "0"}, cpu={"max": 20000, "period": 50000}))
+    same(
+        aurae.call("List").cells[0].cell,
+        cells.Cell(name="a", cpuset={"cpus": "0"}, cpu={"max": 20000, "period": 50000}),
+    )
     aurae.call("Update", cell={"name": "a", "cpuset": {}}, frozen=True)
     assert os.sched_getaffinity(pid) >= os.sched_getaffinity(0)
     node.sh("aether wait cell a/b --for phase=Paused")
@@ -264,7 +288,9 @@ def one_policy_rotation_and_revocation(node):
         ci.call("List")
     same(signals.until(lambda item: isinstance(item, Exception)).code().name, "UNAUTHENTICATED")
     entries = [json.loads(line) for line in read(node.root + "/audit/audit.jsonl").splitlines()]
-    calls = [e["status"] for e in entries if e.get("user") == "spiffe://aether.local/client/ci" and "Allocate" in e["path"]]
+    calls = [
+        e["status"] for e in entries if e.get("user") == "spiffe://aether.local/client/ci" and "Allocate" in e["path"]
+    ]
     same(calls, [403, 403, 200])
 
 

@@ -72,7 +72,9 @@ def names_lead_to_healthy_services(node):
     for cell in ["one", "two"]:
         announced = [{"name": "web", "port": 80, "check": {"http": "/ready", "interval": "100ms", "timeout": "30s"}}]
         node.apply("Cell", cell, network={"name": "shop"}, services=announced)
-        node.apply("Process", cell + "/web", command=["sh", "-c", "hostname >/tmp/ready; exec busybox httpd -fp 80 -h /tmp"])
+        node.apply(
+            "Process", cell + "/web", command=["sh", "-c", "hostname >/tmp/ready; exec busybox httpd -fp 80 -h /tmp"]
+        )
     node.apply("Cell", "client", network={"name": "shop"})
     node.apply("Cell", "stranger", network={"name": "other"})
 
@@ -131,7 +133,9 @@ def a_tenants_own_daemon(node):
     until(lambda: node.succeeds(f"{inside} aether user add ada"))
     tenant = "env -u AETHER_SERVER aether"
     node.sh(f"{inside} aether user token ada | {tenant} login --server https://{uid}.localhost:{port} --token -")
-    node.sh(f"{tenant} apply -f -; {tenant} wait cell inner --for phase=Running", "{kind: Cell, metadata: {name: inner}}")
+    node.sh(
+        f"{tenant} apply -f -; {tenant} wait cell inner --for phase=Running", "{kind: Cell, metadata: {name: inner}}"
+    )
     same(node.sh(f"{tenant} exec inner -- sh -c 'hostname; ls /run/tenant || true'"), "inner")
     same(node.sh("aether get cells -o name"), "cell team")
 

@@ -20,20 +20,27 @@ def image(node, configuration="", layers=0):
 
 def nothing_is_left(node):
     until(lambda: not node.get("cells")["items"])
-    until(lambda: not os.listdir(node.root + "/images/snapshots") + os.listdir(node.root + "/images/new") + node.groups())
+    until(
+        lambda: not os.listdir(node.root + "/images/snapshots") + os.listdir(node.root + "/images/new") + node.groups()
+    )
 
 
 @scenario
 def options_as_people_know_them(node):
     image(node)
     node.start()
-    same(node.sh("aether run --rm box.tar sh -c 'echo $A; touch /new; ls /old /new || exit 7'", status=7), "image\n/new")
+    same(
+        node.sh("aether run --rm box.tar sh -c 'echo $A; touch /new; ls /old /new || exit 7'", status=7), "image\n/new"
+    )
     run = "aether run --rm --name same --pull never"
     same(node.sh(f"{run} box ls /new", status=1), "")
     node.sh(f"head -c 20000000 /dev/urandom >data; {run} -i box cat <data | cmp - data")
     assert "/dev/pts/0" in node.sh(f"script -qec '{run} -it box tty' /dev/null")
     write(node.folder + "/env", "\ufeffB=b c\r\n# no\r\nA=file\r\n")
-    same(node.sh(f"C=c {run} --env-file env -e A=a=1 -e C -u web -w /www box sh -c 'echo $A $B $C $PWD $(id -g)'"), "a=1 b c c /www 34")
+    same(
+        node.sh(f"C=c {run} --env-file env -e A=a=1 -e C -u web -w /www box sh -c 'echo $A $B $C $PWD $(id -g)'"),
+        "a=1 b c c /www 34",
+    )
     node.sh(f"mkdir out; {run} -v ./out:/out/ box sh -c 'echo x >/out/x; chown web /out/x'")
     same(os.stat(node.folder + "/out/x").st_uid, 33)
     node.refuses(f"{run} -v ./out:/out:ro box touch /out/y", "Read-only")
@@ -67,7 +74,9 @@ def configuration_of_the_image(node):
     same(node.sh("aether run --rm box 'ls /n | wc -l'"), "110")
     same(node.sh("aether run --rm --entrypoint echo box --unknown -p"), "--unknown -p")
     node.sh("install -d -o 33 out")
-    node.sh(f"aether run -dP --name web -v ./out:/out box 'trap \"echo usr1 >/out/end; exit\" USR1; httpd -fp {port} -h /www & wait'")
+    node.sh(
+        f"aether run -dP --name web -v ./out:/out box 'trap \"echo usr1 >/out/end; exit\" USR1; httpd -fp {port} -h /www & wait'"
+    )
     until(lambda: node.succeeds(f"curl -sf 127.0.0.1:{port} | grep hello"))
     node.sh("aether delete cell web")
     nothing_is_left(node)
@@ -82,7 +91,9 @@ def ends_of_a_run_in_the_foreground(node):
 
     def serve(options):
         command = "trap 'exit 9' INT; touch /kept; httpd -p 80 -h /www; echo up; while sleep 0.1; do :; done"
-        child = node.spawn(f'aether run box.tar -p {port}:80 {options} sh -c "{command}" 2>/dev/null', stdout=subprocess.PIPE)
+        child = node.spawn(
+            f'aether run box.tar -p {port}:80 {options} sh -c "{command}" 2>/dev/null', stdout=subprocess.PIPE
+        )
         same(child.stdout.readline(), "up\n")
         same(node.sh(f"curl -s 127.0.0.1:{port}"), "hello")
         return child
@@ -114,7 +125,11 @@ def registry_and_secrets(node):
         "auth: {htpasswd: {realm: test, path: users}}}",
     )
     node.spawn("docker-registry serve registry.yml >/dev/null 2>&1")
-    until(lambda: node.succeeds(f"skopeo copy --dest-tls-verify=false --dest-creds ada:sesame oci:oci:1 docker://{host}/box:1"))
+    until(
+        lambda: node.succeeds(
+            f"skopeo copy --dest-tls-verify=false --dest-creds ada:sesame oci:oci:1 docker://{host}/box:1"
+        )
+    )
     node.start(images={"registries": {host: {"plainHTTP": True}}})
     node.sh(f"aether image pull {host}/box:1", status=6)
     node.sh(f"aether secret create login --registry {host} --username ada", "sesame")
@@ -122,7 +137,10 @@ def registry_and_secrets(node):
     node.apply("Cell", "shop", root={"image": f"{host}/box:1"}, mounts=[{"secret": "db", "target": "/run/db"}])
     check = '[ "$P" = "$(cat /run/db/password)" ] && echo ${#P} $(cat /run/db/user) >/ok; sleep 1000'
     node.apply("Process", "shop/main", args=["sh", "-c", check], environment={"P": {"secret": "db", "key": "password"}})
-    same(node.sh(f"aether run --rm --secret db --secret P=db:user {host}/box:1 sh -c 'echo $P; ls /run/secrets/db'"), "shop\npassword\nuser")
+    same(
+        node.sh(f"aether run --rm --secret db --secret P=db:user {host}/box:1 sh -c 'echo $P; ls /run/secrets/db'"),
+        "shop\npassword\nuser",
+    )
     node.sh(f"aether image list | grep box:1; aether image remove {host}/box:1")
     node.kill()
     node.start()

@@ -132,14 +132,23 @@ class Node:
         self.daemon.wait()
 
     def spawn(self, command, **options):
-        child = subprocess.Popen(["bash", "-c", "exec " + command], cwd=self.folder, env=self.environment, text=True, **options)
+        child = subprocess.Popen(
+            ["bash", "-c", "exec " + command], cwd=self.folder, env=self.environment, text=True, **options
+        )
         self.children.append(child)
         return child
 
     def result(self, command, text=""):
         words = ["bash", "-eo", "pipefail", "-c", command]
         return subprocess.run(
-            words, cwd=self.folder, env=self.environment, input=text, text=True, capture_output=True, timeout=180, check=False
+            words,
+            cwd=self.folder,
+            env=self.environment,
+            input=text,
+            text=True,
+            capture_output=True,
+            timeout=180,
+            check=False,
         )
 
     def succeeds(self, command):

@@ -2,6 +2,15 @@
 // Typed wrappers for libcurl's variadic functions, which Swift cannot call.
 #include <curl/curl.h>
 
+// A function of libcurl, after curl_global_init has loaded it (loading.c).
+void *aether_curl_function(const char *name);
+#define CURL_FUNCTION(name)                          \
+  ({                                                 \
+    static void *_Atomic found;                      \
+    if (!found) found = aether_curl_function(#name); \
+    (__typeof__(&name))(void *)found;                \
+  })
+
 typedef size_t (*aether_curl_data)(char *data, size_t size, size_t count, void *context);
 
 CURLcode aether_curl_set_long(CURL *easy, CURLoption option, long value);

@@ -1,4 +1,6 @@
-// Has no functions: linking it is enough (COpenSSLShim.c).
-#ifndef COPENSSLSHIM_H
-#define COPENSSLSHIM_H
-#endif
+// Linking this module keeps OpenSSL usable while the process exits (COpenSSLShim.c).
+#pragma once
+#include <stddef.h>
+
+// SHA-1 for the handshake of WebSockets. EVP_Digest would first load OpenSSL's providers, for milliseconds.
+void aether_sha1(const void *bytes, size_t count, unsigned char *digest);
