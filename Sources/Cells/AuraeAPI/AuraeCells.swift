@@ -21,7 +21,9 @@ struct AuraeCells: AuraeCellsV0.CellServiceService {
     let cell = try checked(request.cell)
     let spec = try CellTranslation.spec(cell, isPrivileged: resources.isPrivileged)
     try resources.authorize(.apply, "Cell", cell.name)
-    if let parent = ResourceName.parent(cell.name) { _ = try await resources.cell(parent) }
+    if let parent = ResourceName.parent(cell.name), try await resources.cell(parent).phase == "Paused" {
+      throw GRPCError(.failedPrecondition, "cell '\(parent)' is paused")
+    }
     _ = try await resources.create(
       "Cell", cell.name, spec, annotations: [CellTranslation.requestAnnotation: cell.jsonText()])
     var response = AuraeCellsV0.CellServiceAllocateResponse()

@@ -55,9 +55,13 @@ struct AuraeObserve: AuraeObserveV0.ObserveServiceService {
       defer { group.cancelAll() }
       while let batch = await lines.next() {
         for line in batch {
-          var response = AuraeObserveV0.GetSubProcessStreamResponse()
-          response.item = item(channel, line.bytes, milliseconds: Int64(line.time / 1_000_000))
-          try await responses.send(response)
+          // Clients accept messages of 4 MiB, and a byte that is not UTF-8 becomes three.
+          for start in stride(from: 0, to: max(1, line.bytes.count), by: 1 << 20) {
+            var response = AuraeObserveV0.GetSubProcessStreamResponse()
+            response.item = item(
+              channel, Array(line.bytes[start...].prefix(1 << 20)), milliseconds: Int64(line.time / 1_000_000))
+            try await responses.send(response)
+          }
         }
       }
     }
@@ -114,7 +118,7 @@ struct AuraeObserve: AuraeObserveV0.ObserveServiceService {
   private func item(_ channel: String, _ line: [UInt8], milliseconds: Int64) -> AuraeObserveV0.LogItem {
     var item = AuraeObserveV0.LogItem()
     item.channel = channel
-    item.line = String(decoding: line.last == 0x0A ? line.dropLast() : line[...], as: UTF8.self)
+    item.line = String(decoding: line.last == 0x0A || line.last == 0x0D ? line.dropLast() : line[...], as: UTF8.self)
     (item.timestamp, item.timestampMs) = (milliseconds / 1000, milliseconds)
     return item
   }

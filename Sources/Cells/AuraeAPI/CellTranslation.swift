@@ -45,9 +45,11 @@ enum CellTranslation {
     }
     if let memory {
       set("memoryLow", memory.low)
-      set("memory", memory.max)
+      // With less, not even the cell's supervisor could start.
+      func workable(_ bytes: Int64?) -> Int64? { bytes.map { $0 > 0 ? min(max($0, 4 << 20), 1 << 50) : 0 } }
+      set("memory", workable(memory.max))
       set("memoryMin", hasMemoryProtection ? memory.min : nil)
-      set("memoryHigh", hasMemoryProtection ? memory.high : nil)
+      set("memoryHigh", hasMemoryProtection ? workable(memory.high) : nil)
     }
     return .object(limits)
   }
@@ -117,7 +119,7 @@ enum CellTranslation {
   static func process(_ command: String, user: UInt32, group: UInt32, isPrivileged: Bool) -> JSON {
     var spec: JSONObject = [
       "command": ["sh", "-c", .string(command)], "restart": ["policy": "never"], "user": .integer(Int64(user)),
-      "group": .integer(Int64(group)),
+      "group": .integer(Int64(group)), "keepDescendants": true,
     ]
     if isPrivileged { spec["seccomp"] = "unconfined" }
     if isPrivileged, user == 0 {

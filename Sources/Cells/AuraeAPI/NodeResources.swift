@@ -53,6 +53,12 @@ struct NodeResources: Sendable {
       try await gateway.store.wait(for: leaving)
     }
     let created = try await gateway.create(resource, by: caller)
+    // In a task of its own, so that this holds for a client that does not wait, too.
+    return try await Task { try await started(created) }.value
+  }
+
+  private func started(_ created: Resource) async throws -> Resource {
+    let name = created.metadata.name
     let now = try await gateway.store.wait(for: created) { now in
       let isWaiting =
         now.status["reason"] == "CellNotReady" && now.status["message"]?.stringValue?.contains(":") == false

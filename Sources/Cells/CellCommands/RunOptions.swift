@@ -70,8 +70,10 @@ struct RunOptions {
 
   /// - Parameter image: as the daemon describes it.
   mutating func use(_ image: JSON) throws {
-    // A registry could have something else under the name of an archive.
-    if ImageSource(arguments.operand("IMAGE") ?? "").isPath { setRoot(image["name"]?.stringValue ?? "", pulls: false) }
+    // Another archive, or a registry, could have something else under its name.
+    if ImageSource(arguments.operand("IMAGE") ?? "").isPath {
+      setRoot(image["digest"]?.stringValue ?? "", pulls: false)
+    }
     guard arguments.flag("publish-all") else { return }
     let given = cell["ports"]?.arrayValue ?? []
     let exposed = try (image["configuration"]?["ports"]?.arrayValue ?? []).flatMap { try ports($0.stringValue ?? "") }

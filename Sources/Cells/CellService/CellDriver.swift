@@ -59,6 +59,9 @@ public struct CellDriver: Driver {
         return .success(nil)
       case .startProcess(let id, let key, let cell, let spec):
         var process = try configuration(id, key, spec)
+        if try await node.defaults(cell: cell) != ProcessDefaults() {
+          process.labels[Label.fingerprint] = spec.imageFingerprint.text
+        }
         do throws(NodeFailure) { process.secrets = try await supplies.variables(spec.secrets, owner: key.owner) } catch
         {
           return .failure(error)

@@ -1,4 +1,5 @@
 import Control
+import Gateway
 import JSON
 import Model
 
@@ -34,5 +35,18 @@ extension CellKind {
       }
     }
     return requests
+  }
+}
+
+extension CellService {
+  public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] {
+    guard kinds.contains(where: { $0.definition.kind == resource.kind }) else { return [] }
+    let (spec, name) = (resource.spec, resource.metadata.name)
+    let values = (spec["mounts"]?.arrayValue ?? []) + (spec["environment"]?.objectValue?.members ?? []).map(\.value)
+    var accesses: [ResourceAccess] = values.compactMap { $0["secret"]?.stringValue }.map { (.get, "Secret", $0) }
+    func commands(_ spec: JSON?) -> [JSON] { (spec?["services"]?.arrayValue ?? []).compactMap { $0["check"]?["exec"] } }
+    if !commands(spec).allSatisfy({ commands(previous?.spec).contains($0) }) { accesses.append((.exec, "Cell", name)) }
+    if spec["autoRemove"] == true, previous?.spec["autoRemove"] != true { accesses.append((.delete, "Cell", name)) }
+    return accesses
   }
 }

@@ -55,6 +55,7 @@ public struct CellSupplies: Sendable {
       cell.root.isImage = true
       if spec.rootMode == .overlay { cell.root.mode = .overlay(upper: try images.snapshot(for: id)) }
       cell.defaults = ProcessDefaults(image.configuration)
+      if let name = cell.hostname { cell.defaults.environment["HOSTNAME"] = name }
     } catch {
       throw NodeFailure(.node, code: "ImageUnavailable", message: "spec.root.image: \(error)")
     }
@@ -113,7 +114,7 @@ public struct CellSupplies: Sendable {
 extension ProcessDefaults {
   init(_ image: ImageConfiguration) {
     self.init()
-    entryPoint = image.entrypoint
+    entryPoint = image.entrypoint == [""] ? [] : image.entrypoint
     arguments = image.command
     for variable in image.environment {
       let name = variable.prefix { $0 != "=" }
@@ -126,6 +127,6 @@ extension ProcessDefaults {
     stopSignal = image.stopSignal.flatMap { text in
       (SignalName.number(text.hasPrefix("SIG") ? text : "SIG" + text) ?? Int32(text)).map { PosixSignal(rawValue: $0) }
     }
-    capabilities = .container
+    capabilities = [.container, .netRaw]
   }
 }

@@ -48,6 +48,10 @@ enum ExecConnection {
       // A failure on either side closes the connection.
       group.addTask { try? await forwardOutput(of: session, to: socket) }
       group.addTask { try? await forwardInput(of: socket, to: session) }
+      // While the command does not read its input, nothing is received, not even the end of the connection.
+      group.addTask {
+        while (try? await Task.sleep(for: .seconds(2))) != nil, (try? await socket.ping()) != nil {}
+      }
       await group.next()
       await end(session)
       group.cancelAll()

@@ -70,6 +70,7 @@ extension CellDriver {
     var process = ProcessConfiguration(id: id, name: key.name, arguments: spec.command + spec.arguments)
     process.inherited = spec.inherited
     process.userName = spec.userName
+    process.keepsDescendants = spec.keepsDescendants
     process.labels = [Label.fingerprint: spec.fingerprint.text]
     process.environment = spec.environment
     process.directory = spec.directory

@@ -66,6 +66,7 @@ public struct ProcessSpec: WorkloadSpec, Equatable {
   /// `nil`: empty input.
   public var stdin: String?
   public var hasTerminal: Bool
+  public var keepsDescendants: Bool?
   public var limits: Limits
   /// Names without the prefix `CAP_`.
   public var capabilities: [String]
@@ -111,6 +112,7 @@ public struct ProcessSpec: WorkloadSpec, Equatable {
       $0.integerValue.map { UInt32(clamping: $0) }
     }
     stdin = spec["stdin"]?.stringValue
+    keepsDescendants = spec.flag("keepDescendants")
     hasTerminal = spec.flag("tty") ?? false
     let limits = spec["limits"]
     self.limits = Limits(
@@ -144,8 +146,15 @@ public struct ProcessSpec: WorkloadSpec, Equatable {
     fingerprint = Fingerprint(.object(identity))
   }
 
+  /// The fingerprint in a cell with defaults of its own, where an absent field differs from one with the usual value.
+  var imageFingerprint: Fingerprint {
+    Fingerprint(text: "\(fingerprint.text)-\(inherited.subtracting(.stopSignal).rawValue)")
+  }
+
   /// Whether a run with that fingerprint matches this specification.
-  func describes(_ run: Fingerprint?) -> Bool { run == fingerprint || (run != nil && run == earlierFingerprint) }
+  func describes(_ run: Fingerprint?) -> Bool {
+    run == fingerprint || run == imageFingerprint || (run != nil && run == earlierFingerprint)
+  }
 }
 
 extension JSON {

@@ -59,7 +59,7 @@ extension CellRoutes {
       kind: "Process", metadata: Metadata(name: name + "/main", owner: caller.user),
       spec: try reader.required("process"))
     try reader.refuseUnknown()
-    for field in ["restart", "log", "stdin", "tty", "stop"] where process.spec[field] != nil {
+    for field in ["restart", "log", "stdin", "tty", "stop", "keepDescendants"] where process.spec[field] != nil {
       throw APIError.invalid("process.\(field)", "is for declared processes only")
     }
     try gateway.authorize(.exec, kind: "Cell", name: name, by: caller)

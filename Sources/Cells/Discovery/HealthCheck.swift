@@ -108,6 +108,7 @@ private final class Exchange: ConnectionHandler {
   private let request: String?
   private let answer: AsyncStream<[UInt8]>.Continuation
   private var start: [UInt8] = []
+  private var hasAnswered = false
 
   init(_ request: String?, _ answer: AsyncStream<[UInt8]>.Continuation) {
     self.request = request
@@ -120,9 +121,15 @@ private final class Exchange: ConnectionHandler {
 
   func received(_ bytes: UnsafeRawBufferPointer, on connection: Connection) {
     let wanted = "HTTP/1.1 200".utf8.count
-    guard start.count < wanted else { return }
-    start += bytes.prefix(wanted - start.count)
-    if start.count == wanted { answer.yield(start) }
+    guard !hasAnswered else { return }
+    start += bytes
+    // Interim responses come before the final one (RFC 9110, section 15.2).
+    while start.starts(with: "HTTP/1.1 1".utf8), start.count < 64 << 10 {
+      guard let end = start.firstRange(of: Array("\r\n\r\n".utf8)) else { return }
+      start.removeFirst(end.upperBound)
+    }
+    hasAnswered = start.count >= wanted
+    if hasAnswered { answer.yield(Array(start.prefix(wanted))) }
   }
 
   func closed(_ reason: CloseReason, on connection: Connection) { answer.finish() }

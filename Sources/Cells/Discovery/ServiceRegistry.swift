@@ -51,7 +51,7 @@ actor ServiceRegistry {
     for uid in cells.keys { take(nil, uid, loop) }
   }
 
-  /// Services that are declared as before keep their health.
+  /// Services keep their health, also when their check changes.
   private func take(_ resource: Resource?, _ uid: String, _ loop: EventLoop) {
     guard cells[uid] != nil || resource?.spec["services"] != nil else { return }
     var earlier = cells.removeValue(forKey: uid)?.instances ?? [:]
@@ -73,6 +73,10 @@ actor ServiceRegistry {
         let check = HealthCheck(service: service, cell: uid, node: node, loop: loop)
         cell.instances[name] = Instance(
           spec: service, checks: Task { await keepChecking(check) }, problem: "not checked yet")
+        if let old = earlier[name], old.spec.announced == service.announced, old.isHealthy {
+          cell.instances[name]?.isHealthy = true
+          cell.instances[name]?.since = old.since
+        }
       }
     }
     cells[uid] = cell

@@ -21,6 +21,7 @@ extension Cell {
     try check(configuration)
     if let old = processes[configuration.id] {
       if old.state.isRunning { throw .processExists(configuration.id) }
+      try? old.group?.kill()
       await removeGroup(old.group)
       if let input = old.input { close(input) }
     }
@@ -119,10 +120,12 @@ extension Cell {
     do throws(NodeError) {
       _ = try await request(AI_SPAWN, descriptors: descriptors) { message in
         message.field(AI_TAG_FD_ROLES, roles.map { UInt8($0.rawValue) })
-        Cell.write(configuration, isTethered: isTethered, knowsHomes: supervisorVersion >= 2, to: &message)
+        Cell.write(
+          configuration, isTethered: isTethered, isImage: self.configuration.root.isImage,
+          knowsHomes: supervisorVersion >= 2, to: &message)
       }
     } catch {
-      throw fullCell(error) ?? Cell.refusedLimit(error) ?? Cell.unknownUser(error) ?? error
+      throw fullCell(error) ?? Cell.refusedLimit(error) ?? unknownUser(error) ?? error
     }
   }
 
@@ -133,7 +136,13 @@ extension Cell {
     return .invalid(field: "limits.processes", message: "the cell has reached its limit of \(count)")
   }
 
-  private static func unknownUser(_ error: NodeError) -> NodeError? {
+  private func unknownUser(_ error: NodeError) -> NodeError? {
+    if case .failed(let step, _, EINVAL) = error, step == stepName(AI_STEP_USER.rawValue), hasUsers {
+      return .invalid(
+        field: "user",
+        message: context.isRoot ? "accepted are ids from 0 to 65535" : "cells of a daemon without root have only user 0"
+      )
+    }
     guard case .failed(let step, let name, ESRCH) = error, step == stepName(AI_STEP_USER.rawValue) else { return nil }
     return .invalid(field: "user", message: "the cell has no user or group \(name) (/etc/passwd, /etc/group)")
   }
@@ -155,12 +164,14 @@ extension Cell {
   }
 
   private static func write(
-    _ configuration: ProcessConfiguration, isTethered: Bool, knowsHomes: Bool, to message: inout InitRequest
+    _ configuration: ProcessConfiguration, isTethered: Bool, isImage: Bool, knowsHomes: Bool,
+    to message: inout InitRequest
   ) {
     var flags: UInt32 = 0
     if configuration.noNewPrivileges { flags |= AI_SPAWN_NO_NEW_PRIVILEGES.rawValue }
     if configuration.seccomp == .standard { flags |= AI_SPAWN_FILTER.rawValue }
     flags |= isTethered ? AI_SPAWN_TETHERED.rawValue : AI_SPAWN_LOG.rawValue
+    if isImage { flags |= AI_SPAWN_MAKE_DIRECTORY.rawValue }
     if configuration.input == .open { flags |= AI_SPAWN_INPUT.rawValue }
     message.field(AI_TAG_ID, configuration.id)
     message.field(AI_TAG_SPAWN_FLAGS, numbers: flags)
@@ -234,6 +245,7 @@ extension Cell {
     guard let grace = known.grace else { return ended(process, reason, state) }
     processes[process]?.isEnding = true
     Task(executorPreference: loop) { [weak self] in
+      if let signal = known.signalForRest { try? await self?.signalAll(process, signal) }
       await self?.waitForRest(of: process, grace)
       await self?.ended(process, reason, state)
     }
@@ -256,7 +268,9 @@ extension Cell {
   private func ended(_ process: String, _ reason: ExitReason, _ state: ai_state) {
     guard let known = processes[process] else { return }
     finish(process, reason, at: state.exited_ns, startedAt: state.started_ns)
-    let keepsDescendants = known.isTethered && known.configuration.keepsDescendants
+    let keepsDescendants = known.configuration.keepsDescendants ?? known.isTethered
+    // Those of a declared process end when it is removed or started again.
+    if keepsDescendants, !known.isTethered, known.group != nil { return }
     guard let group = known.group else {
       if !keepsDescendants {
         Task(executorPreference: loop) { [weak self] in _ = try? await self?.signalGroup(process, SIGKILL) }
@@ -281,7 +295,7 @@ extension Cell {
       if let bytes = limits.memoryMax, group?.memoryLimitWasReached() == true {
         return .outOfMemory(.cell(bytes: bytes))
       }
-      return .outOfMemory(.node)
+      return .outOfMemory(group?.memoryLimitReachedAbove().map { .cell(bytes: $0) } ?? .node)
     }
     return state.signal == 0 ? .code(state.code) : .signal(state.signal)
   }
@@ -376,8 +390,16 @@ extension Cell {
       try await kill(process)
     } else {
       processes[process]?.grace = grace
+      // The main process of an image ends its children in an order of its own.
+      if configuration.root.isImage { processes[process]?.signalForRest = signal }
       // The process may have ended since the check.
-      do throws(NodeError) { try await signalAll(process, signal) } catch
+      do throws(NodeError) {
+        if configuration.root.isImage {
+          try await self.signal(process, signal)
+        } else {
+          try await signalAll(process, signal)
+        }
+      } catch
         where processes[process]?.state.isRunning != true || processes[process]?.isEnding == true
       {}
       let timer = loop.schedule(after: grace) { [weak self, loop] in
@@ -405,6 +427,7 @@ extension Cell {
     guard let known = processes[process], !known.isTethered else { throw .noSuchProcess(process) }
     guard !known.state.isRunning else { throw .stillRunning(process) }
     if life == .running { _ = try? await request(AI_FORGET) { $0.field(AI_TAG_ID, process) } }
+    try? known.group?.kill()
     await removeGroup(known.group)
     discard(process)
     let logs = context.directories.logs(id)

@@ -31,6 +31,8 @@ actor Cell {
     var isTethered = false
     /// While the process is being stopped: how long its descendants may outlive it.
     var grace: Duration?
+    /// The stop signal for its descendants, which they get when it has ended.
+    var signalForRest: PosixSignal?
     /// The process has ended, but some of its descendants still run.
     var isEnding = false
     var waiters: [CheckedContinuation<ProcessState, Never>] = []
@@ -253,6 +255,9 @@ actor Cell {
     } catch { throw NodeError(error, step: "configuration") }
   }
 
+  /// In cgroup v1 a group cannot have more than the one above it, so it may get its declared values only later.
+  func restoreLimits() { if life == .running { try? group?.update(limits) } }
+
   func status() -> CellStatus {
     let phase: CellStatus.Phase = life == .lost ? .lost : isPaused ? .paused : .running
     return CellStatus(
@@ -306,7 +311,7 @@ actor Cell {
   func setPaused(_ paused: Bool) async throws(NodeError) {
     guard life == .running else { throw .notRunning(id) }
     guard context.groups != nil else { throw .unavailable(feature: "pause", reason: context.groupsReason) }
-    let groups = processes.values.filter { $0.state.isRunning }.compactMap(\.group)
+    let groups = processes.values.compactMap(\.group)
     var done: [Cgroup] = []
     do throws(SystemError) {
       for group in groups {

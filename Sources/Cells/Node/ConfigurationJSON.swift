@@ -235,6 +235,7 @@ extension ProcessConfiguration {
       ("directory", .string(directory)), ("user", .integer(Int64(user))), ("group", group.map { .integer(Int64($0)) }),
       ("userName", userName.map { .string($0) }),
       ("supplementaryGroups", .array(supplementaryGroups.map { .integer(Int64($0)) })),
+      ("keepsDescendants", keepsDescendants.map { .bool($0) }),
       ("inputOpen", .bool(input == .open)),
       ("terminal", terminal.map { .array([.integer(Int64($0.rows)), .integer(Int64($0.columns))]) }),
       ("limits", limits.json),
@@ -262,6 +263,7 @@ extension ProcessConfiguration {
     directory = json["directory"]?.stringValue ?? "/"
     user = id32(json["user"]) ?? 0
     group = id32(json["group"])
+    keepsDescendants = json["keepsDescendants"]?.boolValue
     userName = json["userName"]?.stringValue
     supplementaryGroups = (json["supplementaryGroups"]?.arrayValue ?? []).compactMap { id32($0) }
     input = json["inputOpen"]?.boolValue == true ? .open : .none

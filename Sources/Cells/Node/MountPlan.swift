@@ -16,6 +16,7 @@ struct MountStep: Equatable {
     static let create = Attributes(rawValue: AI_MOUNT_CREATE)
     static let owners = Attributes(rawValue: AI_MOUNT_OWNERS)
     static let publicOnly = Attributes(rawValue: AI_MOUNT_PUBLIC)
+    static let noLink = Attributes(rawValue: AI_MOUNT_NO_LINK)
   }
 
   var operation: ai_mount_op
@@ -105,6 +106,10 @@ struct MountPlan {
           target: "/sys/fs/cgroup"))
     }
     steps.append(MountStep(AI_MOUNT_DEVICES, .create, target: "/dev"))
+    // A later mount could change where a link leads, and the masks would then miss.
+    for index in steps.indices where cell.root.isImage && ["/proc", "/sys", "/dev"].contains(steps[index].target) {
+      steps[index].attributes.insert(.noLink)
+    }
     if isHost || isReadOnly {
       // Also hides the sockets of the node's daemons: a read-only mount would not prevent connections to them.
       for (path, mode) in [("/run", "755"), ("/tmp", "1777")] {
@@ -143,7 +148,9 @@ struct MountPlan {
     case .overlay(let upper):
       // What a cell writes over an image does not outlive it, so nothing needs to wait for the disk.
       return layers + [
-        MountStep(AI_MOUNT_ROOT_OVERLAY, .noDevices, source: upper ?? "", options: root.isImage ? "volatile" : "")
+        MountStep(
+          AI_MOUNT_ROOT_OVERLAY, .noDevices, source: upper ?? "",
+          options: root.isImage ? "volatile" + (isPrivileged ? ",redirect_dir=on" : "") : "")
       ]
     }
   }

@@ -267,6 +267,12 @@ public actor NodeRuntime {
     wanted.ports = ports
     try wanted.validate()
     try await cell.update(limits: limits, ports: ports, labels: labels)
+    if context.groups?.hierarchy.isHybrid == true {
+      let inside = cells.values.filter { $0.configuration.ancestors.contains(id) }
+      for inner in inside.sorted(by: { $0.configuration.ancestors.count < $1.configuration.ancestors.count }) {
+        await inner.restoreLimits()
+      }
+    }
     return await cell.status()
   }
 

@@ -87,8 +87,8 @@ public struct ProcessConfiguration: Sendable, Equatable {
   public var stopSignal: PosixSignal
   public var stopGracePeriod: Duration
   public var inherited: Inherited = []
-  /// For `exec`: whether what it leaves in the background stays in the cell, as with other container tools.
-  public var keepsDescendants = true
+  /// Whether what it leaves in the background stays when it ends; nil: only for `exec`, as with other container tools.
+  public var keepsDescendants: Bool?
 
   public init(id: String, name: String? = nil, arguments: [String]) {
     self.id = id
@@ -118,7 +118,9 @@ public struct ProcessConfiguration: Sendable, Equatable {
       whole.arguments = defaults.entryPoint + (arguments.isEmpty ? defaults.arguments : arguments)
     }
     if inherited.contains(.directory), let directory = defaults.directory { whole.directory = directory }
-    if inherited.contains(.user), userName == nil { whole.userName = defaults.user }
+    if inherited.contains(.user), userName == nil {
+      whole.userName = defaults.user.map { name in group.map { "\(name.prefix { $0 != ":" }):\($0)" } ?? name }
+    }
     if inherited.contains(.capabilities) {
       whole.capabilities = defaults.capabilities
       whole.areCapabilitiesForRoot = true

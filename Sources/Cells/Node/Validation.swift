@@ -52,7 +52,7 @@ extension ProcessConfiguration {
   func validate() throws(NodeError) {
     try validateID(id, field: "id")
     guard let program = arguments.first, !program.isEmpty else {
-      throw .invalid(field: "command", message: "a program is needed; only an image can have one of its own")
+      throw .invalid(field: "command", message: "a program is needed, since the cell has no entry point")
     }
     if arguments.count > Int(AI_ARGUMENTS_MAX) {
       throw .invalid(field: "command", message: "at most \(AI_ARGUMENTS_MAX) arguments")

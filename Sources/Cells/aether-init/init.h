@@ -80,6 +80,8 @@ int fail(struct failure *failure, uint32_t step, const char *detail);
 
 // root.c
 int new_mount(const char *type, const char *options, unsigned attributes);  // a detached mount
+// open(2) for paths that the cell controls: a link to /proc/self/fd would lead to the supervisor's directories of the node.
+int open_in_cell(const char *path, int flags);
 int build_root(const struct ai_setup *setup, struct failure *failure);
 
 // users.c

@@ -262,7 +262,7 @@ static int second_stage(const struct ai_setup *setup, struct failure *failure) {
 // Reopened inside the cell's root: whoever gets a descriptor can change the mode of the file behind it.
 static void occupy_standard_fds(void) {
   if (cell.null_input >= 0) close(cell.null_input);
-  cell.null_input = open("/dev/null", O_RDWR | O_CLOEXEC);
+  cell.null_input = open_in_cell("/dev/null", O_RDWR);
   for (int i = 0; i < 3 && cell.null_input >= 0; i++) dup2(cell.null_input, i);
   if (cell.null_input >= 0 && cell.null_input < 3) cell.null_input = fcntl(0, F_DUPFD_CLOEXEC, 3);
 }

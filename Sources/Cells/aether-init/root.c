@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/capability.h>
+#include <linux/magic.h>
 #include <linux/mount.h>
 #include <linux/openat2.h>
 #include <sched.h>
@@ -14,6 +15,7 @@
 #include <string.h>
 #include <sys/fsuid.h>
 #include <sys/stat.h>
+#include <sys/statfs.h>
 #include <sys/syscall.h>
 #include <sys/sysmacros.h>
 #include <unistd.h>
@@ -23,7 +25,7 @@ int mount(const char *, const char *, const char *, unsigned long, const void *)
 int umount2(const char *, int);
 #define DETACH 2
 
-#define AI_MOUNT_KERNEL_ATTRIBUTES 0x0fffffffu  // MOUNT_ATTR_* without the flags of the protocol
+#define AI_MOUNT_KERNEL_ATTRIBUTES 0x07ffffffu  // MOUNT_ATTR_* without the flags of the protocol
 #define SOURCE_IS_MISSING (-3)
 #define OWNERS_ARE_LOST (-2)                    // the file system does not support idmapped mounts
 
@@ -241,6 +243,15 @@ static int mask(int root, const char *path) {
   return result;
 }
 
+// Whether a file merely stores bytes for the cell. A link of the root can also lead to a setting in /proc/sys, which the
+// supervisor would write as the node's root.
+static int is_storage(int fd) {
+  struct statfs system;
+  if (fstatfs(fd, &system)) return 0;
+  errno = EXDEV;
+  return system.f_type == OVERLAYFS_SUPER_MAGIC || system.f_type == TMPFS_MAGIC;
+}
+
 // Copies up to `left` bytes over the cell's own file, whatever that contains.
 static int copy_file(int root, const struct ai_mount *mount, int from, size_t left) {
   char text[4096];
@@ -248,8 +259,8 @@ static int copy_file(int root, const struct ai_mount *mount, int from, size_t le
   // Opening a FIFO in a hostile root would block until it has a reader.
   struct open_how how = {.flags = O_WRONLY | O_TRUNC | O_NONBLOCK | O_CLOEXEC, .resolve = RESOLVE_IN_ROOT};
   int target = open_target(root, mount->target, 1, 1);
-  int to = target < 0 ? -1 : (int)syscall(SYS_openat2, root, mount->target, &how, sizeof how);
-  int result = from < 0 || to < 0 ? -1 : 0;
+  int to = target < 0 || !is_storage(target) ? -1 : (int)syscall(SYS_openat2, root, mount->target, &how, sizeof how);
+  int result = from < 0 || to < 0 || !is_storage(to) ? -1 : 0;
   for (; !result && (count = read(from, text, left < sizeof text ? left : sizeof text)) != 0; left -= (size_t)count)
     if (count < 0 || write(to, text, (size_t)count) != count) result = -1;
   int error = errno;
@@ -265,6 +276,11 @@ static int do_mount(int root, const struct ai_mount *mount, int secrets) {
   int create = (mount->attributes & AI_MOUNT_CREATE) != 0;
   int tree = -1, target = -1, is_file = 0, result = -1;
   struct stat status;
+  if (mount->attributes & AI_MOUNT_NO_LINK && !fstatat(root, mount->target + 1, &status, AT_SYMLINK_NOFOLLOW) &&
+      S_ISLNK(status.st_mode)) {
+    errno = ELOOP;
+    return -1;
+  }
   switch (mount->op) {
     case AI_MOUNT_DEVICES:
       return make_devices(root, mount);
@@ -491,4 +507,9 @@ int build_root(const struct ai_setup *setup, struct failure *failure) {
   act_as(0, 0, 1);
   errno = error;
   return result;
+}
+
+int open_in_cell(const char *path, int flags) {
+  struct open_how how = {.flags = (uint64_t)flags | O_CLOEXEC, .resolve = RESOLVE_NO_MAGICLINKS};
+  return (int)syscall(SYS_openat2, AT_FDCWD, path, &how, sizeof how);
 }

@@ -169,7 +169,7 @@ static void close_table(struct table *table) {
 static void open_table(struct table *table, const char *path) {
   struct stat status;
   // Opening a FIFO would block until it has a writer.
-  int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
+  int fd = open_in_cell(path, O_RDONLY | O_NONBLOCK | O_NOCTTY);
   table->pieces = 0;
   table->is_start = 1;
   table->file = fd < 0 || fstat(fd, &status) || !S_ISREG(status.st_mode) ? NULL : fdopen(fd, "r");
@@ -352,6 +352,19 @@ static int enter(const char *directory) {
   return -1;
 }
 
+// As user 0 of the cell. A failure shows when the directory is entered.
+static void make_directories(const char *directory) {
+  char path[4096];
+  setfsgid(0);
+  setfsuid(0);
+  snprintf(path, sizeof path, "%s/", directory);
+  for (char *at = strchr(path + 1, '/'); at; at = strchr(at + 1, '/')) {
+    *at = 0;
+    mkdir(path, 0755);
+    *at = '/';
+  }
+}
+
 static void run_child(struct ai_spawn *request, struct child *child, struct failure *failure) {
   reset_surroundings();
   if (join_groups(request->roles, AI_FD_JOIN, failure)) return;
@@ -366,6 +379,11 @@ static void run_child(struct ai_spawn *request, struct child *child, struct fail
       fail(failure, AI_STEP_PIPE, NULL);
       return;
     }
+  // Servers in images change the owner of their logs, which are links to /dev/stdout.
+  for (int i = 1; i < 3; i++) {
+    struct stat status;
+    if (!fstat(i, &status) && S_ISFIFO(status.st_mode)) (void)!fchown(i, outside_uid(request->uid), outside_gid(0));
+  }
   if (set_limits(request)) {
     fail(failure, AI_STEP_RLIMIT, NULL);
     return;
@@ -377,6 +395,7 @@ static void run_child(struct ai_spawn *request, struct child *child, struct fail
   // From here on no descriptor of the supervisor is open: /proc/self/fd would give access to directories of the node.
   if (child->status != 3) child->status = dup3(child->status, 3, O_CLOEXEC);
   syscall(SYS_close_range, 4, ~0u, 0);
+  if (request->flags & AI_SPAWN_MAKE_DIRECTORY && request->directory) make_directories(request->directory);
   int filtered = (request->flags & AI_SPAWN_FILTER) && cell.filter.count;
   int no_new = request->flags & AI_SPAWN_NO_NEW_PRIVILEGES;
   // Without no_new_privs, installing a filter needs CAP_SYS_ADMIN, which is dropped below.
@@ -419,7 +438,7 @@ static int watch(int fd, uint32_t slot, uint32_t which) {
 static int open_terminal(const struct ai_spawn *request, struct process *process, struct child *child) {
   // The user who opens a terminal owns it.
   setfsuid(outside_uid(request->uid));
-  int master = open("/dev/ptmx", O_RDWR | O_NOCTTY | O_CLOEXEC);
+  int master = open_in_cell("/dev/ptmx", O_RDWR | O_NOCTTY);
   setfsuid(geteuid());
   int unlock = 0;
   if (master < 0) return -1;
@@ -529,7 +548,11 @@ struct process *spawn(struct ai_spawn *request, int *pidfd, struct failure *fail
     fail(failure, AI_STEP_CAPABILITIES, "the cell does not allow new privileges");
     return NULL;
   }
-  if (request->user_name && resolve_user(request)) {
+  // The cell's files are read with the rights of its user 0, not those of the node's root.
+  setfsuid(outside_uid(0));
+  int is_unknown = request->user_name && resolve_user(request);
+  setfsuid(geteuid());
+  if (is_unknown) {
     fail(failure, AI_STEP_USER, request->user_name);
     return NULL;
   }

@@ -163,7 +163,9 @@ public struct CertificateAuthority: Sendable {
       try CertificateTemplate(
         subject: subject ?? DistinguishedName(commonName: "Aether CA", organization: "Aether"),
         altNames: [.uri(id.description)],
-        role: .authority(pathLength: 0), notBefore: now.adding(.zero - lifetimes.clockSkew),
+        // Go counts the certificates that lead from here to later keys of this authority.
+        role: .authority(pathLength: .init(EarlierAuthority.countMax)),
+        notBefore: now.adding(.zero - lifetimes.clockSkew),
         notAfter: now.adding(lifetimes.authority)
       ).selfSigned(by: key)
     }

@@ -23,6 +23,12 @@ struct CertificateFiles {
       certificate: "\(directory)/" + (isAurae ? "_signed.client.\(name).crt" : "certificate.pem"),
       authority: "\(directory)/" + (isAurae ? "ca.crt" : "authority.pem")
     )
+    if isAurae, let present = try? Files.text(paths.authority), let issuer = try? Certificate(pem: present),
+      issuer.uris.isEmpty
+    {
+      throw APIError(
+        .conflict, "\(paths.authority) is of another authority and stays; choose another directory with --to")
+    }
     try key.store(paths.key)
     try ProtectedFile.write(Array(certificate.utf8), to: paths.certificate, mode: 0o644)
     try ProtectedFile.write(Array(authority.utf8), to: paths.authority, mode: 0o644)

@@ -6,7 +6,9 @@ import System
 
 /// An image as people give it on the command line: its name, or an archive or folder on this machine.
 public struct ImageSource: Sendable {
-  private static let endings = [".tar", ".tar.gz", ".tgz", ".tar.zst", ".tar.zstd", ".oci"]
+  private static let endings = [
+    ".tar", ".tar.gz", ".tgz", ".tar.zst", ".tar.zstd", ".tar.xz", ".txz", ".tar.bz2", ".oci",
+  ]
   private static let pieceBytes = 256 << 10
 
   public let text: String

@@ -53,6 +53,9 @@ extension Gateway {
   ) throws(APIError) {
     guard !caller.isAdministrator else { return }
     if let previous, kind.schema.fillingDefaults(previous.spec) == kind.schema.fillingDefaults(resource.spec) { return }
+    for access in services.flatMap({ type(of: $0).accesses(of: resource, previous: previous) }) {
+      try authorize(access.action, kind: access.kind, name: access.name, by: caller)
+    }
     for request in kind.rights(resource) {
       // Who acts for another owner has their own rights to the node, not those of that owner.
       try configuration.policy.check(request, user: caller.account, roles: caller.roles, look: HostPath.init(at:))

@@ -76,9 +76,18 @@ extension Gateway {
     try request.requireAccept("application/json")
     let selector = try request.query("selector").first.map { text throws(APIError) in try LabelSelector(text) }
     let limit = try request.queryInteger("limit", 1...Gateway.pageSizeMax) ?? 500
-    let page = try await store.list(
+    var found = try await store.list(
       kind: kind.kind, owner: caller.user, selector: selector, limit: Int(limit),
       continue: request.query("continue").first)
+    // The token for the next page names the last resource of this one, so that must be one that the caller may read.
+    while let next = found.continue,
+      found.items.last.map({ allows(.get, kind: kind.kind, name: $0.metadata.name, by: caller) }) != true
+    {
+      let more = try await store.list(kind: kind.kind, owner: caller.user, selector: selector, limit: 1, continue: next)
+      if !more.items.isEmpty { found.items = found.items.dropLast() + more.items }
+      found.continue = more.continue
+    }
+    let page = found
     return try .json(
       text: try await Share.work(on: page.byteCount) { [self] in
         let visible = page.items.filter { allows(.get, kind: kind.kind, name: $0.metadata.name, by: caller) }

@@ -34,6 +34,8 @@ public protocol Service: Sendable {
   /// may still be refused.
   /// - Parameter previous: the stored resource.
   func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource
+  /// What declaring a resource does besides `apply`, such as reading a secret; access rules must allow that as well.
+  static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess]
   /// Maximum request body of its routes in bytes.
   var bodyBytesMax: Int { get }
   /// Routes in addition to those that every kind has.
@@ -54,10 +56,13 @@ extension Service {
   public static func endWork(_ settings: Settings, _ folders: ServiceFolders) async throws {}
   public var driver: (any Driver)? { nil }
   public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource { resource }
+  public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] { [] }
   public var bodyBytesMax: Int { 0 }
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void { {} }
   public func ready() {}
 }
+
+public typealias ResourceAccess = (action: AccessAction, kind: String, name: String)
 
 extension ControlledKind {
   /// A kind without workloads on the node: its resources are stored, listed and watched, and removed at once when they

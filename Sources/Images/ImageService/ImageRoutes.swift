@@ -19,10 +19,12 @@ struct ImageRoutes: Sendable {
     ]
   }
 
-  /// Who may read or declare any cell of an owner may do the same with that owner's images.
+  /// Who may read or declare any cell of an owner may do the same with that owner's images. Changing those
+  /// of somebody else needs the right to all cells, since any of them may use the image.
   private func caller(_ context: HTTPContext, to action: AccessAction) throws(APIError) -> Caller {
     let caller = try context.caller()
-    try gateway.authorize(action, kind: "Cell", .some, by: caller)
+    try gateway.authorize(
+      action, kind: "Cell", action == .get || caller.user.isExactly(caller.account) ? .some : .every, by: caller)
     return caller
   }
 
@@ -42,7 +44,7 @@ struct ImageRoutes: Sendable {
 
   @Sendable private func remove(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     try request.checkQuery([])
-    let (name, owner) = (context.parameter("name"), try caller(context, to: .apply).user)
+    let (name, owner) = (context.parameter("name"), try caller(context, to: .delete).user)
     do throws(ImageError) {
       let image = try service.store.image(name, owner: owner)
       try await service.store.remove(name, owner: owner)
@@ -91,7 +93,7 @@ struct ImageRoutes: Sendable {
   @Sendable private func pull(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     try request.checkQuery([])
     try request.requireAccept("application/x-ndjson")
-    let owner = try caller(context, to: .apply).user
+    let caller = try caller(context, to: .apply)
     var reader = try FieldReader(try await request.document(), path: "")
     let name = try reader.string("name")
     try reader.refuseUnknown()
@@ -99,7 +101,9 @@ struct ImageRoutes: Sendable {
     let (lines, continuation) = AsyncThrowingStream.makeStream(of: JSON.self, bufferingPolicy: .bufferingNewest(16))
     let task = Task { [service] in
       do throws(ImageError) {
-        let image = try await service.pull(reference, owner: owner) { continuation.yield($0.json) }
+        let image = try await service.pull(reference, owner: caller.user, isAdministrator: caller.isAdministrator) {
+          continuation.yield($0.json)
+        }
         continuation.yield(image.json(asked: name))
         continuation.finish()
       } catch { continuation.finish(throwing: APIError(image: error)) }

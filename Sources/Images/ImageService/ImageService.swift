@@ -35,9 +35,11 @@ public struct ImageService: Service {
 
   /// Fetches an image from its registry, with the credentials of its owner.
   func pull(
-    _ reference: ImageReference, owner: String, progress: @escaping @Sendable (ImageProgress) -> Void = { _ in }
+    _ reference: ImageReference, owner: String, isAdministrator: Bool = false,
+    progress: @escaping @Sendable (ImageProgress) -> Void = { _ in }
   ) async throws(ImageError) -> StoredImage {
     var options = options
+    options.allowsPlainLoopback = isAdministrator || owner.isExactly(Access.ownAccount)
     do throws(APIError) {
       if let login = try await secrets?.credentials(registry: reference.registry, owner: owner) {
         options.credentials[reference.registry] = PullOptions.Credentials(

@@ -20,7 +20,7 @@ final class LoadedFiles: Sendable {
       (seconds, nanoseconds) = (status.st_ctim.tv_sec, status.st_ctim.tv_nsec)
     }
   }
-  private let digests = Mutex<[Request: (stamp: Stamp, digest: String)]>([:])
+  private let digests = Mutex<[Request: (stamp: Stamp, digest: String, names: [String])]>([:])
 
   func load(
     _ path: String, name: String?, owner: String, into store: ImageStore
@@ -28,12 +28,12 @@ final class LoadedFiles: Sendable {
     let request = Request(owner: owner, path: path, name: name)
     let stamp = Stamp(path)
     if let stamp, let known = digests.withLock({ $0[request] }), known.stamp == stamp,
-      let image = try? store.image(known.digest, owner: owner), !image.names.isEmpty
+      let image = try? store.image(known.digest, owner: owner), image.names == known.names
     {
       return image
     }
     let image = try await store.load(from: path, name: name, owner: owner)
-    if let stamp { digests.withLock { $0[request] = (stamp, image.digest) } }
+    if let stamp { digests.withLock { $0[request] = (stamp, image.digest, image.names) } }
     return image
   }
 }

@@ -298,7 +298,7 @@ extension CgroupLimits.Device {
 
 extension CgroupLimits {
   /// All cores or memory nodes of this machine.
-  private static func everything(_ file: String) -> String {
+  static func everything(_ file: String) -> String {
     (try? Files.text("/sys/devices/system/\(file)")) ?? "0"
   }
 

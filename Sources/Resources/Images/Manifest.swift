@@ -20,7 +20,9 @@ struct Descriptor: Sendable, Equatable {
     guard let digest = json["digest"]?.stringValue, ImageReference.isDigest(digest) else {
       throw fault("digest", "sha256: and 64 digits; other digests are not supported")
     }
-    guard let size = json["size"]?.integerValue, size >= 0 else { throw fault("size", "a number of bytes") }
+    guard let size = json["size"]?.integerValue, (0...1 << 40).contains(size) else {
+      throw fault("size", "a number of bytes, up to 1 TiB")
+    }
     self.digest = digest
     self.size = Int(size)
     mediaType = json["mediaType"]?.stringValue ?? ""

@@ -134,6 +134,11 @@ def life(node, aurae):
     same(aurae.stop("a", "polite", grace_period_ms=30000).code, 5)
     aurae.start("a/b", "eater", EATER)
     same(aurae.ended("a/b").reason, "OOMKilled")
+    assert str(2**26) in aurae.ended("a/b").message
+    left = next(aurae.lines(aurae.start("a", "forks", "setsid sleep 1000 & echo $!").pid)).item.line
+    same((aurae.ended("a").reason, os.path.exists(f"/proc/{left}/cwd")), ("Completed", True))
+    aurae.stop("a", "forks")
+    assert not os.path.exists(f"/proc/{left}/cwd")
 
     pid = aurae.start("a/b", "sleeper", "sleep 1000").node_pid
     same(node.get("process a/b/sleeper")["status"]["pid"], pid)
@@ -217,6 +222,8 @@ def limits_change_while_it_runs(node):
     pid = aurae.start("a/b", "sleeper", "exec sleep 1000").pid
     aurae.call("Update", cell={"name": "a", "cpuset": {"cpus": "0"}, "cpu": {"max": 20000, "period": 50000}})
     same(os.sched_getaffinity(pid), {0})
+    aurae.allocate("a/later", memory={"max": 100000})
+    pid = aurae.start("a/later", "sleeper", "exec sleep 1000").pid
     files = [
         f"{group}/{file}" for group in node.groups() for file in ["cpu.max", "cpu.cfs_quota_us", "cpu.cfs_period_us"]
     ]
@@ -232,6 +239,8 @@ def limits_change_while_it_runs(node):
     node.sh("aether wait cell a/b --for phase=Paused")
     with fails("FAILED_PRECONDITION", "paused"):
         aurae.start("a/b", "late", "true")
+    with fails("FAILED_PRECONDITION", "paused"):
+        aurae.allocate("a/late")
     aurae.free("a")
     same(node.groups(), [])
 

@@ -48,6 +48,7 @@ def options_as_people_know_them(node):
     node.refuses(f"{run} --memory 16M --cpus .5 box tail /dev/zero", "out of memory")
     # Written files are on the disk, not in the cell's memory.
     node.sh(f"{run} -m 32m box dd if=/dev/zero of=/big bs=1M count=64")
+    same(node.sh(f"{run} -w /new/dir box sh -c 'chown web /dev/stdout && echo $PWD $HOSTNAME'"), "/new/dir same")
     node.sh(f"{run} box missing", status=127)
     node.refuses(f"{run} box", "command")
     node.refuses(f"{run} -u nobody box true", "no user")
@@ -103,7 +104,7 @@ def ends_of_a_run_in_the_foreground(node):
     node.refuses("aether run --rm --name kept box true", "exists")
     child.send_signal(signal.SIGINT)
     same(child.wait(), 9)
-    child = serve("--rm")
+    child = serve("--rm -i </dev/zero")
     same(node.sh("aether exec kept -- sh -c 'ls /kept; pidof httpd || true'"), "/kept")
     node.sh("aether delete cell kept")
     child.kill()
@@ -164,6 +165,38 @@ def users_who_are_not_administrators(node):
     node.refuses(f"{run} --name ada-1 -v /etc:/x box true", "administrators")
     node.refuses(f"{run} --name ada-1 ./files true", "admin")
     assert "box" not in node.sh("aether image list")
+    node.sh("aether --owner ada secret create db password=x")
+    node.refuses(f"{run} --name ada-1 --secret db box true", "policy.access")
+    node.refuses(f"{run} --name ada-1 --secret P=db:password box true", "policy.access")
+
+
+@scenario
+def links_of_an_image_give_nothing_of_the_node(node):
+    image(node)
+    node.start()
+    for link, target, message in [
+        # A setting of the cell's own namespace, which stands for those of the machine.
+        ("etc/hostname", "/proc/sys/kernel/domainname", "/etc/hostname"),
+        ("dev", "www", "/dev"),
+        ("proc", "www", "/proc"),
+        ("etc/passwd", "/proc/self/root/real", "no user"),
+    ]:
+        node.sh(f"rm -rf bad; cp -a files bad; cp bad/etc/passwd bad/real; ln -sfn {target} bad/{link}")
+        node.refuses("aether run --rm -u web ./bad true", message)
+
+
+@scenario
+def archives_with_equal_names(node):
+    image(node)
+    node.start()
+    node.sh("umoci config --image oci:1 --config.env A=new; skopeo copy -q oci:oci:1 docker-archive:new.tar:box:latest")
+    node.sh("for file in box.tar 'box.tar --name kept' new.tar box.tar; do aether image import $file; done")
+    same(node.sh("aether run --rm box sh -c 'echo $A'"), "image")
+    node.sh("aether run -d --name new new.tar sleep 1000")
+    assert node.get("cell new")["spec"]["root"]["image"].startswith("sha256:")
+    before = node.get("process new/main")
+    node.apply("Process", "new/main", **before["spec"], capabilities=[])
+    until(lambda: node.get("process new/main")["status"].get("pid") not in [None, before["status"]["pid"]])
 
 
 main()

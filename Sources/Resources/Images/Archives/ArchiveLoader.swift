@@ -77,6 +77,7 @@ struct ArchiveLoader {
     if first.utf8.count >= 64, first.utf8.prefix(64).allSatisfy({ Character(UnicodeScalar($0)).isHexDigit }) {
       return true
     }
+    if path.depth == 2, path.bytes.suffix(10).elementsEqual("/layer.tar".utf8) { return true }
     let endings = [".json", ".tar", ".tar.gz", ".tgz"]
     return path.depth == 1 && entry.kind == .file && endings.contains { first.hasSuffix($0) }
   }

@@ -19,6 +19,8 @@ public struct PullOptions: Sendable {
   public var mirrors: [String: [String]] = [:]
   /// Registries and mirrors without TLS. On loopback it is used where it is offered.
   public var plainHTTP: Set<String> = []
+  /// If not, a registry on loopback needs TLS like any other, so that no request reaches other services of the machine.
+  public var allowsPlainLoopback = true
   /// A certificate authority that is trusted in addition to those of the system.
   public var authority: HTTPClient.PEM?
   /// `http://host:port`; `nil` connects directly.

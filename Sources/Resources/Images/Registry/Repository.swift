@@ -35,7 +35,9 @@ final class Repository: Sendable {
     name = "\(registry)/\(path)"
     self.options = options
     self.client = client
-    let isPlain = options.plainHTTP.contains(registry) || (WebAddress.isLoopback(registry) && options.authority == nil)
+    let isPlain =
+      options.plainHTTP.contains(registry)
+      || ((options.allowsPlainLoopback || mirror != nil) && WebAddress.isLoopback(registry) && options.authority == nil)
     state = Mutex(State(scheme: isPlain ? "http" : "https"))
   }
 
