@@ -38,10 +38,9 @@ paths:
           content: {application/json: {schema: {$ref: "#/components/schemas/Image"}}}
         "507": {$ref: "#/components/responses/StorageFull"}
   /v1/images/{name}:
-    parameters:
-      - {name: name, in: path, required: true, schema: {type: string}, description: "A name or digest, percent-encoded"}
     get:
       operationId: getImage
+      parameters: [{name: name, in: path, required: true, schema: {type: string}, description: "A name or digest, percent-encoded"}]
       tags: [images]
       summary: "An image"
       responses:
@@ -51,6 +50,7 @@ paths:
           content: {application/json: {schema: {$ref: "#/components/schemas/Image"}}}
     delete:
       operationId: deleteImage
+      parameters: [{name: name, in: path, required: true, schema: {type: string}, description: "A name or digest, percent-encoded"}]
       tags: [images]
       summary: "Remove a name of an image"
       description: "With its last name the image is deleted, as soon as no cell uses it."

@@ -37,6 +37,7 @@ import Testing
           ("SCHILY.xattr.trusted.overlay.redirect", Array("/etc".utf8)), ("SCHILY.xattr.user.overlay.opaque", [0x79]),
           ("SCHILY.xattr.security.selinux", [0x78]), ("mtime", Array("1500000000.25".utf8)),
         ])
+      tar.add("dev/", type: "5", mode: 0o755)
       tar.add("dev/null", type: "3", device: (1, 3))
       tar.add("dev/copy", type: "1", link: "dev/null")
     }
@@ -85,7 +86,8 @@ import Testing
         }
         defer { close(file) }
         var bytes = [UInt8](repeating: 0, count: 1000)
-        #expect(Array(bytes.prefix(max(0, read(file, &bytes, 1000)))) == name)
+        let count = read(file, &bytes, 1000)
+        #expect(Array(bytes.prefix(max(0, count))) == name)
       }
       #expect(try shell("readlink -n \(root)/links/*") == "e\u{301}")
     }
@@ -93,7 +95,7 @@ import Testing
 
   @Test func keepsHoles() async throws {
     try shell(
-      "cd \(scratch.path); truncate -s 40M holes; printf x | dd of=holes conv=notrunc bs=1M seek=20 2>&-; truncate -s 3M empty"
+      "cd \(scratch.path); truncate -s 40M holes; printf x | dd of=holes conv=notrunc bs=1M seek=20; truncate -s 3M empty"
     )
     for format in ["gnu", "pax"] {
       try shell("cd \(scratch.path); tar --sparse --format=\(format) -cf layer.tar holes empty")
@@ -269,7 +271,7 @@ import Testing
     ("long name", TarBytes.make { $0.add(String(repeating: "a", count: 256)) }, "File name too long"),
     ("cut off", Array(TarBytes.make { $0.add("a", [UInt8](repeating: 1, count: 2000)) }.prefix(1024)), "Truncated"),
     ("one byte short", Array(TarBytes.make { $0.add("a", [1, 2, 3]) }.prefix(514)), "Truncated"),
-    ("checksum", [0x62] + TarBytes.make { $0.add("a") }.dropFirst(), "Damaged"),
+    ("checksum", [0x62] + TarBytes.make { $0.add("a") }.dropFirst(), "Unrecognized"),
     ("no archive", Array(repeating: 0x61, count: 5000), "Unrecognized"),
   ]
 

@@ -111,7 +111,7 @@ import Testing
       mknod dev/null c 1 3; truncate -s 9M etc/holes; chown 5:6 etc/a; chmod 4711 etc/a; touch etc/$'\\xff'é; chmod 751 .
       python3 -c 'import socket; socket.socket(socket.AF_UNIX).bind("etc/socket")'
       touch -d 2001-02-03 etc/a; setcap cap_net_raw=ep bin/ping 2>&- || true
-      cd ..; tar -C tree -cf tree.tar .; gzip -k tree.tar; zstd -q tree.tar; tar -C tree -cf plain.tar bin dev etc
+      cd ..; tar -C tree -H pax -Scf tree.tar .; gzip -k tree.tar; zstd -q tree.tar; tar -C tree -cf plain.tar bin dev etc
       rm tree/dev/null tree/etc/socket
       """)
     let files = try listing(root)
@@ -174,7 +174,7 @@ import Testing
       try Test.cancel("Debian's mirror cannot be reached: \(error)")
     }
     let loaded = try await store.load(from: archive, owner: "anna")
-    try shell("cd \(scratch.path); mkdir tree; tar -C tree --xattrs -xpf debian.tar; rm tree/dev/*")
+    try shell("cd \(scratch.path); mkdir tree; tar -C tree --xattrs -xpf debian.tar; find tree/dev -type c -delete")
     let files = try listing(scratch("tree"))
     #expect(files.count > 1000)
     #expect(try withMounted(loaded.layers) { try listing($0) } == files)

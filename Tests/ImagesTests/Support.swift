@@ -186,6 +186,8 @@ func failure(_ work: () async throws -> some Any) async -> ImageError? {
 func withMounted<Result>(_ layers: [String], _ body: (String) throws -> Result) throws -> Result {
   let scratch = Scratch()
   try shell("mkdir \(scratch.path)/{upper,work,root}")
+  // Overlayfs shows the top folder of the upper layer.
+  try shell("chown --reference \(layers[0]) \(scratch("upper")); chmod --reference \(layers[0]) \(scratch("upper"))")
   let options = "lowerdir=\(layers.joined(separator: ":")),upperdir=\(scratch("upper")),workdir=\(scratch("work"))"
   try run("mount", "-t", "overlay", "overlay", "-o", options, scratch("root"))
   defer { _ = try? run("umount", scratch("root")) }

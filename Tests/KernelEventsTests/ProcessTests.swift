@@ -193,7 +193,8 @@ struct ProcessTests {
       let stream = try #require(events).stream()
       #expect(try kernelObjects().count > before.count)
       events = nil
-      await loop?.run {}
+      // The loop releases them after its current turn.
+      for _ in 0..<3000 where try kernelObjects() != before { try await Task.sleep(for: .milliseconds(10)) }
       #expect(try kernelObjects() == before)
       for await _ in stream {}
     }

@@ -44,7 +44,9 @@ import Testing
       listeners.deliver([event(1), event(2, group: 2), event(3)], lost: 0)
       for (stream, expected) in [(first, [1, 3]), (parent, [1, 2, 3]), (all, [1, 2, 3])] {
         var iterator = stream.makeAsyncIterator()
-        for number in expected { #expect(await iterator.next() == .event(event(number).event)) }
+        for number in expected {
+          #expect(await iterator.next() == .event(event(number, group: number == 2 ? 2 : 1).event))
+        }
       }
     }
     #expect(watched.values.prefix(3) == [[1], [1, 5, 100], nil])

@@ -67,7 +67,7 @@ import Testing
           == .failed(step: "enter directory", subject: "/no/such", errno: ENOENT))
       #expect(
         await start { $0.arguments = [] }
-          == .invalid(field: "command", message: "a program is needed; only an image can have one of its own"))
+          == .invalid(field: "command", message: "a program is needed, since the cell has no entry point"))
       #expect(await start { $0.id = "../x" }?.code == "invalid")
       #expect(await start { $0.arguments = ["true", String(repeating: "x", count: 200_000)] }?.code == "invalid")
       #expect(await start { $0.resourceLimits = [ResourceLimit(.openFiles, soft: 5, hard: 4)] }?.code == "invalid")

@@ -164,7 +164,7 @@ public struct CertificateAuthority: Sendable {
         subject: subject ?? DistinguishedName(commonName: "Aether CA", organization: "Aether"),
         altNames: [.uri(id.description)],
         // Go counts the certificates that lead from here to later keys of this authority.
-        role: .authority(pathLength: .init(EarlierAuthority.countMax)),
+        role: .authority(pathLength: EarlierAuthority.countMax),
         notBefore: now.adding(.zero - lifetimes.clockSkew),
         notAfter: now.adding(lifetimes.authority)
       ).selfSigned(by: key)

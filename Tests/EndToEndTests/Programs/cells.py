@@ -44,6 +44,8 @@ def events(node):
     same({event["cell"] for event in events.seen}, {"shop", "shop/db"})
     assert "limits.memory" in node.sh("aether events --cell shop/db")
     node.sh("aether events -f --cell missing", status=4)
+    node.children[-1].kill()
+    until(lambda: "bpf" not in node.result(f"readlink /proc/{node.daemon.pid}/fd/*").stdout)
     until(lambda: "cpu" in node.get("cell shop")["status"].get("usage", {}).get("pressure", {}))
 
 

@@ -92,7 +92,9 @@ struct ImageLayout {
       throw ImageError(.refused, "manifest.json must be an array, not \(json.typeName)")
     }
     for entry in entries {
-      let names = entry["RepoTags"]?.arrayValue?.compactMap(\.stringValue) ?? []
+      let names = (entry["RepoTags"]?.arrayValue ?? []).compactMap(\.stringValue).map {
+        $0.contains(":") ? $0 : $0 + ":latest"
+      }
       guard let path = entry["Config"]?.stringValue, let files = entry["Layers"]?.arrayValue?.compactMap(\.stringValue)
       else { throw ImageError(.refused, "manifest.json: an image lacks Config or Layers") }
       guard let bytes = try read(path) else {
