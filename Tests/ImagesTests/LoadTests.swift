@@ -38,7 +38,8 @@ import Testing
       images.insert(loaded.digest)
     }
     #expect(images.count == 1)
-    #expect(try leftovers(scratch("store")) == "2\n")
+    // The third restores the folders that umoci left out of the second.
+    #expect(try leftovers(scratch("store")) == "3\n")
   }
 
   /// Since version 25 `docker save` writes both forms into one archive.
@@ -178,6 +179,6 @@ import Testing
     let files = try listing(scratch("tree"))
     #expect(files.count > 1000)
     #expect(try withMounted(loaded.layers) { try listing($0) } == files)
-    #expect(try withMounted(loaded.layers) { try shell("chroot \($0) /usr/bin/busybox echo works") } == "works\n")
+    #expect(try withMounted(loaded.layers) { try shell("chroot \($0) /bin/busybox echo works") } == "works\n")
   }
 }

@@ -98,7 +98,7 @@ struct ToolImage {
     try push(server, "b/app:v2")
     _ = try server.requests()
     _ = try await store.pull(try ImageReference("\(server.host)/b/app:v2"), owner: "anna")
-    #expect(try server.requests().filter { $0.contains("blobs") }.isEmpty)
+    #expect(try server.requests().filter { $0.contains("blobs") }.count == 1, "the configuration alone")
     // A manifest that names them without having them.
     let manifest = try await store.pull(reference, owner: "anna").digest
     #expect(manifest == anna.digest)

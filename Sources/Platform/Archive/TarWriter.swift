@@ -11,7 +11,7 @@ public final class TarWriter {
     guard let archive = archive_write_new() else { throw TarError("out of memory") }
     self.archive = archive
     self.output = output
-    archive_write_set_format_pax_restricted(archive)
+    archive_write_set_format_pax(archive)
     archive_write_set_bytes_per_block(archive, 256 << 10)
     archive_write_set_bytes_in_last_block(archive, 512)
     let context = Unmanaged.passUnretained(self).toOpaque()

@@ -140,9 +140,9 @@ extension LayerWriter {
     guard let hidden = path.parent.appending(path.name.dropFirst(Self.whiteoutPrefix.count)) else {
       throw refused("the whiteout \(path) names no file")
     }
-    // umoci lists what a folder contained also when a file or link has replaced it, which hides all that anyway.
+    // umoci lists what a folder contained also when a file has replaced it, which hides all that anyway.
     if let outermost = hidden.parent.lineage.first(where: { folders[$0] == nil }),
-      [.other, .symbolicLink].contains(try Self.onDisk { () throws(SystemError) in try tree.kind(of: outermost) })
+      try Self.onDisk({ () throws(SystemError) in try tree.kind(of: outermost) }) == .other
     {
       return
     }
