@@ -76,7 +76,7 @@ import Testing
 
     #expect(try admin(aether, "pki", "list").output.contains("ci "))
     let file = try admin(aether, "pki", "inspect", folder + "/certificate.pem").output
-    for text in ["spiffe://aether.local/client/ci", "(the daemon's authority)", "Revoked:   no", "h left)"] {
+    for text in ["spiffe://aether.local/client/ci", "(the daemon's authority)", "Revoked:    no", "h left)"] {
       #expect(file.contains(text), "\(file)")
     }
     for what in [[], ["127.0.0.1:\(aether.port)"]] {
@@ -93,7 +93,7 @@ import Testing
     #expect(try admin(aether, "pki", "revoke", "ci").output == "1 certificate revoked\n")
     let refused = try curl(aether, "/v1/cells/ci", certificate: folder)
     #expect(refused.status == "401" && refused.body.contains("revoked"), "\(refused)")
-    #expect(try admin(aether, "pki", "inspect", folder + "/certificate.pem").output.contains("Revoked:   20"))
+    #expect(try admin(aether, "pki", "inspect", folder + "/certificate.pem").output.contains("Revoked:    20"))
     #expect(try admin(aether, "pki", "revoke", "ci").status == 4)
 
     try await aether.wait("the audit log names the identity and the rule") {

@@ -63,7 +63,7 @@ import Testing
 
     #expect(try aether.run("delete", "cell", "hello").status == 0)
     #expect(try aether.run("get", "processes", "-o", "name").output == "")
-    #expect(try aether.remains().filter { !$0.contains("aetherd") } == [])
+    #expect(try aether.remainsOfCells() == [])
     aether.stop()
     #expect(try aether.remains() == [])
   }
@@ -233,7 +233,7 @@ import Testing
       return message.contains("need root")
     }
     #expect(try aether.run("delete", "cell", "small", "limited").status == 0)
-    #expect(try aether.remains().filter { !$0.contains("aetherd") } == [])
+    #expect(try aether.remainsOfCells() == [])
     aether.stop()
     #expect(try aether.remains() == [])
   }

@@ -183,6 +183,11 @@ final class Installation {
     return found
   }
 
+  /// `remains` without the running daemon and its sockets.
+  func remainsOfCells() throws -> [String] {
+    try remains().filter { !$0.contains("aetherd") && $0 != "socket aurae.sock" }
+  }
+
   private var knownUIDs: Set<String> = []
 
   /// Records the existing cells, so that `remains` can look for their groups later.

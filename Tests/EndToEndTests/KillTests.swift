@@ -66,7 +66,7 @@ import Testing
 
     try aether.rememberCells()
     for name in declared.keys { #expect(try aether.run("delete", "cell", name).status == 0) }
-    #expect(try aether.remains().filter { !$0.contains("aetherd") } == [])
+    #expect(try aether.remainsOfCells() == [])
   }
 
   /// Ends when the daemon has acknowledged that many requests, or no longer responds.

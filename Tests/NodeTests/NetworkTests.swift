@@ -74,7 +74,8 @@ import Testing
       _ = NameQuestion(Array(asked[..<min(count, asked.count)]))
       _ = NameMessage.reply(to: Array(answer[..<count]), nil, .malformed)
     }
-    let own = NameMessage.reply(to: asked, question, .success, records: [IPNetwork([10, 0, 0, 7])].map { .address($0) })
+    let own = NameMessage.reply(
+      to: asked, question, .success, records: [IPNetwork([10, 0, 0, 7])].map { .address($0) })
     let read = try #require(NameQuestion(own, isAnswer: true))
     #expect(NameMessage.addresses(own, read).map { "\($0.address)" } == ["10.0.0.7"])
   }
