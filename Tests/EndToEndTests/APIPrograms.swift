@@ -118,7 +118,8 @@ enum APIPrograms {
       field('name is a number', 'metadata.name', cell(7))
       field('label', 'metadata.labels', {'kind': 'Cell', 'metadata': {'name': 'a', 'labels': 7}})
       process = lambda **spec: {'kind': 'Process', 'metadata': {'name': 'a/p'}, 'spec': spec}
-      field('no command', 'spec.command', process())
+      response, content = call('POST', '/v1/apply', [cell('a'), process()], ada)
+      assert response.status == 400 and json.loads(content)['error']['field'].endswith('spec.command'), content
       field('empty command', 'spec.command', process(command=[]))
       field('command with a number', 'spec.command[1]', process(command=['/bin/true', 7]))
       field('restart policy', 'spec.restart.policy', process(command=['/bin/true'], restart={'policy': 'sometimes'}))

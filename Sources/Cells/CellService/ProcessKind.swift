@@ -15,6 +15,7 @@ enum ProcessKind {
       }
       return amounts
     }
+    definition.validateInParent = requireProgram
     return definition
   }()
 
@@ -41,6 +42,12 @@ enum ProcessKind {
       new.fingerprint != old.fingerprint
     else { return nil }
     return "the process restarts"
+  }
+
+  @Sendable private static func requireProgram(_ spec: JSON, cell: JSON) throws(APIError) {
+    guard spec["command"]?.arrayValue == nil, cell["root"]?["image"] == nil else { return }
+    throw .invalid(
+      "spec.command", "is required, since the cell has no image", accepted: "a program and its arguments")
   }
 
   /// No field is immutable: `restart` and `stop` take effect immediately, everything else by a restart.

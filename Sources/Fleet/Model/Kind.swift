@@ -19,6 +19,8 @@ public struct KindDefinition: Sendable {
   public var columns: [PrinterColumn]
   /// The kind of the parent resource, which must exist (`Process` needs `Cell`); `nil` for kinds without a parent.
   public var parentKind: String?
+  /// Validates a spec against the spec of its parent.
+  public var validateInParent: (@Sendable (_ spec: JSON, _ parent: JSON) throws(APIError) -> Void)?
   /// A resource `a/b` runs inside `a` of the same kind, if that exists.
   public var nests = false
   /// The initial `metadata.finalizers` of a new resource.

@@ -384,13 +384,14 @@ extension Gateway {
   ) async throws {
     guard let parentKind = kind.parentKind, let parent = ResourceName.parent(resource.metadata.name) else { return }
     let key = ResourceKey(owner: resource.metadata.owner, kind: parentKind, name: parent)
-    if together[key] != nil { return }
-    guard let parent = try await present(key) else {
+    let found = if let declared = together[key] { Optional(declared) } else { try await present(key) }
+    guard let parent = found else {
       throw APIError(
         .failedPrecondition, "\(parentKind) \"\(parent)\" does not exist; declare it first or in the same request",
         field: "metadata.name")
     }
     if parent.isDeleting { throw StoreError.deleting(key) }
+    try kind.validateInParent?(resource.spec, parent.spec)
   }
 
   /// Validates the rules between resources of a kind, over all resources that this one refers to directly or
