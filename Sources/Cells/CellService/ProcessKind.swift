@@ -45,7 +45,9 @@ enum ProcessKind {
   }
 
   @Sendable private static func requireProgram(_ spec: JSON, cell: JSON) throws(APIError) {
-    guard spec["command"]?.arrayValue == nil, cell["root"]?["image"] == nil else { return }
+    guard spec["command"]?.arrayValue == nil, cell["root"]?["image"] == nil, (cell["daemon"] ?? false) == false else {
+      return
+    }
     throw .invalid(
       "spec.command", "is required, since the cell has no image", accepted: "a program and its arguments")
   }
