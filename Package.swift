@@ -225,11 +225,11 @@ let cells: [Module] = [
     [
       "Bytes", "Control", "Crypto", "Gateway", "HTTP", "HTTPServer", "Identity", "Images", "JSON", "KernelEvents",
       "Linux", "Logging", "Model",
-      "Net", "Node", "NodeAPI", "Secrets", "Store", "System", "WebSocket",
+      "GRPC", "Net", "Node", "NodeAPI", "Secrets", "Store", "System", "Telemetry", "WebSocket",
     ], resources: [.embedInCode("Contract")]),
   library(
     "Discovery", in: "Sources/Cells",
-    ["CellService", "GRPC", "Gateway", "HTTP", "HTTPServer", "JSON", "Logging", "Model", "Net", "Node", "Store"],
+    ["CellService", "Gateway", "HTTP", "HTTPServer", "JSON", "Logging", "Model", "Net", "Node", "Store"],
     resources: [.embedInCode("Contract")]),
   library(
     "AuraeAPI", in: "Sources/Cells",

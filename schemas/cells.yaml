@@ -18,6 +18,54 @@ paths:
           description: "Lines; with `Accept: application/x-ndjson` one `LogEntry` per line"
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
           content: {text/plain: {schema: {type: string}}}
+  /v1/processes/{name}/control:
+    post:
+      operationId: controlProcess
+      tags: [workloads]
+      summary: "Start, stop, restart or reload a process"
+      parameters:
+        - {$ref: "#/components/parameters/Name"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [action]
+              properties:
+                action: {type: string, enum: [start, stop, restart, reload]}
+      responses:
+        "200":
+          description: "The resource, with the status that it had before"
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
+          content: {application/json: {schema: {type: object}}}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/FailedPrecondition"}
+  /v1/deployments/{name}/control:
+    post:
+      operationId: controlDeployment
+      tags: [workloads]
+      summary: "Start, stop, restart or reload the replicas of a deployment"
+      parameters:
+        - {$ref: "#/components/parameters/Name"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [action]
+              properties:
+                action: {type: string, enum: [start, stop, restart, reload]}
+      responses:
+        "200":
+          description: "The resource, with the status that it had before"
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
+          content: {application/json: {schema: {type: object}}}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/FailedPrecondition"}
   /v1/cells/{name}/exec:
     get:
       operationId: exec

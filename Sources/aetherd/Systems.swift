@@ -15,6 +15,7 @@ import SwarmService
 /// The systems of this daemon, in the order of their start: those that others use come first.
 let systems: [any ServicePlan] = [
   Planned<SecretService>(), Planned<ImageService>(), Planned<HostService>(), Planned<CellService>(),
-  Planned<MachineService>(), Planned<DiscoveryService>(), Planned<AuraeService>(), Planned<GuestService>(),
+  Planned<DeploymentService>(), Planned<MachineService>(), Planned<DiscoveryService>(), Planned<AuraeService>(),
+  Planned<GuestService>(),
   Planned<AutomatonService>(), Planned<AppService>(), Planned<AgentService>(), Planned<SwarmService>(),
 ]

@@ -86,24 +86,20 @@ extension PortTests {
     }
   }
 
-  @Test func aPortThatWasTakenMeanwhileIsOpenedWhenItIsFree() async throws {
+  @Test func aPortStaysOpenWithoutTheDaemonAndOneThatIsTakenOpensWhenItIsFree() async throws {
     let test = try TestNode()
     var node = try await test.start()
-    let (probe, port) = try BoundSocket.open(SOCK_STREAM, "127.0.0.1", 0)
-    close(probe)
     var cell = CellConfiguration(id: "web")
-    cell.ports = [PublishedPort(hostPort: port, cellPort: 80), PublishedPort(hostPort: 0, cellPort: 81)]
-    _ = try await node.createCell(cell)
+    cell.ports = [PublishedPort(hostPort: 0, cellPort: 81)]
+    let open = try await node.createCell(cell).ports
     await node.shutdown()
-    var taken: Int32?
-    for _ in 0..<200 where taken == nil {
-      taken = try? BoundSocket.open(SOCK_STREAM, "0.0.0.0", port).0
-      if taken == nil { try await Task.sleep(for: .milliseconds(10)) }
-    }
-    let holder = try #require(taken)
+    #expect(throws: NodeError.self) { try BoundSocket.open(SOCK_STREAM, "127.0.0.1", open[0].hostPort) }
     node = try await test.start()
+    let (holder, port) = try BoundSocket.open(SOCK_STREAM, "0.0.0.0", 0)
+    cell.ports.append(PublishedPort(hostPort: port, cellPort: 80))
+    _ = try? await node.updateCell("web", limits: cell.limits, ports: cell.ports, labels: [:])
     let held = try await node.status(cell: "web")
-    #expect(held.ports.map(\.cellPort) == [81])
+    #expect(held.ports == open)
     #expect(held.notice?.contains("127.0.0.1:\(port)") == true)
     close(holder)
     for _ in 0..<200 where try await node.status(cell: "web").notice != nil {

@@ -2,7 +2,9 @@ import Client
 
 /// Commands for processes and cells beyond managing their resources.
 public enum CellCommands {
-  public static let all = CommandSet([
-    RunCommand.command, LogsCommand.command, ExecCommand.exec, EventsCommand.command, DiscoverCommand.command,
-  ])
+  public static let all = CommandSet(
+    [
+      RunCommand.command, LogsCommand.command, ExecCommand.exec, EventsCommand.command, DiscoverCommand.command,
+      RolloutCommands.rollout,
+    ] + ControlCommands.all)
 }

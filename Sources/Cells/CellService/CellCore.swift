@@ -20,6 +20,9 @@ struct CellCore: WorkloadCore {
   /// Why it cannot be created at present.
   private var problem = ""
   private var ports: CellPortRecord
+  private var filesVersion = ""
+  /// Its children have planned, too, since the daemon has started.
+  private var knowsChildren = false
 
   /// A cell that ran this long before it was lost is recreated immediately.
   private static let stableAfter = Duration.seconds(60)
@@ -32,15 +35,23 @@ struct CellCore: WorkloadCore {
   mutating func update(_ resource: Resource) { declared.update(resource) }
 
   var summary: WorkloadSummary {
-    WorkloadSummary(
+    var summary = WorkloadSummary(
       workload: declared.workload, isDeleting: declared.isDeleting, hosting: hosting, isHost: true, isRunning: isInside,
       restarts: 0,
       memoryLimit: declared.spec?.limits.memoryBytes, problem: problem)
+    summary.filesVersion = filesVersion
+    return summary
   }
+
+  var references: [ResourceKey] { declared.spec?.references.map { $0.resource(of: declared.key.owner) } ?? [] }
 
   mutating func portClaims(at now: Timestamp) -> [PortClaim] {
     // A specification that can no longer be read keeps the ports it had.
-    if let spec = declared.spec { ports.declare(spec.publishedPorts.map(\.host), at: now) }
+    if let spec = declared.spec {
+      let (key, parent) = (declared.key, spec.isReplica ? ResourceName.parent(declared.key.name) : nil)
+      let group = parent.map { ResourceKey(owner: key.owner, kind: DeploymentKind.name, name: $0) }
+      ports.declare(spec.publishedPorts.map(\.host), group: group, at: now)
+    }
     return ports.claims
   }
 
@@ -50,6 +61,7 @@ struct CellCore: WorkloadCore {
     noteLoss(cell, view)
     var plan = Plan()
     let progress = decide(cell, view, &plan)
+    filesVersion = cell?.filesVersion ?? ""
     if plan.command?.isRemoval == true { isExpected = false }
     problem = hosting == .notYet && progress.phase == "Failed" ? progress.message : ""
     plan.wantsDeletion =
@@ -108,6 +120,13 @@ struct CellCore: WorkloadCore {
         message: "cell \(name) is not ready yet" + (parent.problem.isEmpty ? "" : ": \(parent.problem)"),
         isUpdated: false)
     }
+    var spec = spec
+    switch spec.references.version(in: view) {
+    case .known(let version): spec.filesVersion = version
+    case .missing(let reference):
+      plan.isTransient = true
+      return Progress(phase: "Failed", waitingFor: reference)
+    }
     plan.command = CellCommand.createCell(declared.workload, declared.key, inside: view.parent?.workload, spec)
     if let failure = view.failure { return Progress(phase: "Failed", failure) }
     plan.isTransient = true
@@ -148,14 +167,22 @@ struct CellCore: WorkloadCore {
   ) -> Progress {
     // A cell is paused together with the one around it.
     let isPaused = spec.isPaused || (isInside && view.parent?.hosting == .paused)
+    let serving = decideServing(cell, spec, view, &plan)
     if cell.liveFingerprint != spec.liveFingerprint, let holder = view.portHolder, view.inFlight == nil {
       hosting = cell.isPaused ? .paused : .ready
+      plan.command = serving
       return taken(holder, phase: "Degraded")
     }
-    if cell.liveFingerprint != spec.liveFingerprint {
+    var spec = spec
+    spec.filesVersion = spec.references.version(in: view).text ?? cell.filesVersion ?? ""
+    if let serving {
+      plan.command = serving
+    } else if cell.liveFingerprint != spec.liveFingerprint {
       plan.command = CellCommand.updateCell(declared.workload, declared.key, spec)
     } else if cell.isPaused != isPaused {
       plan.command = CellCommand.setCellPaused(declared.workload, isPaused)
+    } else if let version = cell.filesVersion, version != spec.filesVersion {
+      plan.command = CellCommand.replaceFiles(declared.workload, declared.key, spec)
     }
     hosting = cell.isPaused ? .paused : .ready
     if plan.command != nil, let failure = view.failure { return Progress(phase: "Degraded", failure) }
@@ -169,6 +196,22 @@ struct CellCore: WorkloadCore {
         phase: "Running", reason: "Running",
         message: cell.fingerprint == spec.fingerprint
           ? "" : "runs without namespaces.user, which is now on by default; recreating the cell turns it on")
+  }
+
+  /// The ports take new clients unless a process says that it is not ready. Those of a replica only while one runs.
+  private mutating func decideServing(
+    _ cell: CellObservation, _ spec: CellSpec, _ view: WorkloadView, _ plan: inout Plan
+  ) -> CellCommand? {
+    defer { knowsChildren = true }
+    guard knowsChildren || cell.serving.isOn != nil else {
+      plan.wakeAt = view.now
+      return nil
+    }
+    let processes = view.children.filter { !$0.isHost }
+    let isReady =
+      !processes.contains { $0.isReady == false }
+      && (!spec.isReplica || (!cell.isPaused && processes.contains(where: \.isRunning)))
+    return cell.serving.isOn == isReady ? nil : .setCellServing(declared.workload, isReady)
   }
 
   private mutating func decideDeletion(_ cell: CellObservation?, _ view: WorkloadView, _ plan: inout Plan) -> Progress {

@@ -9,10 +9,12 @@ import Node
 public struct CellDriver: Driver {
   let node: NodeRuntime
   let supplies: CellSupplies
+  let prober: Prober
 
   public init(_ node: NodeRuntime, _ supplies: CellSupplies = CellSupplies()) {
     self.node = node
     self.supplies = supplies
+    prober = Prober(node)
   }
 
   public static let kinds = [
@@ -25,6 +27,7 @@ public struct CellDriver: Driver {
     static let fingerprint = "fingerprint"
     static let liveFingerprint = "liveFingerprint"
     static let createdAt = "createdAt"
+    static let filesVersion = "filesVersion"
   }
 
   public func perform(_ command: CellCommand) async -> Result<(any WorkloadObservation)?, NodeFailure> {
@@ -33,6 +36,7 @@ public struct CellDriver: Driver {
       switch command {
       case .createCell(let id, let key, let parent, let spec):
         var cell = try configuration(id, key, spec)
+        cell.labels[Label.filesVersion] = spec.filesVersion.isEmpty ? nil : spec.filesVersion
         cell.ancestors = parent.map { [$0] } ?? []
         let secrets: [SecretFiles]
         do throws(NodeFailure) {
@@ -55,7 +59,20 @@ public struct CellDriver: Driver {
       case .setCellPaused(let id, let isPaused):
         try await node.setPaused(cell: id, isPaused)
         return .success(observation(try await node.status(cell: id)))
+      case .setCellServing(let id, let isOn):
+        try await self.node.setServing(cell: id, isOn)
+        return .success(observation(try await node.status(cell: id)))
+      case .replaceFiles(let id, let key, let spec):
+        var labels = try await node.status(cell: id).configuration.labels
+        labels[Label.filesVersion] = spec.filesVersion
+        let files: [SecretFiles]
+        do throws(NodeFailure) { files = try await supplies.files(spec.mounts, owner: key.owner) } catch {
+          return .failure(error)
+        }
+        try await node.replaceFiles(cell: id, files, labels: labels)
+        return .success(observation(try await node.status(cell: id)))
       case .removeCell(let id):
+        for process in (try? await node.status(cell: id).processes) ?? [] { prober.forget(process.configuration.id) }
         try await node.removeCell(id)
         supplies.release(id)
         return .success(nil)
@@ -69,17 +86,35 @@ public struct CellDriver: Driver {
           return .failure(error)
         }
         return .success(observation(try await node.startProcess(cell: cell, process), cell))
+      case .probeProcess(let id, let key, let cell, let spec, let health):
+        var process = try configuration(id, key, spec)
+        process.secrets = (try? await supplies.variables(spec.secrets, owner: key.owner)) ?? [:]
+        prober.watch(process, try await node.status(cell: cell, process: id).state, in: cell, health)
+        return .success(await present(id, cell))
+      case .signalProcess(let id, let cell, let signal):
+        try await node.signal(cell: cell, process: id, PosixSignal(rawValue: signal))
+        return .success(await present(id, cell))
       case .stopProcess(let id, let cell, let rule):
+        if let period = rule.drainPeriod { try await drain(cell, within: period) }
         let ofImage = rule.prefersImageSignal ? try await node.defaults(cell: cell).stopSignal : nil
         _ = try await node.stopProcess(
           cell: cell, process: id, signal: ofImage ?? PosixSignal(rawValue: rule.signal), grace: rule.gracePeriod)
         return .success(await present(id, cell))
       case .removeProcess(let id, let cell):
+        prober.forget(id)
         try await node.removeProcess(cell: cell, process: id)
         return .success(nil)
       }
     } catch {
       return await outcome(of: command, after: error)
+    }
+  }
+
+  /// Closes the ports of a cell for new clients, and waits for those that it has.
+  private func drain(_ cell: WorkloadID, within period: Duration) async throws(NodeError) {
+    let end = ContinuousClock.now + period
+    while try await node.setServing(cell: cell, false) > 0, .now < end {
+      guard (try? await Task.sleep(for: .milliseconds(20))) != nil else { return }
     }
   }
 
@@ -145,7 +180,14 @@ public struct CellDriver: Driver {
         }
         continuation.finish()
       }
-      continuation.onTermination = { _ in task.cancel() }
+      let watches = ValueReference.Kind.allCases.map { kind in
+        Task { await supplies.changes?.follow(kind, supplies) { continuation.yield($0) } }
+      }
+      continuation.onTermination = { _ in
+        task.cancel()
+        for watch in watches { watch.cancel() }
+        prober.stop()
+      }
     }
   }
 
@@ -172,7 +214,6 @@ public struct CellDriver: Driver {
     var stats = try? await node.host(of: workload).stats(cell: workload, process: nil)
     if stats == nil, let host { stats = try? await node.host(of: host).stats(cell: host, process: workload) }
     return stats.map(WorkloadUsage.init)
-
   }
 
   public func liveStatus(of workloads: [WorkloadID]) async -> [WorkloadID: JSONObject] {
@@ -187,26 +228,34 @@ public struct CellDriver: Driver {
 
   private func observation(_ status: CellStatus) -> CellObservation {
     let labels = status.configuration.labels
-    return CellObservation(
+    var cell = CellObservation(
       workload: status.configuration.id, host: status.configuration.ancestors.last,
       fingerprint: Fingerprint(text: labels[Label.fingerprint] ?? ""),
       liveFingerprint: labels[Label.liveFingerprint].map { Fingerprint(text: $0) }, isPaused: status.phase == .paused,
       createdAt: labels[Label.createdAt].flatMap(Timestamp.init) ?? Timestamp(milliseconds: 0), notice: status.notice)
+    (cell.serving, cell.filesVersion) = (status.serving, labels[Label.filesVersion])
+    return cell
   }
 
   private func observation(_ status: ProcessStatus, _ cell: WorkloadID) -> ProcessObservation? {
     let run: ProcessRun
     var exit: ProcessExit?
+    var probed: (health: ProcessHealth?, changeCount: Int) = (nil, 0)
     switch status.state {
     case .starting: return nil
-    case .running(let pid, let startedAt): run = ProcessRun(pid: Int64(pid), startedAt: Timestamp(wall: startedAt))
+    case .running(let pid, let startedAt):
+      run = ProcessRun(pid: Int64(pid), startedAt: Timestamp(wall: startedAt))
+      probed = prober.health(of: status.configuration.id, startedAt: startedAt)
     case .exited(let reason, let startedAt, let at):
       run = ProcessRun(pid: Int64(status.pid), startedAt: Timestamp(wall: startedAt))
       exit = ProcessExit(reason.cause, at: Timestamp(wall: at))
+      prober.end(status.configuration.id, startedAt: startedAt)
     }
-    return ProcessObservation(
+    var process = ProcessObservation(
       workload: status.configuration.id, cell: cell,
       fingerprint: Fingerprint(text: status.configuration.labels[Label.fingerprint] ?? ""), run: run, exit: exit,
       droppedOutputBytes: Int64(clamping: status.logBytesDropped))
+    (process.health, process.healthChangeCount) = probed
+    return process
   }
 }

@@ -86,7 +86,19 @@ enum CellKind {
     }
     if spec.isInMachine { try checkMachine(spec, resource.spec) }
     try PublishedPort.check(spec.publishedPorts)
-    if !spec.ports.isEmpty, !spec.namespaces.network {
+    for (index, port) in spec.publishedPorts.enumerated() {
+      let field = "spec.ports[\(index)].clientAddress"
+      if port.clientAddress == .keep, spec.isInMachine {
+        throw .invalid(field, "cannot be kept for a machine", accepted: "hidden, proxyProtocol")
+      }
+      if port.clientAddress == .proxyProtocol, port.transport == .udp {
+        throw .invalid(field, "is proxyProtocol, which needs TCP", accepted: "hidden, keep")
+      }
+    }
+    if spec.isReplica, ResourceName.parent(resource.metadata.name) == nil {
+      throw .invalid("spec.replica", "needs a name with two parts", accepted: "names such as web/a and web/b")
+    }
+    if !spec.publishedPorts.isEmpty, !spec.namespaces.network {
       throw .invalid(
         "spec.ports", "cannot be published without spec.namespaces.network",
         accepted: "no ports: servers in this cell listen directly on the node")

@@ -1,5 +1,6 @@
 import Control
 import Model
+import Node
 
 /// The observed state of a cell on the node.
 public struct CellObservation: WorkloadObservation, Equatable {
@@ -14,6 +15,9 @@ public struct CellObservation: WorkloadObservation, Equatable {
   public var createdAt: Timestamp
   /// What is missing at present although the cell runs, as a message for users.
   public var notice: String?
+  var serving = CellStatus.Serving(isOn: true)
+  /// Of the secrets and configs that are mounted; `nil`: none, or an earlier version has created the cell.
+  var filesVersion: String?
 
   public init(
     workload: WorkloadID, host: WorkloadID? = nil, fingerprint: Fingerprint, liveFingerprint: Fingerprint?,
@@ -29,6 +33,8 @@ public struct CellObservation: WorkloadObservation, Equatable {
   }
 
   public var isRunning: Bool { true }
-  public func isOlder(than other: CellObservation) -> Bool { createdAt < other.createdAt }
+  public func isOlder(than other: CellObservation) -> Bool {
+    (createdAt, serving.changeCount) < (other.createdAt, other.serving.changeCount)
+  }
   public var removal: any NodeCommand { CellCommand.removeCell(workload) }
 }

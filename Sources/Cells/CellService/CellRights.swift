@@ -32,7 +32,9 @@ extension CellService {
     guard kinds.contains(where: { $0.definition.kind == resource.kind }) else { return [] }
     let (spec, name) = (resource.spec, resource.metadata.name)
     let values = (spec["mounts"]?.arrayValue ?? []) + (spec["environment"]?.objectValue?.members ?? []).map(\.value)
-    var accesses: [ResourceAccess] = values.compactMap { $0["secret"]?.stringValue }.map { (.get, "Secret", $0) }
+    var accesses: [ResourceAccess] = values.compactMap(ValueReference.init).map { (.get, $0.kind.name, $0.name) }
+    // It gets the clients of the others.
+    if spec["replica"] == true { accesses.append((.exec, DeploymentKind.name, ResourceName.parent(name) ?? "")) }
     func commands(_ spec: JSON?) -> [JSON] { (spec?["services"]?.arrayValue ?? []).compactMap { $0["check"]?["exec"] } }
     if !commands(spec).allSatisfy({ commands(previous?.spec).contains($0) }) { accesses.append((.exec, "Cell", name)) }
     if spec["autoRemove"] == true, previous?.spec["autoRemove"] != true { accesses.append((.delete, "Cell", name)) }

@@ -34,18 +34,22 @@ public struct CellService: Service, NodeProvider {
   }
 
   public let node: NodeRuntime
-  private var supplies: CellSupplies
+  private let cells: CellDriver
+  private let metrics: CellMetrics
   private let store: ResourceStore
 
   public init(_ settings: Settings, _ context: ServiceContext) async throws {
     store = context.store
     node = try await NodeRuntime.start(CellService.options(settings, context.folders))
-    supplies = CellSupplies(
+    var supplies = CellSupplies(
       images: context.service((any ImageProvider).self), secrets: context.service((any SecretSource).self))
     supplies.tenants = context.certificates.map {
       TenantDaemons(directory: context.folders.runtime + "/tenants", certificates: $0)
     }
     supplies.keepOnly(Set(await node.list().map(\.configuration.id)))
+    supplies.changes = try ValueChanges(store, key: context.folders.state + "/node/values.key")
+    cells = CellDriver(node, supplies)
+    metrics = CellMetrics(context.metrics, cells.prober)
     let adoption = node.adoption
     Logger("aetherd").info(
       "node is ready",
@@ -55,15 +59,19 @@ public struct CellService: Service, NodeProvider {
       ])
   }
 
-  public var driver: (any Driver)? { CellDriver(node, supplies) }
+  public var driver: (any Driver)? { cells }
   public func routes(_ gateway: Gateway) -> [Route] {
-    CellRoutes(gateway: gateway, driver: CellDriver(node, supplies)).all
+    CellRoutes(gateway: gateway, driver: cells).all
   }
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
-    try await CellRoutes(gateway: gateway, driver: CellDriver(node, supplies)).finishInterruptedRuns()
-    let renewal = Task { await supplies.tenants?.keepValid() }
-    return { renewal.cancel() }
+    try await CellRoutes(gateway: gateway, driver: cells).finishInterruptedRuns()
+    let renewal = Task { await cells.supplies.tenants?.keepValid() }
+    let figures = Task { await metrics.follow(gateway.controller) }
+    return {
+      renewal.cancel()
+      figures.cancel()
+    }
   }
 
   public func stop(endsWork: Bool) async {

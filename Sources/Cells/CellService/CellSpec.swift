@@ -3,6 +3,7 @@ import Control
 import Images
 import JSON
 import Model
+import Node
 
 /// The specification of a cell, validated and with every default filled in (schemas/cell.json).
 public struct CellSpec: WorkloadSpec, Equatable {
@@ -29,24 +30,13 @@ public struct CellSpec: WorkloadSpec, Equatable {
     public enum Source: Sendable, Equatable {
       case bind(path: String, isWritable: Bool)
       case tmpfs(sizeBytes: Int64)
-      /// Files with the values of a secret.
-      case secret(String)
+      /// Files with the values of a secret or config.
+      case values(ValueReference)
     }
     public var source: Source
     public var target: String
     /// `nil`: only if the cell can write there.
     public var keepsOwners: Bool?
-  }
-
-  public struct Port: Sendable, Equatable {
-    /// Port inside the cell.
-    public var port: UInt16
-    /// Port on the node.
-    public var hostPort: UInt16
-    public var hostAddress: String
-    public var transport = Transport.tcp
-
-    public enum Transport: String, Sendable { case tcp, udp }
   }
 
   /// It runs in a virtual machine of its own.
@@ -64,7 +54,9 @@ public struct CellSpec: WorkloadSpec, Equatable {
   /// It is deleted when its processes have ended.
   public var removesItself: Bool
   public var services: [ServiceSpec]
-  public var ports: [Port]
+  public var publishedPorts: [PublishedPort]
+  /// It shares its ports with the other cells of its parent's name.
+  public var isReplica: Bool
   /// `nil`: loopback only.
   public var network: CellNetworkSpec?
   public var isPaused: Bool
@@ -75,6 +67,8 @@ public struct CellSpec: WorkloadSpec, Equatable {
   public var earlierFingerprint: Fingerprint?
   /// Identifies the fields that a running cell can apply, except `paused`.
   public var liveFingerprint: Fingerprint
+  /// Identifies the values of ``references`` that it is to have; set by the core, and empty for none.
+  var filesVersion = ""
 
   /// - Parameter json: `spec` of a resource, with or without defaults.
   /// - Throws: an error for the first field that does not match the schema.
@@ -99,7 +93,7 @@ public struct CellSpec: WorkloadSpec, Equatable {
     mounts = (spec["mounts"]?.arrayValue ?? []).map { mount in
       let target = mount["target"]?.stringValue ?? ""
       if let size = mount.quantity("tmpfs", .bytes) { return Mount(source: .tmpfs(sizeBytes: size), target: target) }
-      if let secret = mount["secret"]?.stringValue { return Mount(source: .secret(secret), target: target) }
+      if let reference = ValueReference(mount) { return Mount(source: .values(reference), target: target) }
       let path = mount["source"]?.stringValue ?? ""
       return Mount(
         source: .bind(path: path, isWritable: mount["mode"] == "readWrite"), target: target,
@@ -110,17 +104,12 @@ public struct CellSpec: WorkloadSpec, Equatable {
     hasDaemon = spec.flag("daemon") ?? false
     removesItself = spec.flag("autoRemove") ?? false
     services = try ServiceSpec.list(spec["services"], path: "spec.services")
-    ports = (spec["ports"]?.arrayValue ?? []).map { port in
-      Port(
-        port: UInt16(clamping: port["port"]?.integerValue ?? 0),
-        hostPort: UInt16(clamping: port["hostPort"]?.integerValue ?? 0),
-        hostAddress: port["hostAddress"]?.stringValue ?? "127.0.0.1",
-        transport: port["protocol"]?.stringValue.flatMap(Port.Transport.init) ?? .tcp)
-    }
+    publishedPorts = (spec["ports"]?.arrayValue ?? []).map(PublishedPort.init(spec:))
+    isReplica = spec.flag("replica") ?? false
     network = try spec["network"].map { json throws(APIError) in try CellNetworkSpec(json, path: "spec.network") }
     isPaused = spec.flag("paused") ?? false
     isInMachine = spec["isolation"] == "machine"
-    var fixed = spec.members("namespaces", "root", "mounts", "hostname", "domainname", "daemon")
+    var fixed = spec.members("namespaces", "root", "mounts", "hostname", "domainname", "daemon", "replica")
     if isInMachine {
       // The limits decide the size of the machine.
       fixed = ["machine": fixed, "size": spec["limits"]?.members("memory", "cpu", "cpuQuota", "cpuPeriod") ?? [:]]
@@ -134,6 +123,11 @@ public struct CellSpec: WorkloadSpec, Equatable {
       earlierFingerprint = Fingerprint(.object(earlier))
     }
     liveFingerprint = Fingerprint(spec.members("limits", "ports", "network"))
+  }
+
+  /// The secrets and configs that are mounted.
+  var references: [ValueReference] {
+    mounts.compactMap { if case .values(let reference) = $0.source { reference } else { nil } }
   }
 
   /// Fills in defaults that depend on other fields.

@@ -13,6 +13,7 @@ public struct CellSupplies: Sendable {
   private let images: (any ImageProvider)?
   private let secrets: (any SecretSource)?
   var tenants: TenantDaemons?
+  var changes: ValueChanges?
   /// Images that cells wait for.
   private let awaited = Awaited()
 
@@ -25,12 +26,12 @@ public struct CellSupplies: Sendable {
     self.secrets = secrets
   }
 
-  /// The values of secrets that are mounted.
+  /// The values of secrets and configs that are mounted.
   func files(_ mounts: [CellSpec.Mount], owner: String) async throws(NodeFailure) -> [SecretFiles] {
     var files: [SecretFiles] = []
     for mount in mounts {
-      guard case .secret(let name) = mount.source else { continue }
-      let values = try await values(of: name, owner: owner)
+      guard case .values(let reference) = mount.source else { continue }
+      let values = try await values(reference.kind, reference.name, owner: owner)
       files.append(SecretFiles(target: mount.target, files: values.mapValues { $0.exposed() }))
     }
     return files
@@ -62,30 +63,31 @@ public struct CellSupplies: Sendable {
     }
   }
 
-  /// The values of variables that refer to secrets.
-  func variables(
-    _ references: [String: ProcessSpec.SecretReference], owner: String
-  ) async throws(NodeFailure) -> [String: String] {
+  /// The values of variables that refer to secrets and configs.
+  func variables(_ references: [String: ValueReference], owner: String) async throws(NodeFailure) -> [String: String] {
     var variables: [String: String] = [:]
     for (name, reference) in references {
-      guard let value = try await values(of: reference.secret, owner: owner)[reference.key] else {
-        throw NodeFailure(.node, code: "NoSecret", message: "secret \(reference.secret) has no value \(reference.key)")
+      let (kind, key) = (reference.kind, reference.key ?? "")
+      guard let value = try await values(kind, reference.name, owner: owner)[key] else {
+        throw NodeFailure(.node, code: "No\(kind.name)", message: "\(kind) \(reference.name) has no value \(key)")
       }
       guard let text = String(validating: value.exposed(), as: UTF8.self), !text.utf8.contains(0) else {
         throw NodeFailure(
-          .node, code: "NoSecret",
-          message:
-            "\(reference.key) of secret \(reference.secret) is not text, which a variable needs; mount the secret")
+          .node, code: "No\(kind.name)",
+          message: "\(key) of \(kind) \(reference.name) is not text, which a variable needs; mount the \(kind)")
       }
       variables[name] = text
     }
     return variables
   }
 
-  private func values(of secret: String, owner: String) async throws(NodeFailure) -> [String: Secret] {
-    guard let secrets else { throw NodeFailure(.node, code: "NoSecrets", message: "this daemon has no secrets") }
-    do throws(APIError) { return try await secrets.secret(secret, owner: owner) } catch {
-      throw NodeFailure(.node, code: "NoSecret", message: "secret \(secret): \(error.message)")
+  func values(_ kind: ValueReference.Kind, _ name: String, owner: String) async throws(NodeFailure) -> [String: Secret]
+  {
+    guard let secrets else { throw NodeFailure(.node, code: "NoSecrets", message: "this daemon has no \(kind)s") }
+    do throws(APIError) {
+      return try await kind == .secret ? secrets.secret(name, owner: owner) : secrets.config(name, owner: owner)
+    } catch {
+      throw NodeFailure(.node, code: "No\(kind.name)", message: "\(kind) \(name): \(error.message)")
     }
   }
 

@@ -11,6 +11,8 @@ struct ExitRecord: Sendable, Equatable {
     case outOfMemory = "OOMKilled"
     /// The control loop stopped it, to start it with a new specification or in another cell.
     case stopped = "Stopped"
+    /// It was stopped because a probe failed.
+    case unhealthy = "Unhealthy"
     case startFailed = "StartFailed"
     case lost = "Lost"
   }
@@ -38,7 +40,7 @@ struct ExitRecord: Sendable, Equatable {
     switch reason {
     case .completed, .error: exitCode.map { String($0) } ?? reason.rawValue
     case .signaled: signal.map { SignalName.name($0) } ?? reason.rawValue
-    case .outOfMemory, .stopped, .startFailed, .lost: reason.rawValue
+    case .outOfMemory, .stopped, .unhealthy, .startFailed, .lost: reason.rawValue
     }
   }
 

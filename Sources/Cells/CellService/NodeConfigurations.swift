@@ -4,17 +4,6 @@ import Linux
 import Model
 import Node
 
-/// Converts specifications to the node's types.
-extension CellSpec {
-  var publishedPorts: [PublishedPort] {
-    ports.map {
-      PublishedPort(
-        hostAddress: $0.hostAddress, hostPort: $0.hostPort, cellPort: $0.port,
-        transport: $0.transport == .udp ? .udp : .tcp)
-    }
-  }
-}
-
 extension CgroupLimits {
   init(cpuMillicores: Int64?, cpuWeight: Int64?, memoryBytes: Int64?, swapBytes: Int64?, processCount: Int64?) {
     self.init()
@@ -26,6 +15,7 @@ extension CgroupLimits {
   }
 }
 
+/// Converts specifications to the node's types.
 extension CellDriver {
   func configuration(_ id: WorkloadID, _ key: ResourceKey, _ spec: CellSpec) throws(NodeError) -> CellConfiguration {
     var cell = CellConfiguration(id: id, name: key.name)
@@ -53,7 +43,7 @@ extension CellDriver {
     cell.domainname = spec.domainname
     cell.mounts = spec.mounts.compactMap { mount in
       switch mount.source {
-      case .secret: nil
+      case .values: nil
       case .bind(let path, let isWritable):
         .bind(source: path, target: mount.target, readOnly: !isWritable, keepsOwners: mount.keepsOwners)
       case .tmpfs(let size): .memory(target: mount.target, bytes: UInt64(size))
@@ -61,6 +51,7 @@ extension CellDriver {
     }
     if wanted.uts { cell.hostname = spec.hostname ?? ResourceName.leaf(key.name) }
     cell.ports = spec.publishedPorts
+    cell.replicaOf = spec.isReplica ? ResourceName.parent(key.name) : nil
     cell.network = spec.network?.network(of: key)
     return cell
   }

@@ -4,17 +4,34 @@ import Model
 
 /// Decides the next step for one process.
 ///
-/// Phases: `Pending` (waits for its cell), `Starting`, `Running`, `BackOff` (waits before a restart), `Completed`,
-/// `Failed`, `Terminating`.
+/// Phases: `Pending` (waits for its cell), `Starting`, `Unready` (runs, but its probes do not pass), `Running`, `BackOff`
+/// (waits before a restart), `Stopped`, `Completed`, `Failed`, `Terminating`.
 struct ProcessCore: WorkloadCore {
   private var declared: Declared<ProcessSpec>
   private var history: ProcessHistory
   private var isRunning = false
   private var hasEnded = false
+  /// `nil`: it has no say in whether the ports of its cell take clients.
+  private var isReady: Bool?
+  /// The run that was ready when that was last known.
+  private var readyRun: ProcessRun?
+  /// The run that is to be replaced by another one, and why.
+  private var replaced: (run: ProcessRun, reason: String, message: String)?
 
   init(resource: Resource) {
     declared = Declared(resource)
     history = ProcessHistory(status: resource.status)
+    if resource.phase == "Running" { readyRun = history.current }
+  }
+
+  var references: [ResourceKey] { declared.spec?.references.map { $0.resource(of: declared.key.owner) } ?? [] }
+
+  mutating func restart() {
+    if let run = history.current {
+      replaced = (run, "Restarting", "restarting it on request")
+    } else {
+      history.forgive()
+    }
   }
 
   mutating func update(_ resource: Resource) { declared.update(resource) }
@@ -26,10 +43,12 @@ struct ProcessCore: WorkloadCore {
   }
 
   var summary: WorkloadSummary {
-    WorkloadSummary(
+    var summary = WorkloadSummary(
       workload: declared.workload, isDeleting: declared.isDeleting, hosting: .ready, isRunning: isRunning,
       hasEnded: hasEnded,
       restarts: history.restarts, memoryLimit: declared.spec?.limits.memoryBytes)
+    summary.isReady = isReady
+    return summary
   }
 
   mutating func plan(_ view: WorkloadView) -> Plan {
@@ -43,9 +62,13 @@ struct ProcessCore: WorkloadCore {
     isRunning = process?.isRunning ?? false
     // Only when it is stored, so that watchers see how it ended.
     hasEnded = ["Completed", "Failed"].contains(progress.phase) && view.resource.phase == progress.phase
+    let hasSay = isRunning || !(declared.isDeleting || ["Completed", "Stopped"].contains(progress.phase))
+    isReady = declared.spec?.probes?.tellReadiness == true && hasSay ? progress.phase == "Running" : nil
     history.isStopping = false
     switch (view.inFlight ?? plan.command) as? CellCommand {
-    case .stopProcess: history.isStopping = true
+    case .stopProcess:
+      history.isStopping = true
+      if isReady == true { isReady = false }
     case .startProcess: isRunning = true
     default: break
     }
@@ -53,27 +76,95 @@ struct ProcessCore: WorkloadCore {
     return plan
   }
 
-  private func decide(_ process: ProcessObservation?, _ view: WorkloadView, _ plan: inout Plan) -> Progress {
+  private mutating func decide(_ process: ProcessObservation?, _ view: WorkloadView, _ plan: inout Plan) -> Progress {
     if declared.isDeleting { return decideDeletion(process, view, &plan) }
     guard let spec = declared.spec else { return declared.invalid }
     guard let running = process.flatMap({ $0.isRunning ? $0 : nil }) else {
       return decideWithoutRun(spec, view, &plan)
     }
-    if let obstacle = obstacle(view), obstacle.endsRuns {
-      plan.command = CellCommand.stopProcess(declared.workload, cell: running.cell, spec.stop)
+    let isOutdated = decideValues(running, spec, view, &plan)
+    if let progress = reasonToStop(running, spec, view) {
+      plan.command = stop(running)
+      plan.isTransient = view.failure == nil
+      return progress
+    }
+    // A frozen cell would fail every probe.
+    let probes = view.parent?.hosting == .paused ? nil : spec.probes
+    if plan.command == nil, running.health?.probes != probes {
+      let health = probes.map { ProcessHealth($0, wasReady: readyRun == running.run) }
+      plan.command = CellCommand.probeProcess(declared.workload, declared.key, cell: running.cell, spec, health: health)
+    }
+    if spec.probes?.tellReadiness != true || running.health?.state == .ready { readyRun = running.run }
+    if spec.probes?.tellReadiness == true, case .unready(let message) = running.health?.state {
+      readyRun = nil
+      return Progress(phase: "Unready", reason: "ProbeFailed", message: message)
+    }
+    guard readyRun == running.run else {
       plan.isTransient = true
+      return Progress(phase: "Unready", reason: "Starting", message: "its probes have not passed yet")
+    }
+    var message = isOutdated ? "a secret or config has changed; its variables change when it restarts" : ""
+    if running.droppedOutputBytes > 0 {
+      message = "\(running.droppedOutputBytes) bytes of output were lost because the log could not be written"
+    }
+    return Progress(phase: "Running", reason: "Running", message: message)
+  }
+
+  private mutating func reasonToStop(_ running: ProcessObservation, _ spec: ProcessSpec, _ view: WorkloadView)
+    -> Progress?
+  {
+    if let obstacle = obstacle(view), obstacle.endsRuns {
       return Progress(phase: "Pending", reason: obstacle.reason, message: obstacle.message)
     }
+    if spec.isStopped { return Progress(phase: "Stopping", reason: "Stopped", message: "the node is stopping it") }
     if !spec.describes(running.fingerprint) || running.cell != view.parent?.workload {
-      plan.command = CellCommand.stopProcess(declared.workload, cell: running.cell, spec.stop)
-      plan.isTransient = view.failure == nil
-      return Progress(
-        phase: "Starting", reason: "SpecChanged", message: "restarting it with the changed specification")
+      return Progress(phase: "Starting", reason: "SpecChanged", message: "restarting it with the changed specification")
     }
-    let dropped = running.droppedOutputBytes
-    return Progress(
-      phase: "Running", reason: "Running",
-      message: dropped > 0 ? "\(dropped) bytes of output were lost because the log could not be written" : "")
+    if let replaced, replaced.run == running.run {
+      return Progress(phase: "Starting", reason: replaced.reason, message: replaced.message)
+    }
+    guard case .dead(let message) = running.health?.state, !history.isStopping || history.sickness != nil else {
+      return nil
+    }
+    history.sickness = message
+    readyRun = nil
+    return Progress(phase: "Unready", reason: "Unhealthy", message: message)
+  }
+
+  /// A process that has clients lets them finish first.
+  private func stop(_ running: ProcessObservation) -> CellCommand {
+    var rule = declared.spec?.stop ?? StopRule()
+    if let spec = declared.spec, spec.probes?.tellReadiness == true, readyRun == running.run {
+      rule.drainPeriod = spec.drainPeriod
+    }
+    return .stopProcess(declared.workload, cell: running.cell, rule)
+  }
+
+  /// Follows changes of secrets and configs.
+  ///
+  /// - Returns: whether it runs on with earlier values.
+  private mutating func decideValues(
+    _ running: ProcessObservation, _ spec: ProcessSpec, _ view: WorkloadView, _ plan: inout Plan
+  ) -> Bool {
+    guard let variables = spec.references.version(in: view).text, let cell = view.parent, cell.hosting == .ready else {
+      return false
+    }
+    // An earlier version has started it.
+    history.variablesVersion = history.variablesVersion ?? variables
+    history.filesVersion = history.filesVersion ?? cell.filesVersion
+    let hasOldVariables = history.variablesVersion != variables
+    guard hasOldVariables || history.filesVersion != cell.filesVersion else { return false }
+    switch spec.onChange {
+    case .ignore: return hasOldVariables
+    case .reload where !hasOldVariables:
+      // A program that is still starting may not handle the signal yet.
+      guard view.inFlight == nil, readyRun == running.run else { break }
+      plan.command = CellCommand.signalProcess(declared.workload, cell: running.cell, spec.reloadSignal)
+      history.filesVersion = cell.filesVersion
+    case .reload, .restart:
+      replaced = (running.run, "ValuesChanged", "restarting it, since a secret or config has changed")
+    }
+    return false
   }
 
   /// Why it cannot run in its cell at present.
@@ -100,7 +191,11 @@ struct ProcessCore: WorkloadCore {
     }
   }
 
-  private func decideWithoutRun(_ spec: ProcessSpec, _ view: WorkloadView, _ plan: inout Plan) -> Progress {
+  private mutating func decideWithoutRun(_ spec: ProcessSpec, _ view: WorkloadView, _ plan: inout Plan) -> Progress {
+    if spec.isStopped, view.inFlight == nil {
+      history.forgive()
+      return Progress(phase: "Stopped", reason: "Stopped", message: "spec.stopped is set")
+    }
     switch history.verdict(spec) {
     case .completed(let exit):
       return Progress(phase: "Completed", reason: exit.reason.rawValue, message: exit.message)
@@ -118,6 +213,13 @@ struct ProcessCore: WorkloadCore {
       plan.isTransient = true
       return Progress(phase: "Pending", reason: obstacle?.reason ?? "", message: obstacle?.message ?? "")
     }
+    switch spec.references.version(in: view) {
+    case .missing(let reference): return Progress(phase: "Pending", waitingFor: reference)
+    case .known(let version):
+      if view.inFlight == nil {
+        (history.variablesVersion, history.filesVersion) = (version, view.parent?.filesVersion)
+      }
+    }
     plan.command = CellCommand.startProcess(declared.workload, declared.key, cell: cell, spec)
     if let failure = view.failure { return Progress(phase: "Pending", failure) }
     return Progress(phase: "Starting", reason: "Starting", message: "the node is starting it")
@@ -126,10 +228,7 @@ struct ProcessCore: WorkloadCore {
   private func decideDeletion(_ process: ProcessObservation?, _ view: WorkloadView, _ plan: inout Plan) -> Progress {
     plan.isTransient = view.failure == nil
     if let process {
-      plan.command =
-        process.isRunning
-        ? CellCommand.stopProcess(declared.workload, cell: process.cell, declared.spec?.stop ?? StopRule())
-        : .removeProcess(declared.workload, cell: process.cell)
+      plan.command = process.isRunning ? stop(process) : .removeProcess(declared.workload, cell: process.cell)
     } else {
       plan.isReleased = view.inFlight == nil
     }
@@ -153,6 +252,7 @@ struct ProcessCore: WorkloadCore {
     }
     if let dropped = process?.droppedOutputBytes, dropped > 0 { members["droppedOutputBytes"] = .integer(dropped) }
     members["restarts"] = .integer(history.restarts)
+    if history.outOfMemoryKills > 0 { members["outOfMemoryKills"] = .integer(history.outOfMemoryKills) }
     if phase == "BackOff", let next = history.nextRestartAt { members["nextRestartAt"] = .string(next.description) }
     members["lastExit"] = history.lastExit?.json
     members["history"] = history.json

@@ -18,6 +18,19 @@ struct ProcessHistory: Sendable, Equatable {
   private(set) var nextRestartAt: Timestamp?
   /// The control loop is stopping the current run.
   var isStopping = false
+  /// The failed probe for which it does that.
+  var sickness: String?
+  /// The next run starts at once, whatever the restart rule says.
+  private var isForgiven = false
+  private(set) var outOfMemoryKills: Int64 = 0
+  /// The versions of secrets and configs that the current run has: as variables, and as files.
+  var variablesVersion: String?
+  var filesVersion: String?
+
+  mutating func forgive() {
+    isForgiven = true
+    quickEnds = 0
+  }
 
   /// The decision of the restart rule while nothing runs.
   enum Verdict: Equatable {
@@ -28,7 +41,7 @@ struct ProcessHistory: Sendable, Equatable {
   }
 
   func verdict(_ spec: ProcessSpec) -> Verdict {
-    guard let exit = lastExit, spec.describes(fingerprint), exit.reason != .stopped else { return .start }
+    guard !isForgiven, let exit = lastExit, spec.describes(fingerprint), exit.reason != .stopped else { return .start }
     let mayRestart = spec.restart.allows(quickEnds: quickEnds)
     switch spec.restart.policy {
     case .always where mayRestart, .onFailure where mayRestart && exit.isFailure:
@@ -75,10 +88,14 @@ struct ProcessHistory: Sendable, Equatable {
       restarts += 1
     }
     self.fingerprint = fingerprint
+    isForgiven = false
     nextRestartAt = nil
   }
 
   private mutating func noteEnd(_ exit: ExitRecord, _ spec: ProcessSpec?) {
+    var exit = exit
+    if let sickness = sickness.take() { (exit.reason, exit.message) = (.unhealthy, sickness) }
+    if exit.reason == .outOfMemory { outOfMemoryKills += 1 }
     lastExit = exit
     current = nil
     isStopping = false
@@ -96,6 +113,8 @@ extension ProcessHistory {
   var json: JSON {
     var json: JSONObject = ["quickEnds": .integer(quickEnds)]
     if let fingerprint { json["fingerprint"] = .string(fingerprint.text) }
+    json["variables"] = variablesVersion.flatMap { $0.isEmpty ? nil : .string($0) }
+    json["files"] = filesVersion.flatMap { $0.isEmpty ? nil : .string($0) }
     return .object(json)
   }
 
@@ -105,7 +124,10 @@ extension ProcessHistory {
     fingerprint = status["history"]?["fingerprint"]?.stringValue.map(Fingerprint.init(text:))
     lastExit = ExitRecord(json: status["lastExit"])
     nextRestartAt = status["nextRestartAt"]?.stringValue.flatMap(Timestamp.init)
-    if status["phase"] == "Running" { current = ProcessRun(status: status) }
+    outOfMemoryKills = status["outOfMemoryKills"]?.integerValue ?? 0
+    variablesVersion = status["history"]?["variables"]?.stringValue
+    filesVersion = status["history"]?["files"]?.stringValue
+    if status["phase"] == "Running" || status["phase"] == "Unready" { current = ProcessRun(status: status) }
   }
 }
 

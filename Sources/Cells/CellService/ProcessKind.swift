@@ -38,13 +38,12 @@ enum ProcessKind {
     parentKind: "Cell", validate: validate, rights: rights, consequence: consequence)
 
   @Sendable static func consequence(_ resource: Resource, _ previous: Resource) -> String? {
-    guard let new = try? ProcessSpec(resource.spec), let old = try? ProcessSpec(previous.spec),
-      new.fingerprint != old.fingerprint
-    else { return nil }
-    return "the process restarts"
+    guard let new = try? ProcessSpec(resource.spec), let old = try? ProcessSpec(previous.spec) else { return nil }
+    if new.isStopped != old.isStopped { return new.isStopped ? "the process stops" : "the process starts" }
+    return new.isStopped || new.fingerprint == old.fingerprint ? nil : "the process restarts"
   }
 
-  @Sendable private static func requireProgram(_ spec: JSON, cell: JSON) throws(APIError) {
+  @Sendable static func requireProgram(_ spec: JSON, cell: JSON) throws(APIError) {
     guard spec["command"]?.arrayValue == nil, cell["root"]?["image"] == nil, (cell["daemon"] ?? false) == false else {
       return
     }
@@ -52,7 +51,7 @@ enum ProcessKind {
       "spec.command", "is required, since the cell has no image", accepted: "a program and its arguments")
   }
 
-  /// No field is immutable: `restart` and `stop` take effect immediately, everything else by a restart.
+  /// No field is immutable: those that say when and how it starts and ends take effect at once, others by a restart.
   @Sendable static func validate(_ resource: Resource, _ previous: Resource?) throws(APIError) {
     let spec = try ProcessSpec(resource.spec)
     if spec.command.first?.isEmpty == true { throw .invalid("spec.command[0]", "is empty", accepted: "a program") }

@@ -12,6 +12,10 @@ public struct ProcessObservation: WorkloadObservation, Equatable {
   public var exit: ProcessExit?
   /// Bytes of output that could not be written to its log.
   public var droppedOutputBytes: Int64
+  /// `nil`: it is not probed.
+  var health: ProcessHealth?
+  /// Higher for later results of probes.
+  var healthChangeCount = 0
 
   public init(
     workload: WorkloadID, cell: WorkloadID, fingerprint: Fingerprint, run: ProcessRun, exit: ProcessExit? = nil,
@@ -29,7 +33,8 @@ public struct ProcessObservation: WorkloadObservation, Equatable {
   public var isRunning: Bool { exit == nil }
 
   public func isOlder(than other: ProcessObservation) -> Bool {
-    run == other.run ? isRunning && !other.isRunning : run.startedAt < other.run.startedAt
+    guard run == other.run else { return run.startedAt < other.run.startedAt }
+    return isRunning && (!other.isRunning || healthChangeCount < other.healthChangeCount)
   }
 
   public var removal: any NodeCommand {

@@ -7,6 +7,8 @@ import Node
 public struct StopRule: Sendable, Equatable {
   public var signal: Int32
   public var gracePeriod: Duration
+  /// How long connections of the cell's ports may take to end first; `nil`: the ports stay as they are.
+  var drainPeriod: Duration?
   /// No signal was declared, so that of the cell's image comes before `signal`.
   var prefersImageSignal = false
 
@@ -35,10 +37,8 @@ public struct ProcessSpec: WorkloadSpec, Equatable {
     public var coreSizeBytes: Int64
   }
 
-  public struct SecretReference: Sendable, Equatable {
-    public var secret: String
-    public var key: String
-  }
+  /// What a change of secrets and configs leads to.
+  enum OnChange: String { case ignore, reload, restart }
 
   public enum Seccomp: String, Sendable {
     case standard = "default"
@@ -54,8 +54,8 @@ public struct ProcessSpec: WorkloadSpec, Equatable {
   public var command: [String]
   public var arguments: [String]
   public var environment: [String: String]
-  /// Variables with values of secrets.
-  public var secrets: [String: SecretReference]
+  /// Variables with values of secrets and configs.
+  public var secrets: [String: ValueReference]
   public var directory: String
   public var user: UInt32
   /// `USER` or `USER:GROUP`, instead of ``user``.
@@ -74,9 +74,14 @@ public struct ProcessSpec: WorkloadSpec, Equatable {
   public var log: Log
   public var stop: StopRule
   var restart: RestartRule
+  var drainPeriod: Duration
+  var isStopped: Bool
+  var reloadSignal: Int32
+  var onChange: OnChange
+  var probes: Probes?
   /// What it leaves to the cell's image.
   var inherited: ProcessConfiguration.Inherited = []
-  /// Identifies the fields that only a new run can apply: all but `restart` and `stop`.
+  /// Identifies the fields that only a new run can apply: all but those that say when and how it starts and ends.
   public var fingerprint: Fingerprint
   /// What `fingerprint` was when an absent `group` meant 0. Processes started then keep running. `nil`: the same.
   private var earlierFingerprint: Fingerprint?
@@ -99,10 +104,7 @@ public struct ProcessSpec: WorkloadSpec, Equatable {
     (environment, secrets) = ([:], [:])
     for member in spec["environment"]?.objectValue?.members ?? [] {
       environment[member.name] = member.value.stringValue
-      guard let secret = member.value["secret"]?.stringValue, let key = member.value["key"]?.stringValue else {
-        continue
-      }
-      secrets[member.name] = SecretReference(secret: secret, key: key)
+      secrets[member.name] = ValueReference(member.value)
     }
     directory = spec["directory"]?.stringValue ?? "/"
     user = UInt32(clamping: spec["user"]?.integerValue ?? 0)
@@ -132,9 +134,13 @@ public struct ProcessSpec: WorkloadSpec, Equatable {
       gracePeriod: .milliseconds(stop?.quantity("gracePeriod", .duration) ?? 5000))
     self.stop.prefersImageSignal = inherited.contains(.stopSignal)
     restart = RestartRule(spec["restart"], policy: .always)
+    drainPeriod = .milliseconds(stop?.quantity("drainPeriod", .duration) ?? 5000)
+    isStopped = spec.flag("stopped") ?? false
+    reloadSignal = SignalName.number(spec["reload"]?["signal"]?.stringValue ?? "SIGHUP") ?? 1
+    onChange = spec["onChange"]?.stringValue.flatMap(OnChange.init) ?? .ignore
+    probes = try Probes(spec["probes"])
     var identity = spec.objectValue ?? [:]
-    identity["restart"] = nil
-    identity["stop"] = nil
+    for field in ["restart", "stop", "stopped", "reload", "onChange", "probes"] { identity[field] = nil }
     if group == nil, userName == nil {
       identity["group"] = 0
       // User 0 has group 0 in any case.
@@ -145,6 +151,9 @@ public struct ProcessSpec: WorkloadSpec, Equatable {
     }
     fingerprint = Fingerprint(.object(identity))
   }
+
+  /// The values that its variables have, ordered by variable.
+  var references: [ValueReference] { secrets.sorted { $0.key < $1.key }.map(\.value) }
 
   /// The fingerprint in a cell with defaults of its own, where an absent field differs from one with the usual value.
   var imageFingerprint: Fingerprint {

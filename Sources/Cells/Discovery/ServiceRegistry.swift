@@ -70,9 +70,9 @@ actor ServiceRegistry {
       } else if earlier[name]?.spec == service, earlier[name]?.checks != nil {
         cell.instances[name] = earlier.removeValue(forKey: name)
       } else {
-        let check = HealthCheck(service: service, cell: uid, node: node, loop: loop)
+        let check = service.probe.map { HealthCheck($0, cell: uid, node: node, loop: loop) }
         cell.instances[name] = Instance(
-          spec: service, checks: Task { await keepChecking(check) }, problem: "not checked yet")
+          spec: service, checks: Task { await keepChecking(service, of: uid, check) }, problem: "not checked yet")
         if let old = earlier[name], old.spec.announced == service.announced, old.isHealthy {
           cell.instances[name]?.isHealthy = true
           cell.instances[name]?.since = old.since
@@ -82,16 +82,15 @@ actor ServiceRegistry {
     cells[uid] = cell
   }
 
-  private func keepChecking(_ check: HealthCheck) async {
-    let (service, uid) = (check.service, check.cell)
+  private func keepChecking(_ service: ServiceSpec, of uid: String, _ check: HealthCheck?) async {
     var pause = ServiceRegistry.firstPause / 2
     repeat {
-      let problem = await check.problem()
+      let problem = await check?.problem()
       guard !Task.isCancelled, var instance = cells[uid]?.instances[service.announced.name] else { return }
       let wasHealthy = instance.isHealthy
       instance.problem = problem
       instance.failures = problem == nil ? 0 : instance.failures + 1
-      instance.isHealthy = problem == nil || (wasHealthy && instance.failures < service.failuresMax)
+      instance.isHealthy = problem == nil || (wasHealthy && instance.failures < service.probe?.failuresMax ?? 1)
       if instance.isHealthy != wasHealthy { instance.since = .now() }
       cells[uid]?.instances[service.announced.name] = instance
       if instance.isHealthy != wasHealthy, let key = cells[uid]?.key {
@@ -101,7 +100,8 @@ actor ServiceRegistry {
           ["resource": .init(key), "service": .string(service.announced.name)])
         announce(uid)
       }
-      pause = instance.isHealthy ? service.interval : min(pause * 2, service.interval)
+      guard let interval = service.probe?.interval else { return }
+      pause = instance.isHealthy ? interval : min(pause * 2, interval)
     } while (try? await Task.sleep(for: pause)) != nil
   }
 
@@ -115,8 +115,8 @@ actor ServiceRegistry {
     for (uid, cell) in cells where cell.key.owner.isExactly(owner) {
       for (name, instance) in cell.instances where wants(cell.key.name, name) {
         let service = instance.spec.announced
-        let published = cell.spec.ports.filter {
-          $0.port == service.port && $0.transport.rawValue == service.transport.rawValue
+        let published = cell.spec.publishedPorts.filter {
+          $0.cellPort == service.port && $0.transport == service.transport
         }
         .compactMap { SocketAddress(literal: $0.hostAddress, port: $0.hostPort) }
         var json: JSONObject = [

@@ -119,9 +119,13 @@ public actor Controller {
     switch report {
     case .observed(let observation): step(.observed(observation))
     case .vanished(let workload): step(.vanished(workload))
+    case .values(let key, let digests): step(.values(key, digests))
     case .stale: step(.nodeStale)
     }
   }
+
+  /// Restarts a workload, if its kind can do that.
+  public func restart(_ workload: WorkloadID) { step(.restartRequested(workload)) }
 
   // MARK: Effects
 
@@ -265,6 +269,14 @@ public actor Controller {
     // An ended workload may still have pages in the kernel's cache; they do not count as usage.
     (usage[ExactString(owner)] ?? [:]).compactMap { uid, sample in present(uid, sample) }
       .filter { $0.usage.taskCount > 0 }
+  }
+
+  /// All resources of these kinds as they are stored, with the use of those that run.
+  public func figures(of kinds: Set<String>) -> [(resource: Resource, usage: WorkloadUsage?)] {
+    core.entries.compactMap { uid, entry in
+      guard let resource = entry.resource, kinds.contains(resource.kind) else { return nil }
+      return (resource, usage[ExactString(resource.metadata.owner)]?[uid].flatMap { present(uid, $0) }?.usage)
+    }
   }
 
   /// Adds to resources what changes too often to be stored: `status.usage` and continuously changing fields.

@@ -36,6 +36,8 @@ public enum NodeReport: Sendable {
   case observed(any WorkloadObservation)
   /// Nothing of the workload is left on the node.
   case vanished(WorkloadID)
+  /// The values of a resource that workloads may refer to; `nil`: it is gone.
+  case values(ResourceKey, ValueDigests?)
   /// Reports may have been missed.
   case stale
 }

@@ -76,14 +76,17 @@ public final class MetricsRegistry: Sendable {
   /// A metric whose values are read on the caller's thread whenever the registry is read; the closure must not block.
   ///
   /// Observing a name again replaces the closure.
+  ///
+  /// - Parameter isBounded: quotas limit the number of its series, so that the registry's limit does not apply.
   public func observe(
-    _ name: String, help: String, kind: MetricSnapshot.Kind = .gauge, labels: [String] = [],
+    _ name: String, help: String, kind: MetricSnapshot.Kind = .gauge, labels: [String] = [], isBounded: Bool = false,
     _ read: @escaping @Sendable () -> [Observation]
   ) {
     Self.check(name, labels)
     precondition(kind != .histogram, "\(name): a histogram cannot be observed")
     let source = ObservedMetric(
-      name: name, help: help, kind: kind, labelNames: labels, seriesMax: seriesMax, dropped: droppedSeries[name],
+      name: name, help: help, kind: kind, labelNames: labels, seriesMax: isBounded ? .max : seriesMax,
+      dropped: droppedSeries[name],
       read: read)
     sources.withLock { sources in
       precondition(sources[name].map { $0 is ObservedMetric } ?? true, "\(name) is another kind of metric")

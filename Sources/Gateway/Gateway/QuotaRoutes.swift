@@ -47,7 +47,7 @@ extension Gateway {
   }
 
   /// The quota that the caller's writes must respect.
-  func storeQuota(of owner: String) -> StoreQuota {
+  public func storeQuota(of owner: String) -> StoreQuota {
     StoreQuota(owner: owner, limits: configuration.quotas.limits(of: owner))
   }
 

@@ -73,6 +73,17 @@ struct GuestCalls: Wire.GuestService {
     }
   }
 
+  func signalProcess(_ request: Wire.StopRequest, _ context: GRPCContext) async -> Wire.Report {
+    await report {
+      try await node.signal(cell: cell, process: request.process, PosixSignal(rawValue: request.signal ?? 0))
+    }
+  }
+
+  func replaceFiles(_ request: Wire.Secrets, _ context: GRPCContext) async -> Wire.Report {
+    let files = request.secrets.map { SecretFiles(target: $0.target, files: $0.files) }
+    return await report { try await node.replaceFiles(cell: cell, files, labels: [:]) }
+  }
+
   func removeProcess(_ request: Wire.Target, _ context: GRPCContext) async -> Wire.Report {
     await report { try await node.removeProcess(cell: cell, process: request.process) }
   }

@@ -47,9 +47,7 @@ extension Machine {
         _ = try await blocking { try up.control.order(nil, within: Machine.bootTime) }
         try await announce()
         var request = layout.guestCell
-        request.secrets = secrets.map {
-          .init(target: $0.target, files: Dictionary(uniqueKeysWithValues: $0.files.map { ($0, $1) }))
-        }
+        request.secrets = secrets.map(Wire.Secret.init)
         let report = try await up.calls.createCell(request, options: .init(timeout: Machine.bootTime))
         if let failure = report.failure { throw failure.error }
       }

@@ -140,6 +140,16 @@ extension Machine {
     if record.isCell { node.publish(.processRemoved(cell: id, process: process)) }
   }
 
+  func signal(process: String, _ signal: PosixSignal) async throws(NodeError) {
+    let request = Wire.StopRequest(process: process, signal: signal.rawValue)
+    try await demand { try await command { try await $0.signalProcess(request, options: Self.patience) } }
+  }
+
+  func replaceFiles(_ files: [SecretFiles]) async throws(NodeError) {
+    let request = Wire.Secrets(secrets: files.map(Wire.Secret.init))
+    try await demand { try await command { try await $0.replaceFiles(request, options: Self.patience) } }
+  }
+
   func setCellPaused(_ isPaused: Bool) async throws(NodeError) {
     try await demand {
       try await command { try await $0.changeCell(.init(isPaused: isPaused), options: Self.patience) }
@@ -205,5 +215,11 @@ extension Machine {
 
   public func readConsole(_ query: LogQuery) throws(NodeError) -> any LogSource {
     up == nil ? LastLines(folder.console, query) : try node.readLog(cell: id, process: Jail.hypervisor, query)
+  }
+}
+
+extension Wire.Secret {
+  init(_ mount: SecretFiles) {
+    self.init(target: mount.target, files: Dictionary(uniqueKeysWithValues: mount.files.map { ($0, $1) }))
   }
 }

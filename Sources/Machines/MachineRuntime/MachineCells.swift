@@ -59,6 +59,11 @@ struct MachineCells: MachineHost {
     try await translating { try await machine(id).update { $0.network = network } }
   }
 
+  func replaceFiles(cell id: String, _ files: [SecretFiles], labels: [String: String]) async throws(NodeError) {
+    try await machine(id).replaceFiles(files)
+    try await translating { try await machine(id).update { $0.labels = labels } }
+  }
+
   func setPaused(cell id: String, _ paused: Bool) async throws(NodeError) {
     try await machine(id).setCellPaused(paused)
   }
@@ -106,6 +111,10 @@ struct MachineCells: MachineHost {
     -> ProcessState
   {
     try await machine(id).stop(process: process, signal: signal, grace: grace)
+  }
+
+  func signal(cell id: String, process: String, _ signal: PosixSignal) async throws(NodeError) {
+    try await machine(id).signal(process: process, signal)
   }
 
   func removeProcess(cell id: String, process: String) async throws(NodeError) {

@@ -258,6 +258,18 @@ int ai_parse_small(const void *message, size_t count, struct ai_small *small) {
         small->rows = load16(value.at);
         small->columns = load16(value.at + 2);
         break;
+      case AI_TAG_PORT:
+        if (value.count != 4) return -1;
+        small->cell_port = load16(value.at);
+        small->port_flags = load16(value.at + 2);
+        break;
+      case AI_TAG_NUMBER:
+        if (value.count != 4) return -1;
+        small->number = load32(value.at);
+        break;
+      case AI_TAG_FD_ROLES:
+        small->roles = value;
+        break;
       default:
         return -1;
     }

@@ -43,6 +43,7 @@ extension Cell {
       if !isTethered {
         try Files.replace(
           context.directories.process(id, configuration.id), with: configuration.json.bytes(.compact))
+        linkLog(of: configuration)
       }
       try await spawn(configuration, standard: standard, isTethered: isTethered)
     } catch {
@@ -237,6 +238,8 @@ extension Cell {
 
   func processExited(_ process: String, _ state: ai_state) {
     guard let known = processes[process], known.state.isRunning, !known.isEnding else { return }
+    // The supervisor has done that.
+    if configuration.replicaOf != nil, !known.isTethered { noteServing(false) }
     processes[process]?.usage = ProcessUsage(
       userMicroseconds: state.user_us, systemMicroseconds: state.system_us,
       peakMemoryBytes: state.peak_kib * 1024)
@@ -322,7 +325,9 @@ extension Cell {
     guard let known = processes.removeValue(forKey: process) else { return }
     if let input = known.input { close(input) }
     for waiter in known.waiters { waiter.resume(returning: known.state) }
-    if !known.isTethered { unlink(context.directories.process(id, process)) }
+    guard !known.isTethered else { return }
+    unlink(context.directories.process(id, process))
+    unlinkLog(of: known.configuration)
   }
 
   /// Waits for the end of a process.

@@ -15,6 +15,7 @@ extension Cell {
       if let error = await untilReady() { throw error }
       do { try group?.allowChildren() } catch { throw NodeError(error, step: "create cell") }
       life = .running
+      serving.isOn = configuration.replicaOf == nil
       if configuration.role == .jail {
         try GuestLink.make(inJailOf: supervisorPid, firstUser: configuration.userMap.first?.outside ?? 0)
       }
@@ -125,6 +126,7 @@ extension Cell {
     if namespaces.contains(.cgroup) { flags |= AI_CELL_CGROUP_NAMESPACE.rawValue }
     if !namespaces.contains(.pid) { flags |= AI_CELL_NO_PID_NAMESPACE.rawValue }
     if configuration.allowsNewPrivileges { flags |= AI_CELL_ALLOWS_NEW_PRIVILEGES.rawValue }
+    if configuration.replicaOf != nil { flags |= AI_CELL_REPLICA.rawValue }
     if !context.isRoot { flags |= AI_CELL_DENY_SETGROUPS.rawValue }
     var message = InitRequest(AI_SETUP, request: 0, capacity: 4096)
     message.field(AI_TAG_FD_ROLES, roles.map { UInt8($0.rawValue) })
@@ -197,6 +199,7 @@ extension Cell {
         await removeGroup(processes[process]?.group)
         discard(process)
       }
+      for process in processes.values { linkLog(of: process.configuration) }
       await takeOverNetwork()
       await publishPortsWhenFree()
     } catch {
@@ -235,6 +238,8 @@ extension Cell {
       throw .supervisor("uses protocol version \(welcome.reply.version ?? 0); supported are 1 to \(AI_VERSION)")
     }
     supervisorVersion = version
+    // Not known: a process may have ended meanwhile.
+    noteServing(version < 4 ? true : nil)
     let commands = processes.filter { $1.isTethered && $1.state.pid != nil }.keys
     let answer = try await request(AI_LIST)
     var seen: Set<String> = []
@@ -307,7 +312,10 @@ extension Cell {
     for process in processes.keys.sorted() where processes[process]?.state.isRunning == true {
       finish(process, .signal(SIGKILL), at: wallTime(), startedAt: 0)
     }
-    for process in processes.values { if let input = process.input { close(input) } }
+    for process in processes.values {
+      if let input = process.input { close(input) }
+      unlinkLog(of: process.configuration)
+    }
     processes = [:]
     await removeGroup(group)
     group = nil

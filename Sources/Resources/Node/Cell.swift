@@ -57,8 +57,10 @@ actor Cell {
   var startOutcome: NodeError??
   var processes: [String: Process] = [:]
   var isPaused = false
-  var proxies: [PortProxy] = []
-  var publishedPorts: [PublishedPort] = []
+  /// The ports that are open, by their declaration.
+  var openPorts: [PublishedPort: OpenPort] = [:]
+  var isOpeningPorts = false
+  var serving = CellStatus.Serving()
   /// Declared ports that another program occupies at present.
   var waitingPorts: [PublishedPort: NodeError] = [:]
   var isTryingPorts = false
@@ -263,7 +265,7 @@ actor Cell {
     let phase: CellStatus.Phase = life == .lost ? .lost : isPaused ? .paused : .running
     return CellStatus(
       configuration: present, phase: phase, supervisorPid: life == .lost ? 0 : supervisorPid,
-      ports: publishedPorts, notice: notice,
+      ports: ports.compactMap { openPorts[$0]?.port }, serving: serving, notice: notice,
       processes: processes.values.filter { !$0.isTethered }.map { status(of: $0) }.sorted {
         $0.configuration.id < $1.configuration.id
       })

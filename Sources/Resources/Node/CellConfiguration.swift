@@ -42,6 +42,8 @@ public struct CellConfiguration: Sendable, Equatable {
   /// nil: the id, truncated to 64 bytes.
   public var hostname: String?
   public var ports: [PublishedPort]
+  /// The name under which it and other cells of its owner share their ports and are found in their network.
+  public var replicaOf: String?
   /// nil: loopback only.
   public var network: CellNetwork?
   /// Id maps of the user namespace. Empty: 0 to 65535 inside map to a range of the owner, which owns nothing on the
@@ -145,12 +147,24 @@ public enum Mount: Sendable, Equatable {
 public struct PublishedPort: Sendable, Equatable, Hashable {
   public typealias Transport = HostPort.Transport
 
+  /// How the program learns who its client is.
+  public enum ClientAddress: String, Sendable {
+    /// It does not: connections come from 127.0.0.1.
+    case hidden
+    /// Connections come from the client's address.
+    case keep
+    case proxyProtocol
+  }
+
   /// Literal IPv4 or IPv6 address of the node.
   public var hostAddress: String
   /// 0: the kernel chooses; `NodeRuntime.ports(cell:)` returns it.
   public var hostPort: UInt16
   public var cellPort: UInt16
   public var transport: Transport
+  /// Clients that keep their connections open can be asked to reconnect.
+  public var isHTTP = false
+  public var clientAddress = ClientAddress.hidden
 
   public init(hostAddress: String = "127.0.0.1", hostPort: UInt16, cellPort: UInt16, transport: Transport = .tcp) {
     self.hostAddress = hostAddress

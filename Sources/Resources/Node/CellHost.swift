@@ -8,6 +8,7 @@ public protocol CellHost: Sendable {
   func updateCell(_ id: String, limits: CgroupLimits, ports: [PublishedPort], labels: [String: String])
     async throws(NodeError) -> CellStatus
   func updateNetwork(cell id: String, _ network: CellNetwork?) async throws(NodeError)
+  func replaceFiles(cell id: String, _ files: [SecretFiles], labels: [String: String]) async throws(NodeError)
   func setPaused(cell id: String, _ paused: Bool) async throws(NodeError)
   func removeCell(_ id: String) async throws(NodeError)
   func list() async -> [CellStatus]
@@ -18,6 +19,7 @@ public protocol CellHost: Sendable {
   func startProcess(cell id: String, _ configuration: ProcessConfiguration) async throws(NodeError) -> ProcessStatus
   func stopProcess(cell id: String, process: String, signal: PosixSignal?, grace: Duration?) async throws(NodeError)
     -> ProcessState
+  func signal(cell id: String, process: String, _ signal: PosixSignal) async throws(NodeError)
   func removeProcess(cell id: String, process: String) async throws(NodeError)
   func exec(cell id: String, _ configuration: ProcessConfiguration) async throws(NodeError) -> Session
   func readLog(cell id: String, process: String, _ query: LogQuery) async throws(NodeError) -> any LogSource

@@ -128,10 +128,12 @@ extension CellConfiguration {
             object([
               ("hostAddress", .string($0.hostAddress)), ("hostPort", .integer(Int64($0.hostPort))),
               ("cellPort", .integer(Int64($0.cellPort))), ("transport", .string($0.transport.rawValue)),
+              ("isHTTP", $0.isHTTP ? true : nil), ("clientAddress", .string($0.clientAddress.rawValue)),
             ])
           })
       ),
-      ("network", network?.json), ("userMap", IDMapping.json(userMap)), ("groupMap", IDMapping.json(groupMap)),
+      ("replicaOf", replicaOf.map { .string($0) }), ("network", network?.json), ("userMap", IDMapping.json(userMap)),
+      ("groupMap", IDMapping.json(groupMap)),
       ("capabilities", bits(capabilities.rawValue)), ("allowsNewPrivileges", .bool(allowsNewPrivileges)),
     ])
   }
@@ -162,10 +164,14 @@ extension CellConfiguration {
         let inside = port["cellPort"]?.integerValue, let hostPort = UInt16(exactly: host),
         let cellPort = UInt16(exactly: inside)
       else { return nil }
-      return PublishedPort(
+      var published = PublishedPort(
         hostAddress: address, hostPort: hostPort, cellPort: cellPort,
         transport: port["transport"]?.stringValue.flatMap(PublishedPort.Transport.init) ?? .tcp)
+      published.isHTTP = port["isHTTP"] == true
+      published.clientAddress = port["clientAddress"]?.stringValue.flatMap(PublishedPort.ClientAddress.init) ?? .hidden
+      return published
     }
+    replicaOf = json["replicaOf"]?.stringValue
     network = CellNetwork(json: json["network"])
     userMap = IDMapping.maps(json["userMap"])
     groupMap = IDMapping.maps(json["groupMap"])

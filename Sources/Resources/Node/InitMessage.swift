@@ -68,6 +68,7 @@ struct InitReply: Sendable {
   var state: ai_state?
   var failure: Failure?
   var version: UInt32?
+  var number: UInt32?
   /// Roles of the passed descriptors, in order.
   var roles: [UInt8] = []
 
@@ -97,6 +98,9 @@ struct InitReply: Sendable {
       case AI_TAG_VERSION.rawValue:
         guard let number: UInt32 = field.number() else { return nil }
         version = number
+      case AI_TAG_NUMBER.rawValue:
+        guard let value: UInt32 = field.number() else { return nil }
+        number = value
       case AI_TAG_FD_ROLES.rawValue:
         roles = Array(value)
       default: return nil

@@ -17,6 +17,7 @@ struct MountStep: Equatable {
     static let owners = Attributes(rawValue: AI_MOUNT_OWNERS)
     static let publicOnly = Attributes(rawValue: AI_MOUNT_PUBLIC)
     static let noLink = Attributes(rawValue: AI_MOUNT_NO_LINK)
+    static let keep = Attributes(rawValue: AI_MOUNT_KEEP)
   }
 
   var operation: ai_mount_op

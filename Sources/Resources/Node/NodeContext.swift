@@ -23,6 +23,8 @@ public struct NodeDirectories: Sendable, Equatable {
   func logs(_ id: String) -> String { cell(id) + "/logs" }
   func processes(_ id: String) -> String { cell(id) + "/processes" }
   func process(_ id: String, _ process: String) -> String { "\(cell(id))/processes/\(process).json" }
+  /// Links to the logs of declared processes, under their names.
+  var namedLogs: String { state + "/logs" }
   var runCells: String { run + "/cells" }
   func runCell(_ id: String) -> String { "\(run)/cells/\(id)" }
 }
@@ -43,6 +45,7 @@ final class NodeContext: Sendable {
   let events = EventHub()
   let machineEvents = EventHub()
   let machines = Mutex<(any MachineHost)?>(nil)
+  let sharedPorts = SharedPorts()
   let processEvents = ProcessEvents()
   /// Held while this runtime uses the directories.
   let lock: FileDescriptor

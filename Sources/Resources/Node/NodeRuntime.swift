@@ -45,7 +45,8 @@ public actor NodeRuntime {
   public nonisolated let adoption: Adoption
   private let context: NodeContext
   private let group: EventLoopGroup
-  private let portLoop: EventLoop
+  /// For connections into cells.
+  public nonisolated let portLoop: EventLoop
   private let logLoop: EventLoop
   private var cells: [String: Cell]
   private var next = 0
@@ -96,6 +97,7 @@ public actor NodeRuntime {
     let directories = options.directories
     do {
       try Files.makeDirectories(directories.cells)
+      try Files.makeDirectories(directories.namedLogs)
       try Files.makeDirectories(directories.runCells, mode: 0o711)
       let lock = try lock(directories.run)
       var groups: CgroupDriver?
@@ -127,6 +129,11 @@ public actor NodeRuntime {
     let directories = context.directories
     let stored = (try? Files.names(in: directories.cells)) ?? []
     context.networks.find()
+    // Adopted cells make their links again.
+    for name in (try? Files.names(in: directories.namedLogs)) ?? []
+    where access("\(directories.namedLogs)/\(name)", F_OK) != 0 {
+      unlink("\(directories.namedLogs)/\(name)")
+    }
     for id in stored.sorted() {
       let bytes: [UInt8]?
       do throws(SystemError) { bytes = try Files.read(directories.configuration(id)) } catch {
@@ -287,6 +294,21 @@ public actor NodeRuntime {
       }
     }
     return await cell.status()
+  }
+
+  /// Opens or closes the ports of a cell for new clients, who wait meanwhile or go to another replica.
+  ///
+  /// - Returns: the number of its open connections.
+  @discardableResult
+  public func setServing(cell id: String, _ isOn: Bool) async throws(NodeError) -> Int {
+    try await cell(id).setServing(isOn)
+  }
+
+  /// Replaces the files that a cell was created with, and its labels.
+  public func replaceFiles(cell id: String, _ files: [SecretFiles], labels: [String: String]) async throws(NodeError) {
+    let cell = try cell(id)
+    try await cell.replaceFiles(files)
+    try await cell.update(limits: cell.limits, ports: cell.ports, labels: labels)
   }
 
   /// Replaces the network of a running cell.

@@ -2,33 +2,16 @@ import CLinux
 import Glibc
 import Net
 
-/// A port of the node that is forwarded into a cell. The supervisor opens the upstream sockets inside the cell's
-/// network namespace, so the cell needs no interface besides its loopback.
-struct PortProxy: Sendable {
-  /// As declared.
-  let declared: PublishedPort
-  /// With the port that the kernel chose if 0 was declared.
-  let port: PublishedPort
-  private let listener: any PortListener
-
-  /// Listens on the node. Throws when the address is in use.
-  init(_ declared: PublishedPort, cell: Cell, loop: EventLoop) throws(NodeError) {
-    self.declared = declared
-    let type = declared.transport == .udp ? SOCK_DGRAM : SOCK_STREAM
-    let (socket, actual) = try BoundSocket.open(type, declared.hostAddress, declared.hostPort)
-    var port = declared
-    port.hostPort = actual
-    self.port = port
-    listener =
-      declared.transport == .udp
-      ? DatagramProxy(socket, cell: cell, cellPort: port.cellPort, loop: loop)
+extension Cell {
+  /// Forwards a port in the daemon, for a cell whose supervisor is of an earlier version and cannot do that itself. The
+  /// supervisor opens the upstream sockets inside the cell's network namespace.
+  nonisolated func proxy(_ socket: Int32, _ port: PublishedPort) -> any PortListener {
+    port.transport == .udp
+      ? DatagramProxy(socket, cell: self, cellPort: port.cellPort, loop: portLoop)
       : ConnectionProxy(
-        socket, loop: loop, open: { [weak cell] in try await cell?.openSocket(SOCK_STREAM) },
-        connect: { BoundSocket.connectLoopback($0, declared.cellPort) })
+        socket, loop: portLoop, open: { [weak self] in try await self?.openSocket(SOCK_STREAM) },
+        connect: { BoundSocket.connectLoopback($0, port.cellPort) })
   }
-
-  /// Stops listening, on the loop for ports, and closes the connections.
-  func close() { listener.close() }
 }
 
 protocol PortListener: Sendable {

@@ -84,12 +84,23 @@ public struct ProcessUsage: Sendable, Equatable {
 public struct CellStatus: Sendable, Equatable {
   public enum Phase: String, Sendable { case running, paused, lost }
 
+  /// Whether its ports take new clients.
+  public struct Serving: Sendable, Equatable {
+    /// nil: not known, as after a restart of the daemon.
+    public var isOn: Bool?
+    /// Rises with each change, so that reports can be ordered.
+    public var changeCount = 0
+
+    public init(isOn: Bool? = nil) { self.isOn = isOn }
+  }
+
   public var configuration: CellConfiguration
   public var phase: Phase
   /// Pid of the supervisor on the node; 0 when lost.
   public var supervisorPid: Int32
   /// The ports that are actually open.
   public var ports: [PublishedPort]
+  public var serving: Serving
   /// What is wrong at present although the cell runs, such as a port in use by another program; a message for users.
   public var notice: String?
   /// Ordered by id.
@@ -103,7 +114,7 @@ public enum NodeEvent: Sendable, Equatable {
   /// The supervisor ended without a request to do so; its processes are gone.
   case cellLost(String)
   case cellPaused(String, Bool)
-  /// Its `notice` changed.
+  /// Its `notice` or `serving` changed.
   case cellChanged(String)
   case process(cell: String, process: String, ProcessState)
   case processRemoved(cell: String, process: String)

@@ -1,4 +1,6 @@
 import CLinux
+import Glibc
+import System
 
 /// Files that exist only in the memory of a cell.
 public struct SecretFiles: Sendable {
@@ -17,10 +19,38 @@ public struct SecretFiles: Sendable {
   /// A file system in memory with the files, which is then made read-only.
   var steps: [MountStep] {
     let memory = MountStep(
-      AI_MOUNT_FILE_SYSTEM, [.noSetUser, .noDevices, .noExecute, .create], source: "tmpfs", target: target,
+      AI_MOUNT_FILE_SYSTEM, [.noSetUser, .noDevices, .noExecute, .create, .keep], source: "tmpfs", target: target,
       options: "mode=755")
     return [memory]
       + files.map { MountStep(AI_MOUNT_SECRET, .create, target: "\(target)/\($0)", options: "\($1.count)") }
       + [MountStep(AI_MOUNT_READ_ONLY, target: target)]
+  }
+}
+
+extension Cell {
+  /// Replaces the files that the cell was created with, each at once.
+  func replaceFiles(_ all: [SecretFiles]) async throws(NodeError) {
+    guard supervisorVersion >= 4 else {
+      throw .unavailable(feature: "changing mounted files", reason: "an earlier version has created the cell")
+    }
+    for (index, mount) in all.enumerated() {
+      let answer = try await request(AI_FILES) { $0.field(AI_TAG_NUMBER, numbers: UInt32(index)) }
+      defer { answer.closeDescriptors() }
+      guard let directory = answer.descriptor(AI_FD_FILES) else { throw .supervisor("did not return a directory") }
+      // Nothing in the cell can write to this directory: it is covered by a read-only mount.
+      let path = "/proc/self/fd/\(directory)"
+      var owner = stat()
+      fstat(directory, &owner)
+      do throws(SystemError) {
+        for (name, bytes) in mount.files where (try? Files.read("\(path)/\(name)")) != bytes {
+          // No value has a name that begins with two dots.
+          try Files.replace(path + "/..new", with: bytes, mode: 0o644)
+          guard chown(path + "/..new", owner.st_uid, owner.st_gid) == 0,
+            rename(path + "/..new", "\(path)/\(name)") == 0
+          else { throw SystemError("replace", "\(mount.target)/\(name)", errno: errno) }
+        }
+        for name in Set(try Files.names(in: path)).subtracting(mount.files.map(\.key)) { unlink("\(path)/\(name)") }
+      } catch { throw NodeError(error, step: "replace files") }
+    }
   }
 }

@@ -21,9 +21,11 @@ public struct CellPortRecord: Sendable {
     createdAt = claims.isEmpty ? resource.metadata.createdAt : nil
   }
 
-  public mutating func declare(_ ports: [HostPort], at now: Timestamp) {
+  public mutating func declare(_ ports: [HostPort], group: ResourceKey? = nil, at now: Timestamp) {
     claims = ports.map { port in
-      claims.first { $0.port == port } ?? PortClaim(port: port, declaredAt: createdAt ?? now)
+      var claim = claims.first { $0.port == port } ?? PortClaim(port: port, declaredAt: createdAt ?? now)
+      claim.group = group
+      return claim
     }
     createdAt = nil
   }

@@ -31,6 +31,8 @@ extension PublishedPort {
       hostAddress: spec["hostAddress"]?.stringValue ?? "127.0.0.1",
       hostPort: UInt16(clamping: spec["hostPort"]?.integerValue ?? 0),
       cellPort: UInt16(clamping: spec["port"]?.integerValue ?? 0), transport: spec["protocol"] == "udp" ? .udp : .tcp)
+    isHTTP = spec["protocol"] == "http"
+    clientAddress = spec["clientAddress"]?.stringValue.flatMap(ClientAddress.init) ?? .hidden
   }
 
   /// Refuses ports that overlap.

@@ -2,12 +2,18 @@ import Client
 import HTTPClient
 import JSON
 import Model
+import Synchronization
 
 /// `aether logs -f`: follows a log across lost connections and restarts of the daemon.
 struct FollowedLog {
+  /// Several logs may be printed at once, in whole lines.
+  private static let output = Mutex(())
+
   let client: APIClient
   /// Including its query.
   let path: String
+  /// False: it ends with what the log has now.
+  let follows: Bool
   var position: LogPosition
   /// `nil`: lines are printed unchanged.
   var filter: PlainStream?
@@ -23,7 +29,7 @@ struct FollowedLog {
     while true {
       do {
         let response = try await client.open(
-          "GET", ([path, "follow=true", "timestamps=true"] + query).joined(separator: "&"),
+          "GET", ([path, "follow=\(follows)", "timestamps=true"] + query).joined(separator: "&"),
           headers: ["accept": position.isJSON ? "application/x-ndjson" : "text/plain"])
         if hasConnected { Output.error("reconnected") }
         hasConnected = true
@@ -32,7 +38,7 @@ struct FollowedLog {
           try write(position.take(chunk))
         }
         return try write(position.rest() + (filter?.end() ?? []))
-      } catch let error as HTTPClientError {
+      } catch let error as HTTPClientError where follows {
         Output.error("connection lost: \(error.message); retrying")
       } catch let error as APIError where hasConnected {
         switch error.code {
@@ -50,7 +56,8 @@ struct FollowedLog {
   }
 
   private mutating func write(_ lines: [UInt8]) throws(OutputFailure) {
-    try Output.write(filter?.plain(lines) ?? lines)
+    let bytes = filter?.plain(lines) ?? lines
+    try Self.output.withLock { _ throws(OutputFailure) in try Output.write(bytes) }
   }
 }
 
@@ -62,6 +69,8 @@ struct LogPosition {
   let isJSON: Bool
   /// Whether the timestamps are printed as well.
   let hasTimes: Bool
+  /// The process that each line names.
+  var source: String?
   /// The beginning of a line that is still incomplete.
   private var beginning: [UInt8] = []
   private var time: [UInt8] = []
@@ -118,6 +127,9 @@ struct LogPosition {
       return
     }
     count += 1
-    output += text
+    guard let source else { return output += text }
+    output += isJSON ? Array("{\"process\":".utf8) + JSON.string(source).bytes() + [0x2C] : Array("\(source) | ".utf8)
+    output += text.dropFirst(isJSON ? 1 : 0)
+    if text.last != 0x0A { output.append(0x0A) }
   }
 }

@@ -15,12 +15,9 @@ public enum LogOutput {
     .value("output", "o", "FORMAT", "Output format", default: "text", choices: ["text", "json"]),
   ]
 
-  /// - Parameter route: its path, up to where a parameter can follow.
-  public static func run(_ arguments: ParsedArguments, route: (APIClient) async throws -> String) async throws -> Int32
-  {
-    let isJSON = arguments.value("output") == "json"
-    let hasTimes = arguments.flag("timestamps")
-    let stream = "stream=\(arguments.value("stream") ?? "all")"
+  /// The parameters that say where the log begins.
+  @discardableResult
+  public static func check(_ arguments: ParsedArguments) throws -> [String] {
     var query: [String] = []
     if let tail = arguments.value("tail") { query.append("tail=" + APIClient.segment(tail)) }
     if let since = arguments.value("since") {
@@ -29,11 +26,26 @@ public enum LogOutput {
       }
       query.append("since=" + APIClient.segment(moment.description))
     }
+    return query
+  }
+
+  /// - Parameters:
+  ///   - source: what each line names, where it is one log among several.
+  ///   - isWhole: from its beginning, whatever the options say.
+  ///   - route: its path, up to where a parameter can follow.
+  public static func run(
+    _ arguments: ParsedArguments, of source: String? = nil, isWhole: Bool = false,
+    route: (APIClient) async throws -> String
+  ) async throws -> Int32 {
+    let isJSON = arguments.value("output") == "json"
+    let hasTimes = arguments.flag("timestamps")
+    let stream = "stream=\(arguments.value("stream") ?? "all")"
+    var query = isWhole ? [] : try check(arguments)
     let client = try APIClient(arguments)
     let path = try await route(client) + stream
     // Programs colour their lines. Colours are the only escape sequences that reach a terminal.
     let filter = isatty(STDOUT_FILENO) == 1 ? PlainStream(keepsColours: true) : nil
-    guard arguments.flag("follow") else {
+    guard arguments.flag("follow") || source != nil else {
       if hasTimes { query.append("timestamps=true") }
       let response = try await client.open(
         "GET", ([path] + query).joined(separator: "&"),
@@ -41,10 +53,11 @@ public enum LogOutput {
       try await Output.write(response.body, filter)
       return 0
     }
+    var position = LogPosition(isJSON: isJSON, hasTimes: hasTimes)
+    position.source = source
     var log = FollowedLog(
-      client: client, path: path, position: LogPosition(isJSON: isJSON, hasTimes: hasTimes), filter: filter)
+      client: client, path: path, follows: arguments.flag("follow"), position: position, filter: filter)
     try await log.run(from: query)
     return 0
   }
-
 }

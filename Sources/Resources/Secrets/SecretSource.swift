@@ -12,6 +12,9 @@ public protocol SecretSource: Sendable {
   /// - Throws: `notFound`, or `failedPrecondition` when a value cannot be opened.
   func secret(_ name: String, owner: String) async throws(APIError) -> [String: Secret]
 
+  /// The same for a `Config`.
+  func config(_ name: String, owner: String) async throws(APIError) -> [String: Secret]
+
   /// The credentials that the owner declared for a container registry, from the first secret by name with that
   /// `spec.registry`; `nil` if there is none.
   ///

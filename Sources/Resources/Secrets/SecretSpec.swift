@@ -119,9 +119,7 @@ public enum SecretSpec {
       size += value.count
       maps[map, default: [:]].appendUnique(name, .string(try keys.seal(value, in: field)))
     }
-    guard size <= bytesMax else {
-      throw .invalid("spec", "has values of \(size) bytes", accepted: "up to \(bytesMax) bytes")
-    }
+    try check(size: size)
     var sealed = spec.objectValue ?? [:]
     for (map, values) in maps { sealed[map.rawValue] = .object(values) }
     return .object(sealed)
@@ -137,6 +135,22 @@ public enum SecretSpec {
     var opened: [String: Secret] = [:]
     for (map, name, text) in values(of: spec) { opened[name] = try keys.open(text, in: field(map, name, resource)) }
     return opened
+  }
+
+  /// The values of a `Config`, which has the form of a secret and is not sealed.
+  ///
+  /// - Parameter spec: a valid one.
+  public static func plain(_ spec: JSON, of resource: ResourceKey) throws(APIError) -> [String: Secret] {
+    var all: [String: Secret] = [:]
+    for (map, name, text) in values(of: spec) { all[name] = try plain(text, map, field(map, name, resource)) }
+    try check(size: all.values.reduce(0) { $0 + $1.count })
+    return all
+  }
+
+  private static func check(size: Int) throws(APIError) {
+    guard size <= bytesMax else {
+      throw .invalid("spec", "has values of \(size) bytes", accepted: "up to \(bytesMax) bytes")
+    }
   }
 
   private static func values(of spec: JSON) -> [(map: Values, name: String, text: String)] {

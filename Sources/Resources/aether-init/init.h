@@ -1,11 +1,13 @@
 // Shared by the parts of `aether-init`, the supervisor of one cell. It is single threaded and allocates only its
-// process table.
+// tables of processes, ports and connections.
 #ifndef AETHER_INIT_H
 #define AETHER_INIT_H
 
 #ifndef _GNU_SOURCE
 #define _GNU_SOURCE
 #endif
+#include <netinet/in.h>
+#include <sys/socket.h>
 #include <sys/types.h>
 
 #include "aether_init_protocol.h"
@@ -57,7 +59,26 @@ struct cell {
   struct ai_bytes filter;
   struct process **processes;  // slots never move: epoll events carry their index
   uint32_t process_count;
+  int is_serving;              // its ports take new clients
+  uint32_t connection_count;
+  int kept[AI_KEPT_MAX];       // mounts with AI_MOUNT_KEEP
+  uint32_t kept_count;
 };
+
+struct port {
+  char id[AI_ID_MAX + 1];
+  int fd, is_wanted;
+  uint16_t cell_port, flags;
+};
+
+union address {
+  struct sockaddr any;
+  struct sockaddr_in four;
+  struct sockaddr_in6 six;
+};
+
+// The low byte of an epoll event's data: what the slot above it is one of.
+enum { WATCH_OWN, WATCH_OUTPUT, WATCH_ERRORS, WATCH_PORT, WATCH_CLIENT, WATCH_SERVER, WATCH_FLOW };
 
 extern struct cell cell;
 extern uint8_t message[AI_MESSAGE_MAX];  // the current request
@@ -68,6 +89,7 @@ int receive(int fd);
 void close_fds(void);
 int take_fd(struct ai_bytes roles, uint8_t role);  // takes ownership of the descriptor with that role; -1: none
 void reply(uint32_t kind, uint32_t request);
+void reply_number(uint32_t request, uint32_t number);
 void reply_fd(uint32_t kind, uint32_t request, uint8_t role, int fd);
 void reply_state(uint32_t kind, uint32_t request, const struct process *process, int pidfd, int input);
 void reply_failure(uint32_t request, const struct failure *failure);
@@ -100,6 +122,27 @@ struct process *find(const char *id);
 void forget(struct process *process);
 void reap(void);
 void kill_all(const struct process *process);  // including its descendants
+
+// ports.c
+int watch_events(int operation, int fd, uint32_t events, uint32_t slot, uint32_t which);
+struct port *publish(const struct ai_small *request, struct failure *failure);
+void keep_wanted_ports(void);
+void set_serving(int is_serving);
+void listen_on_all(void);
+void handle_port(uint32_t slot);
+void unmap_address(union address *address);  // an IPv4-mapped IPv6 address becomes IPv4
+int connect_upstream(const struct port *port, const union address *client);
+
+// connections.c
+int has_room_for_connection(void);
+int accept_connection(const struct port *port);  // 0: no client was waiting
+void handle_connection(uint32_t slot, int is_server, uint32_t events);
+void end_connections(const struct port *port);
+
+// flows.c
+int receive_datagram(const struct port *port);  // 0: none was waiting
+void handle_flow(uint32_t slot);
+void end_flows(const struct port *port);
 
 // log.c
 int log_output(struct process *process, int is_errors);  // 0: read something, 1: would block, -1: end, and closed

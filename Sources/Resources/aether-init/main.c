@@ -1,5 +1,6 @@
 // aether-init: the supervisor of one cell. It sets the cell up from one message, then starts, watches, logs and reaps
-// its processes. It outlives the daemon, so processes, logs and exit codes survive a restart or upgrade of the daemon.
+// its processes, and forwards its ports. It outlives the daemon, so processes, logs, exit codes and connections survive a
+// restart or upgrade of the daemon.
 //
 // Usage: aether-init, with the decimal number of the inherited control socket as argument 0.
 #include "init.h"
@@ -23,10 +24,7 @@ struct cell cell = {.connection = -1, .listener = -1, .logs = -1, .null_input = 
 
 enum { KEY_CONNECTION = ~0u, KEY_LISTENER = ~0u - 1, KEY_SIGNALS = ~0u - 2 };
 
-static int watch(int fd, uint32_t key) {
-  struct epoll_event event = {.events = EPOLLIN, .data.u64 = (uint64_t)key << 8};
-  return epoll_ctl(cell.epoll, EPOLL_CTL_ADD, fd, &event);
-}
+static int watch(int fd, uint32_t key) { return watch_events(EPOLL_CTL_ADD, fd, EPOLLIN, key, WATCH_OWN); }
 
 static void disconnect(void) {
   if (cell.connection >= 0) close(cell.connection);
@@ -137,6 +135,8 @@ static void handle_message(void) {
   switch (header.kind) {
     case AI_HELLO:
       cell.version = small.version < AI_VERSION ? small.version : AI_VERSION;
+      // A daemon of an earlier version opens the ports itself.
+      for (int i = 0; i < 2 && cell.version < 4; i++) keep_wanted_ports();
       reply(AI_WELCOME, header.request);
       return;
     case AI_LIST:
@@ -152,6 +152,29 @@ static void handle_message(void) {
       if (fd >= 0) close(fd);
       return;
     }
+    case AI_PUBLISH: {
+      struct failure failure = {AI_STEP_PROTOCOL, EBADMSG, "publish"};
+      struct port *port = small.id ? publish(&small, &failure) : NULL;
+      if (port)
+        reply_fd(AI_DONE, header.request, AI_FD_LISTENER, port->fd);
+      else
+        reply_failure(header.request, &failure);
+      return;
+    }
+    case AI_KEEP_PORTS:
+      keep_wanted_ports();
+      reply(AI_DONE, header.request);
+      return;
+    case AI_SERVE:
+      set_serving(small.number != 0);
+      reply_number(header.request, cell.connection_count);
+      return;
+    case AI_FILES:
+      if (small.number < cell.kept_count)
+        reply_fd(AI_DONE, header.request, AI_FD_FILES, cell.kept[small.number]);
+      else
+        refuse(header.request, AI_STEP_MOUNT, ENOENT, "files");
+      return;
     case AI_SIGNAL:
     case AI_SIGNAL_GROUP:
     case AI_FORGET:
@@ -182,7 +205,7 @@ static void accept_daemon(void) {
 static void handle_output(uint32_t slot, uint32_t which) {
   if (slot >= cell.process_count) return;
   struct process *process = cell.processes[slot];
-  if (process->used) log_output(process, which == 2);
+  if (process->used) log_output(process, which == WATCH_ERRORS);
 }
 
 static int has_running(void) {
@@ -194,12 +217,18 @@ static int has_running(void) {
 static void serve(void) {
   // The machine is shutting down, or the service that contains this cgroup stops: exit after the last process.
   int ending = 0;
-  struct epoll_event events[16];
+  struct epoll_event events[64];
   for (;;) {
-    int count = epoll_wait(cell.epoll, events, 16, -1);
+    int count = epoll_wait(cell.epoll, events, 64, -1);
     for (int i = 0; i < count; i++) {
       uint32_t key = (uint32_t)(events[i].data.u64 >> 8), which = (uint32_t)events[i].data.u64 & 255;
-      if (which) {
+      if (which == WATCH_CLIENT || which == WATCH_SERVER) {
+        handle_connection(key, which == WATCH_SERVER, events[i].events);
+      } else if (which == WATCH_PORT) {
+        handle_port(key);
+      } else if (which == WATCH_FLOW) {
+        handle_flow(key);
+      } else if (which != WATCH_OWN) {
         handle_output(key, which);
       } else if (key == KEY_SIGNALS) {
         struct signalfd_siginfo signal;
@@ -275,6 +304,7 @@ static int start(struct failure *failure) {
   }
   occupy_standard_fds();
   cell.flags = setup.flags;
+  cell.is_serving = !(setup.flags & AI_CELL_REPLICA);
   cell.capabilities = setup.capabilities;
   cell.owner = geteuid();
   cell.listener = take_fd(setup.roles, AI_FD_LISTENER);

@@ -25,7 +25,7 @@ int mount(const char *, const char *, const char *, unsigned long, const void *)
 int umount2(const char *, int);
 #define DETACH 2
 
-#define AI_MOUNT_KERNEL_ATTRIBUTES 0x07ffffffu  // MOUNT_ATTR_* without the flags of the protocol
+#define AI_MOUNT_KERNEL_ATTRIBUTES 0x03ffffffu  // MOUNT_ATTR_* without the flags of the protocol
 #define SOURCE_IS_MISSING (-3)
 #define OWNERS_ARE_LOST (-2)                    // the file system does not support idmapped mounts
 
@@ -311,6 +311,8 @@ static int do_mount(int root, const struct ai_mount *mount, int secrets) {
     case AI_MOUNT_FILE_SYSTEM:
       tree = new_mount(mount->source, mount->options, attributes);
       attributes = 0;
+      if (tree >= 0 && mount->attributes & AI_MOUNT_KEEP && cell.kept_count < AI_KEPT_MAX)
+        cell.kept[cell.kept_count++] = fcntl(tree, F_DUPFD_CLOEXEC, 3);
       break;
     default:
       errno = EINVAL;

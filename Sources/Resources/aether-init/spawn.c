@@ -430,9 +430,8 @@ static void run_child(struct ai_spawn *request, struct child *child, struct fail
 }
 
 static int watch(int fd, uint32_t slot, uint32_t which) {
-  struct epoll_event event = {.events = EPOLLIN, .data.u64 = (uint64_t)slot << 8 | which};
   fcntl(fd, F_SETFL, O_NONBLOCK);
-  return epoll_ctl(cell.epoll, EPOLL_CTL_ADD, fd, &event);
+  return watch_events(EPOLL_CTL_ADD, fd, EPOLLIN, slot, which);
 }
 
 static int open_terminal(const struct ai_spawn *request, struct process *process, struct child *child) {
@@ -583,8 +582,8 @@ struct process *spawn(struct ai_spawn *request, int *pidfd, struct failure *fail
     forget(process);
     return NULL;
   }
-  if (process->output >= 0) watch(process->output, slot, 1);
-  if (process->errors >= 0) watch(process->errors, slot, 2);
+  if (process->output >= 0) watch(process->output, slot, WATCH_OUTPUT);
+  if (process->errors >= 0) watch(process->errors, slot, WATCH_ERRORS);
   return process;
 }
 
@@ -610,6 +609,8 @@ static void record_exit(struct process *process, int status, const struct rusage
   close_if_open(&process->oom);
   close_if_open(&process->kill);
   if (!process->has_terminal) close_if_open(&process->input);
+  // The daemon may be away, and other replicas can answer.
+  if (cell.flags & AI_CELL_REPLICA && !(state->flags & AI_SPAWN_TETHERED)) set_serving(0);
   reply_state(AI_EXITED, 0, process, -1, -1);
   if (state->flags & AI_SPAWN_TETHERED) forget(process);
 }

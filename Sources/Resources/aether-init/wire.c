@@ -119,6 +119,13 @@ void reply(uint32_t kind, uint32_t request) {
   finish(&writer, NULL, NULL, 0);
 }
 
+void reply_number(uint32_t request, uint32_t number) {
+  struct writer writer;
+  begin(&writer, AI_DONE, request);
+  put(&writer, AI_TAG_NUMBER, &number, sizeof number);
+  finish(&writer, NULL, NULL, 0);
+}
+
 void reply_fd(uint32_t kind, uint32_t request, uint8_t role, int fd) {
   struct writer writer;
   begin(&writer, kind, request);

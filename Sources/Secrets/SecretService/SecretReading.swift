@@ -12,6 +12,13 @@ extension SecretService: SecretSource {
     return try values(of: resource)
   }
 
+  public func config(_ name: String, owner: String) async throws(APIError) -> [String: Secret] {
+    let key = ResourceKey(owner: owner, kind: ConfigKind.name, name: name)
+    let resource: Resource
+    do { resource = try await store.get(key) } catch { throw error.apiError }
+    return try SecretSpec.plain(resource.spec, of: key)
+  }
+
   public func credentials(
     registry: String, owner: String
   ) async throws(APIError) -> (username: String, password: Secret)? {

@@ -7,9 +7,9 @@ import Model
 import Secrets
 import Store
 
-/// Secrets: sealed before they are stored, opened for other systems (``SecretSource``).
+/// Secrets, sealed before they are stored, and configurations. Other systems read both through ``SecretSource``.
 public struct SecretService: Service {
-  public static let kinds = [ControlledKind.stored(SecretKind.definition)]
+  public static let kinds = [SecretKind.definition, ConfigKind.definition].map(ControlledKind.stored)
   public static var contract: [UInt8] { PackageResources.secrets_yaml }
 
   let keys: SecretKeys
@@ -28,6 +28,7 @@ public struct SecretService: Service {
   }
 
   public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource {
+    guard resource.kind == SecretKind.name else { return resource }
     var resource = resource
     resource.spec = try SecretSpec.sealed(resource.spec, of: resource.key, by: keys)
     return resource

@@ -20,6 +20,9 @@ public struct ControlCore: Sendable {
     case resourcesListed([Resource])
     case observed(any WorkloadObservation)
     case vanished(WorkloadID)
+    /// The values of a resource that workloads may refer to; `nil`: it is gone.
+    case values(ResourceKey, ValueDigests?)
+    case restartRequested(WorkloadID)
     /// Reports of the node may have been missed.
     case nodeStale
     /// The answer to ``Effect/listNode(_:)``.
@@ -64,6 +67,9 @@ public struct ControlCore: Sendable {
   var uids: [ResourceKey: WorkloadID] = [:]
   var children: [ResourceKey: Set<WorkloadID>] = [:]
   private var ports = PortClaims()
+  private var values: [ResourceKey: ValueDigests] = [:]
+  /// Workloads by the resources that they refer to.
+  private var referrers: [ResourceKey: Set<WorkloadID>] = [:]
   private var queue = DirtyQueue()
   private var areResourcesKnown = false
   private var isNodeKnown = false
@@ -103,6 +109,15 @@ public struct ControlCore: Sendable {
       if !isNodeKnown, listing.number == 0 { requestListing(&effects) }
     case .observed(let observation): takeObservation(observation.workload, observation)
     case .vanished(let uid): takeVanishing(uid, &effects)
+    case .values(let key, let digests):
+      values[key] = digests
+      for uid in (referrers[key] ?? []).sorted() {
+        entries[uid]?.clearFailure()
+        queue.push(uid)
+      }
+    case .restartRequested(let uid):
+      entries[uid]?.core?.restart()
+      queue.push(uid)
     case .nodeStale: requestListing(&effects)
     case .nodeListed(let number, let result): takeListing(number, result, now, &effects)
     case .commandFinished(let uid, let result): takeResult(uid, result, now, &effects)
@@ -143,6 +158,7 @@ public struct ControlCore: Sendable {
     let isChanged = entry.resource?.metadata.generation != resource.metadata.generation
     defer {
       if isChanged, let claims = entries[uid]?.core?.portClaims(at: now) { claimPorts(claims, uid) }
+      if isChanged { refer(to: entries[uid]?.core?.references ?? [], uid) }
     }
     if entry.core == nil {
       entry.core = kind.makeCore(resource)
@@ -173,8 +189,18 @@ public struct ControlCore: Sendable {
     }
     for child in (children[key] ?? []).sorted() { queue.push(child) }
     claimPorts([], uid)
+    refer(to: [], uid)
     entries[uid]?.forgetResource()
     queue.push(uid)
+  }
+
+  private mutating func refer(to keys: [ResourceKey], _ uid: WorkloadID) {
+    for key in entries[uid]?.references ?? [] {
+      referrers[key]?.remove(uid)
+      if referrers[key]?.isEmpty == true { referrers[key] = nil }
+    }
+    for key in keys { referrers[key, default: []].insert(uid) }
+    entries[uid]?.references = keys
   }
 
   private mutating func claimPorts(_ claims: [PortClaim], _ uid: WorkloadID) {
@@ -297,7 +323,7 @@ public struct ControlCore: Sendable {
       children: (children[resource.key] ?? []).compactMap { entries[$0]?.summary },
       portHolder: ports.holder(before: uid).map { holder in
         PortHolder(port: holder.port, key: entries[holder.workload]?.resource?.key)
-      })
+      }, values: entry.references.reduce(into: [:]) { $0[$1] = values[$1] })
     let plan = core.plan(view)
     entry.core = core
     entry.summary = core.summary

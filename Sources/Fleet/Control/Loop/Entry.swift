@@ -10,6 +10,7 @@ struct Entry: Sendable {
   var resource: Resource?
   var core: (any WorkloadCore)?
   var parentKey: ResourceKey?
+  var references: [ResourceKey] = []
   /// ``ControlledKind/counters`` of its kind.
   var counters: Set<String> = []
   /// As of the last plan.

@@ -5,6 +5,8 @@ import Net
 public struct PortClaim: Sendable, Equatable {
   public var port: HostPort
   public var declaredAt: Timestamp
+  /// Workloads of one group share the port, since the first of them declared it.
+  public var group: ResourceKey?
 
   public init(port: HostPort, declaredAt: Timestamp) {
     self.port = port
@@ -53,10 +55,17 @@ struct PortClaims: Sendable {
   /// The first port of a workload that another one declared earlier.
   func holder(before workload: WorkloadID) -> (workload: WorkloadID, port: HostPort)? {
     for mine in claims[workload] ?? [] {
-      for other in (workloads[Number(mine.port)] ?? []).sorted() where other != workload {
-        for theirs in claims[other] ?? [] where theirs.port.overlaps(mine.port) {
-          if (theirs.declaredAt, other) < (mine.declaredAt, workload) { return (other, mine.port) }
-        }
+      let all = (workloads[Number(mine.port)] ?? []).sorted().flatMap { other in
+        (claims[other] ?? []).filter { $0.port.overlaps(mine.port) }.map { (workload: other, claim: $0) }
+      }
+      func isOurs(_ other: (workload: WorkloadID, claim: PortClaim)) -> Bool {
+        other.workload == workload || (mine.group != nil && other.claim.group == mine.group)
+      }
+      let first = all.filter { isOurs($0) && $0.claim.port == mine.port }.map { ($0.claim.declaredAt, $0.workload) }
+        .min(by: <)
+      guard let first else { continue }
+      if let earlier = all.first(where: { !isOurs($0) && ($0.claim.declaredAt, $0.workload) < first }) {
+        return (earlier.workload, mine.port)
       }
     }
     return nil

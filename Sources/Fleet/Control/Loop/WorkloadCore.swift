@@ -20,12 +20,21 @@ public protocol WorkloadCore: Sendable {
   var summary: WorkloadSummary { get }
   /// Ports of the node that it declares for exclusive use, each with the time of its declaration.
   mutating func portClaims(at now: Timestamp) -> [PortClaim]
+  /// The resources whose values it uses, such as secrets. It plans again when those change.
+  var references: [ResourceKey] { get }
+  /// A user asks for a restart. Not stored: the user sees whether it happens.
+  mutating func restart()
 }
 
 extension WorkloadCore {
   public mutating func runFailed(_ failure: NodeFailure, at now: Timestamp) -> Bool { false }
   public mutating func portClaims(at now: Timestamp) -> [PortClaim] { [] }
+  public var references: [ResourceKey] { [] }
+  public mutating func restart() {}
 }
+
+/// A digest of each value of a resource, by name.
+public typealias ValueDigests = [String: String]
 
 /// Everything that a plan may depend on.
 public struct WorkloadView {
@@ -42,6 +51,8 @@ public struct WorkloadView {
   public var children: [WorkloadSummary]
   /// The workload that declared one of its ports earlier.
   public var portHolder: PortHolder?
+  /// Of those of its references that exist, as far as is known.
+  public var values: [ResourceKey: ValueDigests]
 }
 
 public struct CommandFailure: Sendable, Equatable {
@@ -100,6 +111,10 @@ public struct WorkloadSummary: Sendable, Equatable {
   public var memoryLimit: Int64?
   /// Why it cannot host anything at present; empty if nothing is wrong.
   public var problem: String
+  /// Whether it can answer clients; `nil`: it does not say.
+  public var isReady: Bool?
+  /// Changes with the files that it gives to its children.
+  public var filesVersion = ""
 
   public init(
     workload: WorkloadID, isDeleting: Bool, hosting: Hosting = .notYet, isHost: Bool = false, isRunning: Bool,

@@ -22,7 +22,7 @@ enum BoundSocket {
       _ = clinux_tell_destinations(raw, family)
     }
     let bound = family == AF_INET6 ? bindSix(raw, address, port) : bindFour(raw, address, port)
-    guard bound == 0, type != SOCK_STREAM || listen(raw, 512) == 0 else {
+    guard bound == 0, type != SOCK_STREAM || listen(raw, 4096) == 0 else {
       let error = errno
       close(raw)
       throw .failed(step: "listen", subject: subject, errno: error)
@@ -61,7 +61,7 @@ enum BoundSocket {
     return address
   }
 
-  private static func localPort(_ raw: Int32) -> UInt16? {
+  static func localPort(_ raw: Int32) -> UInt16? {
     var storage = sockaddr_in6()
     var size = socklen_t(MemoryLayout<sockaddr_in6>.size)
     let status = withUnsafeMutablePointer(to: &storage) {

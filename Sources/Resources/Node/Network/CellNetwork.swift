@@ -42,7 +42,11 @@ public struct CellNetwork: Sendable, Equatable {
   var needsLink: Bool { name != nil || egress != .none }
 
   /// `web` for cell `web`, `db.shop` for cell `shop/db`.
-  var hostName: String { cell.lowercased().split(separator: "/").reversed().joined(separator: ".") }
+  var hostName: String { Self.hostName(of: cell) }
+
+  static func hostName(of cell: String) -> String {
+    cell.lowercased().split(separator: "/").reversed().joined(separator: ".")
+  }
 }
 
 extension CellNetwork.Egress {

@@ -32,6 +32,11 @@ extension CellNetworks {
         let peers = (state.groups[group]?.members ?? []).sorted().compactMap { state.members[$0]?.rules }
         let found = peers.filter { $0.network.hostName == name || "\($0.network.hostName).\(own)" == name }
         if !found.isEmpty { return .records(found.flatMap(\.addresses).map { .address($0) }) }
+        let replicas = (state.groups[group]?.members ?? []).filter { cell in
+          state.replicas[cell].map { $0 == name || "\($0).\(own)" == name } ?? false
+        }
+        let addresses = replicas.shuffled().flatMap { state.members[$0]?.rules.addresses ?? [] }
+        if !addresses.isEmpty { return .records(addresses.map { .address($0) }) }
         if name.hasSuffix(".service") {
           let records = records(ofService: name, among: state.groups[group]?.members ?? [], state)
           return records.isEmpty ? .noService : .records(records)
@@ -43,6 +48,11 @@ extension CellNetworks {
       case .only(let destinations): return destinations.contains { $0.matches(name) } ? .outside : .refused
       }
     }
+  }
+
+  /// - Parameter name: what it is a replica of; nil while it does not serve.
+  func announce(replica cell: String, of name: String?) {
+    state.withLock { $0.replicas[cell] = name.map(CellNetwork.hostName) }
   }
 
   /// For `NAME.service` and `_NAME._tcp.service` (RFC 2782), in a random order, which spreads the clients.

@@ -40,6 +40,8 @@ final class CellNetworks: Sendable {
     var groups: [Group: (number: Int, members: Set<String>)] = [:]
     /// Healthy services, by cell.
     var services: [String: [AnnouncedService]] = [:]
+    /// The common host name of replicas that serve, by cell.
+    var replicas: [String: String] = [:]
     var nextGroup = 0
     var next: UInt32
     var hasTable = false

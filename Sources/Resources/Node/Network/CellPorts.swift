@@ -1,10 +1,46 @@
+import CLinux
+import Glibc
 import Net
+
+/// A published port that is open.
+struct OpenPort: Sendable {
+  /// With the port that the kernel chose if 0 was declared.
+  var port: PublishedPort
+  /// nil: the supervisor forwards it.
+  var proxy: (any PortListener)?
+}
+
+extension PublishedPort {
+  /// What the supervisor calls the socket, which stays while the rest of the declaration changes.
+  fileprivate var socketName: String {
+    let address = hostAddress.map { $0.isLetter || $0.isNumber || $0 == "." ? $0 : "_" }
+    return "\(transport.rawValue)-\(String(address))-\(hostPort)" + (hostPort == 0 ? "-\(cellPort)" : "")
+  }
+
+  fileprivate var flags: UInt16 {
+    let flags: [(Bool, ai_port_flag)] = [
+      (transport == .udp, AI_PORT_DATAGRAMS), (isHTTP, AI_PORT_HTTP), (clientAddress == .keep, AI_PORT_CLIENT_ADDRESS),
+      (clientAddress == .proxyProtocol, AI_PORT_PROXY_PROTOCOL),
+    ]
+    return flags.reduce(0) { $1.0 ? $0 | UInt16($1.1.rawValue) : $0 }
+  }
+
+  fileprivate func bind() throws(NodeError) -> Int32 {
+    try BoundSocket.open(transport == .udp ? SOCK_DGRAM : SOCK_STREAM, hostAddress, hostPort).0
+  }
+
+  fileprivate func bound(to socket: Int32) -> PublishedPort {
+    var port = self
+    port.hostPort = BoundSocket.localPort(socket) ?? hostPort
+    return port
+  }
+}
 
 /// The published ports of a cell.
 extension Cell {
   /// Listens on every declared port. Throws when one of them is not available.
   func publishPorts() async throws(NodeError) {
-    if let fault = await openPorts().values.first { throw fault }
+    if let fault = await alignPorts().values.first { throw fault }
   }
 
   /// Replaces the published ports; connections of unchanged ports stay. When it throws, the earlier ports are in
@@ -14,7 +50,7 @@ extension Cell {
     ports = wanted
     // Ports that were already unavailable before do not fail the change. Those given up stay closed in any case, so that
     // two cells can exchange theirs.
-    let fault = await openPorts().first { !earlier.contains($0.key) }?.value
+    let fault = await alignPorts().first { !earlier.contains($0.key) }?.value
     await publishPortsWhenFree()
     if let fault { throw fault }
   }
@@ -22,7 +58,7 @@ extension Cell {
   /// Listens on the declared ports that are available and retries the others until they are free: a port taken while
   /// the daemon was not running must not end the cell.
   func publishPortsWhenFree() async {
-    let faults = await openPorts()
+    let faults = await alignPorts()
     guard life == .running else { return }
     if faults != waitingPorts {
       waitingPorts = faults
@@ -44,27 +80,106 @@ extension Cell {
   /// Closes ports that are no longer declared and opens those that are not open.
   ///
   /// - Returns: the ports that are not available.
-  private func openPorts() async -> [PublishedPort: NodeError] {
-    let closing = proxies.filter { !ports.contains($0.declared) }
-    proxies.removeAll { !ports.contains($0.declared) }
-    for proxy in closing { proxy.close() }
-    // An address that moves to another cell port is free only after its loop has closed the old socket.
-    if !closing.isEmpty { await portLoop.run {} }
+  private func alignPorts() async -> [PublishedPort: NodeError] {
+    while isOpeningPorts { await pause(.milliseconds(1)) }
+    isOpeningPorts = true
+    defer { isOpeningPorts = false }
+    let wanted = ports
+    await closePorts(otherThan: wanted)
     var faults: [PublishedPort: NodeError] = [:]
-    for port in ports where !proxies.contains(where: { $0.declared == port }) {
-      do throws(NodeError) { proxies.append(try PortProxy(port, cell: self, loop: portLoop)) } catch {
-        faults[port] = error
-      }
+    for port in wanted where openPorts[port] == nil {
+      do throws(NodeError) { try await open(port) } catch { faults[port] = error }
     }
-    publishedPorts = proxies.map(\.port)
+    if life != .running { closePorts() }
     return faults
   }
 
+  private func closePorts(otherThan wanted: [PublishedPort]) async {
+    let closing = openPorts.filter { !wanted.contains($0.key) }
+    for (declared, open) in closing {
+      openPorts[declared] = nil
+      open.proxy?.close()
+      if let key = sharedKey(declared) { context.sharedPorts.release(key, by: id) }
+    }
+    guard supervisorVersion >= 4 else {
+      // An address that moves to another cell port is free only after its loop has closed the old socket.
+      if !closing.isEmpty { await portLoop.run {} }
+      return
+    }
+    // A new cell has none; an adopted one may have ports of a change that was never stored.
+    guard serving.changeCount > 0 || !closing.isEmpty else { return }
+    // The first round makes the supervisor forget what was published earlier, the second closes that.
+    for _ in 0..<2 {
+      for port in wanted { try? await publish(port, socket: nil) }
+      _ = try? await request(AI_KEEP_PORTS)
+    }
+  }
+
+  private func open(_ port: PublishedPort) async throws(NodeError) {
+    guard supervisorVersion >= 4 || (!port.isHTTP && port.clientAddress == .hidden) else {
+      throw .invalid(
+        field: "ports", message: "http and clientAddress need a cell that was created by this version; create it again")
+    }
+    let socket =
+      if let key = sharedKey(port) { try context.sharedPorts.socket(key, for: id, port.bind) } else { try port.bind() }
+    guard supervisorVersion >= 4 else {
+      openPorts[port] = OpenPort(port: port.bound(to: socket), proxy: proxy(socket, port))
+      return
+    }
+    defer { close(socket) }
+    do throws(NodeError) { try await publish(port, socket: socket) } catch {
+      if let key = sharedKey(port) { context.sharedPorts.release(key, by: id) }
+      throw error
+    }
+  }
+
+  /// - Parameter socket: nil: the one that the supervisor has; throws if it has none.
+  private func publish(_ port: PublishedPort, socket: Int32?) async throws(NodeError) {
+    let answer = try await request(AI_PUBLISH, descriptors: socket.map { [$0] } ?? []) {
+      $0.field(AI_TAG_ID, port.socketName)
+      $0.field(AI_TAG_PORT, numbers: port.cellPort, port.flags)
+      if socket != nil { $0.field(AI_TAG_FD_ROLES, [UInt8(AI_FD_LISTENER.rawValue)]) }
+    }
+    defer { answer.closeDescriptors() }
+    guard let socket = answer.descriptor(AI_FD_LISTENER) else { throw .supervisor("did not return a socket") }
+    openPorts[port] = OpenPort(port: port.bound(to: socket))
+    if let key = sharedKey(port) { close(try context.sharedPorts.socket(key, for: id) { clinux_duplicate(socket, 3) }) }
+  }
+
+  private func sharedKey(_ port: PublishedPort) -> SharedPorts.Key? {
+    configuration.replicaOf.map { [configuration.owner, $0, port.socketName].map { Array($0.utf8) } }
+  }
+
+  /// Gives up what the daemon has of the ports. The supervisor's sockets end with it.
   func closePorts() {
-    for proxy in proxies { proxy.close() }
-    proxies = []
-    publishedPorts = []
+    for (declared, open) in openPorts {
+      open.proxy?.close()
+      if let key = sharedKey(declared) { context.sharedPorts.release(key, by: id) }
+    }
+    openPorts = [:]
     waitingPorts = [:]
+    context.networks.announce(replica: id, of: nil)
+  }
+
+  /// - Returns: the number of open connections.
+  func setServing(_ isOn: Bool) async throws(NodeError) -> Int {
+    // A supervisor of an earlier version always serves.
+    var count: UInt32?
+    if supervisorVersion >= 4 {
+      count = try await request(AI_SERVE) { $0.field(AI_TAG_NUMBER, numbers: UInt32(isOn ? 1 : 0)) }.reply.number
+    }
+    if isOn != serving.isOn { noteServing(isOn) }
+    return Int(count ?? 0)
+  }
+
+  func noteServing(_ isOn: Bool?) {
+    serving.isOn = isOn
+    serving.changeCount += 1
+    context.networks.announce(replica: id, of: isOn == true ? configuration.replicaOf : nil)
+    // For the jail of a cell as well: the ports are its.
+    if configuration.role == .declared || isOn != nil && configuration.role == .jail && supervisorVersion >= 4 {
+      context.events.send(.cellChanged(id))
+    }
   }
 
   /// The problem of a running cell at present, as a sentence.

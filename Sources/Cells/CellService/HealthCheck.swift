@@ -1,62 +1,71 @@
-import CellService
 import GRPC
 import Glibc
 import Net
 import Node
 
-/// Checks one service from inside of its cell, so that a check reaches nothing that the cell cannot reach itself.
-struct HealthCheck: Sendable {
-  let service: ServiceSpec
+/// Checks from inside of a cell, so that a check reaches nothing that the cell cannot reach itself.
+public struct HealthCheck: Sendable {
+  let probe: Probe
   let cell: String
   let node: NodeRuntime
   let loop: EventLoop
+  /// The process that is checked, as which commands run; `nil`: a service.
+  var process: ProcessConfiguration?
+
+  public init(_ probe: Probe, cell: String, node: NodeRuntime, loop: EventLoop) {
+    self.probe = probe
+    self.cell = cell
+    self.node = node
+    self.loop = loop
+  }
 
   private static let outputBytesMax = 200
 
   /// - Returns: why the check failed; `nil`: it passed.
-  func problem() async -> String? {
-    guard let probe = service.probe else { return nil }
-    return await withTaskGroup(of: String?.self) { group in
+  public func problem() async -> String? {
+    await withTaskGroup(of: String?.self) { group in
       group.addTask {
         do {
-          switch probe {
-          case .tcp: return try await connect(request: nil)
-          case .http(let path):
+          switch probe.method {
+          case .tcp(let port): return try await connect(port, request: nil)
+          case .http(let port, let path):
             return try await connect(
+              port,
               request:
-                "GET \(path) HTTP/1.1\r\nHost: localhost:\(service.probePort)\r\nUser-Agent: aether-check\r\nAccept: */*\r\n"
+                "GET \(path) HTTP/1.1\r\nHost: localhost:\(port)\r\nUser-Agent: aether-check\r\nAccept: */*\r\n"
                 + "Connection: close\r\n\r\n")
-          case .grpc(let name): return try await call(name)
+          case .grpc(let port, let name): return try await call(port, name)
           case .exec(let command): return try await run(command)
           }
         } catch { return String("\(error)".prefix(HealthCheck.outputBytesMax)) }
       }
       group.addTask {
-        try? await Task.sleep(for: service.timeout)
-        return "no answer within \(service.timeout)"
+        try? await Task.sleep(for: probe.timeout)
+        return "no answer within \(probe.timeout)"
       }
       defer { group.cancelAll() }
       return await group.next() ?? nil
     }
   }
 
-  /// The address that other cells are given: a server that listens on loopback alone is of no use to them.
-  private var endpoint: Endpoint {
-    .host(node.addresses(cell: cell).first?.description ?? "127.0.0.1", port: service.probePort)
+  /// For a service the address that other cells are given: a server that listens on loopback alone is of no use to
+  /// them. For a process the one that published ports lead to.
+  private func endpoint(_ port: UInt16) -> Endpoint {
+    .host((process == nil ? node.addresses(cell: cell).first?.description : nil) ?? "127.0.0.1", port: port)
   }
 
   private var options: ConnectOptions {
     var options = ConnectOptions()
-    options.timeout = service.timeout
+    options.timeout = probe.timeout
     options.openSocket = { [node, cell] () async throws(NetError) in
       do { return try await node.openSocket(cell: cell) } catch { throw .system(call: "socket", errno: ENETDOWN) }
     }
     return options
   }
 
-  private func connect(request: String?) async throws -> String? {
+  private func connect(_ port: UInt16, request: String?) async throws -> String? {
     let (answers, continuation) = AsyncStream.makeStream(of: [UInt8].self)
-    let connection = try await Connection.connect(to: endpoint, on: loop, options: options) { _ in
+    let connection = try await Connection.connect(to: endpoint(port), on: loop, options: options) { _ in
       Exchange(request, continuation)
     }
     guard request != nil else { return nil }
@@ -68,11 +77,11 @@ struct HealthCheck: Sendable {
     return (200..<400).contains(status) ? nil : "HTTP status \(status)"
   }
 
-  private func call(_ name: String) async throws -> String? {
+  private func call(_ port: UInt16, _ name: String) async throws -> String? {
     var configuration = GRPCClientConfiguration()
     configuration.connect = options
-    configuration.timeout = service.timeout
-    let client = GRPCClient(endpoint, on: loop, configuration: configuration)
+    configuration.timeout = probe.timeout
+    let client = GRPCClient(endpoint(port), on: loop, configuration: configuration)
     defer { Task { await client.close() } }
     var request = GRPCHealthV1.HealthCheckRequest()
     request.service = name
@@ -84,6 +93,13 @@ struct HealthCheck: Sendable {
     var command = ProcessConfiguration(id: "check", arguments: arguments)
     command.keepsDescendants = false
     command.inherited = [.directory, .user, .capabilities]
+    if let process {
+      (command.environment, command.secrets) = (process.environment, process.secrets)
+      (command.user, command.userName, command.group) = (process.user, process.userName, process.group)
+      (command.directory, command.supplementaryGroups) = (process.directory, process.supplementaryGroups)
+      (command.capabilities, command.seccomp) = (process.capabilities, process.seccomp)
+      command.inherited.formIntersection(process.inherited)
+    }
     let session = try await node.host(of: cell).exec(cell: cell, command)
     await session.closeInput()
     return await withTaskCancellationHandler {

@@ -1,0 +1,78 @@
+import Arguments
+import Client
+import JSON
+import Model
+
+/// `aether start`, `stop`, `restart` and `reload`.
+enum ControlCommands {
+  static let all = [
+    command("start", "Start what was stopped, or has ended"),
+    command("stop", "Stop processes or deployments, until start or the next apply of their file"),
+    command("restart", "Restart processes, or replace the replicas of deployments one by one"),
+    command("reload", "Send processes their reload.signal, SIGHUP by default"),
+  ]
+
+  static let waitOptions: [Option] = [
+    .flag("no-wait", nil, "Do not wait until it is done"),
+    .value("timeout", nil, "TIME", "How long to wait", default: "10m"),
+  ]
+
+  private static func command(_ action: String, _ summary: String) -> Command {
+    Command(
+      action, summary,
+      discussion: """
+        examples:
+          aether \(action) web                  a deployment; else all processes of that cell
+          aether \(action) hello/web            a process
+          aether \(action) process hello/web    with the kind, where a name is not unique
+        """,
+      options: action == "reload" ? [] : waitOptions,
+      operands: [
+        Operand("NAME", "a deployment, process or cell", completion: .dynamic("processes")),
+        Operand("MORE", "further names", .any, completion: .dynamic("processes")),
+      ]
+    ) { arguments in
+      let waits = action != "reload" && !arguments.flag("no-wait")
+      let deadline = waits ? try Waiting.deadline(arguments) : .now
+      let client = try APIClient(arguments)
+      for target in try await Workload.named([arguments.operand("NAME") ?? ""] + arguments.allOperands("MORE"), client)
+      {
+        let before = try await client.call("POST", target.path + "/control", body: ["action": .string(action)])
+        if waits, target.kind == "deployment" {
+          try await RolloutCommands.follow(target, after: action == "restart" ? before : nil, client, deadline)
+        } else if waits {
+          try await wait(for: action, target, before, client, deadline)
+        }
+        let done = action == "stop" ? "stopped" : action + "ed"
+        try Output.write(
+          "\(target.kind) \(target.name) \(waits || action == "reload" ? done : "is asked to \(action)")\n")
+      }
+      return 0
+    }
+  }
+
+  private static func wait(
+    for action: String, _ process: Workload, _ before: JSON, _ client: APIClient, _ deadline: ContinuousClock.Instant
+  ) async throws {
+    func run(_ resource: JSON) -> [JSON?] {
+      [resource["status"]?["startedAt"], resource["status"]?["finishedAt"]]
+    }
+    let keepsRun = action == "start" && before["status"]?["pid"] != nil
+    try await Waiting.poll(deadline) {
+      let now = try await client.call("GET", process.path)
+      let phase = now["status"]?["phase"]?.stringValue ?? "Pending"
+      let state =
+        "process \(process.name) is \(phase)" + (now["status"]?["message"]?.stringValue.map { ": \($0)" } ?? "")
+      guard now.isObserved else { return (false, state) }
+      if action == "stop" { return (phase == "Stopped", state) }
+      guard keepsRun || run(now) != run(before) else { return (false, state) }
+      if phase == "Failed" || phase == "BackOff" { throw APIError(.failedPrecondition, state) }
+      return (phase == "Running" || phase == "Completed", state)
+    }
+  }
+}
+
+extension JSON {
+  /// Whether the status of a resource is about its latest specification.
+  var isObserved: Bool { self["status"]?["observedGeneration"] == self["metadata"]?["generation"] }
+}

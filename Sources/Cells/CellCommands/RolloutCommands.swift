@@ -1,0 +1,106 @@
+import Arguments
+import Client
+import Glibc
+import JSON
+import Model
+
+/// `aether rollout`
+enum RolloutCommands {
+  static let rollout = Command(
+    "rollout", "Follow, list and undo the revisions of a deployment", subcommands: [status, history, undo])
+
+  private static let operand = Operand("DEPLOYMENT", "such as web", completion: .dynamic("deployments"))
+
+  private static func deployment(_ arguments: ParsedArguments) -> Workload {
+    Workload(kind: "deployment", name: String((arguments.operand("DEPLOYMENT") ?? "").trimmingPrefix("deployment/")))
+  }
+
+  private static let status = Command(
+    "status", "Wait until the latest revision runs; fails if it was rolled back",
+    options: [.value("timeout", nil, "TIME", "How long to wait", default: "10m")], operands: [operand]
+  ) { arguments in
+    let (target, deadline) = (deployment(arguments), try Waiting.deadline(arguments))
+    try Output.write(try await follow(target, after: nil, try APIClient(arguments), deadline) + "\n")
+    return 0
+  }
+
+  private static let history = Command("history", "List the last revisions", operands: [operand]) { arguments in
+    let status = try await APIClient(arguments).call("GET", deployment(arguments).path)["status"]
+    var table = Table(["REVISION", "CREATED", "OUTCOME", "CAUSE"])
+    for revision in status?["history"]?.arrayValue ?? [] {
+      func text(_ field: String) -> String { Readable.whole(revision[field]?.stringValue ?? "") }
+      table.add([
+        "\(revision["revision"]?.integerValue ?? 0)\(revision["revision"] == status?["revision"] ? " (current)" : "")",
+        text("createdAt"), text("outcome"), text("cause") + (text("message").isEmpty ? "" : "; " + text("message")),
+      ])
+    }
+    try Output.write(table.text)
+    return 0
+  }
+
+  private static let undo = Command(
+    "undo", "Declare the cell and process of an earlier revision again",
+    discussion:
+      "Secrets and configs keep their present values. The next apply of the file declares what the file says.",
+    options: [.value("to", nil, "REVISION", "Which; by default the last complete one that differs")]
+      + ControlCommands.waitOptions, operands: [operand]
+  ) { arguments in
+    let (target, client, deadline) = (deployment(arguments), try APIClient(arguments), try Waiting.deadline(arguments))
+    var resource = try await client.call("GET", target.path).objectValue ?? [:]
+    var spec = resource["spec"]?.objectValue ?? [:]
+    let revisions = (resource["status"]?["history"]?.arrayValue ?? []).map { revision in
+      (
+        number: "\(revision["revision"]?.integerValue ?? 0)", isComplete: revision["outcome"] == "Complete",
+        template: resource["status"]?["templates"]?[revision["template"]?.stringValue ?? ""] ?? [:]
+      )
+    }
+    let declared: JSON = ["cell": spec["cell"] ?? [:], "process": spec["process"] ?? [:]]
+    let wanted = arguments.value("to")
+    let chosen = revisions.last { revision in
+      wanted.map { $0 == revision.number }
+        ?? (revision.isComplete && revision.template.bytes(.canonical) != declared.bytes(.canonical))
+    }
+    guard let chosen else {
+      throw APIError(
+        .notFound,
+        "deployment \(target.name) has no " + (wanted.map { "revision \($0)" } ?? "earlier revision that differs")
+          + "; it has \(revisions.map(\.number).joined(separator: ", "))")
+    }
+    (spec["cell"], spec["process"]) = (chosen.template["cell"], chosen.template["process"])
+    (resource["spec"], resource["status"]) = (.object(spec), nil)
+    _ = try await client.call("PUT", target.path, body: .object(resource))
+    try Output.write("deployment \(target.name) returns to revision \(chosen.number)\n")
+    if !arguments.flag("no-wait") { try Output.write(try await follow(target, after: nil, client, deadline) + "\n") }
+    return 0
+  }
+
+  /// Prints the progress on standard error until the deployment runs, or is stopped.
+  ///
+  /// - Parameter earlier: the deployment before a revision that must have begun.
+  /// - Returns: a sentence about the result.
+  @discardableResult
+  static func follow(
+    _ deployment: Workload, after earlier: JSON?, _ client: APIClient, _ deadline: ContinuousClock.Instant
+  ) async throws -> String {
+    func latest(_ resource: JSON) -> JSON? { resource["status"]?["history"]?.arrayValue?.last?["revision"] }
+    var (shown, result) = ("", "")
+    try await Waiting.poll(deadline) {
+      let now = try await client.call("GET", deployment.path)
+      let status = now["status"] ?? [:]
+      let message = "deployment \(deployment.name): " + Readable.whole(status["message"]?.stringValue ?? "pending")
+      let isStarted = earlier?.isObserved == false
+      guard now.isObserved, isStarted || earlier.map({ latest($0) != latest(now) }) ?? true else {
+        return (false, message)
+      }
+      switch status["phase"]?.stringValue {
+      case "Running": result = "runs revision \(status["revision"]?.integerValue ?? 0)"
+      case "Stopped": result = "is stopped"
+      case _ where status["reason"] == "RolledBack": throw APIError(.failedPrecondition, message)
+      default: if message != shown { try Output.write(message + "\n", to: STDERR_FILENO) }
+      }
+      shown = message
+      return (!result.isEmpty, message)
+    }
+    return "deployment \(deployment.name) \(result)"
+  }
+}

@@ -1,0 +1,59 @@
+import Client
+import JSON
+import Model
+
+/// A process or deployment that a command names.
+struct Workload {
+  /// In the order in which a name without a kind is tried.
+  private static let plurals = [("deployment", "deployments"), ("process", "processes"), ("cell", "cells")]
+
+  var kind: String
+  var name: String
+
+  var path: String { "/v1/\(Self.plurals.first { $0.0 == kind }?.1 ?? "")/\(APIClient.segment(name))" }
+
+  /// - Parameter words: names, `KIND/NAME`, or a kind followed by names. A cell stands for its processes.
+  static func named(_ words: [String], _ client: APIClient) async throws -> [Workload] {
+    func kind(_ word: some StringProtocol) -> String? { plurals.first { $0.0 == word || $0.1 == word }?.0 }
+    let given = words.count > 1 ? kind(words[0]) : nil
+    var all: [Workload] = []
+    for word in words.dropFirst(given == nil ? 0 : 1) {
+      var candidates = (given.map { [$0] } ?? plurals.map(\.0)).map { Workload(kind: $0, name: word) }
+      let parts = word.split(separator: "/", maxSplits: 1)
+      if given == nil, parts.count == 2, let kind = kind(parts[0]) {
+        candidates.insert(Workload(kind: kind, name: String(parts[1])), at: 0)
+      }
+      guard let found = try await first(of: candidates, client) else {
+        throw APIError(.notFound, "there is no \(given ?? "deployment, process or cell") \(word)")
+      }
+      guard found.kind == "cell" else {
+        all.append(found)
+        continue
+      }
+      let inside = try await processes(in: found.name, client).filter { ResourceName.parent($0) == found.name }
+      guard !inside.isEmpty else { throw APIError(.notFound, "cell \(found.name) has no processes") }
+      all += inside.map { Workload(kind: "process", name: $0) }
+    }
+    return all
+  }
+
+  private static func first(of candidates: [Workload], _ client: APIClient) async throws -> Workload? {
+    var refusal: APIError?
+    for candidate in candidates {
+      do {
+        _ = try await client.call("GET", candidate.path)
+        return candidate
+      } catch let error as APIError where error.code == .notFound || error.code == .forbidden {
+        if error.code == .forbidden { refusal = error }
+      }
+    }
+    if let refusal { throw refusal }
+    return nil
+  }
+
+  /// The names of the processes below a cell or deployment; without one, of all.
+  static func processes(in name: String?, selector: String? = nil, _ client: APIClient) async throws -> [String] {
+    try await client.list(client.kind("processes"), selector: selector).items
+      .compactMap { $0["metadata"]?["name"]?.stringValue }.filter { $0.hasPrefix(name.map { $0 + "/" } ?? "") }
+  }
+}

@@ -1,0 +1,73 @@
+import Control
+import JSON
+import Model
+import Synchronization
+import Telemetry
+
+/// The figures of every cell, process and deployment, for Prometheus. They are as old as the last reading of their use.
+final class CellMetrics: Sendable {
+  private typealias Figures = (resource: Resource, usage: WorkloadUsage?)
+
+  private let figures = Mutex<[Figures]>([])
+
+  init(_ metrics: MetricsRegistry, _ prober: Prober) {
+    func add(
+      _ kind: String, _ name: String, _ help: String, _ value: @escaping @Sendable (Figures) -> Double?
+    ) {
+      let labels = ["owner"] + (kind == "Process" ? ["cell", "process"] : [kind.lowercased()])
+      metrics.observe(
+        "aether_\(kind.lowercased())_\(name)", help: help, kind: name.hasSuffix("_total") ? .counter : .gauge,
+        labels: labels, isBounded: true
+      ) { [self] in
+        all(kind).compactMap { figures in value(figures).map { .init($0, labels: Self.labels(figures.resource)) } }
+      }
+    }
+    for kind in ["Cell", "Process"] {
+      add(kind, "cpu_seconds_total", "Processor time used.") { $0.usage.map { Double($0.cpuNanoseconds) / 1e9 } }
+      add(kind, "memory_bytes", "Memory in use.") { $0.usage.map { Double($0.memoryBytes) } }
+      add(kind, "memory_limit_bytes", "limits.memory.") { $0.usage?.memoryLimitBytes.map { Double($0) } }
+      add(kind, "tasks", "Processes and threads.") { $0.usage.map { Double($0.taskCount) } }
+      add(kind, "ready", "1 in the phase Running, else 0.") { $0.resource.phase == "Running" ? 1 : 0 }
+    }
+    add("Process", "restarts_total", "Restarts since its specification changed.") {
+      Double($0.resource.status["restarts"]?.integerValue ?? 0)
+    }
+    add("Process", "oom_kills_total", "Runs that were killed for lack of memory.") {
+      Double($0.resource.status["outOfMemoryKills"]?.integerValue ?? 0)
+    }
+    for field in ["wanted", "ready", "updated"] {
+      add(DeploymentKind.name, "replicas_\(field)", "Replicas that are \(field).") {
+        $0.resource.status["replicas"]?[field]?.integerValue.map { Double($0) }
+      }
+    }
+    metrics.observe(
+      "aether_process_probe_failures_total", help: "Failed checks, apart from those while it starts.", kind: .counter,
+      labels: ["owner", "cell", "process", "probe"], isBounded: true
+    ) { [self] in
+      let failures = prober.failures
+      return all("Process").flatMap { resource, _ in
+        Probes.Role.allCases.compactMap { role in
+          failures[resource.metadata.uid]?[role].map {
+            .init(Double($0), labels: Self.labels(resource) + [role.rawValue])
+          }
+        }
+      }
+    }
+  }
+
+  private func all(_ kind: String) -> [Figures] { figures.withLock { $0 }.filter { $0.resource.kind == kind } }
+
+  private static func labels(_ resource: Resource) -> [String] {
+    let (owner, name) = (resource.metadata.owner, resource.metadata.name)
+    return resource.kind == "Process"
+      ? [owner, ResourceName.parent(name) ?? "", ResourceName.leaf(name)] : [owner, name]
+  }
+
+  /// Until the task is cancelled.
+  func follow(_ controller: Controller) async {
+    repeat {
+      let present = await controller.figures(of: ["Cell", "Process", DeploymentKind.name])
+      figures.withLock { $0 = present }
+    } while (try? await Task.sleep(for: Controller.usageInterval)) != nil
+  }
+}

@@ -1,0 +1,75 @@
+import Gateway
+import HTTP
+import HTTPServer
+import JSON
+import Linux
+import Model
+import Node
+import NodeAPI
+import Store
+
+extension CellRoutes {
+  private enum Action: String, CaseIterable { case start, stop, restart, reload }
+
+  /// Starts, stops, restarts or reloads a process or a deployment.
+  func control(_ kind: String, _ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    let key = try gateway.key(kind: kind, context)
+    try request.checkQuery([])
+    try request.requireAccept("application/json")
+    var reader = try FieldReader(try await request.document(), path: "")
+    let word = try reader.string("action")
+    try reader.refuseUnknown()
+    guard let action = Action(rawValue: word) else {
+      throw APIError.invalid(
+        "action", "is \"\(word.prefix(80))\"", accepted: Action.allCases.map(\.rawValue).joined(separator: ", "))
+    }
+    let resource = try await gateway.find(key)
+    let wasStopped = resource.spec["stopped"] == true
+    if action == .reload {
+      try await reload(resource)
+    } else if wasStopped != (action == .stop) {
+      return .resource(try await setStopped(action == .stop, resource))
+    } else if action == .restart || (action == .start && ["Completed", "Failed", "BackOff"].contains(resource.phase)) {
+      await gateway.controller.restart(resource.metadata.uid)
+    }
+    return .resource(resource)
+  }
+
+  /// Changes of the status in between are no conflict.
+  private func setStopped(_ isStopped: Bool, _ resource: Resource) async throws -> Resource {
+    var resource = resource
+    for attempt in 1... {
+      var spec = resource.spec.objectValue ?? [:]
+      spec["stopped"] = isStopped ? true : nil
+      resource.spec = .object(spec)
+      do {
+        return try await gateway.declare(resource, expected: resource.metadata.revision, isControl: true)
+      } catch StoreError.conflict where attempt < 10 {
+        resource = try await gateway.find(resource.key)
+      }
+    }
+    return resource
+  }
+
+  private func reload(_ resource: Resource) async throws {
+    var processes = [resource]
+    if resource.kind == DeploymentKind.name {
+      processes = []
+      for cell in try await DeploymentDriver(gateway.store).observe(resource.key)?.replicas ?? [] where !cell.isDeleting
+      {
+        if let process = try await gateway.present(Replica.process(of: cell.key)) { processes.append(process) }
+      }
+    }
+    processes.removeAll { $0.status["pid"] == nil }
+    guard !processes.isEmpty else {
+      throw APIError(.failedPrecondition, "\(resource.kind.lowercased()) \(resource.metadata.name) is not running")
+    }
+    for process in processes {
+      let (uid, signal) = (process.metadata.uid, PosixSignal(rawValue: try ProcessSpec(process.spec).reloadSignal))
+      guard let cell = await gateway.controller.host(of: uid) else { continue }
+      do { try await node.host(of: cell).signal(cell: cell, process: uid, signal) } catch {
+        throw APIError(node: error)
+      }
+    }
+  }
+}

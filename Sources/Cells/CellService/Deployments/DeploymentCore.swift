@@ -1,0 +1,211 @@
+import Control
+import JSON
+import Model
+import NodeAPI
+
+/// Decides which replicas a deployment creates and removes next.
+///
+/// Phases: `Pending` (waits for a secret or config), `Progressing` (replicas are being started or replaced), `Running`,
+/// `Degraded` (replicas are not ready, or the last revision was rolled back), `Stopped`, `Terminating`.
+struct DeploymentCore: WorkloadCore {
+  private var declared: Declared<DeploymentSpec>
+  private var revisions: Revisions
+  private var restartCount: Int64
+  private var isRestartWanted = false
+  private var ports: CellPortRecord
+  /// The time for which the daemon was away does not count against a replica.
+  private var awakeSince: Timestamp?
+
+  init(resource: Resource) {
+    declared = Declared(resource)
+    revisions = Revisions(status: resource.status)
+    restartCount = resource.status["restartCount"]?.integerValue ?? 0
+    ports = CellPortRecord(resource)
+  }
+
+  mutating func update(_ resource: Resource) { declared.update(resource) }
+  mutating func restart() { isRestartWanted = true }
+
+  var references: [ResourceKey] { declared.spec?.references.map { $0.resource(of: declared.key.owner) } ?? [] }
+
+  var summary: WorkloadSummary {
+    WorkloadSummary(workload: declared.workload, isDeleting: declared.isDeleting, isRunning: false)
+  }
+
+  /// The ports are its own also while no replica exists.
+  mutating func portClaims(at now: Timestamp) -> [PortClaim] {
+    if let spec = declared.spec { ports.declare(spec.cell.publishedPorts.map(\.host), group: declared.key, at: now) }
+    return ports.claims
+  }
+
+  mutating func plan(_ view: WorkloadView) -> Plan {
+    awakeSince = awakeSince ?? view.now
+    let replicas = (view.observation as? DeploymentObservation)?.replicas ?? []
+    let wanted = declared.isDeleting || declared.spec?.isStopped != false ? 0 : declared.spec?.replicas ?? 0
+    var plan = Plan()
+    var progress = decide(replicas, wanted, view, &plan)
+    if let failure = view.failure {
+      (progress.reason, progress.message) = (failure.failure.code, failure.failure.message)
+    }
+    let live = replicas.filter { !$0.isDeleting }
+    let ready = live.count { $0.readySince != nil }
+    var members: JSONObject = [
+      "replicas": [
+        "wanted": .integer(Int64(wanted)), "ready": .integer(Int64(ready)),
+        "updated": .integer(Int64(live.count { $0.version == revisions.target?.version })),
+        "summary": .string("\(ready)/\(wanted)"), "cells": .array(replicas.map { .string($0.key.name) }),
+      ]
+    ]
+    members["revision"] = revisions.target.map { .integer($0.number) }
+    if restartCount > 0 { members["restartCount"] = .integer(restartCount) }
+    if !ports.claims.isEmpty { members["ports"] = ports.json }
+    members["history"] = revisions.history
+    members["templates"] = revisions.templates
+    plan.status = declared.status(progress, isReady: wanted > 0 && ready >= wanted, view, members: members)
+    return plan
+  }
+
+  private mutating func decide(_ replicas: [Replica], _ wanted: Int, _ view: WorkloadView, _ plan: inout Plan)
+    -> Progress
+  {
+    if declared.isDeleting {
+      plan.command = removal(of: replicas.filter { !$0.isDeleting })
+      plan.isReleased = replicas.isEmpty && view.inFlight == nil
+      return Progress(phase: "Terminating", reason: "Deleted", message: "waits for \(replicas.count) replicas to end")
+    }
+    guard let spec = declared.spec else { return declared.invalid }
+    let missing = noteRevision(spec, view)
+    if wanted > 0 { judgeRollout(replicas, spec, view, &plan) }
+    if let target = revisions.target { plan.command = nextStep(replicas, wanted, target, spec, view, &plan) }
+    if let missing, wanted > 0, revisions.latest?.template != spec.template {
+      plan.isTransient = true
+      return Progress(phase: "Pending", waitingFor: missing)
+    }
+    return progress(replicas, wanted, view)
+  }
+
+  /// Begins a revision if something has changed that replicas are made from.
+  ///
+  /// - Returns: the secret or config without which that cannot be said.
+  private mutating func noteRevision(_ spec: DeploymentSpec, _ view: WorkloadView) -> ValueReference? {
+    let values: String
+    switch spec.references.version(in: view) {
+    case .missing(let reference): return reference
+    case .known(let version): values = version
+    }
+    if isRestartWanted { restartCount += 1 }
+    defer { isRestartWanted = false }
+    let approval = view.resource.metadata.approval ?? ""
+    let version = Fingerprint(.string("\(spec.template.fingerprint) \(values) \(restartCount) \(approval)")).text
+    guard version != revisions.latest?.version else { return nil }
+    let cause =
+      if let latest = revisions.latest {
+        latest.template != spec.template
+          ? "changed " + spec.template.differences(from: latest.template)
+          : isRestartWanted ? "restart" : "changed a secret, config or approval"
+      } else { "created" }
+    revisions.add(version, spec.template, cause: cause, at: view.now)
+    return nil
+  }
+
+  /// Ends the rollout when all replicas are replaced, or a new one has failed.
+  private mutating func judgeRollout(
+    _ replicas: [Replica], _ spec: DeploymentSpec, _ view: WorkloadView, _ plan: inout Plan
+  ) {
+    guard let latest = revisions.latest, latest.outcome == .rollingOut else { return }
+    let new = replicas.filter { $0.version == latest.version && !$0.isDeleting }
+    let unproven = new.filter { !$0.isReady(for: spec.minReady, at: view.now) }
+    if unproven.isEmpty, new.count >= spec.replicas, replicas.allSatisfy({ $0.version == latest.version }) {
+      return revisions.endLatest(.complete)
+    }
+    guard spec.rollsBack, let fallback = revisions.lastComplete, fallback.version != latest.version else { return }
+    for replica in unproven where replica.readySince == nil {
+      let deadline = max(replica.createdAt, awakeSince ?? view.now) + spec.timeout
+      if replica.hasEnded || deadline <= view.now {
+        return revisions.endLatest(.rolledBack, "\(replica.key.name) did not get ready: \(replica.problem)")
+      }
+      plan.wake(at: deadline)
+    }
+  }
+
+  private func nextStep(
+    _ replicas: [Replica], _ wanted: Int, _ target: Revisions.Revision, _ spec: DeploymentSpec, _ view: WorkloadView,
+    _ plan: inout Plan
+  ) -> DeploymentCommand? {
+    // Those that are of least use first.
+    let live = replicas.filter { !$0.isDeleting }.sorted {
+      ($0.readySince == nil ? 0 : 1) < ($1.readySince == nil ? 0 : 1)
+    }
+    let new = live.filter { $0.version == target.version && $0.hasProcess }
+    let old = live.filter { $0.version != target.version || !$0.hasProcess }
+    for since in new.compactMap(\.readySince) where since + spec.minReady > view.now {
+      plan.wake(at: since + spec.minReady)
+    }
+    let oldReady = old.filter { $0.readySince != nil }
+    let available = oldReady.count + new.count { $0.isReady(for: spec.minReady, at: view.now) }
+    let spare = available - max(0, spec.surge == 0 ? wanted - 1 : wanted)
+    let leaving =
+      new.prefix(max(0, new.count - wanted)) + old.filter { $0.readySince == nil } + oldReady.prefix(max(0, spare))
+    if !leaving.isEmpty { return removal(of: Array(leaving)) }
+    let count = min(wanted - new.count, wanted + spec.surge - replicas.count)
+    guard count > 0 else { return nil }
+    let taken = Set(replicas.map(\.key.name))
+    let names = (1...).lazy.map { "\(declared.key.name)/v\(target.number)-\($0)" }.filter { !taken.contains($0) }
+    let resources = names.prefix(count).flatMap { name in
+      var metadata = Metadata(
+        name: name, owner: declared.key.owner, labels: view.resource.metadata.labels,
+        finalizers: [KindDefinition.nodeFinalizer])
+      metadata.labels[Replica.deploymentLabel] = declared.key.name
+      metadata.labels[Replica.versionLabel] = target.version
+      metadata.approval = view.resource.metadata.approval
+      let (cell, process) = target.template.resources(metadata)
+      return [cell, process]
+    }
+    return DeploymentCommand(workload: declared.workload, key: declared.key, step: .create(Array(resources)))
+  }
+
+  private func removal(of replicas: [Replica]) -> DeploymentCommand? {
+    replicas.isEmpty ? nil : DeploymentCommand(workload: declared.workload, key: declared.key, step: .remove(replicas))
+  }
+
+  private func progress(_ replicas: [Replica], _ wanted: Int, _ view: WorkloadView) -> Progress {
+    guard wanted > 0, let latest = revisions.latest, let target = revisions.target else {
+      return replicas.isEmpty
+        ? Progress(phase: "Stopped", reason: "Stopped", message: "no replica is wanted")
+        : Progress(
+          phase: "Progressing", reason: "Stopping", message: "waits for \(replicas.count) replicas to end",
+          isUpdated: false)
+    }
+    if latest.outcome == .rolledBack {
+      return Progress(
+        phase: "Degraded", reason: "RolledBack",
+        message: "revision \(latest.number) was rolled back to \(target.number): \(latest.message)", isUpdated: false)
+    }
+    let new = replicas.filter { $0.version == target.version && !$0.isDeleting }
+    let ready = new.count { $0.readySince != nil }
+    var message = "\(ready) of \(wanted) replicas of revision \(target.number) are ready"
+    if let waiting = new.first(where: { $0.readySince == nil }), !waiting.problem.isEmpty {
+      message += "; \(waiting.key.name): \(waiting.problem)"
+    }
+    if latest.outcome == .rollingOut || replicas.count != wanted || new.count != wanted {
+      return Progress(phase: "Progressing", reason: "RollingOut", message: message, isUpdated: false)
+    }
+    return ready < wanted
+      ? Progress(phase: "Degraded", reason: "NotReady", message: message)
+      : Progress(phase: "Running", reason: "Running")
+  }
+}
+
+extension Plan {
+  fileprivate mutating func wake(at time: Timestamp) { wakeAt = min(wakeAt ?? time, time) }
+}
+
+extension ReplicaTemplate {
+  /// The fields that differ, such as `cell.root, process.args`.
+  fileprivate func differences(from other: ReplicaTemplate) -> String {
+    ["cell", "process"].flatMap { part in
+      Set([json, other.json].flatMap { $0[part]?.objectValue?.names ?? [] }).sorted()
+        .filter { json[part]?[$0] != other.json[part]?[$0] }.map { "\(part).\($0)" }
+    }.joined(separator: ", ")
+  }
+}

@@ -1,0 +1,67 @@
+import Control
+import JSON
+import Model
+
+/// `spec.probes` of a process.
+public struct Probes: Sendable, Equatable {
+  enum Role: String, CaseIterable { case startup, readiness, liveness }
+
+  private(set) var all: [Role: Probe] = [:]
+  let fingerprint: Fingerprint
+
+  /// Whether they decide when the process is ready.
+  var tellReadiness: Bool { all[.startup] != nil || all[.readiness] != nil }
+
+  /// `nil` if there are none.
+  init?(_ json: JSON?) throws(APIError) {
+    for role in Role.allCases {
+      if let probe = json?[role.rawValue] { all[role] = try Probe(probe, path: "spec.probes.\(role)") }
+    }
+    guard let json, !all.isEmpty else { return nil }
+    fingerprint = Fingerprint(json)
+  }
+}
+
+/// What the probes have found out about one run of a process. Results go in; there is no I/O or clock here.
+public struct ProcessHealth: Sendable, Equatable {
+  enum State: Equatable {
+    case ready
+    case unready(String)
+    /// It has to be restarted.
+    case dead(String)
+  }
+
+  let probes: Probes
+  private(set) var state: State
+  private(set) var hasStarted: Bool
+  /// Failed checks in a row.
+  private var failures: [Probes.Role: Int] = [:]
+
+  /// - Parameter wasReady: according to earlier probes, or an earlier daemon.
+  init(_ probes: Probes, wasReady: Bool) {
+    self.probes = probes
+    hasStarted = wasReady || probes.all[.startup] == nil
+    state = wasReady || !probes.tellReadiness ? .ready : .unready("its probes have not passed yet")
+  }
+
+  /// - Parameters:
+  ///   - problem: `nil`: the check has passed.
+  ///   - elapsed: since the first check.
+  mutating func take(_ problem: String?, of role: Probes.Role, elapsed: Duration) {
+    guard let probe = probes.all[role] else { return }
+    if case .dead = state { return }
+    failures[role] = problem.map { _ in failures[role, default: 0] + 1 }
+    let message = "\(role) probe: \(problem ?? "")"
+    let hasFailed = failures[role, default: 0] >= probe.failuresMax
+    switch (role, problem) {
+    case (.startup, nil):
+      hasStarted = true
+      if probes.all[.readiness] == nil { state = .ready }
+    // Its checks come sooner than its interval says, so it is the time that counts.
+    case (.startup, _): state = elapsed >= probe.interval * probe.failuresMax ? .dead(message) : .unready(message)
+    case (.readiness, nil): state = .ready
+    case (.readiness, _): if hasFailed || state != .ready { state = .unready(message) }
+    case (.liveness, _): if hasFailed { state = .dead(message) }
+    }
+  }
+}

@@ -1,0 +1,55 @@
+import Bytes
+import Control
+import Crypto
+import Logging
+import Model
+import Store
+import System
+
+/// Tells the control loop which values of secrets and configs have changed, without the values. The digests are keyed,
+/// since statuses show what is derived from them.
+struct ValueChanges: Sendable {
+  private let store: ResourceStore
+  private let key: Crypto.Secret
+
+  /// - Parameter path: of the key, which is made if it is missing.
+  init(_ store: ResourceStore, key path: String) throws {
+    self.store = store
+    if !Files.exists(path) {
+      try Files.replace(path, with: Crypto.Secret.random(32).exposed(), mode: 0o600, durable: true)
+    }
+    key = Crypto.Secret(try Files.read(path))
+  }
+
+  /// Reports all that exist, then each change, until the task is cancelled.
+  func follow(_ kind: ValueReference.Kind, _ supplies: CellSupplies, _ report: (NodeReport) -> Void) async {
+    var known: Set<ResourceKey> = []
+    func take(_ resource: ResourceKey, exists: Bool) async {
+      if exists { known.insert(resource) } else { known.remove(resource) }
+      guard exists else { return report(.values(resource, nil)) }
+      guard let values = try? await supplies.values(kind, resource.name, owner: resource.owner) else {
+        return report(.values(resource, nil))
+      }
+      var digests: ValueDigests = [:]
+      for (name, value) in values {
+        let place = Array("\(resource)\0\(name)\0".utf8)
+        digests[name] = Hex.encode(hmacSHA256(place + value.exposed(), key: key).prefix(16))
+      }
+      report(.values(resource, digests))
+    }
+    repeat {
+      do throws(StoreError) {
+        let revision = store.revision
+        let all = Set(try await store.all(kind: kind.name).map(\.key))
+        for resource in known.union(all) { await take(resource, exists: all.contains(resource)) }
+        for try await change in try store.changes(since: revision, filter: ChangeFilter(kind: kind.name)) {
+          await take(change.resource.key, exists: change.type != .deleted)
+        }
+      } catch .closed {
+        return
+      } catch {
+        Logger("cells").warning("watching failed; listing \(kind)s again", ["error": .init(error)])
+      }
+    } while (try? await Task.sleep(for: .seconds(1))) != nil
+  }
+}

@@ -1,0 +1,176 @@
+// Copies the bytes of TCP connections between a published port and the cell, with back-pressure and half-close.
+#include "init.h"
+
+#include <arpa/inet.h>
+#include <errno.h>
+#include <netinet/tcp.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/epoll.h>
+#include <unistd.h>
+
+#define EVENTS (EPOLLIN | EPOLLOUT | EPOLLRDHUP | EPOLLET)
+#define ROUNDS_MAX 16  // reads from one side before others get their turn
+#define READ_MAX (64 * 1024)
+
+static const char closing[] = "Connection: close\r\n";
+
+enum { CLIENT, SERVER };
+
+struct side {
+  int fd;
+  uint8_t is_readable, has_hung_up, input_ended, output_ended;
+  char *waiting;  // bytes that the socket has not accepted yet; nothing more is read for it until it has
+  size_t waiting_count;
+};
+
+struct connection {
+  const struct port *port;
+  struct side sides[2];
+  uint8_t is_http, awaits_response;
+};
+
+static struct connection *connections[AI_CONNECTIONS_MAX];
+static char buffer[READ_MAX + sizeof closing];
+
+int has_room_for_connection(void) { return cell.connection_count < AI_CONNECTIONS_MAX; }
+
+static void end_connection(uint32_t slot) {
+  for (int i = 0; i < 2; i++) {
+    close(connections[slot]->sides[i].fd);
+    free(connections[slot]->sides[i].waiting);
+  }
+  free(connections[slot]);
+  connections[slot] = NULL;
+  if (cell.connection_count-- == AI_CONNECTIONS_MAX) listen_on_all();
+}
+
+void end_connections(const struct port *port) {
+  for (uint32_t slot = 0; slot < AI_CONNECTIONS_MAX; slot++)
+    if (connections[slot] && connections[slot]->port == port) end_connection(slot);
+}
+
+// Sends what the socket takes, and keeps the rest. `bytes` may be what was kept before.
+static void pass(struct side *to, const char *bytes, size_t count) {
+  ssize_t sent = send(to->fd, bytes, count, MSG_NOSIGNAL);
+  if (sent < 0 && errno == EAGAIN) sent = 0;
+  if (sent == 0 && bytes == to->waiting) return;
+  size_t left = sent < 0 ? 0 : count - (size_t)sent;
+  char *rest = left ? malloc(left) : NULL;
+  if (rest) memcpy(rest, bytes + sent, left);
+  if (sent < 0 || (left && !rest)) {
+    shutdown(to->fd, SHUT_WR);
+    to->output_ended = 1;
+  }
+  free(to->waiting);
+  to->waiting = rest;
+  to->waiting_count = rest ? left : 0;
+}
+
+// While the cell does not serve, each HTTP/1 response tells the client to use a new connection for its next request (RFC
+// 9112, section 9.6). A response begins with the first bytes of the server after those of the client.
+static size_t ask_to_reconnect(struct connection *connection, size_t count) {
+  if (!connection->awaits_response) return count;
+  char *end = count > 12 && !memcmp(buffer, "HTTP/1.", 7) ? memchr(buffer, '\n', count) : NULL;
+  int is_interim = end && buffer[9] == '1';
+  if (end && !memcmp(buffer + 9, "101", 3)) connection->is_http = 0;
+  connection->awaits_response = 0;
+  if (!end || is_interim || cell.is_serving) return count;
+  end++;
+  memmove(end + strlen(closing), end, count - (size_t)(end - buffer));
+  memcpy(end, closing, strlen(closing));
+  return count + strlen(closing);
+}
+
+static void forward(uint32_t slot, int which) {
+  struct connection *connection = connections[slot];
+  struct side *from = &connection->sides[which], *to = &connection->sides[!which];
+  for (int round = 0; from->is_readable && !from->input_ended && !to->output_ended && !to->waiting; round++) {
+    if (round == ROUNDS_MAX) {
+      watch_events(EPOLL_CTL_MOD, from->fd, EVENTS, slot, WATCH_CLIENT + (uint32_t)which);
+      break;
+    }
+    ssize_t count = recv(from->fd, buffer, READ_MAX, 0);
+    // More bytes raise another event; an end that came with these does not.
+    if (count < 0 ? errno == EAGAIN : count < READ_MAX && !from->has_hung_up) from->is_readable = 0;
+    if (count < 0 && errno == EAGAIN) break;
+    if (count <= 0) {
+      from->input_ended = 1;
+      if (count < 0) from->output_ended = 1;
+      break;
+    }
+    if (which == CLIENT) connection->awaits_response = connection->is_http;
+    pass(to, buffer, which == SERVER ? ask_to_reconnect(connection, (size_t)count) : (size_t)count);
+  }
+  if (from->input_ended && !to->waiting && !to->output_ended) {
+    shutdown(to->fd, SHUT_WR);
+    to->output_ended = 1;
+  }
+}
+
+// The event may be one of an earlier connection in this slot, so only the sockets themselves say that they have ended.
+void handle_connection(uint32_t slot, int which, uint32_t events) {
+  struct connection *connection = connections[slot];
+  if (!connection) return;
+  struct side *side = &connection->sides[which];
+  if (events & (EPOLLRDHUP | EPOLLHUP | EPOLLERR)) side->has_hung_up = 1;
+  if (events & EPOLLIN || side->has_hung_up) side->is_readable = 1;
+  if (side->waiting) pass(side, side->waiting, side->waiting_count);
+  // A reset after the end of its input: nothing more is read, which would show it.
+  if (events & EPOLLERR && side->input_ended && send(side->fd, "", 0, MSG_NOSIGNAL) < 0) side->output_ended = 1;
+  forward(slot, which);
+  forward(slot, !which);
+  if (connection->sides[CLIENT].output_ended && connection->sides[SERVER].output_ended) end_connection(slot);
+}
+
+// Version 1 of HAProxy's PROXY protocol.
+static void announce(struct connection *connection, const union address *client) {
+  union address local;
+  socklen_t size = sizeof local;
+  char texts[2][INET6_ADDRSTRLEN] = {"", ""};
+  if (getsockname(connection->sides[CLIENT].fd, &local.any, &size)) local = *client;
+  unmap_address(&local);
+  int family = client->any.sa_family;
+  for (int i = 0; i < 2; i++) {
+    const union address *address = i ? &local : client;
+    inet_ntop(family, family == AF_INET ? (const void *)&address->four.sin_addr : &address->six.sin6_addr, texts[i], sizeof texts[i]);
+  }
+  int count = snprintf(buffer, sizeof buffer, "PROXY TCP%c %s %s %u %u\r\n", family == AF_INET ? '4' : '6', texts[0],
+                       texts[1], ntohs(client->four.sin_port), ntohs(local.four.sin_port));
+  pass(&connection->sides[SERVER], buffer, (size_t)count);
+}
+
+int accept_connection(const struct port *port) {
+  union address client;
+  socklen_t size = sizeof client;
+  int fds[2], yes = 1;
+  if (!has_room_for_connection()) return 0;
+  if ((fds[CLIENT] = accept4(port->fd, &client.any, &size, SOCK_CLOEXEC | SOCK_NONBLOCK)) < 0) return 0;
+  unmap_address(&client);
+  fds[SERVER] = connect_upstream(port, &client);
+  struct connection *connection = fds[SERVER] < 0 ? NULL : calloc(1, sizeof *connection);
+  if (!connection) {
+    close(fds[CLIENT]);
+    if (fds[SERVER] >= 0) close(fds[SERVER]);
+    return 1;
+  }
+  uint32_t slot = 0;
+  while (connections[slot]) slot++;
+  connections[slot] = connection;
+  cell.connection_count++;
+  connection->port = port;
+  connection->is_http = (port->flags & AI_PORT_HTTP) != 0;
+  int failed = 0;
+  for (uint32_t i = 0; i < 2; i++) {
+    connection->sides[i].fd = fds[i];
+    setsockopt(fds[i], IPPROTO_TCP, TCP_NODELAY, &yes, sizeof yes);
+    failed |= watch_events(EPOLL_CTL_ADD, fds[i], EVENTS, slot, WATCH_CLIENT + i);
+  }
+  setsockopt(fds[CLIENT], SOL_SOCKET, SO_KEEPALIVE, &yes, sizeof yes);
+  if (failed)
+    end_connection(slot);
+  else if (port->flags & AI_PORT_PROXY_PROTOCOL)
+    announce(connection, &client);
+  return 1;
+}

@@ -1,0 +1,90 @@
+import JSON
+import Model
+import Testing
+
+@testable import CellService
+@testable import Control
+
+/// Rollouts with seeded changes, slow and bad replicas, and restarts of the daemon.
+@Suite struct RolloutTests {
+  private struct World {
+    var resource = Resource(kind: "Deployment", metadata: Metadata(name: "web", owner: "ada", uid: "web"))
+    var core: DeploymentCore?
+    var replicas: [(replica: Replica, word: JSON?)] = []
+    var now = Timestamp(milliseconds: 0)
+    var commandCount = 0
+
+    var readyCount: Int { replicas.count { $0.replica.readySince != nil && !$0.replica.isDeleting } }
+
+    mutating func declare(_ word: String, replicas: Int, surge: Int) {
+      resource.spec = [
+        "replicas": .integer(Int64(replicas)), "process": ["command": [.string(word)]],
+        "rollout": ["surge": .integer(Int64(surge)), "timeout": "60s"],
+      ]
+      resource.metadata.generation += 1
+      core?.update(resource)
+    }
+
+    /// One second: replicas get ready or end, by chance, and the core plans.
+    mutating func step(_ chance: (Int) -> Int) {
+      now = now + .seconds(1)
+      replicas.removeAll { $0.replica.isDeleting && chance(2) == 0 }
+      for index in replicas.indices where replicas[index].replica.readySince == nil && chance(2) == 0 {
+        if replicas[index].word != "bad" { replicas[index].replica.readySince = now }
+      }
+      var core = core ?? DeploymentCore(resource: resource)
+      let observation = DeploymentObservation(
+        workload: "web", key: resource.key, revision: 0, replicas: replicas.map(\.replica))
+      let plan = core.plan(
+        WorkloadView(resource: resource, now: now, observation: observation, children: [], values: [:]))
+      (self.core, resource.status) = (core, .object(plan.status))
+      guard let command = plan.command as? DeploymentCommand else { return }
+      commandCount += 1
+      switch command.step {
+      case .create(let resources):
+        for index in stride(from: 0, to: resources.count, by: 2) {
+          var replica = Replica(cell: resources[index], process: resources[index + 1])
+          replica.createdAt = now
+          #expect(!replicas.contains { $0.replica.key == replica.key })
+          replicas.append((replica, resources[index + 1].spec["command"]?.arrayValue?.first))
+        }
+      case .remove(let leaving):
+        for index in replicas.indices where leaving.contains(where: { $0.key == replicas[index].replica.key }) {
+          replicas[index].replica.isDeleting = true
+        }
+      }
+    }
+  }
+
+  @Test(arguments: SimulationTests.seeds)
+  func enoughReplicasStayReadyAndTheLastGoodRevisionRemains(seed: UInt64) {
+    var draws = 0
+    func chance(_ bound: Int) -> Int {
+      draws += 1
+      return Int(Fingerprint.hash("\(draws) \(seed)".utf8) >> 33) % bound
+    }
+    let (count, surge) = (1 + chance(5), chance(3))
+    var world = World()
+    world.declare("first", replicas: count, surge: surge)
+    for _ in 0..<60 { world.step(chance) }
+    for step in 0..<700 {
+      if step < 400, chance(25) == 0 {
+        world.declare(["a", "b", "c", "bad"][chance(4)], replicas: count, surge: surge)
+      }
+      if step < 400, chance(30) == 0 { world.core = nil }
+      world.step(chance)
+      #expect(world.replicas.count <= count + surge, "seed \(seed)")
+      #expect(world.readyCount >= (surge == 0 ? count - 1 : count), "seed \(seed)")
+    }
+    let declared = world.resource.spec["process"]?["command"]?.arrayValue?.first
+    let words = Set(world.replicas.map { $0.word?.stringValue })
+    #expect(world.replicas.count == count && words.count == 1 && !words.contains("bad"), "seed \(seed)")
+    #expect(declared == "bad" || words == [declared?.stringValue], "seed \(seed)")
+    #expect(world.resource.phase == (declared == "bad" ? "Degraded" : "Running"), "seed \(seed)")
+    #expect(world.resource.status["history"]?.arrayValue?.count ?? 0 <= Revisions.countMax)
+    let commands = world.commandCount
+    world.core = nil
+    world.step(chance)
+    #expect(world.commandCount == commands, "seed \(seed)")
+  }
+}

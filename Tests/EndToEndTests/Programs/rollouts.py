@@ -1,0 +1,234 @@
+"""Deployments, probes, configs and the handles of processes, with real servers behind published ports."""
+
+import glob
+import json
+import os
+import re
+import shutil
+import signal
+import socket
+import subprocess
+import urllib.request
+
+from node import PROGRAMS, Collected, free_port, main, read, same, scenario, until, write
+
+NGINX = """
+daemon off; pid /tmp/nginx.pid; error_log stderr; user root root; master_process off;
+events {}
+http {
+  access_log off; keepalive_requests 1000000;
+  client_body_temp_path /tmp; proxy_temp_path /tmp; fastcgi_temp_path /tmp; uwsgi_temp_path /tmp; scgi_temp_path /tmp;
+  server {
+    listen 80; listen [::]:80; listen 81 proxy_protocol;
+    location / { return 200 "WORD $hostname"; }
+    location /client { return 200 "$remote_addr $proxy_protocol_addr"; }
+    location /ready { root /tmp; }
+  }
+}
+"""
+QUICK = {"interval": "100ms", "failures": 2}
+
+
+def config(node, word):
+    node.apply("Config", "site", wait=None, data={"nginx.conf": NGINX.replace("WORD", word)})
+
+
+def web(port, **process):
+    cell = {
+        "mounts": [{"config": "site", "target": "/tmp/site"}],
+        "ports": [{"port": 80, "hostPort": port, "protocol": "http"}],
+    }
+    command = ["/usr/sbin/nginx", "-e", "stderr", "-c", "/tmp/site/nginx.conf"]
+    return {"cell": cell, "process": {"command": command} | process}
+
+
+def fetch(port):
+    with urllib.request.urlopen(f"http://127.0.0.1:{port}/", timeout=30) as answer:
+        return answer.read().decode()
+
+
+def status(node, what):
+    return node.get(what)["status"]
+
+
+def metrics(node):
+    token = re.search(r"\S{40,}", node.sh("aether user token prometheus"))[0]
+    return node.sh(f"curl -sk -H 'Authorization: Bearer {token}' https://127.0.0.1:{node.port}/metrics")
+
+
+@scenario
+def no_request_fails(node):
+    node.start()
+    port, rollout = free_port(), {"minReady": "100ms"}
+    config(node, "one")
+    node.apply("Deployment", "web", replicas=2, rollout=rollout, **web(port))
+    same({fetch(port) for _ in range(20)}, {"one v1-1", "one v1-2"})
+    loads = [
+        node.spawn(f"wrk -t1 -c8 -d600 --timeout 30s {header} http://127.0.0.1:{port}/", stdout=subprocess.PIPE)
+        for header in ["", "-H 'Connection: close'"]
+    ]
+
+    config(node, "two")
+    until(lambda: status(node, "deployment web")["revision"] == 2)
+    same(node.sh("aether rollout status web"), "deployment web runs revision 2")
+    same({fetch(port)[:6] for _ in range(10)}, {"two v2"})
+
+    # An upgrade: the daemon ends, and another file takes over.
+    node.daemon.terminate()
+    node.daemon.wait()
+    os.mkdir(node.folder + "/new")
+    shutil.copy(PROGRAMS + "/aetherd", node.folder + "/new")
+    node.start(prefix=f"env PATH={node.folder}/new:$PATH")
+
+    # It is killed in the middle of a rollout, which the next one completes.
+    node.apply("Deployment", "web", wait=None, replicas=2, rollout=rollout, **web(port, environment={"A": "1"}))
+    until(lambda: status(node, "deployment web")["revision"] == 3)
+    node.kill()
+    assert fetch(port).startswith("two")
+    node.start()
+    same(node.sh("aether rollout status web"), "deployment web runs revision 3")
+
+    broken = web(port, command=["/bin/sh", "-c", "exit 3"])
+    node.apply("Deployment", "web", wait=None, replicas=2, rollout=rollout | {"timeout": "1s"}, **broken)
+    node.refuses("aether rollout status web", "revision 4 was rolled back to 3: web/v4-1 did not get ready")
+    assert "returns to revision 3" in node.sh("aether rollout undo web")
+    same(status(node, "deployment web")["replicas"]["cells"], ["web/v3-1", "web/v3-2"])
+    history = node.sh("aether rollout history web")
+    assert re.search(r"4 .* RolledBack +changed process.command.*exited with code 3", history), history
+
+    for load in loads:
+        load.send_signal(signal.SIGINT)
+        report = load.communicate()[0]
+        assert int(re.search(r"(\d+) requests in", report)[1]) > 1000, report
+        assert "Socket errors" not in report and "Non-2xx" not in report, report
+
+    # A replica that dies while the daemon is away gets no more clients.
+    pid = status(node, "process web/v3-1/main")["pid"]
+    node.kill()
+    os.kill(pid, signal.SIGKILL)
+    until(lambda: not os.path.exists(f"/proc/{pid}"))
+    same({fetch(port) for _ in range(10)}, {"two v3-2"})
+    node.start()
+    until(lambda: fetch(port) == "two v3-1")
+
+    node.apply("Cell", "other", wait="Failed", ports=[{"port": 80, "hostPort": port}])
+    node.sh("aether restart web")
+    assert fetch(port).startswith("two v6")
+    node.sh("aether stop web")
+    same(status(node, "cell other")["reason"], "PortTaken")
+    node.sh("aether delete deployment web")
+    node.sh("aether wait cell other")
+
+
+@scenario
+def probes_configs_and_handles(node):
+    node.start()
+    port, proxied, datagrams = free_port(), free_port(), free_port()
+    config(node, "one")
+    node.sh("aether secret create db password=first")
+    specs = web(port)
+    specs["cell"]["ports"] = [
+        {"port": 80, "hostPort": port, "clientAddress": "keep"},
+        {"port": 81, "hostPort": proxied, "clientAddress": "proxyProtocol"},
+        {"port": 53, "hostPort": datagrams, "protocol": "udp", "clientAddress": "keep"},
+    ]
+    node.apply("Cell", "shop", **specs["cell"])
+    probes = {"readiness": {"http": "/ready", "port": 80} | QUICK, "liveness": {"http": "/", "port": 80} | QUICK}
+    probes["liveness"] |= {"timeout": "500ms", "failures": 3}
+    stop = {"gracePeriod": "100ms"}
+    node.apply("Process", "shop/web", wait="Unready", probes=probes, onChange="restart", stop=stop, **specs["process"])
+    until(lambda: status(node, "process shop/web")["message"] == "readiness probe: HTTP status 404")
+
+    # A client waits until the process is ready.
+    with socket.create_connection(("127.0.0.1", port)) as early:
+        early.sendall(b"GET /ready HTTP/1.0\r\n\r\n")
+        node.sh("aether exec shop -- touch /tmp/ready")
+        assert early.recv(100).startswith(b"HTTP/1.1 200")
+    node.sh("aether wait process shop/web")
+
+    # The machine's own address is not one of the cell's.
+    address = [*(word for word in node.sh("hostname -I").split() if "." in word), "127.1.2.3"][0]
+    for target, expected in [(port, address), (proxied, f"127.0.0.1 {address}")]:
+        same(node.sh(f"curl -s --interface {address} 127.0.0.1:{target}/client"), expected)
+
+    os.kill(status(node, "process shop/web")["pid"], signal.SIGSTOP)
+    until(lambda: (now := status(node, "process shop/web"))["restarts"] == 1 and now["phase"] == "Running")
+    same(status(node, "process shop/web")["lastExit"]["reason"], "Unhealthy")
+
+    script = """
+import os, signal, socket
+signal.signal(signal.SIGUSR1, lambda *_: print("reloaded", "two" in open("/tmp/site/nginx.conf").read(), flush=True))
+server = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+server.bind(("127.0.0.1", 53))
+print("started", os.environ["PASSWORD"], flush=True)
+while True:
+    _, peer = server.recvfrom(9)
+    server.sendto(peer[0].encode(), peer)
+"""
+    node.apply(
+        "Process",
+        "shop/worker",
+        command=["/usr/bin/python3", "-c", script],
+        environment={"PASSWORD": {"secret": "db", "key": "password"}},
+        reload={"signal": "SIGUSR1"},
+        onChange="reload",
+        probes={"startup": {"exec": ["/bin/sh", "-c", 'test -n "$PASSWORD" && grep -q :0035 /proc/net/udp']}},
+    )
+    lines = Collected(node.spawn("aether logs -f shop -o json 2>/dev/null", stdout=subprocess.PIPE).stdout)
+
+    def logged(text):
+        same(json.loads(lines.until(lambda line: text in line))["process"], "shop/worker")
+
+    logged("started first")
+    config(node, "two")
+    logged("reloaded True")
+    until(lambda: fetch(port).startswith("two"))
+    pid = status(node, "process shop/worker")["pid"]
+    node.sh("aether secret rotate")
+    node.sh("aether wait process shop/web")
+    node.kill()
+    with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as client:
+        client.settimeout(30)
+        client.bind(("127.1.2.3", 0))
+        client.sendto(b"?", ("127.0.0.1", datagrams))
+        same(client.recv(99), b"127.1.2.3")
+    node.start()
+    node.sh("aether reload shop/worker")
+    same(status(node, "process shop/worker")["pid"], pid)
+    node.sh("aether secret create db --replace password=second")
+    logged("started second")
+
+    node.sh("aether stop shop/worker")
+    same(status(node, "process shop/worker")["phase"], "Stopped")
+    node.refuses("aether reload shop/worker", "is not running")
+    node.sh("aether start shop/worker")
+    before = [status(node, f"process shop/{name}")["pid"] for name in ["web", "worker"]]
+    node.sh("aether restart shop")
+    assert not {status(node, f"process shop/{name}")["pid"] for name in ["web", "worker"]} & set(before)
+    node.refuses("aether restart nothing", "there is no deployment, process or cell nothing")
+
+    (named,) = glob.glob(node.root + "/**/logs/*_shop_worker.log", recursive=True)
+    assert "stdout F started second" in read(named)
+    node.sh("aether user add prometheus --role admin")
+    text = until(lambda: "aether_process_cpu_seconds_total" in (text := metrics(node)) and text)
+    for series in ["cell_memory_bytes", "process_oom_kills_total", "process_probe_failures_total"]:
+        assert re.search(f'^aether_{series}{{owner="[^"]+",cell="shop"', text, re.M), text
+    node.sh("aether delete cell shop")
+    assert not os.path.lexists(named)
+
+
+@scenario
+def refusals_name_the_field(node):
+    node.start()
+    for spec, message in [
+        ({"process": {"command": ["x"], "probes": {"liveness": {"http": "/"}}}}, "spec.process.probes.liveness.port"),
+        ({"process": {"command": ["x"], "probes": {"startup": {}}}}, "one of http, tcp, grpc, exec"),
+        ({"cell": {"limits": {"swap": "1Gi"}}, "process": {"command": ["x"]}}, "needs spec.cell.limits.memory"),
+        ({"cell": {"paused": True}}, "spec.cell.paused"),
+        ({}, "spec.process.command is required"),
+    ]:
+        file = write(node.folder + "/bad.json", json.dumps({"kind": "Deployment", "metadata": {"name": "a"}, "spec": spec}))
+        node.refuses(f"aether apply -f {file}", message)
+
+
+main()
