@@ -533,6 +533,7 @@ let tools: [Module] = [
     "aether-bench-agents", in: "Benchmarks",
     ["BenchDaemon", "BenchReport", "CLinux", "HTTPServer", "JSON", "Net", "System", "WebSocket"]),
   executable("aether-bench-scale", in: "Benchmarks", ["BenchDaemon", "BenchReport", "JSON"]),
+  executable("aether-bench-ports", in: "Benchmarks", ["BenchDaemon", "BenchReport"]),
   executable("aether-bench-net", in: "Benchmarks", ["BenchReport", "GRPC", "HTTP", "Net", "WebSocket"]),
   executable(
     "aether-bench-apps", in: "Benchmarks",

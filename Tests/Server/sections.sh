@@ -99,6 +99,40 @@ found_swarm() {
   aether delete swarm/grants cell/air automaton/grants-budget >/dev/null
 }
 
+# A client asks from now until roll_out ends it.
+deploy() {
+  cat >/srv/site.yaml <<'END'
+{kind: Config, metadata: {name: site}, spec: {data: {index.html: one}}}
+---
+kind: Deployment
+metadata: {name: site}
+spec:
+  cell:
+    mounts: [{config: site, target: /srv}]
+    ports: [{port: 80, hostPort: 8090, hostAddress: 0.0.0.0, protocol: http, clientAddress: keep}]
+  process: {command: [python3, -m, http.server, "80", -d, /srv]}
+END
+  check "a deployment sees its client" '
+    aether apply -f /srv/site.yaml && aether rollout status site && ip address add 192.0.2.7 dev lo &&
+      curl -sS http://192.0.2.7:8090/ | grep one && aether logs site | grep 192.0.2.7'
+  for _ in {1..1000}; do
+    [ -e /srv/enough ] && break
+    curl -sS -w '\n' http://127.0.0.1:8090/ 2>&1
+    sleep 2
+  done >/srv/answers &
+  client=$!
+}
+
+roll_out() {
+  check "a changed config is rolled out" '
+    sed s/one/two/ /srv/site.yaml | aether apply -f - &&
+      timeout 180 bash -c "until aether rollout status site | grep \"revision 2\"; do sleep 1; done"'
+  touch /srv/enough
+  wait "$client"
+  check "no request has failed through a restart, kill -9, an upgrade and a rollout" '[ "$(uniq /srv/answers | xargs)" = "one two" ]'
+  aether delete deployment site >/dev/null
+}
+
 keep_work() {
   # systemd rewrites the controllers of the cgroups that it manages.
   check "limits survive a reload of systemd" '

@@ -35,8 +35,10 @@ run_work
 run_image
 nest_cells
 found_swarm
+deploy
 keep_work
 upgrade
+roll_out
 ordinary_user
 in_container
 remove_package

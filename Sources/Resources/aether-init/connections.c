@@ -8,11 +8,15 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 #define EVENTS (EPOLLIN | EPOLLOUT | EPOLLRDHUP | EPOLLET)
 #define ROUNDS_MAX 16  // reads from one side before others get their turn
 #define READ_MAX (64 * 1024)
+// What waits for slow clients is memory of the cell: with much of it, reads are small.
+#define WAITING_BYTES_HIGH (2 * 1024 * 1024)
+#define READ_MIN 2048
 
 static const char closing[] = "Connection: close\r\n";
 
@@ -33,17 +37,32 @@ struct connection {
 
 static struct connection *connections[AI_CONNECTIONS_MAX];
 static char buffer[READ_MAX + sizeof closing];
+static size_t waiting_total;
 
-int has_room_for_connection(void) { return cell.connection_count < AI_CONNECTIONS_MAX; }
+// Connections leave half of the descriptors to processes.
+int has_room_for_connection(void) {
+  static struct rlimit files;
+  if (!files.rlim_cur) getrlimit(RLIMIT_NOFILE, &files);
+  return cell.connection_count < AI_CONNECTIONS_MAX && cell.connection_count < files.rlim_cur / 4;
+}
+
+static void keep(struct side *side, char *bytes, size_t count) {
+  waiting_total += count - side->waiting_count;
+  free(side->waiting);
+  side->waiting = bytes;
+  side->waiting_count = count;
+}
 
 static void end_connection(uint32_t slot) {
+  int was_full = !has_room_for_connection();
   for (int i = 0; i < 2; i++) {
     close(connections[slot]->sides[i].fd);
-    free(connections[slot]->sides[i].waiting);
+    keep(&connections[slot]->sides[i], NULL, 0);
   }
   free(connections[slot]);
   connections[slot] = NULL;
-  if (cell.connection_count-- == AI_CONNECTIONS_MAX) listen_on_all();
+  cell.connection_count--;
+  if (was_full) listen_on_all();
 }
 
 void end_connections(const struct port *port) {
@@ -63,9 +82,7 @@ static void pass(struct side *to, const char *bytes, size_t count) {
     shutdown(to->fd, SHUT_WR);
     to->output_ended = 1;
   }
-  free(to->waiting);
-  to->waiting = rest;
-  to->waiting_count = rest ? left : 0;
+  keep(to, rest, rest ? left : 0);
 }
 
 // While the cell does not serve, each HTTP/1 response tells the client to use a new connection for its next request (RFC
@@ -91,9 +108,10 @@ static void forward(uint32_t slot, int which) {
       watch_events(EPOLL_CTL_MOD, from->fd, EVENTS, slot, WATCH_CLIENT + (uint32_t)which);
       break;
     }
-    ssize_t count = recv(from->fd, buffer, READ_MAX, 0);
+    ssize_t size = waiting_total < WAITING_BYTES_HIGH ? READ_MAX : READ_MIN;
+    ssize_t count = recv(from->fd, buffer, (size_t)size, 0);
     // More bytes raise another event; an end that came with these does not.
-    if (count < 0 ? errno == EAGAIN : count < READ_MAX && !from->has_hung_up) from->is_readable = 0;
+    if (count < 0 ? errno == EAGAIN : count < size && !from->has_hung_up) from->is_readable = 0;
     if (count < 0 && errno == EAGAIN) break;
     if (count <= 0) {
       from->input_ended = 1;
