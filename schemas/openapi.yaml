@@ -164,6 +164,67 @@ paths:
           description: "The removed user"
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/RemovedUser"}}}
+  /v1/users/{name}/team:
+    put:
+      operationId: setTeam
+      tags: [users]
+      summary: "Change the team of a user, with immediate effect"
+      description: "For the role `admin`."
+      parameters:
+        - {$ref: "#/components/parameters/User"}
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/UserTeam"}}
+      responses:
+        "200":
+          description: "The user"
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/User"}}}
+        "422": {$ref: "#/components/responses/FailedPrecondition"}
+  /v1/users/{name}/access:
+    post:
+      operationId: addAccessRule
+      tags: [users]
+      summary: "Add an access rule to a user"
+      description: "For the role `admin`."
+      parameters:
+        - {$ref: "#/components/parameters/User"}
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/AccessRule"}}
+      responses:
+        "200":
+          description: "The user"
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/User"}}}
+    put:
+      operationId: replaceAccessRules
+      tags: [users]
+      summary: "Replace the access rules of a user"
+      description: "For the role `admin`."
+      parameters:
+        - {$ref: "#/components/parameters/User"}
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/UserAccess"}}
+      responses:
+        "200":
+          description: "The user"
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/User"}}}
+  /v1/caller:
+    get:
+      operationId: describeCaller
+      tags: [users]
+      summary: "Who asks, with team, roles and rules"
+      responses:
+        "200":
+          description: "The caller"
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/Caller"}}}
   /v1/users/{name}/tokens:
     post:
       operationId: issueToken
@@ -298,8 +359,10 @@ paths:
       operationId: apply
       tags: [resources]
       summary: "Create or update several resources together"
-      description: "All resources are validated first, then written in one transaction."
+      description: "All resources are validated first, then written in one transaction. Pruning follows."
       parameters:
+        - {name: set, in: query, description: "The resources become members of this set", schema: {type: string, pattern: "^[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?$"}}
+        - {name: prune, in: query, description: "Delete the other members of the set", schema: {type: boolean, default: false}}
         - {$ref: "#/components/parameters/DryRun"}
       requestBody:
         required: true
@@ -344,6 +407,20 @@ paths:
       operationId: quota
       tags: [service]
       summary: "Quotas of the caller and their current use"
+      responses:
+        "200":
+          description: "Use and limit of each quota"
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/Quotas"}}}
+    put:
+      operationId: setQuotas
+      tags: [users]
+      summary: "Set quotas of the owner that `Aether-Owner` names"
+      description: "For the role `admin`."
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/QuotaChanges"}}
       responses:
         "200":
           description: "Use and limit of each quota"
@@ -506,7 +583,7 @@ components:
     Roles:
       type: array
       maxItems: 16
-      description: "`admin`, or roles of the configuration's policy"
+      description: "`admin`, `viewer`, or roles of the configuration's policy"
       items: {type: string, pattern: "^[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?$"}
     NewUser:
       type: object
@@ -515,6 +592,41 @@ components:
       properties:
         name: {type: string, pattern: "^[A-Za-z0-9_.@+][A-Za-z0-9_.@+-]{0,63}$"}
         roles: {$ref: "#/components/schemas/Roles"}
+        team: {$ref: "#/components/schemas/Team"}
+    Team: {type: string, description: "The owner whose resources the user works on", pattern: "^[A-Za-z0-9_.@+][A-Za-z0-9_.@+-]{0,63}$"}
+    UserTeam:
+      type: object
+      additionalProperties: false
+      properties:
+        team: {$ref: "#/components/schemas/Team"}
+    AccessRule:
+      type: object
+      description: "As in `policy.access` of the configuration"
+      additionalProperties: false
+      properties:
+        actions: {type: array, items: {type: string, enum: [get, apply, delete, logs, exec, control, send]}}
+        kinds: {type: array, items: {type: string}}
+        names: {type: array, items: {type: string}}
+        owners: {type: array, items: {type: string}}
+    AccessRules: {type: array, maxItems: 32, items: {$ref: "#/components/schemas/AccessRule"}}
+    UserAccess:
+      type: object
+      required: [access]
+      additionalProperties: false
+      properties:
+        access: {$ref: "#/components/schemas/AccessRules"}
+    Caller:
+      type: object
+      required: [name, owner, roles, access]
+      properties:
+        name: {type: string}
+        owner: {type: string, description: "Whose resources the request is about"}
+        team: {$ref: "#/components/schemas/Team"}
+        roles: {type: array, items: {type: string}}
+        access: {$ref: "#/components/schemas/AccessRules"}
+    QuotaChanges:
+      type: object
+      description: "By the name of the quota: an amount, `unlimited`, or null for that of the configuration"
     UserRoles:
       type: object
       additionalProperties: false
@@ -526,6 +638,8 @@ components:
       properties:
         name: {type: string}
         roles: {$ref: "#/components/schemas/Roles"}
+        team: {$ref: "#/components/schemas/Team"}
+        access: {$ref: "#/components/schemas/AccessRules"}
         createdAt: {type: string, format: date-time}
         tokens:
           type: array
@@ -676,7 +790,34 @@ components:
             properties:
               action: {type: string, enum: [created, updated, unchanged]}
               notice: {type: string, description: "With dryRun: the effect of the change on the running workload"}
+              planned: {type: string, enum: [created, updated, unchanged], description: "With dryRun: the action without it"}
+              changes:
+                type: array
+                description: "With dryRun, for callers who may read the resource. Values of secrets are left out."
+                items:
+                  type: object
+                  required: [path, type]
+                  properties: {path: {type: string}, type: {type: string, enum: [added, changed, removed]}, old: {}, new: {}}
+              restarts: {type: array, description: "What runs inside it and restarts with it", items: {$ref: "#/components/schemas/Reference"}}
+              usedBy: {type: array, description: "What runs and reads this changed resource", items: {$ref: "#/components/schemas/Reference"}}
               resource: {$ref: "#/components/schemas/Resource"}
+        pruned:
+          type: array
+          description: "With prune: the members of the set that the request does not declare"
+          items:
+            type: object
+            required: [kind, name, action]
+            properties:
+              kind: {type: string}
+              name: {type: string}
+              uid: {type: string}
+              action: {type: string, enum: [pruned, kept]}
+              notice: {type: string, description: "It is kept since others are inside it"}
+              error: {type: object, description: "It is kept since its deletion failed, or waits for approval"}
+    Reference:
+      type: object
+      required: [kind, name]
+      properties: {kind: {type: string}, name: {type: string}}
     WatchEvent:
       type: object
       required: [type]

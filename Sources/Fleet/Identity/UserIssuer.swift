@@ -75,6 +75,16 @@ public final class UserIssuer: Sendable {
     Set(list.withLock { list in (try? list.user(name))?.roles } ?? [])
   }
 
+  /// Names are ASCII, and Swift takes some other letters for the same (the Kelvin sign for K).
+  public func user(named name: String) -> UserList.User? {
+    UserList.isName(name) ? list.withLock { try? $0.user(name) } : nil
+  }
+
+  /// The quotas that an administrator has set for an owner.
+  public func quotas(of owner: String) -> JSONObject {
+    UserList.isName(owner) ? list.withLock { $0.quotas(of: owner) } : [:]
+  }
+
   /// New tokens contain this authority from now on.
   public func use(_ certificate: Certificate) { authority.withLock { $0 = certificate } }
 

@@ -12,6 +12,9 @@ public struct UserList: Sendable, Equatable {
   public static let tokensMax = 1000
   /// For all users together; keeps the file below the size limit for reading it.
   public static let allTokensMax = 200_000
+  public static let rulesMax = 32
+  /// Of the access rules of one user as JSON.
+  public static let ruleBytesMax = 2048
   static let format: Int64 = 1
 
   public struct Token: Sendable, Equatable {
@@ -26,9 +29,15 @@ public struct UserList: Sendable, Equatable {
     public var roles: [String]
     public var createdAt: UnixTime
     public var tokens: [Token] = []
+    /// The owner whose resources the user works on; `nil`: the user's own.
+    public var team: String?
+    /// Access rules as in the configuration, without `users`.
+    public var access: [JSON] = []
   }
 
   private var byName: [String: User] = [:]
+  /// By owner, which may be a team; as in the configuration.
+  private var quotas: [String: JSONObject] = [:]
 
   public init() {}
 
@@ -53,11 +62,15 @@ public struct UserList: Sendable, Equatable {
       }
   }
 
-  public mutating func add(_ name: String, roles: [String], now: UnixTime) throws(IdentityError) {
-    guard UserList.isName(name) else {
+  private static func requireName(_ name: String, field: String) throws(IdentityError) {
+    guard isName(name) else {
       throw .invalidArgument(
-        field: "name", reason: "must be 1 to 64 of a-z, A-Z, 0-9, -, _, ., @ and +, not starting with -")
+        field: field, reason: "must be 1 to 64 of a-z, A-Z, 0-9, -, _, ., @ and +, not starting with -")
     }
+  }
+
+  public mutating func add(_ name: String, roles: [String], now: UnixTime) throws(IdentityError) {
+    try UserList.requireName(name, field: "name")
     guard byName[name] == nil else { throw .userExists(name) }
     guard byName.count < UserList.usersMax else {
       throw .invalidArgument(field: "name", reason: "the maximum of \(UserList.usersMax) users is reached")
@@ -68,6 +81,34 @@ public struct UserList: Sendable, Equatable {
   public mutating func setRoles(_ roles: [String], of name: String) throws(IdentityError) {
     _ = try user(name)
     byName[name]?.roles = roles
+  }
+
+  public mutating func setTeam(_ team: String?, of name: String) throws(IdentityError) {
+    _ = try user(name)
+    if let team { try UserList.requireName(team, field: "team") }
+    byName[name]?.team = team
+  }
+
+  public mutating func setAccess(_ rules: [JSON], of name: String) throws(IdentityError) {
+    _ = try user(name)
+    guard rules.count <= UserList.rulesMax, JSON.array(rules).bytes().count <= UserList.ruleBytesMax else {
+      throw .invalidArgument(
+        field: "access", reason: "must be up to \(UserList.rulesMax) rules of \(UserList.ruleBytesMax) bytes together")
+    }
+    byName[name]?.access = rules
+  }
+
+  public func quotas(of owner: String) -> JSONObject { quotas[owner] ?? [:] }
+
+  /// - Parameter changes: by the name of the quota; `null` removes one.
+  public mutating func changeQuotas(_ changes: JSONObject, of owner: String) throws(IdentityError) {
+    try UserList.requireName(owner, field: "owner")
+    var changed = quotas(of: owner)
+    for change in changes.members { changed[change.name] = change.value.isNull ? .none : change.value }
+    guard quotas[owner] != nil || quotas.count < UserList.usersMax, JSON.object(changed).bytes().count <= 512 else {
+      throw .invalidArgument(field: "owner", reason: "up to \(UserList.usersMax) owners can have quotas of 512 bytes")
+    }
+    quotas[owner] = changed.isEmpty ? nil : changed
   }
 
   public mutating func remove(_ name: String) throws(IdentityError) {
@@ -115,8 +156,8 @@ extension UserList {
     return [
       "format": .integer(UserList.format),
       "users": .array(
-        users.map { user in
-          [
+        users.map { user -> JSON in
+          let entry: JSON = [
             "name": .string(user.name), "roles": .array(user.roles.map { .string($0) }),
             "createdAt": time(user.createdAt),
             "tokens": .array(
@@ -124,7 +165,12 @@ extension UserList {
                 ["id": .string($0.id), "createdAt": time($0.createdAt), "expiresAt": time($0.expiresAt)]
               }),
           ]
+          return entry.with([
+            "team": user.team.map { .string($0) }, "access": user.access.isEmpty ? .none : .array(user.access),
+          ])
         }),
+      "quotas": .object(
+        JSONObject(uniqueMembers: quotas.sorted { $0.key < $1.key }.map { .init($0.key, .object($0.value)) })),
     ]
   }
 
@@ -140,6 +186,7 @@ extension UserList {
       else { throw .malformedUsers("it has a user without a name, or a duplicate one") }
       var user = User(
         name: name, roles: item["roles"]?.arrayValue?.compactMap(\.stringValue) ?? [], createdAt: UnixTime(createdAt))
+      (user.team, user.access) = (item["team"]?.stringValue, item["access"].items)
       for token in item["tokens"]?.arrayValue ?? [] {
         guard let id = token["id"]?.stringValue, let createdAt = token["createdAt"]?.integerValue,
           let expiresAt = token["expiresAt"]?.integerValue
@@ -148,5 +195,6 @@ extension UserList {
       }
       byName[name] = user
     }
+    for owner in json["quotas"]?.objectValue?.members ?? [] { quotas[owner.name] = owner.value.objectValue }
   }
 }

@@ -1,4 +1,3 @@
-import Glibc
 import JSON
 import Model
 import YAML
@@ -12,6 +11,8 @@ public struct Manifest: Sendable {
   public var place = ""
   /// The source from which it was created in addition to its document; `nil`: none.
   public var origin: (any ManifestOrigin)?
+  /// Whether its file takes variables.
+  var hasVariables = false
 
   public init(file: String, document: YAMLDocument) {
     self.file = file
@@ -22,34 +23,31 @@ public struct Manifest: Sendable {
   public var kind: String { json["kind"]?.stringValue ?? "" }
   public var name: String { json["metadata"]?["name"]?.stringValue ?? "" }
 
-  /// Reads files (YAML or JSON, with one or more documents), directories of `.yaml`, `.yml` and `.json` files, or `-`.
+  /// Reads files (YAML or JSON, with one or more documents), directories of `.yaml`, `.yml` and `.json` files, or `-`,
+  /// and the files that they include.
   ///
   /// - Parameter readsSources: whether to read also the source files that manifests refer to.
   public static func load(
-    _ paths: [String], _ readers: [any ManifestReader], readsSources: Bool = true
+    _ paths: [String], _ readers: [any ManifestReader], readsSources: Bool = true, variables: Variables = Variables()
   ) throws -> [Manifest] {
     var manifests: [Manifest] = []
-    for path in paths {
-      for file in try files(in: path) {
-        guard let bytes = try File.read(file) else { continue }
-        do {
-          let documents = try YAML.parse(bytes).filter { !$0.value.isNull }
-          for document in documents {
-            let text = documents.count == 1 ? String(decoding: bytes, as: UTF8.self) : YAML.text(document.value)
-            if let several = try list(document, file)
-              ?? readers.firstNonNil({ try $0.manifests(of: document, text, file) })
-            {
-              manifests += several
-              continue
-            }
-            var manifest = Manifest(file: file, document: document)
-            for reader in readers {
-              try reader.read(&manifest, text, isWhole: documents.count == 1, readsSources: readsSources)
-            }
-            manifests.append(manifest)
+    for file in try ManifestFiles.read(paths, variables) {
+      let first = manifests.count
+      do {
+        for document in file.documents {
+          let text = file.isWhole ? String(decoding: file.bytes, as: UTF8.self) : YAML.text(document.value)
+          if let several = try list(document, file.path)
+            ?? readers.firstNonNil({ try $0.manifests(of: document, text, file.path) })
+          {
+            manifests += several
+            continue
           }
-        } catch let error as YAMLError { throw APIError(.invalid, "\(file):\(error)") }
-      }
+          var manifest = Manifest(file: file.path, document: document)
+          for reader in readers { try reader.read(&manifest, text, isWhole: file.isWhole, readsSources: readsSources) }
+          manifests.append(manifest)
+        }
+      } catch let error as YAMLError { throw APIError(.invalid, "\(file.path):\(error)") }
+      for index in first..<manifests.count { manifests[index].hasVariables = file.variables != nil }
     }
     guard !manifests.isEmpty else {
       throw APIError(.invalid, "\(paths.joined(separator: ", ")): no resources found")
@@ -108,21 +106,12 @@ public struct Manifest: Sendable {
     return (kind, name)
   }
 
-  private static func files(in path: String) throws(APIError) -> [String] {
-    var status = stat()
-    guard path != "-", stat(path, &status) == 0, status.st_mode & S_IFMT == S_IFDIR else { return [path] }
-    guard let folder = opendir(path) else { throw APIError(.invalid, "\(path): \(String(cString: strerror(errno)))") }
-    defer { closedir(folder) }
-    var names: [String] = []
-    while let entry = readdir(folder) {
-      let name = withUnsafeBytes(of: entry.pointee.d_name) { bytes in
-        String(decoding: bytes.prefix { $0 != 0 }, as: UTF8.self)
-      }
-      // Lock files of Emacs, and what macOS writes beside files on foreign disks.
-      if name.hasPrefix(".#") || name.hasPrefix("._") { continue }
-      if name.hasSuffix(".yaml") || name.hasSuffix(".yml") || name.hasSuffix(".json") { names.append(name) }
-    }
-    return names.sorted().map { "\(path)/\($0)" }
+  /// Converts the values of variables to the numbers and truth values that the kind expects.
+  mutating func convertVariables(among kinds: [KindDescription]) {
+    guard hasVariables, let spec = json["spec"], let kind = kinds.first(where: { $0.kind == kind }),
+      let schema = try? Schema(json: kind.schema)
+    else { return }
+    json = json.with(["spec": schema.converting(spec)])
   }
 
   /// Adds the position in the file to an error of the daemon.

@@ -8,6 +8,7 @@ public enum QuotaCommand {
     "quota", "Show your quotas on this daemon and how much of them you use",
     discussion: """
       The limits are set in the daemon's configuration, section quotas: for everyone, or for one user below users.
+      Administrators change them while it runs: aether user quota.
       """,
     options: [.value("output", "o", "FORMAT", "Output format", default: "table", choices: ["table", "json"])]
   ) { arguments in

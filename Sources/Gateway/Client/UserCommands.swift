@@ -4,14 +4,14 @@ import Model
 
 /// Commands to manage users, to whom the daemon issues tokens.
 public enum UserCommands {
-  private static let name = Operand("NAME", "the user", completion: .dynamic("users"))
-  private static let roleWords = "admin, or a role of the configuration's policy"
+  static let name = Operand("NAME", "the user", completion: .dynamic("users"))
+  private static let roleWords = "admin, viewer (reads only), or a role of the configuration's policy"
 
   public static let user = Command(
     "user", "Manage the users of the daemon and their tokens",
     discussion: """
       For administrators. On the daemon's machine:
-        aether user add ada
+        aether user add ada --team shop
         aether user token ada --for 30d
       On ada's machine, where she pastes the token:
         aether login --server https://SERVER:7443 --token -
@@ -19,13 +19,17 @@ public enum UserCommands {
     subcommands: [
       Command(
         "add", "Add a user",
-        options: [.value("role", nil, "ROLE", "Role of the user: \(roleWords)", isRepeatable: true)],
+        options: [
+          .value("role", nil, "ROLE", "Role of the user: \(roleWords)", isRepeatable: true),
+          .value("team", nil, "TEAM", "Work on the resources of this team"),
+        ],
         operands: [Operand("NAME", "name of the new user")]
       ) { arguments in
         let user = arguments.operand("NAME") ?? ""
         let roles = arguments.all("role")
+        let body: JSON = ["name": .string(user), "roles": .array(roles.map { .string($0) })]
         _ = try await APIClient(arguments).call(
-          "POST", "/v1/users", body: ["name": .string(user), "roles": .array(roles.map { .string($0) })])
+          "POST", "/v1/users", body: body.with(["team": arguments.value("team").map { .string($0) }]))
         try Output.write("user \(user) added; next: aether user token \(user)\n")
         return 0
       },
@@ -41,6 +45,7 @@ public enum UserCommands {
         try Output.write("user \(arguments.operand("NAME") ?? "") changed\n")
         return 0
       },
+      team, allow, quota, show,
       Command(
         "token", "Create a token for a user; it is shown only once",
         options: [.value("for", nil, "TIME", "How long it is valid, up to 365d", default: "30d")], operands: [name]
@@ -60,14 +65,15 @@ public enum UserCommands {
         return 0
       },
       Command("list", "List the users and their tokens") { arguments in
-        var table = Table(["NAME", "ROLES", "TOKEN", "CREATED", "EXPIRES"])
+        var table = Table(["NAME", "ROLES", "TOKEN", "CREATED", "EXPIRES", "TEAM"])
         for user in try await APIClient(arguments).call("GET", "/v1/users")["items"]?.arrayValue ?? [] {
           let name = user["name"]?.stringValue ?? ""
           let roles = user["roles"]?.arrayValue?.compactMap(\.stringValue).joined(separator: ",") ?? ""
           let tokens = user["tokens"]?.arrayValue ?? []
-          if tokens.isEmpty { table.add([name, roles, "", "", ""]) }
+          let team = user["team"].text
+          if tokens.isEmpty { table.add([name, roles, "", "", "", team]) }
           for token in tokens {
-            table.add([name, roles] + ["id", "createdAt", "expiresAt"].map { token[$0]?.stringValue ?? "" })
+            table.add([name, roles] + ["id", "createdAt", "expiresAt"].map { token[$0]?.stringValue ?? "" } + [team])
           }
         }
         try Output.write(table.text)
@@ -103,7 +109,7 @@ public enum UserCommands {
       },
     ])
 
-  private static func path(_ arguments: ParsedArguments) -> String {
+  static func path(_ arguments: ParsedArguments) -> String {
     "/v1/users/" + APIClient.segment(arguments.operand("NAME") ?? "")
   }
 }

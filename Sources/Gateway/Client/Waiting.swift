@@ -31,10 +31,8 @@ public enum Waiting {
   public static func until(
     _ kind: KindDescription, _ name: String, phase: String, _ client: APIClient, _ deadline: ContinuousClock.Instant
   ) async throws {
-    try await until(kind, name, client, deadline) { status in
-      let isUpdated = status["conditions"]?.arrayValue?.first { $0["type"] == "Updated" }?["status"] != "False"
-      // The running workload may still have the previous specification.
-      return status["phase"]?.stringValue == phase && (isUpdated || phase != "Running")
+    try await until(kind, name, needsUpdate: phase == "Running", client, deadline) { status in
+      status["phase"]?.stringValue == phase
     }
   }
 
@@ -43,7 +41,8 @@ public enum Waiting {
     _ kind: KindDescription, _ name: String, condition: String, _ client: APIClient, _ deadline: ContinuousClock.Instant
   ) async throws {
     let parts = condition.lowercased().split(separator: "=").map(String.init)
-    try await until(kind, name, client, deadline) { status in
+    let needsUpdate = ["ready", "ready=true", "updated", "updated=true"].contains(condition.lowercased())
+    try await until(kind, name, needsUpdate: needsUpdate, client, deadline) { status in
       (status["conditions"]?.arrayValue ?? []).contains {
         $0["type"]?.stringValue?.lowercased() == parts.first
           && $0["status"]?.stringValue?.lowercased() == (parts.count > 1 ? parts[1] : "true")
@@ -51,8 +50,10 @@ public enum Waiting {
     }
   }
 
+  /// - Parameter needsUpdate: the state does not count while the workload still has the previous specification.
   private static func until(
-    _ kind: KindDescription, _ name: String, _ client: APIClient, _ deadline: ContinuousClock.Instant,
+    _ kind: KindDescription, _ name: String, needsUpdate: Bool, _ client: APIClient,
+    _ deadline: ContinuousClock.Instant,
     _ isReached: (JSON) -> Bool
   ) async throws {
     try await poll(deadline) {
@@ -62,8 +63,12 @@ public enum Waiting {
       // The status must belong to the latest specification, not to an earlier one.
       let isCurrent =
         (status["observedGeneration"]?.integerValue ?? .max) >= (resource["metadata"]?["generation"]?.integerValue ?? 0)
+      if needsUpdate, Readiness.isObserved(resource), let cause = Readiness.rollback(of: resource) {
+        throw APIError(.internal, "\(kind.singular) \(name) is rolled back: \(cause)")
+      }
+      let isUpdated = !needsUpdate || Readiness.condition("Updated", of: resource)?["status"] != "False"
       return (
-        isReached(status) && isCurrent,
+        isReached(status) && isCurrent && isUpdated,
         "\(kind.singular) \(name) is \(status["phase"]?.stringValue ?? "Pending")" + (message.map { ": \($0)" } ?? "")
       )
     }

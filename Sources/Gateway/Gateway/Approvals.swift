@@ -42,7 +42,14 @@ extension Gateway {
     if hasApprovals(owner) || declared.contains(where: { $0.metadata.approval != nil }) {
       try await requireApproval(toApply: declared, by: caller)
     }
-    return try await store.transaction(writes, within: storeQuota(of: owner))
+    do { return try await store.transaction(writes, within: storeQuota(of: owner)) } catch {
+      // The general message names the line of the configuration, which has no effect on this quota.
+      guard case .quotaExceeded(let quota, _, _, _) = error, access.users.quotas(of: owner)[quota.name] != nil else {
+        throw error
+      }
+      let problem = error.apiError.message.split(separator: " (in the daemon's").first ?? ""
+      throw APIError(.forbidden, "\(problem) (set with: aether user quota \(owner) \(quota.name)=AMOUNT)")
+    }
   }
 
   public func requireApproval(toAccess key: ResourceKey, by caller: Caller) async throws {
@@ -177,10 +184,7 @@ extension Gateway {
   /// A resource and all that is inside it are guarded together, since each part can reach the others. The policy
   /// decides, or else what is stored, or else what is about to be.
   private func approval(around root: ResourceKey, adding declared: [Resource] = []) async throws -> String? {
-    var keys = [root]
-    for kind in kinds.kinds where kind.parentKind == root.kind || kind.nests && kind.kind == root.kind {
-      keys += try await store.keys(of: kind.kind, inside: root)
-    }
+    let keys = try await [root] + keys(inside: root)
     if let required = (keys + declared.map(\.key)).compactMap(configuration.policy.approvals.approval).first {
       return required
     }

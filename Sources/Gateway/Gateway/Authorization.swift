@@ -4,7 +4,7 @@ import Model
 
 /// Authorization of access to resources, and to the node itself.
 extension Gateway {
-  /// Refuses what the rules in `policy.access` do not allow the caller; the same for every protocol.
+  /// Refuses what ``Rights`` do not allow the caller; the same for every protocol.
   ///
   /// - Parameters:
   ///   - kind: such as `Cell`.
@@ -18,8 +18,7 @@ extension Gateway {
 
   /// The same as a question, for lists and streams, which leave out what is not allowed.
   public func allows(_ action: AccessAction, kind: String, name: String, by caller: Caller) -> Bool {
-    caller.isAdministrator
-      || configuration.policy.access.allows(action, kind: kind, .one(name), owner: caller.user, by: caller.requester)
+    caller.isAdministrator || rights(of: caller).allows(action, kind: kind, .one(name), owner: caller.user)
   }
 
   /// - Parameter kind: `nil`: all kinds.
@@ -27,7 +26,7 @@ extension Gateway {
     _ action: AccessAction, kind: String?, _ scope: AccessPolicy.Scope, by caller: Caller
   ) throws(APIError) {
     guard !caller.isAdministrator else { return }
-    try configuration.policy.access.check(action, kind: kind, scope, owner: caller.user, by: caller.requester)
+    try rights(of: caller).check(action, kind: kind, scope, owner: caller.user)
   }
 
   /// The caller as one who acts for another owner: sees that owner's resources, and creates resources of that owner.
@@ -35,11 +34,12 @@ extension Gateway {
   /// - Throws: ``APIError`` `forbidden` unless the caller is an administrator or a rule gives access to the owner's
   ///   resources. Each access is authorized separately.
   public func caller(_ caller: Caller, actingFor owner: String) throws(APIError) -> Caller {
-    guard caller.isAdministrator || configuration.policy.access.reaches(owner, by: caller.requester) else {
+    guard caller.isAdministrator || rights(of: caller).reaches(owner) else {
       throw APIError(
         .forbidden,
         "acting for \(owner.prefix(80)) requires the role \(Caller.administrator), or a rule in policy.access of the "
-          + "daemon's configuration with owners: [\(owner.prefix(80))]", field: "Aether-Owner")
+          + "daemon's configuration with owners: [\(owner.prefix(80))], or to be in that team (aether user team)",
+        field: "Aether-Owner")
     }
     var caller = caller
     caller.user = owner

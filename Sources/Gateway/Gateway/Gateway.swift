@@ -80,7 +80,7 @@ public final class Gateway: Sendable {
   /// - Parameter local: additional routes, only for the Unix socket.
   public func router(local: [Route] = []) -> Router {
     let routes =
-      serviceRoutes + userRoutes + identityRoutes + services.flatMap { $0.routes(self) } + [watchRoute]
+      serviceRoutes + userRoutes + teamRoutes + identityRoutes + services.flatMap { $0.routes(self) } + [watchRoute]
       + resourceRoutes + local
     // Every kind is below /v1/resources as well.
     let aliases = resourceRoutes.filter { $0.pattern.hasPrefix("/v1/{kinds}") }.map(limited).map {

@@ -4,24 +4,23 @@ import JSON
 import Model
 import Store
 
-/// Enforces the rules of `policy.access` for every route, before its handler.
+/// Enforces ``Rights`` for every route, before its handler.
 extension Gateway {
   /// The route with a check of callers whom rules limit. What it needs is known from its method and pattern, so that a
   /// route without an entry in ``RouteAccess`` is refused to them.
   func limited(_ route: Route) -> Route {
-    guard !configuration.policy.access.isEmpty else { return route }
     var route = route
     let name = "\(route.method.name) \(route.pattern)"
     let found = RouteAccess.of(route, kinds.kinds)
     route.handler = route.handler.wrapped { [self] request, context, next in
       guard let caller = context[CallerKey.self], !caller.isAdministrator,
-        configuration.policy.access.limits(caller.requester, owner: caller.user)
+        rights(of: caller).limits(owner: caller.user)
       else { return try await next(request, context) }
       guard let (access, kind) = found else {
         throw APIError(
           .forbidden,
           "\(name) is not available to users whose access is limited by policy.access in the daemon's "
-            + "configuration")
+            + "configuration, by rules of their own or by the role \(Rights.viewer)")
       }
       return try await answer(request, context, next, access, kind ?? kinds[plural: context.parameter("kinds")], caller)
     }
@@ -90,7 +89,10 @@ extension Gateway {
     let page = found
     return try .json(
       text: try await Share.work(on: page.byteCount) { [self] in
-        let visible = page.items.filter { allows(.get, kind: kind.kind, name: $0.metadata.name, by: caller) }
+        let rights = rights(of: caller)
+        let visible = page.items.filter {
+          rights.allows(.get, kind: kind.kind, .one($0.metadata.name), owner: caller.user)
+        }
         var answer: JSONObject = [
           "items": .array(await controller.withLiveStatus(visible).map(shown).map(\.json)),
           "revision": .integer(page.revision),

@@ -142,6 +142,9 @@ extension Gateway {
       var caller = try await caller(of: request, context)
       context[UserBoxKey.self]?.name = usesCertificate ? caller.spiffeID ?? caller.account : caller.account
       if !caller.isAdministrator || context[CallKey.self] == nil { try limitRate(of: caller.account) }
+      if context[Admission.self] == nil, let team = access.users.user(named: caller.account)?.team {
+        caller.user = team
+      }
       if caller.isAdministrator, let owner = context[CallKey.self]?.ownerForAdministrators { caller.user = owner }
       try chooseOwner(of: &caller, request)
       context[UserBoxKey.self]?.owner =
@@ -214,7 +217,7 @@ extension Gateway {
 
   private func limitRate(of user: String) throws(APIError) {
     let now = MonotonicInstant.now.nanoseconds
-    let quota = configuration.quotas.limits(of: user)[.requestsPerSecond]
+    let quota = limits(of: user)[.requestsPerSecond]
     let ownRate = quota == .max ? nil : Double(quota)
     let decision = limiter.withLock { $0.take(user, now: now, ownRate: ownRate) }
     guard case .refused(let seconds) = decision else { return }

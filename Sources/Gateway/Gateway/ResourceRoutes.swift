@@ -126,46 +126,12 @@ extension Gateway {
     }
   }
 
-  /// All documents are validated first, then written in one transaction.
-  @Sendable private func apply(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
-    try request.checkQuery(["dryRun"])
-    try request.requireAccept("application/json")
-    let isDryRun = try request.queryFlag("dryRun")
-    let caller = try context.caller()
-    let (resources, order) = try await request.withDocuments { [self] documents in
-      try await checked(documents.flatMap { $0.arrayValue ?? [$0] }, by: caller)
-    }
-    var notices = [String?](repeating: nil, count: resources.count)
-    if isDryRun {
-      for (index, resource) in resources.enumerated() {
-        guard let previous = try await present(resource.key) else { continue }
-        notices[index] = try kinds.require(resource.kind).consequence(resource, previous)
-      }
-    }
-    let outcomes =
-      isDryRun
-      ? resources.map { WriteOutcome(.unchanged, $0) }
-      : try await commit(resources.map { .apply($0) }, by: caller)
-    // The response is about as long as the request.
-    return try .json(
-      text: try await Share.work(on: Int(request.headers["content-length"] ?? "") ?? .max) { [notices] in
-        var results = [JSON](repeating: .null, count: order.count)
-        for (place, index) in order.enumerated() {
-          var result: JSONObject = [
-            "action": .string(outcomes[place].action.rawValue),
-            "resource": (outcomes[place].resource ?? resources[place]).json,
-          ]
-          if let notice = notices[place] { result["notice"] = .string(notice) }
-          results[index] = .object(result)
-        }
-        return (["results": .array(results)] as JSON).bytes()
-      })
-  }
-
   /// Validates the documents of one request.
   ///
   /// - Returns: what is to be stored, parents first, and the index of the document of each.
-  public func checked(_ documents: [JSON], by caller: Caller) async throws -> (resources: [Resource], order: [Int]) {
+  public func checked(
+    _ documents: [JSON], into set: ResourceSet? = nil, by caller: Caller
+  ) async throws -> (resources: [Resource], order: [Int]) {
     guard (1...Gateway.applyCountMax).contains(documents.count) else {
       throw APIError.invalid("body", "has \(documents.count) resources", accepted: "1 to \(Gateway.applyCountMax)")
     }
@@ -193,9 +159,10 @@ extension Gateway {
     for (place, index) in order.enumerated() {
       let resource = resources[place]
       do {
+        let previous = try await present(resource.key)
         resources[place] = try await checked(
-          resource, try kinds.require(resource.kind), previous: try await present(resource.key), among: together,
-          by: caller)
+          try set?.joined(by: resource, previous: previous) ?? resource, try kinds.require(resource.kind),
+          previous: previous, among: together, by: caller)
       } catch let error as APIError { throw error.prefixed(documents.count == 1 ? nil : "[\(index)]") }
     }
     return (resources, order)
@@ -216,6 +183,7 @@ extension Gateway {
     _ resource: Resource, _ kind: KindDefinition, previous: Resource?, among together: [ResourceKey: Resource],
     by caller: Caller
   ) async throws -> Resource {
+    let resource = ResourceSet.keepingMembership(resource, previous: previous)
     try kind.check(resource, previous: previous)
     try requireDeclaredLimits(resource, kind)
     try await checkApproval(of: resource, kind, previous: previous, by: caller)

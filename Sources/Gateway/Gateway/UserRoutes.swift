@@ -33,7 +33,7 @@ extension Gateway {
     try context.caller().requireAdministrator()
   }
 
-  private func change<Value: Sendable>(
+  func change<Value: Sendable>(
     _ users: UserIssuer, _ body: @escaping @Sendable (inout UserList) throws(IdentityError) -> Value
   ) async throws(APIError) -> Value {
     do { return try await users.change(body) } catch { throw APIError(error) }
@@ -55,11 +55,13 @@ extension Gateway {
   @Sendable private func addUser(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     let users = try administered(request, context)
     var reader = try FieldReader(try await request.document(), path: "")
-    let name = try reader.string("name")
+    let (name, team) = (try reader.string("name"), try reader.optionalString("team"))
     let roles = try Gateway.roles(&reader)
     try check(name, roles)
+    try check(team: team, roles)
     let user = try await change(users) { (list) throws(IdentityError) in
       try list.add(name, roles: roles, now: .now())
+      try list.setTeam(team, of: name)
       return try list.user(name)
     }
     return .json(user.json, status: .created)
@@ -71,6 +73,7 @@ extension Gateway {
     let roles = try Gateway.roles(&reader)
     let name = context.parameter("name")
     try check(name, roles)
+    try check(team: users.user(named: name)?.team, roles)
     let user = try await change(users) { (list) throws(IdentityError) in
       try list.setRoles(roles, of: name)
       return try list.user(name)
@@ -78,7 +81,7 @@ extension Gateway {
     return .json(user.json)
   }
 
-  /// Roles are names from the configuration's policy, or `admin`.
+  /// Roles are names from the configuration's policy, `admin` or `viewer`.
   private static func roles(_ reader: inout FieldReader) throws(APIError) -> [String] {
     let roles = try reader.stringArray("roles")
     try reader.refuseUnknown()
@@ -134,7 +137,7 @@ extension Gateway {
 
 extension UserList.User {
   var json: JSON {
-    [
+    let user: JSON = [
       "name": .string(name), "roles": .array(roles.map { .string($0) }),
       "createdAt": .string(Timestamp(createdAt).description),
       "tokens": .array(
@@ -145,6 +148,7 @@ extension UserList.User {
           ]
         }),
     ]
+    return user.with(["team": team.map { .string($0) }, "access": access.isEmpty ? .none : .array(access)])
   }
 }
 

@@ -1,0 +1,159 @@
+import Arguments
+import Glibc
+import JSON
+import Model
+import YAML
+
+/// `aether apply` and `aether diff`.
+enum ApplyCommands {
+  private static let options: [Option] =
+    [ResourceCommands.fileOption] + Variables.options + [
+      .value("set", nil, "NAME", "Name for these resources together, by which --prune knows them later"),
+      .flag("prune", nil, "Delete what earlier applies of the --set declared, and the files no longer do"),
+    ]
+  // The shell expands -f *.yaml to -f FILE and further operands.
+  private static let operands = [Operand("FILE", "more files", .any, completion: .files)]
+
+  static func apply(_ readers: [any ManifestReader]) -> Command {
+    Command(
+      "apply", "Create or update resources from files",
+      discussion: """
+        All resources are validated first, then written in one transaction.
+        examples:
+          aether apply -f shop.yaml --var TAG=1.4 --wait
+          aether apply -f shop/ --set shop --prune
+        """,
+      options: options + [
+        .flag("dry-run", nil, "Validate without writing"),
+        .flag("wait", nil, "Wait until what was applied is ready; fail as soon as it has failed"),
+        .value("timeout", nil, "TIME", "How long --wait waits", default: "5m"), OutputForm.option,
+      ], operands: operands
+    ) { arguments in
+      let (isDryRun, waits) = (arguments.flag("dry-run"), arguments.flag("wait"))
+      guard waits || !arguments.isGiven("timeout") else {
+        throw UsageError("--timeout is for --wait", path: arguments.path)
+      }
+      guard !waits || !isDryRun else { throw UsageError("either --dry-run or --wait", path: arguments.path) }
+      _ = try Waiting.deadline(arguments)
+      let (answer, client) = try await send(arguments, readers, isDryRun: isDryRun)
+      try print(answer, OutputForm(arguments), isDryRun: isDryRun)
+      var failure: APIError?
+      for member in answer["pruned"].items where member["action"] == "kept" {
+        let error = APIError(envelope: member)
+        Output.error("\(Difference.label(member)) is not pruned: \(error?.message ?? member["notice"].text)")
+        failure = failure ?? error
+      }
+      if waits { try await wait(for: answer, client, try Waiting.deadline(arguments)) }
+      return failure?.code.exitStatus ?? 0
+    }
+  }
+
+  static func diff(_ readers: [any ManifestReader]) -> Command {
+    Command(
+      "diff", "Show what an apply would create, change, restart and prune",
+      discussion: "Exits with 0 if it would change nothing, with 1 if it would, and with more than 1 for errors.",
+      options: options + [
+        .value("output", "o", "FORMAT", "Output format", default: "text", choices: ["text", "json"])
+      ],
+      operands: operands
+    ) { arguments in
+      do {
+        let answer = try await send(arguments, readers, isDryRun: true).answer
+        guard answer["results"].items.allSatisfy({ $0["planned"] != nil }) else {
+          throw APIError(.unimplemented, "the daemon is too old for diff")
+        }
+        try Output.write(
+          arguments.value("output") == "json" ? answer.text(.pretty) + "\n" : Difference.text(of: answer))
+        return Difference.exists(in: answer) ? 1 : 0
+      } catch let error as UsageError {
+        throw error
+      } catch OutputFailure.readerGone {
+        return OutputFailure.readerGoneStatus
+      } catch {
+        // A script must never take a failure for a difference.
+        let known = error as? APIError
+        Output.error(known?.message ?? "\(error)")
+        return known.flatMap { $0.code.exitStatus > 1 ? $0.code.exitStatus : nil } ?? 9
+      }
+    }
+  }
+
+  private static func send(
+    _ arguments: ParsedArguments, _ readers: [any ManifestReader], isDryRun: Bool
+  ) async throws -> (answer: JSON, client: APIClient) {
+    guard arguments.isGiven("file") else { throw UsageError("-f FILE is missing", path: arguments.path) }
+    var query = isDryRun ? ["dryRun=true"] : []
+    if let set = arguments.value("set") {
+      guard ResourceName.isValid(set), !set.contains("/") else {
+        throw UsageError(
+          "--set takes the name of a set: 1 to 63 of a-z, A-Z, 0-9 and -; variables are given with --var",
+          path: arguments.path)
+      }
+      query += ["set=\(set)"] + (arguments.flag("prune") ? ["prune=true"] : [])
+    } else if arguments.flag("prune") {
+      throw UsageError(
+        "--prune needs --set NAME: it deletes only what was applied with that name", path: arguments.path)
+    }
+    var manifests = try Manifest.load(
+      arguments.all("file") + arguments.allOperands("FILE"), readers, variables: try Variables(arguments))
+    let client = try APIClient(arguments)
+    if manifests.contains(where: \.hasVariables) {
+      let kinds = try await client.kinds()
+      for index in manifests.indices { manifests[index].convertVariables(among: kinds) }
+    }
+    for index in manifests.indices { try await manifests[index].origin?.upload(&manifests[index], client) }
+    let answer: JSON
+    do {
+      let path = "/v1/apply" + (query.isEmpty ? "" : "?" + query.joined(separator: "&"))
+      answer = try await client.call("POST", path, body: .array(manifests.map(\.json)))
+    } catch let error as APIError {
+      throw Manifest.located(error, in: manifests)
+    }
+    for warning in manifests.flatMap({ manifest in readers.flatMap { $0.warnings(of: manifest) } }) {
+      try Output.write(warning + "\n", to: STDERR_FILENO)
+    }
+    return (answer, client)
+  }
+
+  private static func print(_ answer: JSON, _ form: OutputForm, isDryRun: Bool) throws {
+    let results = answer["results"].items
+    switch form {
+    case .json: try Output.write(answer.text(.pretty) + "\n")
+    case .yaml: try Output.write(YAML.text(documents: results.compactMap { $0["resource"] }))
+    case .name: try Output.write(results.map { Difference.label($0["resource"]) + "\n" }.joined())
+    case .table, .wide:
+      for result in results {
+        let action = isDryRun ? "valid" : result["action"].text
+        let notice = result["notice"]?.stringValue.map { ": \($0)" } ?? ""
+        try Output.write("\(Difference.label(result["resource"])) \(action)\(notice)\n")
+      }
+      for member in answer["pruned"].items where member["action"] == "pruned" {
+        try Output.write("\(Difference.label(member)) \(isDryRun ? "would be pruned" : "pruned")\n")
+      }
+    }
+  }
+
+  /// For what was pruned, what was applied, and what restarts with that.
+  private static func wait(for answer: JSON, _ client: APIClient, _ deadline: ContinuousClock.Instant) async throws {
+    let kinds = try await client.kinds()
+    func kind(_ json: JSON?) throws -> KindDescription { try KindDescription.find((json?["kind"]).text, among: kinds) }
+    let (results, pruned) = (answer["results"].items, answer["pruned"].items.filter { $0["action"] == "pruned" })
+    for member in pruned {
+      try await Waiting.untilGone(try kind(member), member["name"].text, uid: member["uid"].text, client, deadline)
+    }
+    var targets = try results.map { result in
+      Waiting.Target(
+        try kind(result["resource"]), (result["resource"]?["metadata"]?["name"]).text, applied: result["resource"])
+    }
+    var known = Set(results.map { Difference.label($0["resource"]) })
+    for other in results.flatMap({ $0["restarts"].items + $0["usedBy"].items })
+    where known.insert(Difference.label(other)).inserted {
+      targets.append(Waiting.Target(try kind(other), other["name"].text))
+    }
+    // A pruned cell frees its ports, and a changed secret restarts what uses it.
+    let isIndirect = !pruned.isEmpty || results.contains { $0["usedBy"] != nil }
+    try await Waiting.untilReady(targets, isIndirect: isIndirect, client, deadline) {
+      try Output.write($0 + "\n", to: STDERR_FILENO)
+    }
+  }
+}

@@ -1,0 +1,98 @@
+import JSON
+
+/// The answer of a dry run as text.
+enum Difference {
+  /// Unchanged lines shown around a changed one.
+  private static let context = 2
+  /// Longer changed parts of a text are shown as replaced, since aligning them takes quadratic time.
+  private static let alignedLinesMax = 2000
+  private static let valueLengthMax = 2000
+
+  /// Whether an apply would write or delete anything.
+  static func exists(in answer: JSON) -> Bool {
+    answer["results"].items.contains { $0["planned"] != "unchanged" }
+      || answer["pruned"].items.contains { $0["action"] == "pruned" }
+  }
+
+  static func label(_ reference: JSON?) -> String {
+    "\((reference?["kind"]).text.lowercased()) \((reference?["name"] ?? reference?["metadata"]?["name"]).text)"
+  }
+
+  static func text(of answer: JSON) -> String {
+    var lines: [String] = []
+    let (results, pruned) = (answer["results"].items, answer["pruned"].items)
+    for result in results where result["planned"] != "unchanged" {
+      lines.append((result["planned"] == "created" ? "+ " : "~ ") + label(result["resource"]))
+      lines += result["changes"].items.flatMap(self.lines).map { "    " + $0 }
+      if let notice = result["notice"]?.stringValue { lines.append("    ! " + notice) }
+      for (member, title) in [("restarts", "restarts with it"), ("usedBy", "used by")] where result[member] != nil {
+        lines.append("    ! \(title): " + result[member].items.map(label).joined(separator: ", "))
+      }
+    }
+    for member in pruned {
+      lines.append(
+        member["action"] == "pruned" ? "- \(label(member))" : "  \(label(member)) is kept: \(member["notice"].text)")
+    }
+    func count(_ action: JSON) -> Int { results.count { $0["planned"] == action } }
+    let pruning = answer["pruned"] == nil ? "" : ", \(pruned.count { $0["action"] == "pruned" }) to prune"
+    lines.append(
+      "\(count("created")) to create, \(count("updated")) to change\(pruning), \(count("unchanged")) unchanged")
+    return lines.map { Readable.whole($0) + "\n" }.joined()
+  }
+
+  private static func lines(of change: JSON) -> [String] {
+    let (path, old, new) = (change["path"].text, change["old"], change["new"])
+    let sign = ["added": "+", "removed": "-"][change["type"].text] ?? "~"
+    if old == nil, new == nil { return ["\(sign) \(path): (not shown)"] }
+    let texts = [old, new].compactMap { $0 }
+    if texts.allSatisfy({ $0.stringValue != nil }),
+      texts.contains(where: { $0.stringValue?.utf8.contains(0x0A) == true })
+    {
+      return ["\(sign) \(path):"] + lines(from: old?.stringValue, to: new?.stringValue).map { "    " + cut($0) }
+    }
+    return ["\(sign) \(path): " + texts.map { cut($0.text()) }.joined(separator: " -> ")]
+  }
+
+  private static func cut(_ text: String) -> String {
+    text.count > valueLengthMax ? "\(text.prefix(valueLengthMax))… (\(text.utf8.count) bytes)" : text
+  }
+
+  private static func lines(from old: String?, to new: String?) -> [String] {
+    func split(_ text: String?) -> [[UInt8]] {
+      var lines = text?.utf8.split(separator: 0x0A, omittingEmptySubsequences: false).map { Array($0) } ?? []
+      // The end of the last line is shown only if it is what differs.
+      if lines.last == [], [old, new].allSatisfy({ $0 == nil || $0?.utf8.last == 0x0A }) { lines.removeLast() }
+      return lines
+    }
+    let (before, after) = (split(old), split(new))
+    let head = zip(before, after).prefix { $0 == $1 }.count
+    let tail = zip(before[head...].reversed(), after[head...].reversed()).prefix { $0 == $1 }.count
+    var (removed, added) = (Set(head..<before.count - tail), Set(head..<after.count - tail))
+    if max(removed.count, added.count) <= alignedLinesMax {
+      (removed, added) = ([], [])
+      for step in after[head..<after.count - tail].difference(from: before[head..<before.count - tail]) {
+        switch step {
+        case .remove(let offset, _, _): removed.insert(head + offset)
+        case .insert(let offset, _, _): added.insert(head + offset)
+        }
+      }
+    }
+    var all: [(sign: String, bytes: [UInt8])] = []
+    var (left, right) = (0, 0)
+    while left < before.count || right < after.count {
+      let sign = removed.contains(left) ? "-" : added.contains(right) ? "+" : " "
+      all.append((sign, sign == "+" ? after[right] : before[left]))
+      if sign != "+" { left += 1 }
+      if sign != "-" { right += 1 }
+    }
+    var shown: [String] = []
+    for (index, line) in all.enumerated() {
+      if all[max(0, index - context)...min(all.count - 1, index + context)].contains(where: { $0.sign != " " }) {
+        shown.append("\(line.sign) " + String(decoding: line.bytes, as: UTF8.self))
+      } else if shown.last != "  …" {
+        shown.append("  …")
+      }
+    }
+    return shown
+  }
+}

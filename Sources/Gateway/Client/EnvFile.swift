@@ -1,0 +1,115 @@
+import Model
+
+/// A file with `NAME=value` lines, as Compose and shells read them. Errors quote no value, since it may be a secret.
+struct EnvFile {
+  private let file: String
+  private var rest: ArraySlice<Unicode.Scalar>
+  private var line = 1
+
+  /// - Parameter outer: the value of a name that no earlier line has, for `${NAME}` in values.
+  static func values(
+    _ bytes: [UInt8], file: String, outer: (String) -> String?
+  ) throws(APIError) -> [String: String] {
+    guard let text = text(bytes), !text.utf8.contains(0) else {
+      throw APIError(.invalid, "\(file): is not text in UTF-8, or in UTF-16 with a byte order mark")
+    }
+    var scalars: [Unicode.Scalar] = []
+    var previous: Unicode.Scalar?
+    for scalar in text.unicodeScalars.drop(while: { $0 == "\u{FEFF}" }) {
+      if scalar != "\n" || previous != "\r" { scalars.append(scalar == "\r" ? "\n" : scalar) }
+      previous = scalar
+    }
+    var (reader, values) = (EnvFile(file: file, rest: scalars[...]), [String: String]())
+    while !reader.rest.isEmpty {
+      let line = reader.line
+      guard let (name, value, isLiteral) = try reader.entry() else { continue }
+      do {
+        let known = values
+        values[name] =
+          isLiteral ? value : try Interpolation(halvesDollars: false).expand(value) { known[$0] ?? outer($0) }
+      } catch {
+        throw APIError(.invalid, "\(file):\(line): \(error.message); a value in single quotes is taken as it is")
+      }
+    }
+    return values
+  }
+
+  private static func text(_ bytes: [UInt8]) -> String? {
+    let isLittle = bytes.starts(with: [0xFF, 0xFE])
+    guard isLittle || bytes.starts(with: [0xFE, 0xFF]) else { return String(validating: bytes, as: UTF8.self) }
+    guard bytes.count.isMultiple(of: 2) else { return nil }
+    let units = stride(from: 0, to: bytes.count, by: 2).map { index -> UInt16 in
+      let (first, second) = (UInt16(bytes[index]), UInt16(bytes[index + 1]))
+      return isLittle ? first | second << 8 : first << 8 | second
+    }
+    return String(validating: units, as: UTF16.self)
+  }
+
+  private static func isBlank(_ scalar: Unicode.Scalar) -> Bool { scalar == " " || scalar == "\t" }
+
+  private mutating func take(while isTaken: (Unicode.Scalar) -> Bool) -> String {
+    let taken = rest.prefix(while: isTaken)
+    rest = rest.dropFirst(taken.count)
+    return String(String.UnicodeScalarView(taken))
+  }
+
+  private mutating func skipBlanks() { rest = rest.drop(while: Self.isBlank) }
+
+  /// Skips a comment and the end of the line; `false` if something else comes first.
+  private mutating func endLine() -> Bool {
+    skipBlanks()
+    guard rest.isEmpty || rest.first == "#" || rest.first == "\n" else { return false }
+    rest = rest.drop { $0 != "\n" }.dropFirst()
+    line += 1
+    return true
+  }
+
+  private func fault(_ problem: String) -> APIError { APIError(.invalid, "\(file):\(line): \(problem)") }
+
+  /// `nil` for a line without an entry.
+  private mutating func entry() throws(APIError) -> (name: String, value: String, isLiteral: Bool)? {
+    if endLine() { return nil }
+    if rest.starts(with: "export".unicodeScalars), rest.dropFirst(6).first.map(Self.isBlank) == true {
+      rest = rest.dropFirst(6).drop(while: Self.isBlank)
+    }
+    let name = take { $0 != "=" && $0 != "\n" && !Self.isBlank($0) }
+    skipBlanks()
+    guard Interpolation.isName(name), rest.popFirst() == "=" else {
+      throw fault("is not NAME=value; a name has letters, digits and _, and begins with no digit")
+    }
+    let quote = rest.drop(while: Self.isBlank).first
+    guard let quote, quote == "\"" || quote == "'" else {
+      var isAfterBlank = false
+      let value = take { scalar in
+        defer { isAfterBlank = Self.isBlank(scalar) }
+        return scalar != "\n" && !(scalar == "#" && isAfterBlank)
+      }
+      var trimmed = Array(value.unicodeScalars).drop(while: Self.isBlank)
+      while trimmed.last.map(Self.isBlank) == true { trimmed.removeLast() }
+      _ = endLine()
+      return (name, String(String.UnicodeScalarView(trimmed)), false)
+    }
+    rest = rest.drop(while: Self.isBlank).dropFirst()
+    let value = try quoted(by: quote, name)
+    guard endLine() else { throw fault("the value of \(name) goes on after its closing quote") }
+    return (name, value, quote == "'")
+  }
+
+  private mutating func quoted(by quote: Unicode.Scalar, _ name: String) throws(APIError) -> String {
+    let escapes: [Unicode.Scalar: Unicode.Scalar] = ["n": "\n", "r": "\r", "t": "\t", "\"": "\"", "\\": "\\", "$": "$"]
+    let unclosed = fault("the quote of \(name) is not closed")
+    var value = String.UnicodeScalarView()
+    while let scalar = rest.popFirst() {
+      if scalar == quote { return String(value) }
+      if scalar == "\n" { line += 1 }
+      guard quote == "\"", scalar == "\\", let escaped = rest.first.flatMap({ escapes[$0] }) else {
+        value.append(scalar)
+        continue
+      }
+      rest.removeFirst()
+      value.append(escaped)
+      if escaped == "$", rest.first == "{" { value.append("$") }
+    }
+    throw unclosed
+  }
+}

@@ -1,0 +1,192 @@
+import Glibc
+import JSON
+import Model
+import YAML
+
+/// One file of manifests. Its first document may be a header with `variables` and `include`.
+struct ManifestFile {
+  var path: String
+  var bytes: [UInt8]
+  /// Without the header.
+  var documents: [YAMLDocument]
+  /// Whether its only document is all that it has.
+  var isWhole: Bool
+  /// Those of its header, with their defaults; `nil`: `$` means nothing in this file.
+  var variables: [String: String?]?
+  var includes: [YAMLNode] = []
+
+  init(_ path: String) throws(APIError) {
+    (self.path, bytes) = (path, try File.read(path) ?? [])
+    do { documents = try YAML.parse(bytes).filter { !$0.value.isNull } } catch {
+      let lines = bytes.split(separator: 0x0A, omittingEmptySubsequences: false)
+      let line = String(decoding: lines.dropFirst(max(0, error.position.line - 1)).first ?? [], as: UTF8.self)
+      let advice = line.contains("${") ? "; inside [ ] and { }, a value with ${NAME} needs quotes" : ""
+      throw APIError(.invalid, "\(path):\(error)\(advice)")
+    }
+    isWhole = documents.count == 1
+    if let late = documents.dropFirst().first(where: { ManifestFile.header($0) != nil }) {
+      throw fault(late.root, "variables and include belong in the first document of a file")
+    }
+    guard let header = documents.first.flatMap(ManifestFile.header) else { return }
+    documents.removeFirst()
+    for member in header {
+      switch (member.name, member.value.content) {
+      case ("variables", _): variables = try declarations(member.value)
+      case ("include", .sequence(let items)): includes = items
+      case ("include", _): includes = [member.value]
+      default:
+        throw fault(member.value, "\(member.name.prefix(80)) is not known in a header; accepted: variables, include")
+      }
+    }
+  }
+
+  func fault(_ node: YAMLNode, _ problem: String) -> APIError {
+    APIError(.invalid, "\(path):\(node.position): \(problem)")
+  }
+
+  /// Formats of the systems have `variables`, too, but never without other members.
+  private static func header(_ document: YAMLDocument) -> [YAMLNode.Member]? {
+    guard case .mapping(let members) = document.root.content else { return nil }
+    let names = Set(members.map(\.name))
+    let isHeader = !names.isEmpty && names.isSubset(of: ["variables", "include", "includes", "vars"])
+    return isHeader ? members : nil
+  }
+
+  private func declarations(_ node: YAMLNode) throws(APIError) -> [String: String?] {
+    if node.value.isNull { return [:] }
+    guard case .mapping(let members) = node.content else {
+      throw fault(
+        node, "variables is \(node.value.typeName); accepted: names with their defaults, such as {TAG: latest}")
+    }
+    var declared: [String: String?] = [:]
+    for member in members {
+      guard Interpolation.isName(member.name) else {
+        throw fault(member.value, "the name of a variable has letters, digits and _, and begins with no digit")
+      }
+      switch member.value.value {
+      case .null: declared[member.name] = .some(nil)
+      case .string(let text) where text.contains("${"):
+        throw fault(
+          member.value,
+          "the default of \(member.name) cannot have variables; write ${\(member.name):-…} where it is used")
+      case .string(let text): declared[member.name] = text
+      case .integer, .bool: declared[member.name] = member.value.value.text()
+      // As a number, the version 1.10 would be 1.1.
+      default: throw fault(member.value, "the default of \(member.name) is not text; put it in quotes")
+      }
+    }
+    return declared
+  }
+}
+
+/// Finds the files of a command, with those that they include, and replaces their variables.
+struct ManifestFiles {
+  static let depthMax = 16
+  static let countMax = 4096
+
+  private struct Entry {
+    var file: ManifestFile
+    /// Its variables, and those of the files that include it.
+    var declared: [String: String?] = [:]
+    var depth = -1
+  }
+
+  private let variables: Variables
+  /// By real path.
+  private var entries: [String: Entry] = [:]
+  private var order: [String] = []
+  private var used: Set<String> = []
+
+  /// Each file once, after those that it includes.
+  static func read(_ paths: [String], _ variables: Variables) throws(APIError) -> [ManifestFile] {
+    var reader = ManifestFiles(variables: variables)
+    for path in paths {
+      for file in try files(in: path) { try reader.visit(file, inherited: [:], chain: []) }
+    }
+    var files: [ManifestFile] = []
+    for case var entry? in reader.order.map({ reader.entries[$0] }) {
+      for index in entry.file.documents.indices {
+        entry.file.documents[index].root = try reader.interpolated(entry.file.documents[index].root, of: entry)
+      }
+      files.append(entry.file)
+    }
+    if variables.filed != nil || !variables.given.isEmpty, files.allSatisfy({ $0.variables == nil }) {
+      throw APIError(
+        .invalid, "no file takes variables; one that does begins with the lines \"variables:\" and \"---\"")
+    }
+    let known = reader.used.union(files.flatMap { ($0.variables ?? [:]).keys })
+    if let name = variables.given.keys.filter({ !known.contains($0) }).min() {
+      throw APIError(
+        .invalid, "--var \(name): no file has this variable; accepted: \(known.sorted().joined(separator: ", "))")
+    }
+    return files
+  }
+
+  private mutating func interpolated(_ node: YAMLNode, of entry: Entry) throws(APIError) -> YAMLNode {
+    guard entry.file.variables != nil else { return node }
+    var names: Set<String> = []
+    let result = try node.interpolated(in: entry.file.path) { [variables] name in
+      names.insert(name)
+      return variables.value(name, declared: entry.declared)
+    }
+    used.formUnion(names)
+    return result
+  }
+
+  /// - Parameter chain: the files that include it, the outermost first.
+  private mutating func visit(_ path: String, inherited: [String: String?], chain: [String]) throws(APIError) {
+    let real = ManifestFiles.real(path)
+    var entry = if let known = entries[real] { known } else { Entry(file: try ManifestFile(path)) }
+    // A file that is named, such as by its folder, and included as well gets the variables of the including file.
+    guard chain.count > entry.depth else { return }
+    let isNew = entry.depth < 0
+    entry.depth = chain.count
+    entry.declared = (entry.file.variables ?? [:]).merging(inherited) { own, outer in outer ?? own }
+    entries[real] = entry
+    for node in entry.file.includes {
+      guard let name = try interpolated(node, of: entry).value.stringValue, !name.isEmpty, !name.utf8.contains(0) else {
+        throw entry.file.fault(node, "include is not a path; accepted: files and folders, relative to this file")
+      }
+      let folder = String(path.reversed().drop { $0 != "/" }.reversed())
+      let target = name.hasPrefix("/") ? name : folder.isEmpty && name == "-" ? "./-" : folder + name
+      guard access(target, R_OK) == 0 else {
+        throw entry.file.fault(node, "\(target) cannot be included: \(String(cString: strerror(errno)))")
+      }
+      let chain = chain + [path]
+      // A folder may be the file's own.
+      for file in try ManifestFiles.files(in: target) where file == target || ManifestFiles.real(file) != real {
+        guard !chain.map(ManifestFiles.real).contains(ManifestFiles.real(file)) else {
+          throw entry.file.fault(node, "the includes form a cycle: \((chain + [file]).joined(separator: " -> "))")
+        }
+        guard chain.count <= Self.depthMax, entries.count < Self.countMax else {
+          throw entry.file.fault(node, "too many includes; accepted: \(Self.countMax) files, \(Self.depthMax) deep")
+        }
+        try visit(file, inherited: entry.declared, chain: chain)
+      }
+    }
+    if isNew { order.append(real) }
+  }
+
+  private static func real(_ path: String) -> String {
+    guard path != "-", let resolved = realpath(path, nil) else { return path }
+    defer { free(resolved) }
+    return String(cString: resolved)
+  }
+
+  private static func files(in path: String) throws(APIError) -> [String] {
+    var status = stat()
+    guard path != "-", stat(path, &status) == 0, status.st_mode & S_IFMT == S_IFDIR else { return [path] }
+    guard let folder = opendir(path) else { throw APIError(.invalid, "\(path): \(String(cString: strerror(errno)))") }
+    defer { closedir(folder) }
+    var names: [String] = []
+    while let entry = readdir(folder) {
+      let name = withUnsafeBytes(of: entry.pointee.d_name) { bytes in
+        String(decoding: bytes.prefix { $0 != 0 }, as: UTF8.self)
+      }
+      // Lock files of Emacs, and what macOS writes beside files on foreign disks.
+      if name.hasPrefix(".#") || name.hasPrefix("._") { continue }
+      if name.hasSuffix(".yaml") || name.hasSuffix(".yml") || name.hasSuffix(".json") { names.append(name) }
+    }
+    return names.sorted().map { "\(path)/\($0)" }
+  }
+}

@@ -1,0 +1,169 @@
+import JSON
+import Model
+
+/// Whether the specification of a resource is in effect, from what all kinds have in their status.
+enum Readiness: Equatable {
+  /// Each with the state in words.
+  case reached(String)
+  case waiting(String)
+  case failed(String)
+
+  /// Phases in which nothing more is going to happen by itself, and that somebody has asked for.
+  private static let resting: Set<String> = [
+    "Completed", "Scheduled", "Stopped", "Paused", "Suspended", "Hibernated", "Hibernating",
+  ]
+
+  /// - Parameter parent: the resource that it is inside of.
+  init(_ resource: JSON, parent: JSON? = nil) {
+    let status = resource["status"] ?? [:]
+    let (phase, updated) = (status["phase"]?.stringValue ?? "Pending", Readiness.condition("Updated", of: resource))
+    let ready = Readiness.condition("Ready", of: resource)
+    let messages = [status["message"], ready?["message"], updated?["status"] == "False" ? updated?["message"] : .none]
+    let state = phase + (messages.map { $0.text }.first { !$0.isEmpty }.map { ": \($0)" } ?? "")
+    let parentPhase = parent?["status"]?["phase"]
+    if resource["metadata"]?["deletedAt"] != nil {
+      self = .failed("being deleted")
+    } else if !Readiness.isObserved(resource) {
+      self = .waiting("Pending")
+    } else if let message = Readiness.rollback(of: resource) {
+      self = .failed("rolled back: \(message)")
+    } else if let parent, !Readiness.isObserved(parent) || parentPhase == "Creating" {
+      // Its status is about the run that is going to end with the parent's change.
+      self = .waiting("Pending")
+    } else if phase == "Failed" || phase == "Error" {
+      // While the node takes a new version over, the phase is still that of the old one.
+      self = ["Installing", "Starting"].contains(status["reason"].text) ? .waiting("Starting") : .failed(state)
+    } else if phase == "Pending", parentPhase == "Failed", let parent, case .failed(let cause) = Readiness(parent) {
+      self = .failed("Pending, since its \(parent["kind"].text.lowercased()) is \(cause)")
+    } else if updated?["status"] == "False" {
+      self = .waiting(state)
+    } else if Readiness.resting.contains(phase) || phase == "Installed" && resource["spec"]?["autostart"] == false {
+      self = .reached(phase)
+    } else if phase == "Running", status["runs"] != nil {
+      // Work that runs to an end, such as a migration. What has a schedule is in effect already.
+      self = resource["spec"]?["schedule"] == nil ? .waiting(state) : .reached("Scheduled")
+    } else if parentPhase == "Paused" {
+      self = .reached("Paused")
+    } else {
+      let isReady = ready.map { $0["status"] == "True" } ?? ["Ready", "Running"].contains(phase)
+      self = isReady ? .reached("ready") : .waiting(state)
+    }
+  }
+
+  static func condition(_ type: String, of resource: JSON) -> JSON? {
+    (resource["status"]?["conditions"]).items.first { $0["type"].text == type }
+  }
+
+  /// Whether the status is about the latest specification.
+  static func isObserved(_ resource: JSON) -> Bool {
+    (resource["status"]?["observedGeneration"]).whole >= (resource["metadata"]?["generation"]).whole
+  }
+
+  /// Why the daemon went back to an earlier version; `nil`: it did not.
+  static func rollback(of resource: JSON) -> String? {
+    guard let updated = condition("Updated", of: resource), updated["status"] == "False",
+      updated["reason"] == "RolledBack"
+    else { return nil }
+    return updated["message"].text
+  }
+
+  /// Whether the status tells of a run that began before the parent was last created.
+  static func predates(_ resource: JSON, _ parent: JSON?) -> Bool {
+    guard resource["status"]?["phase"] == "Running", let started = Timestamp((resource["status"]?["startedAt"]).text),
+      let created = Timestamp((parent?["status"]?["readyAt"]).text)
+    else { return false }
+    return started < created
+  }
+}
+
+extension Waiting {
+  /// A resource to wait for.
+  public struct Target: Sendable {
+    public var kind: KindDescription
+    public var name: String
+    /// The resource as it was written; `nil`: whatever is declared.
+    public var applied: JSON?
+
+    public init(_ kind: KindDescription, _ name: String, applied: JSON? = nil) {
+      (self.kind, self.name, self.applied) = (kind, name, applied)
+    }
+  }
+
+  /// The daemon holds back the statuses of passing states for a quarter of a second; this is well above.
+  static let statusDelay = Duration.seconds(1)
+
+  /// Waits until all are ready, or one has failed. Goes on while the daemon restarts.
+  ///
+  /// - Parameters:
+  ///   - isIndirect: a change of other resources may reach these a moment later.
+  ///   - report: gets a line for each new state.
+  /// - Throws: ``APIError`` `internal` for a failure, `conflict` if another change came in between, `requestTimeout`.
+  public static func untilReady(
+    _ targets: [Target], isIndirect: Bool = false, _ client: APIClient, _ deadline: ContinuousClock.Instant,
+    report: (String) throws -> Void
+  ) async throws {
+    let kinds = try await client.kinds()
+    if isIndirect, !targets.isEmpty { try await Task.sleep(until: min(.now + statusDelay, deadline)) }
+    var open = Array(targets.indices)
+    var states = [String](repeating: "Pending", count: targets.count)
+    var suspected: [Int: ContinuousClock.Instant] = [:]
+    func line(_ index: Int) -> String { "\(targets[index].kind.singular) \(targets[index].name) is \(states[index])" }
+    try await poll(deadline) {
+      var parents: [String: JSON] = [:]
+      do {
+        for index in open {
+          let target = targets[index]
+          // The parent is read first: once its status is new, that of its resources is no older.
+          let parent = try await parent(of: target, kinds, &parents, client)
+          let resource = try await client.call("GET", target.kind.path(target.name))
+          var readiness = try readiness(of: resource, parent: parent, target)
+          if case .reached = readiness, Readiness.predates(resource, parent) {
+            let since = suspected[index] ?? .now
+            suspected[index] = since
+            if .now < since + statusDelay { readiness = .waiting(states[index]) }
+          }
+          switch readiness {
+          case .failed(let state):
+            states[index] = state
+            throw APIError(.internal, line(index))
+          case .waiting(let state) where state == states[index]: continue
+          case .waiting(let state): states[index] = state
+          case .reached(let state):
+            states[index] = state
+            open.removeAll { $0 == index }
+          }
+          try report(Readable.whole(line(index)))
+        }
+      } catch let error as APIError where error.code == .unavailable || error.code == .rateLimited {
+        return (false, error.message)
+      }
+      return (open.isEmpty, open.prefix(8).map(line).joined(separator: "; "))
+    }
+  }
+
+  private static func parent(
+    of target: Target, _ kinds: [KindDescription], _ known: inout [String: JSON], _ client: APIClient
+  ) async throws -> JSON? {
+    guard let kind = kinds.first(where: { $0.kind == target.kind.parentKind }),
+      let path = ResourceName.parent(target.name).map({ kind.path($0) })
+    else { return .none }
+    if let parent = known[path] { return parent }
+    do { known[path] = try await client.call("GET", path) } catch let error as APIError
+      where error.code == .notFound || error.code == .forbidden
+    {
+      return .none
+    }
+    return known[path]
+  }
+
+  private static func readiness(of resource: JSON, parent: JSON?, _ target: Target) throws(APIError) -> Readiness {
+    guard let applied = target.applied?["metadata"], let now = resource["metadata"], now["deletedAt"] == nil else {
+      return Readiness(resource, parent: parent)
+    }
+    let isSame = now["generation"] == applied["generation"] || resource["spec"] == target.applied?["spec"]
+    guard now["uid"] == applied["uid"], isSame || Readiness.rollback(of: resource) != nil else {
+      throw APIError(.conflict, "\(target.kind.singular) \(target.name) was changed again in the meantime")
+    }
+    return Readiness(resource, parent: parent)
+  }
+}

@@ -1,0 +1,112 @@
+import Arguments
+import JSON
+import Model
+
+/// The subcommands of `aether user` for teams, rights and quotas.
+extension UserCommands {
+  private static let ruleFields = ["actions", "kinds", "names", "owners"]
+
+  static let team = Command(
+    "team", "Let a user work on the resources of a team",
+    discussion: "A team is an owner of resources, and needs no creating. It may be another user.",
+    operands: [name, Operand("TEAM", "name of the team; none")]
+  ) { arguments in
+    let team = arguments.operand("TEAM").flatMap { $0 == "none" ? nil : $0 }
+    let user = try await APIClient(arguments).call(
+      "PUT", path(arguments) + "/team", body: JSON.object([:]).with(["team": team.map { .string($0) }]))
+    try Output.write(description(user))
+    return 0
+  }
+
+  static let allow = Command(
+    "allow", "Add an access rule to a user",
+    discussion: """
+      A user without rules has all rights on the team's resources; with rules, what these allow together.
+      examples:
+        aether user allow ci --actions get,apply --kinds processes --names 'shop/*'
+        aether user allow ci --reset
+      """,
+    options: [
+      .value("actions", nil, "LIST", AccessAction.allCases.map(\.rawValue).joined(separator: ", "), isRepeatable: true),
+      .value("kinds", nil, "LIST", "Such as cells,processes", isRepeatable: true),
+      .value("names", nil, "LIST", "Names of resources; * stands for any text", isRepeatable: true),
+      .value(
+        "owners", nil, "LIST", "Adds access to the resources of these owners, and limits nothing", isRepeatable: true),
+      .flag("reset", nil, "Remove the user's earlier rules"),
+    ], operands: [name]
+  ) { arguments in
+    var rule: JSONObject = [:]
+    for field in ruleFields where arguments.isGiven(field) {
+      let words = arguments.all(field).flatMap { $0.split { $0 == "," || $0 == " " } }
+      guard !words.isEmpty else { throw UsageError("--\(field) is empty", path: arguments.path) }
+      rule[field] = .array(words.map { .string(String($0)) })
+    }
+    let (client, path) = (try APIClient(arguments), path(arguments) + "/access")
+    guard arguments.flag("reset") || !rule.isEmpty else {
+      throw UsageError("the rule is missing: --actions, --kinds, --names, --owners; or --reset", path: arguments.path)
+    }
+    let user =
+      arguments.flag("reset")
+      ? try await client.call("PUT", path, body: ["access": .array(rule.isEmpty ? [] : [.object(rule)])])
+      : try await client.call("POST", path, body: .object(rule))
+    try Output.write(description(user))
+    return 0
+  }
+
+  static let quota = Command(
+    "quota", "Set quotas of a team or a user",
+    discussion: """
+      They replace those of the daemon's configuration; QUOTA=default goes back to these.
+        aether user quota shop memory=8Gi cpu=4 processes=100
+      """,
+    operands: [Operand("OWNER", "the team, or a user without one"), Operand("QUOTA", "QUOTA=AMOUNT", .any)]
+  ) { arguments in
+    var changes: JSONObject = [:]
+    for word in arguments.allOperands("QUOTA") {
+      let parts = word.split(separator: "=", maxSplits: 1).map(String.init)
+      guard parts.count == 2 else {
+        throw UsageError("\"\(word)\" is not QUOTA=AMOUNT, such as memory=8Gi", path: arguments.path)
+      }
+      changes[parts[0]] = parts[1] == "default" ? JSON.null : Int64(parts[1]).map { .integer($0) } ?? .string(parts[1])
+    }
+    let (client, owner) = (try APIClient(arguments), arguments.operand("OWNER") ?? "")
+    let theirs = client.acting(for: APIClient.segment(owner))
+    let answer =
+      changes.isEmpty
+      ? try await theirs.call("GET", "/v1/quota") : try await theirs.call("PUT", "/v1/quota", body: .object(changes))
+    try Output.write(QuotaCommand.table(answer))
+    let users = try await client.call("GET", "/v1/users")["items"].items
+    if let team = users.first(where: { $0["name"].text == owner })?["team"]?.stringValue, team != owner {
+      Output.error("what \(owner) declares for the team counts towards the quotas of \(team)")
+    }
+    return 0
+  }
+
+  static let show = Command(
+    "show", "Print the team, roles and rules of a user; without a name your own",
+    operands: [Operand("NAME", "the user; for administrators", .optional, completion: .dynamic("users"))]
+  ) { arguments in
+    let client = try APIClient(arguments)
+    guard let name = arguments.operand("NAME") else {
+      try Output.write(description(try await client.call("GET", "/v1/caller")))
+      return 0
+    }
+    guard let user = try await client.call("GET", "/v1/users")["items"].items.first(where: { $0["name"].text == name })
+    else { throw APIError(.notFound, "there is no user \(name)") }
+    try Output.write(description(user))
+    return 0
+  }
+
+  private static func description(_ user: JSON) -> String {
+    let roles = user["roles"].words
+    var lines = [
+      "user:  \(user["name"].text)", "team:  \(user["team"]?.stringValue ?? "none")",
+      "roles: \(roles.isEmpty ? "none" : roles.joined(separator: ", "))",
+    ]
+    for rule in user["access"].items {
+      let parts = ruleFields.filter { rule[$0] != nil }.map { "\($0) \(rule[$0].words.joined(separator: ","))" }
+      lines.append("rule:  " + (parts.isEmpty ? "everything" : parts.joined(separator: "; ")))
+    }
+    return lines.map { Readable.whole($0) + "\n" }.joined()
+  }
+}

@@ -1,0 +1,124 @@
+import HTTP
+import HTTPServer
+import JSON
+import Model
+import Store
+
+/// `POST /v1/apply`: several resources at once, or what that would do.
+extension Gateway {
+  /// Other resources named in one result.
+  private static let affectedCountMax = 256
+
+  /// All documents are validated first, then written in one transaction. Pruning follows.
+  @Sendable func apply(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    try request.checkQuery(["dryRun", "set", "prune"])
+    try request.requireAccept("application/json")
+    let (isDryRun, prunes) = (try request.queryFlag("dryRun"), try request.queryFlag("prune"))
+    let set = try request.query("set").first.map { name throws(APIError) in try ResourceSet(name) }
+    guard set != nil || !prunes else { throw APIError.invalid("prune", "needs the parameter set") }
+    let caller = try context.caller()
+    let (resources, order) = try await request.withDocuments { [self] documents in
+      try await checked(documents.flatMap { $0.arrayValue ?? [$0] }, into: set, by: caller)
+    }
+    let pruning = if let set, prunes { try await self.pruning(set, keeping: resources, by: caller) } else { Pruning() }
+    let size = Int(request.headers["content-length"] ?? "") ?? .max
+    let effects = try await Share.work(on: size) { [self] in
+      try await self.effects(of: resources, without: Set(pruning.removed.map(\.key)), isDryRun: isDryRun, by: caller)
+    }
+    let outcomes =
+      isDryRun
+      ? resources.map { WriteOutcome(.unchanged, $0) }
+      : try await commit(resources.map { .apply($0) }, by: caller)
+    let pruned = await prune(pruning, isDryRun: isDryRun, by: caller)
+    // The response is about as long as the request.
+    return try .json(
+      text: try await Share.work(on: size) {
+        var results = [JSON](repeating: .null, count: order.count)
+        for (place, index) in order.enumerated() {
+          results[index] = JSON.object(effects[place]).with([
+            "action": .string(outcomes[place].action.rawValue),
+            "resource": (outcomes[place].resource ?? resources[place]).json,
+          ])
+        }
+        let answer: JSON = ["results": .array(results)]
+        return answer.with(["pruned": prunes ? .array(pruned) : .none]).bytes()
+      })
+  }
+
+  /// For each resource, what writing it does to what is there.
+  private func effects(
+    of resources: [Resource], without pruned: Set<ResourceKey>, isDryRun: Bool, by caller: Caller
+  ) async throws -> [JSONObject] {
+    var effects: [JSONObject] = []
+    var users: [ResourceKey: [ResourceKey]]?
+    func named(_ keys: [ResourceKey]) -> JSON? {
+      let shown = keys.filter { !pruned.contains($0) && allows(.get, kind: $0.kind, name: $0.name, by: caller) }
+      return shown.isEmpty ? .none : .array(shown.prefix(Gateway.affectedCountMax).map(\.reference))
+    }
+    for resource in resources {
+      let (kind, previous) = (try kinds.require(resource.kind), try await present(resource.key))
+      var effect: JSONObject = [:]
+      if let previous, isDryRun || kind.nests, let notice = kind.consequence(resource, previous) {
+        if isDryRun { effect["notice"] = .string(notice) }
+        var running: [ResourceKey] = []
+        for key in try await keys(inside: resource.key) where try await present(key)?.isActive == true {
+          running.append(key)
+        }
+        effect["restarts"] = named(running)
+      }
+      if isDryRun {
+        if previous?.isDeleting == true { throw StoreError.deleting(resource.key) }
+        let changes = FieldChange.between(previous, resource, isConfidential: kind.isConfidential)
+        effect["planned"] = previous == nil ? "created" : changes.isEmpty ? "unchanged" : "updated"
+        if allows(.get, kind: kind.kind, name: resource.metadata.name, by: caller) {
+          effect["changes"] = .array(changes.map(\.json))
+        }
+      }
+      if kind.isOnlyStored, let previous, previous.spec != resource.spec {
+        if users == nil { users = try await usersByUsed(owner: caller.user) }
+        effect["usedBy"] = named(users?[resource.key] ?? [])
+      }
+      effects.append(effect)
+    }
+    return effects
+  }
+
+  /// The resources inside one, at every depth, except those being deleted.
+  func keys(inside outer: ResourceKey) async throws -> [ResourceKey] {
+    var keys: [ResourceKey] = []
+    for kind in kinds.kinds where kind.parentKind == outer.kind || kind.nests && kind.kind == outer.kind {
+      keys += try await store.keys(of: kind.kind, inside: outer)
+    }
+    return keys
+  }
+
+  /// Which active workloads read which other resource, such as a secret.
+  private func usersByUsed(owner: String) async throws -> [ResourceKey: [ResourceKey]] {
+    var users: [ResourceKey: [ResourceKey]] = [:]
+    for kind in kinds.kinds where !kind.isOnlyStored {
+      var next: String?
+      repeat {
+        let page = try await store.list(kind: kind.kind, owner: owner, limit: 1000, continue: next)
+        for resource in page.items where resource.isActive {
+          let read = services.flatMap { type(of: $0).accesses(of: resource, previous: nil) }
+          for key in Set(read.map { ResourceKey(owner: owner, kind: $0.kind, name: $0.name) }) {
+            users[key, default: []].append(resource.key)
+          }
+        }
+        next = page.continue
+      } while next != nil
+    }
+    return users
+  }
+}
+
+extension Resource {
+  /// Whether it has work on the node that a change elsewhere can disturb.
+  fileprivate var isActive: Bool {
+    !isDeleting && ["Running", "Idle", "Starting", "Paused", "Degraded", "BackOff"].contains(phase)
+  }
+}
+
+extension ResourceKey {
+  var reference: JSON { ["kind": .string(kind), "name": .string(name)] }
+}

@@ -1,0 +1,135 @@
+import JSON
+import Model
+import Store
+
+/// The resources that were applied under one name. Pruning removes those that an apply of the set no longer declares.
+public struct ResourceSet: Sendable {
+  /// Has the name of the set; empty: the resource is kept out of all sets.
+  static let label = "aether/set"
+  /// Has the kind and name under which the resource joined. What inherits the metadata of a member is thus no member.
+  static let proof = "aether/set-member"
+
+  let name: String
+
+  init(_ name: String) throws(APIError) {
+    guard ResourceName.isValid(name), !name.contains("/") else {
+      throw .invalid("set", "is \"\(name.prefix(80))\"", accepted: "1 to 63 of a-z, A-Z, 0-9 and -")
+    }
+    self.name = name
+  }
+
+  private static func identity(_ resource: Resource) -> String { "\(resource.kind)/\(resource.metadata.name)" }
+
+  static func name(of resource: Resource) -> String? {
+    guard resource.metadata.annotations[proof] == identity(resource) else { return nil }
+    return resource.metadata.labels[label].flatMap { $0.isEmpty ? nil : $0 }
+  }
+
+  /// The resource as a member. One of another set changes over only if its label says so.
+  func joined(by resource: Resource, previous: Resource?) throws(APIError) -> Resource {
+    let (field, given) = ("metadata.labels.\(ResourceSet.label)", resource.metadata.labels[ResourceSet.label])
+    if given == "" { return resource }
+    if let given, given != name {
+      throw .invalid(field, "is \"\(given.prefix(80))\"", accepted: "\(name), the set that is applied, or \"\"")
+    }
+    if given == nil, let other = previous.flatMap(ResourceSet.name), other != name {
+      throw APIError(
+        .conflict,
+        "\(resource.kind) \"\(resource.metadata.name)\" belongs to the set \(other); the label "
+          + "\(ResourceSet.label): \(name) moves it", field: "metadata.name")
+    }
+    var resource = resource
+    resource.metadata.labels[ResourceSet.label] = name
+    resource.metadata.annotations[ResourceSet.proof] = ResourceSet.identity(resource)
+    return resource
+  }
+
+  /// A write that says nothing about sets leaves a member in its set.
+  static func keepingMembership(_ resource: Resource, previous: Resource?) -> Resource {
+    guard let name = previous.flatMap(name), resource.metadata.labels[label] ?? name == name else { return resource }
+    var resource = resource
+    resource.metadata.labels[label] = name
+    resource.metadata.annotations[proof] = identity(resource)
+    return resource
+  }
+}
+
+/// The members of a set that an apply no longer declares.
+struct Pruning: Sendable {
+  /// By kind, then by name.
+  var removed: [Resource] = []
+  /// Their deletion would take others with them.
+  var kept: [(key: ResourceKey, reason: String)] = []
+}
+
+extension Gateway {
+  /// Decides what to prune, and checks the rights for it, before anything is written.
+  func pruning(_ set: ResourceSet, keeping resources: [Resource], by caller: Caller) async throws -> Pruning {
+    let declared = Set(resources.map(\.key))
+    let selector = LabelSelector(terms: [.equals(ResourceSet.label, set.name)])
+    var members: [Resource] = []
+    // An approver can be deleted only after what relies on it.
+    for kind in kinds.kinds.filter({ !$0.approves }) + kinds.kinds.filter(\.approves) {
+      let found = try await store.list(kind: kind.kind, owner: caller.user, selector: selector).items.filter {
+        ResourceSet.name(of: $0) == set.name && !$0.isDeleting && !declared.contains($0.key)
+          && allows(.get, kind: $0.kind, name: $0.metadata.name, by: caller)
+      }
+      members += found
+    }
+    let (leaving, uids) = (Set(members.map(\.key)), Set(members.map(\.metadata.uid)))
+    var pruning = Pruning()
+    for member in members {
+      let key = member.key
+      var other = resources.map(\.key).first { isInside($0, key) }
+      for inner in try await keys(inside: key) where other == nil && !leaving.contains(inner) {
+        // What a controller made for a member, such as the run of a job, has its uid and ends with it anyway.
+        let annotations = try await present(inner)?.metadata.annotations
+        if annotations?.values.contains(where: uids.contains) == false { other = inner }
+      }
+      guard let other else {
+        try authorize(.delete, kind: key.kind, name: key.name, by: caller)
+        pruning.removed.append(member)
+        continue
+      }
+      let what =
+        allows(.get, kind: other.kind, name: other.name, by: caller)
+        ? "\(other.kind.lowercased()) \(other.name)" : "a resource"
+      pruning.kept.append((key, "\(what) is inside it, and is not pruned"))
+    }
+    return pruning
+  }
+
+  /// Each deletion passes the approval gate; one that is held back or fails does not stop the others.
+  ///
+  /// - Returns: a result for each member.
+  func prune(_ pruning: Pruning, isDryRun: Bool, by caller: Caller) async -> [JSON] {
+    var results = pruning.kept.map { $0.key.reference.with(["action": "kept", "notice": .string($0.reason)]) }
+    var failures: [ResourceKey: APIError] = [:]
+    let all = pruning.removed.map(\.key)
+    func outermost(_ key: ResourceKey) -> ResourceKey { all.first { isInside(key, $0) } ?? key }
+    for member in pruning.removed where !isDryRun && outermost(member.key) == member.key {
+      do {
+        // It may have been replaced, or have changed its set, in the meantime.
+        guard let now = try await present(member.key) else { continue }
+        guard now.metadata.uid == member.metadata.uid, ResourceSet.name(of: now) == ResourceSet.name(of: member) else {
+          throw APIError(.conflict, "it was declared anew in the meantime")
+        }
+        try await delete(member.key, by: caller)
+      } catch { failures[member.key] = APIError(wrapping: error) }
+    }
+    for member in pruning.removed {
+      let failure = failures[outermost(member.key)]
+      results.append(
+        member.key.reference.with([
+          "uid": .string(member.metadata.uid), "action": failure == nil ? "pruned" : "kept",
+          "error": failure?.json()["error"],
+        ]))
+    }
+    return results
+  }
+
+  private func isInside(_ key: ResourceKey, _ outer: ResourceKey) -> Bool {
+    guard key.name.hasPrefix(outer.name + "/"), let kind = kinds[key.kind] else { return false }
+    return kind.parentKind == outer.kind || kind.nests && kind.kind == outer.kind
+  }
+}

@@ -1,0 +1,195 @@
+"""Applying files: variables, includes, diff, prune and wait."""
+
+import json
+import os
+
+from node import main, same, scenario, write
+from voting import approve, cell, found, number_in
+
+SHOP = """\
+variables: {TAG: one, MEMORY: 64Mi, RETRIES: 3, PASSWORD: }
+include: [parts]
+---
+kind: Cell
+metadata: {name: shop}
+spec: {hostname: "${HOST:-shop}", limits: {memory: "${MEMORY}"}}
+---
+kind: Process
+metadata: {name: shop/web}
+spec:
+  command:
+    - /bin/sh
+    - -c
+    - |
+      echo "$${TAG} $TAG" # ${TAG}
+      exec sleep 999
+  environment:
+    TAG: ${TAG}
+    NUMBER: ${RETRIES}
+    PASSWORD: {secret: db, key: password}
+  restart: {limit: "${RETRIES}"}
+"""
+SECRET = """\
+variables:
+---
+kind: Secret
+metadata: {name: db}
+spec:
+  data:
+    password: ${PASSWORD:?ask Ada}
+"""
+PLAIN = """\
+kind: Process
+metadata: {name: shop/plain}
+spec: {command: [/bin/sh, -c, 'echo ${TAG:-none} $$; exec sleep 999']}
+"""
+
+
+def secret(name, **metadata):
+    return {"kind": "Secret", "metadata": {"name": name} | metadata, "spec": {"data": {"a": "b"}}}
+
+
+def names(node, kind):
+    return [item["metadata"]["name"] for item in node.get(kind)["items"]]
+
+
+def shop(node):
+    os.mkdir(node.folder + "/parts")
+    for name, text in [("shop.yaml", SHOP), ("parts/db.yaml", SECRET), ("parts/plain.yaml", PLAIN)]:
+        write(f"{node.folder}/{name}", text)
+    write(node.folder + "/a.env", "PASSWORD=hunter2\n")
+    given = "-f shop.yaml --env-file a.env"
+
+    node.refuses("aether apply -f shop.yaml", "parts/db.yaml:7:15: the variable PASSWORD is not set: ask Ada")
+    node.refuses(f"aether apply {given} --var TAGG=x", "--var TAGG: no file has this variable")
+    node.refuses(f"aether apply {given} --var RETRIES=many", "shop.yaml:21:13: spec.restart.limit is the text")
+    node.refuses("aether apply -f parts/plain.yaml --var TAG=x", "no file takes variables")
+    text = node.sh(f"aether diff {given}", status=1)
+    assert "+ spec.data.password: (not shown)" in text and "hunter2" not in text and "sealed" not in text, text
+    assert text.endswith("4 to create, 0 to change, 0 unchanged") and names(node, "cells") == [], text
+
+    # The folder is named and included, and read once.
+    assert "process shop/web is ready" in node.sh(f"aether apply -f parts {given} --wait 2>&1")
+    web = node.get("process shop/web")
+    same(web["spec"]["command"][2], 'echo "${TAG} $TAG" # one\nexec sleep 999\n')
+    same((web["spec"]["environment"]["NUMBER"], web["spec"]["restart"]["limit"]), ("3", 3))
+    same(node.get("process shop/plain")["spec"]["command"][2], "echo ${TAG:-none} $$; exec sleep 999")
+    # HOST is not declared, so the environment has no say.
+    same(node.sh(f"HOST=mine aether diff {given}"), "0 to create, 0 to change, 4 unchanged")
+    same(
+        node.sh(f"TAG=two MEMORY=1Gi aether diff {given} --var MEMORY=32Mi --var PASSWORD=other", status=1),
+        """\
+~ secret db
+    ~ spec.data.password: (not shown)
+    ! used by: process shop/web
+~ cell shop
+    ~ spec.limits.memory: "64Mi" -> "32Mi"
+~ process shop/web
+    ~ spec.command[2]:
+        - echo "${TAG} $TAG" # one
+        + echo "${TAG} $TAG" # two
+          exec sleep 999
+    ~ spec.environment.TAG: "one" -> "two"
+    ! the process restarts
+0 to create, 3 to change, 1 unchanged""",
+    )
+    text = node.sh(f"aether diff {given} --var HOST=new", status=1)
+    assert "! restarts with it: process shop/plain, process shop/web" in text, text
+    node.sh(f"aether diff {given} --var MEMORY=much", status=3)
+
+    # Unchanged processes count only once they run in the new cell.
+    node.sh(f"aether apply {given} --var HOST=new --wait")
+    status = node.get("process shop/web")["status"]
+    assert status["phase"] == "Running" and status["pid"] and status["startedAt"] != web["status"]["startedAt"], status
+    node.sh(f"aether wait {given}; aether delete {given}")
+    same((names(node, "cells"), names(node, "secrets")), ([], []))
+
+
+def values_stay_text(node):
+    note = 'variables:\n---\n{kind: Cell, metadata: {name: n, annotations: {a: "%s"}}}'
+
+    def value(reference, options):
+        answer = node.sh(f"aether apply --dry-run -o json -f - {options}", note % reference)
+        return json.loads(answer)["results"][0]["resource"]["metadata"]["annotations"]["a"]
+
+    same(value("${A}", "--var $'A=x\"}, b: ${B}\\n---\\nkind: $$'"), 'x"}, b: ${B}\n---\nkind: $$')
+    same(value("${E:-a}${E-b}${U-c}${U:-${E:-{d}}}${F:-${U}}", "--var E= --var F=f"), "ac{d}f")
+    text = '# c\nexport A = a b # c\nB=\'${A} #\'\nC="${A}\\n\\"é\nz"\nD=p$$w#d=\nE=\n'
+    for encoding, end in [("utf-8", "\n"), ("utf-8-sig", "\r\n"), ("utf-16", "\r\n")]:
+        with open(node.folder + "/b.env", "w", encoding=encoding, newline=end) as file:
+            file.write(text)
+        same(value("${A}|${B}|${C}|${D}|${E}", "--env-file b.env"), 'a b|${A} #|a b\n"é\nz|p$$w#d=|')
+    write(node.folder + "/b.env", "A=1\nB='hunter2\n")
+    node.refuses("aether apply -f - --env-file b.env", "b.env:2: the quote of B is not closed", note % "")
+    write(node.folder + "/x.yaml", "include: y.yaml")
+    write(node.folder + "/y.yaml", "include: [./x.yaml]")
+    node.refuses("aether apply -f x.yaml", "y.yaml:1:11: the includes form a cycle: x.yaml -> y.yaml -> ./x.yaml")
+    node.refuses("aether apply -f -", "needs quotes", "variables:\n---\nkind: Cell\nmetadata: {name: ${A}}")
+
+
+def failures_end_the_wait(node):
+    def apply(name, command, options="", **spec):
+        return node.result(f"aether apply -f - --wait {options}", json.dumps(cell(name, command, **spec)))
+
+    once = {"restart": {"policy": "never"}}
+    result = apply("w", "exit 3", **once)
+    assert result.returncode == 1 and "process w/main is Failed" in result.stderr, result
+    node.sh("aether wait process w/main", status=1)
+    result = apply("w", "true", **once)
+    same(result.returncode, 0)
+    node.sh("aether wait process w/main --for phase=Completed; aether wait cell/w process/w/main")
+    result = apply("w", "true", "--timeout 300ms", environment={"A": {"secret": "none", "key": "a"}})
+    assert result.returncode == 7 and "timed out: process w/main is" in result.stderr, result
+
+
+def pruning(node):
+    def run(command, documents, status=0):
+        return node.sh(f"aether {command} -f - 2>&1", json.dumps(documents), status)
+
+    keep, a, b = secret("keep"), cell("a", "sleep 999"), cell("b", "sleep 999")
+    run("apply --set s", [keep, secret("old"), secret("data", labels={"aether/set": ""}), *a, *b])
+    run("apply --set other", [secret("theirs")])
+    run("apply", [secret("loose"), secret("old"), b[1] | {"metadata": {"name": "b/own"}}])
+    # A copy has the labels of a member.
+    copy = node.get("secret old")["metadata"]
+    run("apply", [secret("copy", labels=copy["labels"], annotations=copy["annotations"])])
+
+    run("apply --prune", [keep], 2)
+    assert "no resources found" in run("apply --set s --prune", [], 3)
+    assert "belongs to the set other" in run("apply --set s --prune", [secret("theirs")], 5)
+    same(
+        run("diff --set s --prune", [keep], 1).split("\n"),
+        ["cell b is kept: process b/own is inside it, and is not pruned"]
+        + ["- secret old", "- cell a", "- process a/main", "- process b/main"]
+        + ["0 to create, 0 to change, 4 to prune, 1 unchanged"],
+    )
+    assert "secret old would be pruned" in run("apply --set s --prune --dry-run", [keep])
+    assert "old" in names(node, "secrets")
+    assert "cell a pruned" in run("apply --set s --prune --wait", [keep])
+    same((names(node, "cells"), names(node, "processes")), (["b", "w"], ["b/own", "w/main"]))
+    same(names(node, "secrets"), ["copy", "data", "keep", "loose", "theirs"])
+    run("diff --set s --prune", [keep])
+
+
+@scenario
+def applying(node):
+    node.start(agents={"spares": 0})
+    for part in [shop, values_stay_text, failures_end_the_wait, pruning]:
+        part(node)
+
+
+@scenario
+def pruning_needs_approval(node):
+    node.start(agents={"spares": 0})
+    found(node)
+    command, keep = "aether apply --set s --prune -f -", secret("keep")
+    result = node.result(command, json.dumps([keep, secret("guarded", approval="swarm/s")]))
+    approve(node, number_in(result.stderr))
+    result = node.result(command, json.dumps([keep]))
+    same((result.returncode, names(node, "secrets")), (8, ["guarded", "keep"]))
+    approve(node, number_in(result.stderr))
+    same(names(node, "secrets"), ["keep"])
+
+
+if __name__ == "__main__":
+    main()
