@@ -99,7 +99,7 @@ import Testing
   @Test func everyRouteIsListed() async throws {
     let test = try await TestGateway()
     let routes =
-      test.gateway.serviceRoutes + test.gateway.userRoutes + test.gateway.identityRoutes
+      test.gateway.serviceRoutes + test.gateway.userRoutes + test.gateway.teamRoutes + test.gateway.identityRoutes
       + [test.gateway.watchRoute] + test.gateway.resourceRoutes
     let missing = routes.filter { RouteAccess.of($0, test.gateway.kinds.kinds) == nil }
       .map { "\($0.method.name) \($0.pattern)" }
@@ -108,7 +108,8 @@ import Testing
       "GET /v1/users", "POST /v1/users", "PUT /v1/users/{name}", "DELETE /v1/users/{name}",
       "POST /v1/users/{name}/tokens", "DELETE /v1/users/{name}/tokens", "DELETE /v1/users/{name}/tokens/{id}",
       "GET /v1/identities/certificates", "POST /v1/identities/certificates",
-      "DELETE /v1/identities/certificates/{name}", "POST /v1/identities/daemon",
+      "DELETE /v1/identities/certificates/{name}", "POST /v1/identities/daemon", "PUT /v1/quota",
+      "PUT /v1/users/{name}/team", "POST /v1/users/{name}/access", "PUT /v1/users/{name}/access",
     ]
     #expect(Set(missing) == Set(administration))
     await test.stop()

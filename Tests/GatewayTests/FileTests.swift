@@ -24,7 +24,7 @@ import Testing
         let values = try EnvFile.values(Array("A=\(text)".utf8), file: "f") { _ in nil }
         #expect(values["A"] != nil)
         accepted += 1
-      } catch let error as APIError { #expect(error.message.hasPrefix("f:")) }
+      } catch { #expect(error.message.hasPrefix("f:")) }
     }
     #expect(accepted > 100)
   }

@@ -171,16 +171,7 @@ def pruning(node):
     run("diff --set s --prune", [keep])
 
 
-@scenario
-def applying(node):
-    node.start(agents={"spares": 0})
-    for part in [shop, values_stay_text, failures_end_the_wait, pruning]:
-        part(node)
-
-
-@scenario
 def pruning_needs_approval(node):
-    node.start(agents={"spares": 0})
     found(node)
     command, keep = "aether apply --set s --prune -f -", secret("keep")
     result = node.result(command, json.dumps([keep, secret("guarded", approval="swarm/s")]))
@@ -189,6 +180,14 @@ def pruning_needs_approval(node):
     same((result.returncode, names(node, "secrets")), (8, ["guarded", "keep"]))
     approve(node, number_in(result.stderr))
     same(names(node, "secrets"), ["keep"])
+    node.sh("aether delete swarm/s secret/keep")
+
+
+@scenario
+def applying(node):
+    node.start(agents={"spares": 0})
+    for part in [pruning_needs_approval, shop, values_stay_text, failures_end_the_wait, pruning]:
+        part(node)
 
 
 if __name__ == "__main__":
