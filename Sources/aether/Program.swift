@@ -16,7 +16,7 @@ enum Program {
         "Daemon, such as https://10.0.0.5:7443 or unix:///run/aether/aetherd.sock (or AETHER_SERVER; token in AETHER_TOKEN)"
       ),
       .value("ca", nil, "FILE", "Certificate authority of the daemon, PEM", completion: .files),
-      .value("owner", nil, "NAME", "Act for this owner; for administrators"),
+      .value("owner", nil, "NAME", "Act for this owner; for administrators, and where rules allow it"),
     ],
     subcommands: ResourceCommands.all(systems.compactMap(\.manifests)) + systems.flatMap(\.commands)
       + CompletionCommands.all)

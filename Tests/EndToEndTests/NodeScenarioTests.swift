@@ -17,5 +17,9 @@ import Testing
   @Test func auraesClients() throws { try run("aurae_clients.py") }
   @Test func images() throws { try run("images.py") }
   @Test func eventsServicesAndTenants() throws { try run("cells.py") }
-  @Test func rolloutsProbesAndConfigs() throws { try run("rollouts.py") }
+  @Test func filesAndTeams() throws { #expect(try PythonPeer.failing(scenarios: ["files.py", "teams.py"]) == []) }
+
+  @Test func rolloutsAndTheGuideForCompose() throws {
+    #expect(try PythonPeer.failing(scenarios: ["rollouts.py", "compose_guide.py"]) == [])
+  }
 }

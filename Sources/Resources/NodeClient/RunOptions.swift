@@ -58,7 +58,7 @@ public struct RunOptions {
     if arguments.flag("detach"), hasInput, !arguments.flag("tty") {
       throw UsageError("-d has no standard input; -dit keeps a shell running", path: arguments.path)
     }
-    setRoot(image, pulls: arguments.value("pull") != "never")
+    if !image.isEmpty { setRoot(image, pulls: arguments.value("pull") != "never") }
     try readCell()
     try readProcess()
   }
@@ -75,7 +75,7 @@ public struct RunOptions {
   ///
   /// - Parameter isWaitedFor: the daemon would not show the progress of a download.
   public mutating func fetchImage(_ client: APIClient, isWaitedFor: Bool) async throws {
-    if let found = try await find(client, isWaitedFor) { try use(found) }
+    if !image.isEmpty, let found = try await find(client, isWaitedFor) { try use(found) }
   }
 
   private func find(_ client: APIClient, _ isWaitedFor: Bool) async throws -> JSON? {

@@ -1,4 +1,5 @@
 import Control
+import Gateway
 import JSON
 import Model
 import NodeAPI
@@ -157,6 +158,7 @@ struct DeploymentCore: WorkloadCore {
         finalizers: [KindDefinition.nodeFinalizer])
       metadata.labels[Replica.deploymentLabel] = declared.key.name
       metadata.labels[Replica.versionLabel] = target.version
+      metadata.annotations[Gateway.madeBy] = "deployment/\(declared.key.name)"
       metadata.approval = view.resource.metadata.approval
       let (cell, process) = target.template.resources(metadata)
       return [cell, process]
