@@ -1,0 +1,229 @@
+import Control
+import JSON
+import Model
+
+/// Decides about one job: a value without I/O, clock or randomness, read from the job's status and written back to it.
+///
+/// The status and the process of a new run are stored in one transaction, so each due time gets one run at most, and a
+/// due time without a run is still due for the next daemon.
+struct JobCore: Sendable {
+  /// A clock that is set back by less waits for the times that it had reached; by more, it was wrong (as in cron(8)).
+  static let clockCorrection = Duration.seconds(3 * 3600)
+  private static let messageLengthMax = 500
+
+  /// What is stored together with the status.
+  struct Step: Sendable, Equatable {
+    var start: Run?
+    var stop: Run?
+    /// They have left the history.
+    var discard: [Run] = []
+    var wakeAt: Timestamp?
+  }
+
+  private let job: Resource
+  private let spec: JobSpec
+  /// Oldest first.
+  private(set) var runs: [Run]
+  /// Due times up to this one have been run or skipped.
+  private var handledUntil: Timestamp
+  private var timing: String
+  /// ``JobSpec/work`` of the last run.
+  private var work: String
+  private var completed, failed, skipped: Int64
+  private var lastSuccessAt: Timestamp?
+  private var conditions: ConditionSet
+  /// Why the process of the present run has not started.
+  private var obstacle: (reason: String, message: String)?
+
+  init(_ job: Resource, _ spec: JobSpec) {
+    (self.job, self.spec) = (job, spec)
+    let (status, position) = (job.status, job.status["position"])
+    runs = status["runs"].items.compactMap(Run.init)
+    handledUntil = (position?["handledUntil"]).time ?? job.metadata.createdAt
+    timing = position?["timing"]?.stringValue ?? spec.timing
+    work = (position?["work"]).text
+    (completed, failed, skipped) = (status["completed"].whole, status["failed"].whole, status["skipped"].whole)
+    lastSuccessAt = status["lastSuccessAt"].time
+    conditions = ConditionSet(status: status)
+  }
+
+  /// - Parameters:
+  ///   - process: that of the last run; `nil` if there is none.
+  ///   - number: for a new run.
+  ///   - isRequested: a user asks for a run now.
+  mutating func plan(process: Resource?, number: Int64, isRequested: Bool = false, at now: Timestamp) -> Step {
+    // A new or resumed schedule counts from now: it has missed nothing.
+    if timing != spec.timing { (timing, handledUntil) = (spec.timing, max(handledUntil, now)) }
+    if handledUntil - now > JobCore.clockCorrection { handledUntil = now }
+    // Removing the schedule is no request to run.
+    if spec.schedule != nil { work = spec.work }
+    var step = Step()
+    if runs.last?.phase == .running { follow(process, &step, at: now) }
+    if runs.last?.phase != .running, let run = nextRun(number, isRequested: isRequested, at: now) {
+      runs.append(run)
+      (step.start, work, obstacle) = (run, spec.work, nil)
+    }
+    let lastFailed = runs.last { $0.phase == .failed }
+    step.discard = runs.dropLast(spec.history).filter { $0 != lastFailed }
+    runs.removeAll(where: step.discard.contains)
+    let limits = runs.last.map { $0.phase == .running && $0.reason.isEmpty ? limit(of: $0)?.at : $0.retryAt }
+    step.wakeAt = [limits ?? nil, nextDue(at: now)].compactMap(\.self).min()
+    return step
+  }
+
+  /// The process of the run that was just planned cannot be declared.
+  mutating func refuse(_ message: String, at now: Timestamp) { end("Refused", message, at: now) }
+
+  // MARK: The present run
+
+  private var schedule: Schedule? { spec.isSuspended ? nil : spec.schedule }
+
+  private func nextDue(at now: Timestamp) -> Timestamp? { schedule?.next(after: max(now, handledUntil)) }
+
+  private func limit(of run: Run) -> (at: Timestamp, reason: String, message: String)? {
+    let deadline = spec.deadline.map { (run.firstAt + $0, "DeadlineExceeded", "stopped at spec.deadline") }
+    let timeout = spec.timeout.map { (run.createdAt + $0, "TimedOut", "stopped after spec.timeout") }
+    return [deadline, timeout].compactMap(\.self).min { $0.0 < $1.0 }
+  }
+
+  private mutating func follow(_ process: Resource?, _ step: inout Step, at now: Timestamp) {
+    let index = runs.count - 1
+    let stopping = runs[index].reason.isEmpty ? nil : (runs[index].reason, runs[index].message)
+    guard let process else {
+      let (reason, message) = stopping ?? ("Cancelled", "its process was deleted")
+      return end(reason, message, at: now)
+    }
+    let (status, exit) = (process.status, process.status["lastExit"])
+    runs[index].startedAt = status["startedAt"].time ?? runs[index].startedAt
+    if process.observedGeneration == process.metadata.generation,
+      ["Completed", "Failed", "Stopped"].contains(process.phase)
+    {
+      runs[index].exitCode = exit?["exitCode"]?.integerValue
+      let own = (exit?["reason"]?.stringValue ?? "Stopped", (exit?["message"]).text)
+      // It may have ended by itself before the request to stop it, such as while no daemon ran.
+      let (reason, message) = own.0 == "Stopped" ? stopping ?? ("Cancelled", "its process was stopped") : own
+      return end(reason, message, at: (exit?["finishedAt"]).time ?? now)
+    }
+    if process.phase == "Pending" { obstacle = (status["reason"].text, status["message"].text) }
+    guard stopping == nil, !process.isDeleting else { return }
+    if let limit = limit(of: runs[index]), limit.at <= now {
+      (runs[index].reason, runs[index].message) = (limit.reason, limit.message)
+    } else if spec.overlap == .replace, let due = schedule?.next(after: handledUntil), due <= now {
+      (runs[index].reason, runs[index].message) = ("Replaced", "stopped because the next run was due")
+    } else {
+      return
+    }
+    step.stop = runs[index]
+  }
+
+  private mutating func end(_ reason: String, _ message: String, at time: Timestamp) {
+    guard var run = runs.popLast() else { return }
+    run.phase = reason == "Completed" ? .completed : .failed
+    (run.reason, run.message, run.finishedAt) = (reason, String(message.prefix(JobCore.messageLengthMax)), time)
+    let retryAt = time + spec.backoff.delay(failures: Int(run.attempt))
+    if mayRetry(run, at: retryAt) { run.retryAt = retryAt }
+    runs.append(run)
+    // When a lost process ended is not known: the node may have been off for days.
+    if let schedule, spec.overlap == .skip, reason != "Lost" { skip(schedule, upTo: time) }
+    if run.retryAt == nil { conclude() }
+  }
+
+  private func mayRetry(_ run: Run, at time: Timestamp) -> Bool {
+    !["Completed", "Cancelled", "Replaced"].contains(run.reason) && run.attempt <= spec.retries
+      && spec.deadline.map { time < run.firstAt + $0 } ?? true
+  }
+
+  /// No further attempt follows the last run.
+  private mutating func conclude() {
+    guard let run = runs.last, let time = run.finishedAt else { return }
+    runs[runs.count - 1].retryAt = nil
+    if run.phase == .completed { (completed, lastSuccessAt) = (completed + 1, time) } else { failed += 1 }
+    let attempts = run.attempt > 1 ? " (attempt \(run.attempt))" : ""
+    conditions.set(
+      "Succeeded", run.phase == .completed, reason: run.reason, message: "run \(run.number)\(attempts): \(run.message)",
+      at: time)
+  }
+
+  private mutating func skip(_ schedule: Schedule, upTo time: Timestamp) {
+    skipped += schedule.count(after: handledUntil, upTo: time)
+    handledUntil = max(handledUntil, time)
+  }
+
+  // MARK: The next run
+
+  private mutating func nextRun(_ number: Int64, isRequested: Bool, at now: Timestamp) -> Run? {
+    let isChanged = spec.schedule == nil && !spec.isSuspended && work != spec.work
+    if let last = runs.last, let retryAt = last.retryAt {
+      let isReplaced = spec.overlap == .replace && schedule?.next(after: handledUntil).map { $0 <= now } == true
+      if isRequested || isChanged || isReplaced || !mayRetry(last, at: now) {
+        conclude()
+      } else if retryAt > now, retryAt - now <= spec.backoff.last {
+        return nil
+      } else {
+        runs[runs.count - 1].retryAt = nil
+        return Run(
+          number: number, trigger: last.trigger, attempt: last.attempt + 1, first: last.first, firstAt: last.firstAt,
+          dueAt: last.dueAt, createdAt: now)
+      }
+    }
+    if isRequested || isChanged { return Run(number: number, isRequested ? .manual : .apply, dueAt: now, at: now) }
+    guard let schedule, let due = schedule.latest(after: handledUntil, upTo: now) else { return nil }
+    // Waiting for the previous run is no delay.
+    let freeAt = runs.last.flatMap { $0.reason == "Lost" ? nil : $0.finishedAt } ?? due
+    let isInTime = spec.latenessMax.map { now - max(due, freeAt) <= $0 } ?? true
+    skip(schedule, upTo: isInTime ? due + .milliseconds(-1) : due)
+    handledUntil = due
+    return isInTime ? Run(number: number, .schedule, dueAt: due, at: now) : nil
+  }
+
+  // MARK: Status
+
+  private var progress: Progress {
+    if let run = runs.last, run.isActive {
+      if let obstacle, run.phase == .running {
+        return Progress(phase: "Running", reason: obstacle.reason, message: obstacle.message)
+      }
+      guard let retryAt = run.retryAt else { return Progress(phase: "Running", reason: "Running") }
+      return Progress(
+        phase: "Running", reason: "BackOff",
+        message: "run \(run.number): \(run.message); attempt \(run.attempt + 1) follows at \(spec.zone.text(retryAt))")
+    }
+    guard spec.schedule == nil, let run = runs.last else {
+      let phase = spec.isSuspended ? "Suspended" : "Scheduled"
+      return Progress(phase: phase, reason: phase)
+    }
+    return Progress(phase: run.phase.rawValue, reason: run.reason, message: run.message)
+  }
+
+  mutating func status(at now: Timestamp) -> JSON {
+    let (progress, next) = (progress, nextDue(at: now))
+    let isHeld = obstacle != nil && runs.last?.phase == .running
+    // Who waits for a job without a schedule waits for its end.
+    let isInProgress = spec.schedule == nil && progress.phase == "Running" && !isHeld
+    let isReady = progress.phase != "Failed" && !isHeld && !isInProgress
+    conditions.set(
+      "Ready", isReady, reason: isInProgress ? "InProgress" : progress.reason, message: isReady ? "" : progress.message,
+      at: now)
+    let position: JSON = ["handledUntil": handledUntil.json, "timing": .string(timing), "work": .string(work)]
+    return JSON.object([:]).with([
+      "phase": .string(progress.phase), "observedGeneration": .integer(job.metadata.generation),
+      "reason": progress.message.isEmpty ? nil : JSON.string(progress.reason),
+      "message": progress.message.isEmpty ? nil : JSON.string(progress.message),
+      "nextRunAt": next?.json, "nextRun": next.map { JSON.string(spec.zone.text($0)) },
+      "lastSuccessAt": lastSuccessAt?.json, "completed": .integer(completed), "failed": .integer(failed),
+      "skipped": .integer(skipped), "lastRun": runs.last?.json(of: job.key),
+      "runs": .array(runs.map { $0.json(of: job.key) }), "position": position, "conditions": conditions.json,
+    ])
+  }
+
+  /// The status of a job that cannot be planned, such as one whose time zone has gone from the node.
+  static func status(of job: Resource, _ progress: Progress, at now: Timestamp) -> JSON {
+    var conditions = ConditionSet(status: job.status)
+    conditions.set("Ready", false, reason: progress.reason, message: progress.message, at: now)
+    return job.status.with([
+      "phase": .string(progress.phase), "observedGeneration": .integer(job.metadata.generation),
+      "reason": .string(progress.reason), "message": .string(progress.message), "nextRunAt": nil, "nextRun": nil,
+      "conditions": conditions.json,
+    ])
+  }
+}

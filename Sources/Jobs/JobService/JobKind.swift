@@ -1,0 +1,81 @@
+import Control
+import JSON
+import Model
+
+/// A program that runs to its end, once or on a schedule. Fields, checks and rights are those of the kind `Process`.
+enum JobKind {
+  static let name = "Job"
+  /// Leaves room for `-` and ten digits in the names of its processes.
+  static let nameLengthMax = ResourceName.componentLengthMax - 11
+
+  static func definition(process: KindDefinition) -> KindDefinition {
+    var definition = KindDefinition.embedded(
+      name, plural: "jobs", singular: "job", shortNames: [],
+      summary: "A program that runs to its end in a cell, once or on a schedule.",
+      schema: JobSchema.resolved(with: process.schemaJSON).bytes(),
+      columns: [
+        PrinterColumn("NAME", "metadata.name"),
+        PrinterColumn("PHASE", "status.phase"),
+        PrinterColumn("SCHEDULE", "spec.schedule"),
+        PrinterColumn("LAST-RUN", "status.lastRun.createdAt", .age),
+        PrinterColumn("RESULT", "status.lastRun.phase"),
+        PrinterColumn("NEXT-RUN", "status.nextRun"),
+        PrinterColumn("LAST-SUCCESS", "status.lastSuccessAt", .age, isWide: true),
+        PrinterColumn("COMMAND", "spec.command", .list, isWide: true),
+        PrinterColumn("MESSAGE", "status.message", isWide: true),
+      ],
+      parentKind: process.parentKind,
+      validate: { (job, _) throws(APIError) in
+        try validate(job)
+        try process.check(sampleProcess(of: job), previous: nil)
+      },
+      rights: { process.rights(sampleProcess(of: $0)) }, consequence: consequence)
+    definition.quotaFields = process.quotaFields
+    definition.validateInParent = { (spec, cell) throws(APIError) in
+      guard cell["autoRemove"] != true else {
+        throw .invalid(
+          "metadata.name", "is in a cell that autoRemove deletes after the first run", accepted: "another cell")
+      }
+      try process.validateInParent?(JobSchema.processFields(of: spec), cell)
+    }
+    return definition
+  }
+
+  static func sampleProcess(of job: Resource) -> Resource {
+    let time = Timestamp(milliseconds: 0)
+    return Run(number: 1, .apply, dueAt: time, at: time).process(of: job)
+  }
+
+  private static func validate(_ job: Resource) throws(APIError) {
+    let length = ResourceName.leaf(job.metadata.name).count
+    guard length <= nameLengthMax else {
+      throw .invalid(
+        "metadata.name", "has \(length) characters after the last /",
+        accepted: "up to \(nameLengthMax), since the number of each run is appended")
+    }
+    _ = try JobSpec(job.spec)
+    for field in ["timeZone", "catchUp", "overlap"] where job.spec[field] != nil && job.spec["schedule"] == nil {
+      throw .invalid("spec.\(field)", "needs spec.schedule")
+    }
+  }
+
+  @Sendable private static func consequence(_ job: Resource, _ previous: Resource) -> String? {
+    guard let spec = try? JobSpec(job.spec), spec.schedule == nil, !spec.isSuspended,
+      spec.work != (previous.status["position"]?["work"]).text
+    else { return nil }
+    return "the job runs"
+  }
+
+  /// Approval is asked for when a job is declared, not for each run: so a rule that guards the processes of a job must
+  /// guard the job or its cell as well.
+  static func requireGuard(of process: ResourceKey, on job: ResourceKey, _ policy: ApprovalPolicy) throws(APIError) {
+    let cell = ResourceKey(owner: job.owner, kind: "Cell", name: ResourceName.parent(job.name) ?? "")
+    guard let approval = policy.approval(of: process), ![job, cell].map(policy.approval).contains(approval) else {
+      return
+    }
+    throw APIError(
+      .forbidden,
+      "process \(process.name) needs the approval of \(approval), and job \(job.name) does not; the daemon's "
+        + "configuration allows the job when that rule of policy.approvals covers it as well", field: "metadata.name")
+  }
+}

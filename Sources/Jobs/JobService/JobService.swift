@@ -1,0 +1,89 @@
+import Control
+import Gateway
+import HTTP
+import HTTPServer
+import JSON
+import Model
+import Net
+import Store
+import Synchronization
+
+/// Made once: the gateway asks for the kinds of a service with every write.
+private let jobKinds = Mutex<[ControlledKind]?>(nil)
+
+/// Jobs, which declare a process for each run.
+///
+/// `Processes` is the service of the kind `Process`, whose fields, checks, rights and accesses a job has.
+public final class JobService<Processes: Service>: Service {
+  public static var kinds: [ControlledKind] {
+    jobKinds.withLock { kinds in
+      let made =
+        kinds
+        ?? Processes.kinds.filter { $0.definition.kind == "Process" }.map { process in
+          // The control loop makes cores only for the kinds of drivers.
+          ControlledKind(JobKind.definition(process: process.definition)) {
+            preconditionFailure("\($0.kind) has no driver")
+          }
+        }
+      kinds = made
+      return made
+    }
+  }
+  public static var contract: [UInt8] { PackageResources.jobs_yaml }
+
+  private let figures: JobFigures
+  private let approvals = Mutex(ApprovalPolicy())
+
+  public init(_ settings: JobSettings, _ context: ServiceContext) async throws { figures = JobFigures(context.metrics) }
+
+  public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] {
+    guard resource.kind == JobKind.name else { return [] }
+    // Only a pattern that covers every number matches the star.
+    return [(.apply, "Process", Run.key("*", of: resource.key).name)]
+      + Processes.accesses(of: JobKind.sampleProcess(of: resource), previous: nil)
+  }
+
+  public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource {
+    try JobKind.requireGuard(of: Run.key("1", of: resource.key), on: resource.key, approvals.withLock { $0 })
+    return resource
+  }
+
+  public func routes(_ gateway: Gateway) -> [Route] {
+    [
+      Route(.post, "/v1/jobs/{name}/control") { request, context in
+        let key = try gateway.key(kind: JobKind.name, context)
+        try request.checkQuery([])
+        try request.requireAccept("application/json")
+        var reader = try FieldReader(try await request.document(), path: "")
+        let action = try reader.string("action")
+        try reader.refuseUnknown()
+        guard action == "run" else { throw APIError.invalid("action", "is \"\(action.prefix(80))\"", accepted: "run") }
+        guard let job = try await JobWriter(gateway: gateway).reconcile(key, isRequested: true).job else {
+          throw StoreError.notFound(key)
+        }
+        return .resource(job)
+      }
+    ]
+  }
+
+  public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
+    approvals.withLock { $0 = gateway.configuration.policy.approvals }
+    let scheduler = Scheduler(gateway: gateway, figures: figures)
+    let task = Task { await scheduler.run() }
+    return {
+      task.cancel()
+      await task.value
+    }
+  }
+
+  public func stop(endsWork: Bool) async {}
+}
+
+/// The section `jobs` of the configuration, which has no settings.
+public struct JobSettings: ServiceSettings {
+  public static let section = "jobs"
+
+  public init() {}
+
+  public mutating func read(_ section: JSON) throws(APIError) { throw .invalid(Self.section, "has no settings") }
+}

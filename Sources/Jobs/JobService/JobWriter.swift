@@ -1,0 +1,141 @@
+import Control
+import Gateway
+import JSON
+import Model
+import Store
+
+/// Reads a job and its processes from the store, asks ``JobCore``, and writes the answer in one transaction.
+///
+/// It keeps nothing, and every write expects the revision that was read: any number of calls may run at once.
+struct JobWriter: Sendable {
+  private static let conflictsMax = 20
+  /// Numbers that are passed over because other processes have their names.
+  private static let takenNamesMax: Int64 = 1000
+
+  let gateway: Gateway
+  private var store: ResourceStore { gateway.store }
+
+  /// - Parameter isRequested: a user asks for a run now.
+  /// - Returns: the job afterwards, `nil` if it is gone; and when to call again at the latest.
+  func reconcile(_ key: ResourceKey, isRequested: Bool = false) async throws -> (job: Resource?, wakeAt: Timestamp?) {
+    for _ in 0..<JobWriter.conflictsMax {
+      guard let job = try await store.find(key) else { break }
+      do {
+        return try await reconcile(job, isRequested: isRequested)
+      } catch let error as StoreError {
+        switch error {
+        case .conflict, .notFound, .replaced, .alreadyExists, .deleting: continue
+        default: throw error
+        }
+      }
+    }
+    guard try await store.find(key) == nil else { throw APIError(.conflict, "job \(key.name) keeps changing") }
+    return (nil, nil)
+  }
+
+  private func reconcile(_ job: Resource, isRequested: Bool) async throws -> (Resource?, Timestamp?) {
+    let cell = try await store.find(
+      ResourceKey(owner: job.metadata.owner, kind: "Cell", name: ResourceName.parent(job.metadata.name) ?? ""))
+    let now = Timestamp.now()
+    if job.isDeleting || cell?.isDeleting != false {
+      if isRequested { throw APIError(.failedPrecondition, "job \(job.metadata.name) is being deleted") }
+      return (try await remove(job, at: now), nil)
+    }
+    let spec: JobSpec
+    do throws(APIError) { spec = try JobSpec(job.spec) } catch {
+      if isRequested { throw APIError(.failedPrecondition, error.message) }
+      let progress = Progress(phase: "Failed", reason: "InvalidSpec", message: error.message)
+      return (try await write(job, JobCore.status(of: job, progress, at: now), []), now + .seconds(60))
+    }
+    var core = JobCore(job, spec)
+    let last = core.runs.last
+    let step = core.plan(
+      process: try await process(of: last, job), number: try await freeNumber(after: last?.number ?? 0, job),
+      isRequested: isRequested, at: now)
+    if isRequested, step.start == nil {
+      throw APIError(.conflict, "run \(last?.number ?? 0) of job \(job.metadata.name) has not ended")
+    }
+    var writes = try await deletions(step.discard, job)
+    if let process = try await process(of: step.stop, job) { writes.append(stop(process)) }
+    guard let run = step.start else { return (try await write(job, core.status(at: now), writes), step.wakeAt) }
+    let refusal: String
+    do {
+      let process = try await checked(run.process(of: job), job)
+      return (try await write(job, core.status(at: now), writes + [.create(process)], isLimited: true), step.wakeAt)
+    } catch let error as APIError {
+      refusal = error.message
+    } catch let error as StoreError {
+      switch error {
+      case .quotaExceeded, .tooLarge, .invalid: refusal = error.description
+      default: throw error
+      }
+    }
+    core.refuse(refusal, at: now)
+    return (try await write(job, core.status(at: now), writes), now)
+  }
+
+  /// With the checks of every declared process. Rights and approval were checked when the job was declared.
+  private func checked(_ process: Resource, _ job: Resource) async throws -> Resource {
+    try JobKind.requireGuard(of: process.key, on: job.key, gateway.configuration.policy.approvals)
+    let caller = Caller(user: job.metadata.owner, expiresAt: .now(), roles: [Caller.administrator])
+    return try await gateway.checked([process.json], by: caller).resources[0]
+  }
+
+  /// A stopped process keeps its log, a deleted one does not.
+  private func stop(_ process: Resource) -> Write {
+    guard gateway.kinds[process.kind]?.schemaJSON["properties"]?["stopped"] != nil else {
+      return .delete(process.key, uid: process.metadata.uid)
+    }
+    var stopped = process
+    stopped.spec = process.spec.with(["stopped": true])
+    return .update(stopped, expected: process.metadata.revision)
+  }
+
+  private func write(_ job: Resource, _ status: JSON, _ others: [Write], isLimited: Bool = false) async throws
+    -> Resource?
+  {
+    if status == job.status, others.isEmpty { return job }
+    let owner = job.metadata.owner
+    let update = Write.updateStatus(job.key, uid: job.metadata.uid, expected: job.metadata.revision, status: status)
+    let quota = isLimited ? StoreQuota(owner: owner, limits: gateway.configuration.quotas.limits(of: owner)) : nil
+    return try await store.transaction([update] + others, within: quota).first?.resource
+  }
+
+  /// The job stays until its processes are gone, so that a new job of its name cannot overlap with them.
+  private func remove(_ job: Resource, at now: Timestamp) async throws -> Resource? {
+    guard job.isDeleting else { return try await store.delete(job.key, uid: job.metadata.uid).resource }
+    let writes = try await deletions(job.status["runs"].items.compactMap(Run.init), job)
+    guard writes.isEmpty else {
+      return try await write(
+        job, JobCore.status(of: job, Progress(phase: "Terminating", reason: "Deleted"), at: now), writes)
+    }
+    try await store.removeFinalizer(job.key, KindDefinition.nodeFinalizer, uid: job.metadata.uid)
+    return nil
+  }
+
+  private func deletions(_ runs: [Run], _ job: Resource) async throws -> [Write] {
+    var writes: [Write] = []
+    for run in runs {
+      if let process = try await process(of: run, job) {
+        writes.append(.delete(process.key, uid: process.metadata.uid))
+      }
+    }
+    return writes
+  }
+
+  /// `nil` also when somebody has declared another process of its name.
+  private func process(of run: Run?, _ job: Resource) async throws -> Resource? {
+    guard let run, let process = try await store.find(run.key(of: job.key)),
+      process.metadata.annotations[Run.annotation] == job.metadata.uid
+    else { return nil }
+    return process
+  }
+
+  private func freeNumber(after last: Int64, _ job: Resource) async throws -> Int64 {
+    for number in last + 1...last + JobWriter.takenNamesMax
+    where try await store.find(Run.key(String(number), of: job.key)) == nil {
+      return number
+    }
+    throw APIError(.failedPrecondition, "other processes have the names of the next runs of job \(job.metadata.name)")
+  }
+}
