@@ -1,0 +1,132 @@
+import Control
+import Gateway
+import HTTP
+import HTTPServer
+import JSON
+import Logging
+import Model
+import Net
+import Secrets
+import Store
+import Synchronization
+
+/// Alerts: a ``Watcher`` for each.
+public final class AlertService: Service {
+  // The control loop makes cores only for the kinds of drivers.
+  public static let kinds = [ControlledKind(AlertKind.definition) { preconditionFailure("\($0.kind) has no driver") }]
+  public static var contract: [UInt8] { PackageResources.alerts_yaml }
+
+  private let store: ResourceStore
+  private let secrets: (any SecretSource)?
+  /// Known before the first request.
+  private let served = Mutex<(kinds: [String], courier: Courier)?>(nil)
+
+  public init(_ settings: AlertSettings, _ context: ServiceContext) async throws {
+    store = context.store
+    secrets = context.service((any SecretSource).self)
+  }
+
+  public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] {
+    resource.kind == AlertKind.name ? AlertKind.accesses(resource.spec) : []
+  }
+
+  public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource {
+    let kinds = served.withLock { $0?.kinds } ?? []
+    for (index, kind) in (resource.spec["watch"]?["kinds"]).words.enumerated() where !kinds.contains(kind) {
+      throw .invalid("spec.watch.kinds[\(index)]", "is \"\(kind)\"", accepted: kinds.joined(separator: ", "))
+    }
+    guard previous == nil else { return resource }
+    let count: Int
+    do { count = try await store.all(kind: AlertKind.name, owner: resource.metadata.owner).count } catch {
+      throw error.apiError
+    }
+    guard count < AlertKind.countPerOwnerMax else {
+      throw APIError(
+        .forbidden, "\(resource.metadata.owner) has \(count) alerts, and may have \(AlertKind.countPerOwnerMax)")
+    }
+    return resource
+  }
+
+  public func routes(_ gateway: Gateway) -> [Route] {
+    [
+      Route(.post, "/v1/alerts/{name}/control") { [self] request, context in
+        let key = try gateway.key(kind: AlertKind.name, context)
+        try request.checkQuery([])
+        try request.requireAccept("application/json")
+        var reader = try FieldReader(try await request.document(), path: "")
+        let action = try reader.string("action")
+        try reader.refuseUnknown()
+        guard action == "test" else {
+          throw APIError.invalid("action", "is \"\(action.prefix(80))\"", accepted: "test")
+        }
+        return .json(["items": .array(try await test(try await gateway.find(key)))])
+      }
+    ]
+  }
+
+  private func test(_ alert: Resource) async throws -> [JSON] {
+    guard let courier = served.withLock({ $0?.courier }) else { throw APIError(.unavailable, "the daemon is starting") }
+    let (spec, now) = (try AlertSpec(alert.spec), Timestamp.now())
+    let problem = Problem(
+      subject: Subject(kind: alert.kind, name: alert.metadata.name), rule: .test,
+      message: "sends this as a test; nothing is wrong", since: now, changedAt: now)
+    var results: [JSON] = []
+    for channel in spec.channels {
+      let error: String? =
+        switch await courier.deliver(Notice(problems: [problem]), of: alert.key, spec, to: channel) {
+        case .accepted(let refused): refused
+        case .failed(let message): message
+        }
+      results.append(JSON.object(["receiver": .string(channel.rawValue)]).with(["error": error.map(JSON.string)]))
+    }
+    return results
+  }
+
+  public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
+    let kinds = gateway.kinds.kinds.map(\.kind)
+    let courier = Courier(secrets: secrets, loop: group.next(), url: gateway.configuration.origin)
+    served.withLock { $0 = (kinds, courier) }
+    let task = Task { await supervise(kinds, courier) }
+    return {
+      task.cancel()
+      await task.value
+    }
+  }
+
+  /// Starts a watcher for each alert; it ends by itself when that is deleted.
+  private func supervise(_ kinds: [String], _ courier: Courier) async {
+    await withDiscardingTaskGroup { [store] group in
+      var started: Set<String> = []
+      while !Task.isCancelled {
+        do throws(StoreError) {
+          let filter = ChangeFilter(kind: AlertKind.name)
+          var feed = try store.changes(since: store.revision, filter: filter).makeAsyncIterator()
+          var alerts = try await store.all(kind: AlertKind.name)
+          while !Task.isCancelled {
+            for alert in alerts where started.insert(alert.metadata.uid).inserted {
+              group.addTask { await Watcher(alert, store: store, kinds: kinds, courier: courier).run() }
+            }
+            let changes = try await feed.nextBatch()
+            let gone = Set(changes.filter { $0.type == .deleted }.map(\.resource.metadata.uid))
+            started.subtract(gone)
+            alerts = changes.map(\.resource).filter { !gone.contains($0.metadata.uid) }
+          }
+        } catch {
+          Logger("alerts").warning("listing alerts again", ["error": .string(error.description)])
+          try? await Task.sleep(for: .seconds(2))
+        }
+      }
+    }
+  }
+
+  public func stop(endsWork: Bool) async {}
+}
+
+/// The section `alerts` of the configuration, which has no settings.
+public struct AlertSettings: ServiceSettings {
+  public static let section = "alerts"
+
+  public init() {}
+
+  public mutating func read(_ section: JSON) throws(APIError) { throw .invalid(Self.section, "has no settings") }
+}

@@ -1,0 +1,91 @@
+import JSON
+import Model
+
+enum Channel: String, Sendable, CaseIterable { case webhook, mail }
+
+/// The specification of an alert, with every default filled in (schemas/alert.json).
+struct AlertSpec: Sendable {
+  /// This and the next: empty for all.
+  var kinds: [String]
+  var names: [String]
+  var selector: LabelSelector
+  var notReady: Duration?
+  var failed: Bool
+  var restarts: (count: Int, within: Duration)?
+  var outOfMemory: Bool
+  var rolledBack: Bool
+  var phase: (names: [String], duration: Duration)?
+  var groupWait: Duration
+  var repeatAfter: Duration?
+  var webhook: Webhook?
+  var mail: Mail?
+
+  init(_ json: JSON) throws(APIError) {
+    let spec = AlertKind.definition.schema.fillingDefaults(json)
+    let (watch, when) = (spec["watch"] ?? [:], spec["when"] ?? [:])
+    (kinds, names) = (watch["kinds"].words, watch["names"].words)
+    for (index, name) in names.enumerated()
+    where !ResourceName.isValid(name.hasSuffix("*") ? name.dropLast() + "a" : name, allowsUnderscores: true) {
+      throw .invalid(
+        "spec.watch.names[\(index)]", "is \"\(name.prefix(80))\"", accepted: "a name, or its beginning followed by *")
+    }
+    do { selector = try LabelSelector(watch["selector"].text) } catch {
+      throw APIError(.invalid, "spec.watch.\(error.message)", field: "spec.watch.selector")
+    }
+    notReady = when.duration("notReady")
+    (failed, outOfMemory, rolledBack) = (
+      when["failed"] == true, when["outOfMemory"] == true, when["rolledBack"] == true
+    )
+    restarts = when["restarts"].map { (Int($0["count"].whole), $0.duration("within") ?? .zero) }
+    if restarts?.within == .zero { throw .invalid("spec.when.restarts.within", "is 0", accepted: "a time such as 10m") }
+    phase = when["phase"].map { ($0["in"].words.map { $0.lowercased() }, $0.duration("for") ?? .zero) }
+    guard notReady != nil || failed || restarts != nil || outOfMemory || rolledBack || phase != nil else {
+      throw .invalid("spec.when", "turns no rule on", accepted: "the rules that apply; the others are off")
+    }
+    (groupWait, repeatAfter) = (spec.duration("groupWait") ?? .zero, spec.duration("repeat"))
+    if let repeatAfter, repeatAfter < .seconds(60) {
+      throw .invalid("spec.repeat", "is too short", accepted: "1m or more")
+    }
+    if let json = spec["webhook"] { webhook = try Webhook(json) }
+    if let json = spec["mail"] { mail = try Mail(json) }
+    guard !channels.isEmpty else { throw .invalid("spec", "has no receiver", accepted: "webhook, mail, or both") }
+  }
+
+  var channels: [Channel] { (webhook == nil ? [] : [.webhook]) + (mail == nil ? [] : [.mail]) }
+
+  func watches(_ resource: Resource) -> Bool {
+    let name = resource.metadata.name
+    return (kinds.isEmpty || kinds.contains(resource.kind)) && selector.matches(resource.metadata.labels)
+      && (names.isEmpty || names.contains { $0.hasSuffix("*") ? name.hasPrefix($0.dropLast()) : name == $0 })
+  }
+
+  func checkAuthorities() throws(APIError) {
+    for (channel, path) in [(Channel.webhook, webhook?.path), (.mail, mail?.path)] {
+      guard let path, path.authority != nil, (try? path.tls()) == nil else { continue }
+      throw .invalid("spec.\(channel.rawValue).authority", "holds no certificate", accepted: "certificates in PEM")
+    }
+  }
+}
+
+/// A value of a secret.
+struct SecretReference: Sendable {
+  var secret: String
+  var key: String
+
+  init?(_ json: JSON?) {
+    guard let secret = json?["secret"]?.stringValue, let key = json?["key"]?.stringValue else { return nil }
+    (self.secret, self.key) = (secret, key)
+  }
+}
+
+extension JSON {
+  fileprivate func duration(_ name: String) -> Duration? { quantity(name, .duration).map { .milliseconds($0) } }
+}
+
+extension JSON? {
+  var time: Timestamp? { Timestamp(text) }
+}
+
+extension Timestamp {
+  var json: JSON { .string(description) }
+}

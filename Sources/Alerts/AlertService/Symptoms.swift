@@ -1,0 +1,131 @@
+import JSON
+import Model
+
+/// What a resource is called among those of one owner.
+struct Subject: Sendable, Hashable {
+  var kind: String
+  var name: String
+}
+
+enum Rule: String, Sendable, CaseIterable {
+  case failed = "Failed"
+  case notReady = "NotReady"
+  case restarts = "Restarts"
+  case outOfMemory = "OutOfMemory"
+  case rolledBack = "RolledBack"
+  case phase = "Phase"
+  /// Of `aether alert test`.
+  case test = "Test"
+}
+
+/// A rule that applies to a resource at present.
+struct Symptom: Sendable, Equatable {
+  var since: Timestamp
+  var firesAt: Timestamp
+  /// For events, which have no end of their own.
+  var until: Timestamp?
+  var message: String
+}
+
+/// Which rules apply to which resources, from their status. No I/O or clock.
+struct Symptoms: Sendable {
+  static let outOfMemoryPeriod = Duration.seconds(600)
+  /// Phases in which a resource is not ready because that is wanted.
+  private static let resting = [
+    "Completed", "Stopped", "Paused", "Suspended", "Installed", "Hibernating", "Hibernated",
+  ]
+
+  private struct Restarts: Sendable {
+    var uid: String
+    var count: Int64
+    /// The latest ones, as many as the rule asks for.
+    var times: [Timestamp] = []
+  }
+
+  private let spec: AlertSpec
+  /// Only resources with a symptom.
+  var all: [Subject: [Rule: Symptom]] = [:]
+  /// Only resources that have restarted.
+  private var restarts: [Subject: Restarts] = [:]
+
+  init(_ spec: AlertSpec) { self.spec = spec }
+
+  /// - Parameter isListed: it was read, not changed: its earlier restarts have no known time.
+  mutating func observe(_ resource: Resource, isListed: Bool = false, at now: Timestamp) {
+    let subject = Subject(kind: resource.kind, name: resource.metadata.name)
+    // A job speaks for its runs.
+    let isRun = resource.kind == "Process" && resource.metadata.annotations["aether/job-uid"] != nil
+    guard spec.watches(resource), !isRun else { return forget(subject) }
+    let (status, phase, before) = (resource.status, resource.phase ?? "", all[subject] ?? [:])
+    var found = before.filter { $0.value.until != nil }
+    func note(_ rule: Rule, since: Timestamp? = nil, after delay: Duration = .zero, _ words: String...) {
+      let start = min(before[rule]?.since ?? since ?? now, now)
+      found[rule] = Symptom(
+        since: start, firesAt: min(before[rule]?.firesAt ?? start + delay, now + delay),
+        message: words.filter { !$0.isEmpty }.joined(separator: ": "))
+    }
+    func violated(_ type: String) -> JSON? {
+      status["conditions"].items.first { $0["type"].text == type && $0["status"] == "False" }
+    }
+    if spec.failed, let run = violated("Succeeded") {
+      note(.failed, since: run["since"].time, "failed", run["message"].text)
+    } else if spec.failed, phase == "Failed" || phase == "Error" {
+      note(.failed, "failed", status["message"].text)
+    }
+    // One notice is enough for what has failed.
+    if let delay = spec.notReady, let ready = violated("Ready"), !Symptoms.resting.contains(phase),
+      ready["reason"] != "InProgress",
+      found[.failed] == nil || before[.notReady].map({ $0.firesAt <= now }) == true
+    {
+      note(.notReady, since: ready["since"].time, after: delay, "is not ready (\(phase))", ready["message"].text)
+    }
+    if spec.rolledBack, let updated = violated("Updated"), updated["reason"] == "RolledBack" {
+      note(.rolledBack, since: updated["since"].time, "was rolled back", updated["message"].text)
+    }
+    if let rule = spec.phase, rule.names.contains(phase.lowercased()) {
+      note(.phase, after: rule.duration, "is \(phase)", status["message"].text)
+    }
+    if spec.outOfMemory,
+      let exit = (status["runs"].items + [status["lastExit"] ?? [:]]).last(where: { $0["reason"] == "OOMKilled" }),
+      let time = exit["finishedAt"].time, now < time + Symptoms.outOfMemoryPeriod
+    {
+      note(.outOfMemory, since: time, "ran out of memory", exit["message"].text)
+      found[.outOfMemory]?.until = time + Symptoms.outOfMemoryPeriod
+    }
+    if let rule = spec.restarts, let times = newRestarts(of: resource, subject, isListed: isListed, at: now),
+      times.count(where: { now - $0 <= rule.within }) >= rule.count || before[.restarts] != nil
+    {
+      note(.restarts, "keeps restarting", (status["lastExit"]?["message"] ?? status["message"]).text)
+      found[.restarts]?.until = now + rule.within
+    }
+    all[subject] = found.isEmpty ? nil : found
+  }
+
+  /// - Returns: the times of its latest restarts; `nil` unless there is a new one.
+  private mutating func newRestarts(of resource: Resource, _ subject: Subject, isListed: Bool, at now: Timestamp)
+    -> [Timestamp]?
+  {
+    // The number of a cell is the sum of its processes'.
+    guard let kept = spec.restarts?.count, resource.kind != "Cell" else { return nil }
+    let (uid, count) = (resource.metadata.uid, resource.status["restarts"].whole)
+    var known =
+      restarts[subject].flatMap { $0.uid == uid ? $0 : nil } ?? Restarts(uid: uid, count: isListed ? count : 0)
+    let added = Int(max(0, min(count - known.count, Int64(kept))))
+    (known.count, known.times) = (count, (known.times + repeatElement(now, count: added)).suffix(kept))
+    restarts[subject] = count == 0 ? nil : known
+    return added > 0 ? known.times : nil
+  }
+
+  mutating func forget(_ subject: Subject) { (all[subject], restarts[subject]) = (nil, nil) }
+
+  mutating func keepOnly(_ subjects: Set<Subject>) {
+    for subject in Array(all.keys) + restarts.keys where !subjects.contains(subject) { forget(subject) }
+  }
+
+  mutating func expire(at now: Timestamp) {
+    for (subject, symptoms) in all {
+      let left = symptoms.filter { $0.value.until.map { now < $0 } ?? true }
+      all[subject] = left.isEmpty ? nil : left
+    }
+  }
+}
