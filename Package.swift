@@ -490,6 +490,32 @@ let secrets: [Module] = [
   library("SecretCommands", in: "Sources/Secrets", ["Arguments", "Client", "JSON", "Secrets"]),
 ]
 
+// MARK: Jobs: programs that run to their end, once or on a schedule
+
+let jobs: [Module] = [
+  library(
+    "JobService", in: "Sources/Jobs",
+    [
+      "Calendar", "Control", "Gateway", "HTTP", "HTTPServer", "JSON", "Logging", "Model", "Net", "Store", "Telemetry",
+      "TimeZones",
+    ], resources: [.embedInCode("Contract")]),
+  tests("JobService", ["JSON", "Model", "PythonPeer", "TimeZones"]),
+  library("JobCommands", in: "Sources/Jobs", ["Arguments", "Client", "HTTPClient", "JSON", "Model", "NodeClient"]),
+]
+
+// MARK: Alerts: notices by webhook or mail
+
+let alerts: [Module] = [
+  library(
+    "AlertService", in: "Sources/Alerts",
+    [
+      "Bytes", "Control", "Crypto", "Gateway", "HTTP", "HTTPServer", "JSON", "Logging", "Model", "Net", "Node",
+      "Secrets", "Store", "System",
+    ], resources: [.embedInCode("Contract")]),
+  tests("AlertService", ["JSON", "Model", "Net", "PythonPeer"]),
+  library("AlertCommands", in: "Sources/Alerts", ["Arguments", "Client", "JSON"]),
+]
+
 // MARK: Programs
 
 let programs: [Module] = [
@@ -500,14 +526,14 @@ let programs: [Module] = [
       "Discovery",
       "Gateway", "Guest", "HTTPServer", "HostService", "Identity", "ImageService", "JSON", "Linux", "Logging",
       "MachineService", "Model", "Net", "SecretService", "Store", "SwarmService", "System",
-      "Telemetry", "Version", "YAML",
+      "Telemetry", "Version", "YAML", "AlertService", "JobService",
     ]),
   executable(
     "aether", in: "Sources",
     ["Arguments", "Client", "HTTPClient", "JSON", "Model", "Version"]
       + [
         "AgentCommands", "AppCommands", "AutomatonCommands", "CellCommands", "HostCommands", "ImageCommands",
-        "MachineCommands", "SecretCommands", "SwarmCommands",
+        "MachineCommands", "SecretCommands", "SwarmCommands", "AlertCommands", "JobCommands",
       ]),
   tests(
     "aether",
@@ -553,7 +579,7 @@ let tools: [Module] = [
 let modules =
   core + base + platform + resources + fleet + gateway + cells + machines + agents + swarm + automata + apps + host
   + images
-  + secrets
+  + secrets + jobs + alerts
   + programs
   + tools
 

@@ -1,4 +1,5 @@
 import AgentCommands
+import AlertCommands
 import MachineCommands
 import AppCommands
 import AutomatonCommands
@@ -6,11 +7,12 @@ import CellCommands
 import Client
 import HostCommands
 import ImageCommands
+import JobCommands
 import SecretCommands
 import SwarmCommands
 
 /// The systems that this command line supports.
 let systems: [CommandSet] = [
   CellCommands.all, MachineCommands.all, AgentCommands.all, AutomatonCommands.all, AppCommands.all, ImageCommands.all,
-  SwarmCommands.all, SecretCommands.all, HostCommands.all,
+  SwarmCommands.all, SecretCommands.all, HostCommands.all, JobCommands.all, AlertCommands.all,
 ]

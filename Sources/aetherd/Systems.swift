@@ -1,4 +1,5 @@
 import AgentService
+import AlertService
 import MachineService
 import Guest
 import AppService
@@ -9,6 +10,7 @@ import Discovery
 import Gateway
 import HostService
 import ImageService
+import JobService
 import SecretService
 import SwarmService
 
@@ -18,4 +20,5 @@ let systems: [any ServicePlan] = [
   Planned<DeploymentService>(), Planned<MachineService>(), Planned<DiscoveryService>(), Planned<AuraeService>(),
   Planned<GuestService>(),
   Planned<AutomatonService>(), Planned<AppService>(), Planned<AgentService>(), Planned<SwarmService>(),
+  Planned<JobService<CellService>>(), Planned<AlertService>(),
 ]

@@ -16,6 +16,7 @@ import YAML
     ("Apps/AppService", "apps"), ("Host/HostService", "host"), ("Images/ImageService", "images"),
     ("Secrets/SecretService", "secrets"), ("Cells/Discovery", "discovery"), ("Machines/MachineService", "machines"),
     ("Agents/AgentService", "agents"), ("Swarm/SwarmService", "swarms"),
+    ("Jobs/JobService", "jobs"), ("Alerts/AlertService", "alerts"),
   ])
   func routesAndContractAgree(_ module: String, _ part: String) throws {
     let folder = ContractTests.root.appendingPathComponent("Sources/\(module)").path
