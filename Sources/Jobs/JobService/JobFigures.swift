@@ -27,7 +27,7 @@ final class JobFigures: Sendable {
       // The label `job` is Prometheus's own.
       metrics.observe(
         "aether_job_\(figure.name)", help: figure.help, kind: figure.name.hasSuffix("_total") ? .counter : .gauge,
-        labels: ["owner", "cell", "process"]
+        labels: ["owner", "cell", "process"], isBounded: true
       ) { [self] in
         values.withLock { $0 }.compactMap { key, values in
           values[index].map { .init($0, labels: [key.owner, ResourceName.parent(key.name) ?? "", key.name]) }

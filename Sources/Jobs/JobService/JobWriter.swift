@@ -56,7 +56,10 @@ struct JobWriter: Sendable {
       throw APIError(.conflict, "run \(last?.number ?? 0) of job \(job.metadata.name) has not ended")
     }
     var writes = try await deletions(step.discard, job)
-    if let process = try await process(of: step.stop, job) { writes.append(stop(process)) }
+    if var process = try await process(of: step.stop, job) {
+      process.spec = process.spec.with(["stopped": true])
+      writes.append(.update(process, expected: process.metadata.revision))
+    }
     guard let run = step.start else { return (try await write(job, core.status(at: now), writes), step.wakeAt) }
     let refusal: String
     do {
@@ -81,23 +84,12 @@ struct JobWriter: Sendable {
     return try await gateway.checked([process.json], by: caller).resources[0]
   }
 
-  /// A stopped process keeps its log, a deleted one does not.
-  private func stop(_ process: Resource) -> Write {
-    guard gateway.kinds[process.kind]?.schemaJSON["properties"]?["stopped"] != nil else {
-      return .delete(process.key, uid: process.metadata.uid)
-    }
-    var stopped = process
-    stopped.spec = process.spec.with(["stopped": true])
-    return .update(stopped, expected: process.metadata.revision)
-  }
-
   private func write(_ job: Resource, _ status: JSON, _ others: [Write], isLimited: Bool = false) async throws
     -> Resource?
   {
     if status == job.status, others.isEmpty { return job }
-    let owner = job.metadata.owner
     let update = Write.updateStatus(job.key, uid: job.metadata.uid, expected: job.metadata.revision, status: status)
-    let quota = isLimited ? StoreQuota(owner: owner, limits: gateway.configuration.quotas.limits(of: owner)) : nil
+    let quota = isLimited ? gateway.storeQuota(of: job.metadata.owner) : nil
     return try await store.transaction([update] + others, within: quota).first?.resource
   }
 

@@ -77,6 +77,7 @@ def settled(node):
 def notices(node, hook, mailbox, authority):
     webhook = {"url": {"secret": "notices", "key": "url"}, "token": PASSWORD, "private": True, "authority": authority}
     mail = mailbox.spec(password=PASSWORD, authority=authority)
+    node.apply("Deployment", "web", process={"command": ["sleep", "999"]}, rollout={"minReady": 0})
     node.apply("Alert", "all", wait="Ready", webhook=webhook, mail=mail, groupWait="100ms")
     same(node.sh("aether alert test all"), "webhook: sent\nmail: sent")
     same((hook.seen[0]["path"], hook.seen[0]["token"]), ("/T0/private?a=1", "Bearer hunter2"))
@@ -111,6 +112,10 @@ def notices(node, hook, mailbox, authority):
     same((hook.seen[-1]["status"], status(node)["phase"]), ("resolved", "Ready"))
     shown = node.sh("aether get alerts -o json") + read(node.folder + "/log")
     assert "hunter2" not in shown and "T0" not in shown
+
+    node.apply("Alert", "all", wait="Ready", webhook=webhook, groupWait=0, watch={"kinds": ["Deployment"]})
+    node.apply("Deployment", "web", wait=None, process={"command": ["/none"]}, rollout={"minReady": 0, "timeout": "100ms"})
+    until(lambda: hook.told()[-1] == {("web", "RolledBack", "firing")})
     node.sh("aether delete alert all")
 
 

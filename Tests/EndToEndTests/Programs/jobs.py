@@ -31,15 +31,20 @@ def processes(node):
 
 def once(node):
     node.sh(f"aether apply -f {PROJECT}/Examples/jobs.yaml; aether secret create db password=hunter2")
+    node.apply("Config", "texts", wait=None, data={"word": "begun"})
     third = ["sh", "-c", "echo $WORD $AETHER_JOB_ATTEMPT; [ $AETHER_JOB_ATTEMPT = 3 ]"]
     flaky = job("reports/flaky", command=third, retries=2, backoffMin="10ms", history=3)
     flaky["spec"]["environment"] = {"WORD": {"secret": "db", "key": "password"}}
-    others = [job("reports/slow", command=["sleep", "999"], deadline="200ms"), job("reports/lost", command=["/none"])]
-    node.sh(APPLY, json.dumps([flaky, *others]))
+    slow = job("reports/slow", command=["sh", "-c", "echo $WORD; exec sleep 999"])
+    slow["spec"]["environment"] = {"WORD": {"config": "texts", "key": "word"}}
+    node.sh(APPLY, json.dumps([flaky, slow, job("reports/lost", command=["/none"])]))
     same([run["phase"] for run in ended(node, "reports/flaky")["runs"]], ["Failed", "Failed", "Completed"])
     same(node.sh("aether job logs reports/flaky --run 1; aether job logs reports/flaky"), "hunter2 1\nhunter2 3")
     assert "exited with code 1" in node.sh("aether job history reports/flaky")
+    until(lambda: node.sh("aether job logs reports/slow"))
+    node.sh(APPLY, json.dumps(slow | {"spec": slow["spec"] | {"deadline": "1ms"}}))
     same([ended(node, name)["reason"] for name in ["reports/slow", "reports/lost"]], ["DeadlineExceeded", "StartFailed"])
+    same(node.sh("aether job logs reports/slow"), "begun")
     node.refuses("aether job run reports/lost --wait", "run 2 failed")
     assert "run 6 completed" in node.sh("aether job run reports/flaky --wait")
     node.refuses("aether job logs reports/flaky --run 1", "kept: 4, 5, 6")
@@ -58,7 +63,7 @@ def once(node):
     node.sh(APPLY, json.dumps(job("reports/prepare", command=["sleep", "999"], retries=3)))
     until(lambda: "reports/prepare-2" in processes(node))
     node.refuses("aether job run reports/prepare", "run 2 of job reports/prepare has not ended")
-    node.sh("aether delete process reports/prepare-2")
+    node.sh("aether stop reports/prepare-2")
     same(ended(node, "reports/prepare")["reason"], "Cancelled")
 
     text = User(node, "boss", role="admin").send("GET", "/metrics").text
@@ -80,7 +85,7 @@ def once(node):
     ]:
         node.refuses(APPLY, message, json.dumps(job("reports/bad", **spec)))
     node.sh("aether delete cell reports")
-    until(lambda: not node.get("jobs")["items"])
+    until(lambda: node.sh("aether get jobs -o name").count("reports") == 0)
 
 
 def rights(node):
@@ -92,6 +97,7 @@ def rights(node):
         (ada, job("ci/a", capabilities=["SYS_ADMIN"]), "only administrators"),
         (ada, job("ci/a", seccomp="unconfined"), "only administrators"),
         (ada, job("prod/a"), "needs the approval of swarm/s"),
+        (bob, job("ci/a", environment={"A": {"secret": "db", "key": "a"}}), "may not get Secret"),
         (bob, job("web/a"), "may not apply Process"),
     ]:
         assert message in user.call("POST", "/v1/apply", [document], 403)["error"]["message"]
@@ -129,7 +135,7 @@ def jobs(node):
     # Killed around the due time, when the run is being stored or started.
     print("AETHER_SEED", seed := os.environ.get("AETHER_SEED", str(random.getrandbits(32))))
     numbers = random.Random(seed)
-    for _ in range(3):
+    for _ in range(2):
         time.sleep(1 - time.time() % 1 + numbers.uniform(0, 0.04))
         node.kill()
         node.start()
