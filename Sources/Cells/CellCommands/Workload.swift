@@ -30,7 +30,10 @@ struct Workload {
         all.append(found)
         continue
       }
-      let inside = try await processes(in: found.name, client).filter { ResourceName.parent($0) == found.name }
+      // The runs of jobs are not for starting again.
+      let inside = try await processes(in: found.name, selector: "!aether/job", client).filter {
+        ResourceName.parent($0) == found.name
+      }
       guard !inside.isEmpty else { throw APIError(.notFound, "cell \(found.name) has no processes") }
       all += inside.map { Workload(kind: "process", name: $0) }
     }

@@ -1,3 +1,4 @@
+import Gateway
 import JSON
 import Model
 
@@ -53,7 +54,8 @@ struct Run: Sendable, Equatable {
     spec = spec.with(["environment": environment, "restart": ["policy": "never"]])
     let metadata = Metadata(
       name: key(of: job.key).name, owner: job.metadata.owner,
-      labels: [Run.label: ResourceName.leaf(job.metadata.name)], annotations: [Run.annotation: job.metadata.uid])
+      labels: [Run.label: ResourceName.leaf(job.metadata.name)],
+      annotations: [Run.annotation: job.metadata.uid, Gateway.madeBy: "job/\(job.metadata.name)"])
     return Resource(kind: "Process", metadata: metadata, spec: spec)
   }
 }

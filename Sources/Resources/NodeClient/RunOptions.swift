@@ -145,7 +145,7 @@ public struct RunOptions {
     if let program = arguments.value("entrypoint") {
       process["command"] = .array(((program.isEmpty ? [] : [program]) + arguments.rest).map { .string($0) })
     } else if !arguments.rest.isEmpty {
-      process["args"] = .array(arguments.rest.map { .string($0) })
+      process[image.isEmpty ? "command" : "args"] = .array(arguments.rest.map { .string($0) })
     }
     var environment: JSONObject = [:]
     for (name, value) in try RunOptions.variables(arguments) { environment[name] = .string(value) }

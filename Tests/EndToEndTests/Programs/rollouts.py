@@ -10,7 +10,17 @@ import socket
 import subprocess
 import urllib.request
 
-from node import PROGRAMS, Collected, free_port, main, read, same, scenario, until, write
+from node import (
+    PROGRAMS,
+    Collected,
+    free_port,
+    main,
+    read,
+    same,
+    scenario,
+    until,
+    write,
+)
 
 NGINX = """
 daemon off; pid /tmp/nginx.pid; error_log stderr; user root root; master_process off;
@@ -213,7 +223,7 @@ while True:
     node.sh("aether user add prometheus --role admin")
     text = until(lambda: "aether_process_cpu_seconds_total" in (text := metrics(node)) and text)
     for series in ["cell_memory_bytes", "process_oom_kills_total", "process_probe_failures_total"]:
-        assert re.search(f'^aether_{series}{{owner="[^"]+",cell="shop"', text, re.M), text
+        assert re.search(f'^aether_{series}{{owner="[^"]+",cell="shop"', text, re.MULTILINE), text
     node.sh("aether delete cell shop")
     assert not os.path.lexists(named)
 
