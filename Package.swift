@@ -69,6 +69,7 @@ let wasmtimeLinker: [LinkerSetting] = [
 
 let core: [Module] = [
   library("Bytes", in: "Sources/Core"), tests("Bytes"),
+  library("Calendar", in: "Sources/Core"), tests("Calendar", ["PythonPeer", "TimeZones"]),
   library("Script", in: "Sources/Core", ["Bytes"]), tests("Script", ["PythonPeer"]),
   library("Automata", in: "Sources/Core", ["Bytes", "Script"]), tests("Automata", ["Bytes", "PythonPeer", "Script"]),
   library("Runner", in: "Sources/Core", ["Automata", "Bytes", "Script"]),
@@ -86,6 +87,7 @@ let core: [Module] = [
 let base: [Module] = [
   library("Version", in: "Sources/Base"),
   library("System", in: "Sources/Base"),
+  library("TimeZones", in: "Sources/Base", ["Calendar", "System"]),
   library("JSON", in: "Sources/Base"), tests("JSON"),
   library("Spelling", in: "Sources/Base"), tests("Spelling"),
   library("Arguments", in: "Sources/Base", ["Spelling"]), tests("Arguments"),
