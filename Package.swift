@@ -71,7 +71,8 @@ let core: [Module] = [
   library("Bytes", in: "Sources/Core"), tests("Bytes"),
   library("Calendar", in: "Sources/Core"), tests("Calendar", ["PythonPeer", "TimeZones"]),
   library("Script", in: "Sources/Core", ["Bytes"]), tests("Script", ["PythonPeer"]),
-  library("Automata", in: "Sources/Core", ["Bytes", "Script"]), tests("Automata", ["Bytes", "PythonPeer", "Script"]),
+  library("Automata", in: "Sources/Core", ["Bytes", "Calendar", "Script"]),
+  tests("Automata", ["Bytes", "PythonPeer", "Script"]),
   library("Runner", in: "Sources/Core", ["Automata", "Bytes", "Script"]),
   library("Consensus", in: "Sources/Core", ["Bytes"]),
   tests("Consensus", ["Bytes", "Crypto", "PythonPeer", "Simulator", "aether-simulate"]),
@@ -346,8 +347,9 @@ let swarm: [Module] = [
 
 let automata: [Module] = [
   library(
-    "AutomatonFiles", in: "Sources/Automata", ["Automata", "Bytes", "JSON", "Script", "Spelling", "YAML"]),
-  tests("AutomatonFiles", ["Automata", "JSON", "PythonPeer", "YAML"]),
+    "AutomatonFiles", in: "Sources/Automata",
+    ["Automata", "Bytes", "Calendar", "JSON", "Script", "Spelling", "TimeZones", "YAML"]),
+  tests("AutomatonFiles", ["Automata", "Calendar", "JSON", "PythonPeer", "YAML"]),
   library("AutomatonAnalysis", in: "Sources/Automata", ["Automata", "JSON", "Script", "Spelling"]),
   tests("AutomatonAnalysis", ["Automata", "JSON", "PythonPeer"]),
   library("AutomatonRuns", in: "Sources/Automata", ["Automata", "Bytes", "JSON", "Script", "YAML"]),
