@@ -1,4 +1,5 @@
 import Automata
+import Calendar
 import PythonPeer
 
 /// Random valid models with all features and with texts that are hard to escape.
@@ -115,7 +116,37 @@ struct RandomModel {
     automaton.initialState = StateIndex(pick(roots))
     automaton.errorPolicy = pick([.continue, .stop, .faultState(StateIndex(below(automaton.states.count)))])
     if isTrue(40) { addContract(&automaton) }
+    if isTrue(40) { addExtensions(&automaton) }
     return automaton
+  }
+
+  private mutating func addExtensions(_ automaton: inout Automaton) {
+    let zone = ZoneRule(posix: Array("<+0330>-3:30<+0430>,J79/24,J263/24".utf8)) ?? .utc
+    automaton.site = Site(zoneName: maybeText(), zone: zone, place: Place(latitude: -33.5, longitude: 151))
+    var signals: [SignalTrigger] = []
+    for (index, variable) in automaton.variables.enumerated() where variable.type != .void {
+      if variable.direction == .output { automaton.variables[index].safe = value(variable.type) }
+      guard variable.direction == .input else { continue }
+      automaton.variables[index].silentAfter = max(1, span())
+      signals.append(SignalTrigger(signal: variable.name, kind: pick([.onWrite, .onSilence])))
+    }
+    for index in automaton.transitions.indices {
+      if isTrue(30) {
+        automaton.transitions[index].to = automaton.transitions[index].from
+        automaton.transitions[index].isInternal = true
+      }
+      if isTrue(20) { automaton.transitions[index].trigger = .event(Event(signals: signals)) }
+      guard isTrue(30) else { continue }
+      let anchor: TimeOfDay.Anchor = pick([.midnight, .sunrise, .sunset])
+      var schedule = Schedule(
+        time: TimeOfDay(anchor: anchor, offset: Int32(below(86_400) - (anchor == .midnight ? 0 : 43_200))))
+      (schedule.weekdays, schedule.months, schedule.days) = (
+        UInt32(below(128)), UInt32(below(4096)), pick([0, 1, 0x4000_4001])
+      )
+      var timed = Timed(mode: .calendar)
+      timed.schedule = schedule
+      automaton.transitions[index].trigger = .timed(timed)
+    }
   }
 
   private mutating func addTarget(_ automaton: inout Automaton) {

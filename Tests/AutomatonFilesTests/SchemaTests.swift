@@ -40,7 +40,7 @@ import YAML
       .unknownName, .structure, .script, .conflict, .limit, .duplicateName, .profile, .subset, .unreadable,
     ]
     // The schema cannot check which values match a type, and which keys depend on others.
-    let dependent = ["which is no", "of type event needs", "fault_state needs"]
+    let dependent = ["which is no", "of type event needs", "fault_state needs", "needs \"to\""]
     do {
       _ = try AutomatonFile.load(Array(YAML.text(document).utf8))
       return true
@@ -88,6 +88,7 @@ import YAML
       for member in members.members { copy[member.name] = member.value }
       return .object(copy)
     case .config: return with("config", value)
+    case .place: return with("config", ["time_zone": "UTC", "place": value])
     case .target: return config(value)
     case .board: return config(["esp32": value])
     case .hardware: return config(["esp32": ["resources": [value]]])
@@ -128,7 +129,7 @@ import YAML
       // The required keys of a section in addition to the tested one.
       var base = JSONObject()
       for key in section.keys where key.isRequired && ![.document, .automata, .transition].contains(section) {
-        base[key.name] = section == .position ? 1 : "A"
+        base[key.name] = section == .position || section == .place ? 1 : "A"
       }
       documents.append(document(section, JSONObject()))
       documents.append(document(section, base))

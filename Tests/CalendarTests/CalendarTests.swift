@@ -54,6 +54,31 @@ import TimeZones
     #expect(skipped > 50 && repeated > 50)
   }
 
+  /// The instants are those of PyEphem, for the sun's center at -0.833 degrees without further refraction.
+  @Test func sunAgreesWithAnEphemeris() throws {
+    let rows: [(String, Double, Double, CivilDate, Int64, Int64)] = [
+      ("Europe/Berlin", 52.52, 13.405, CivilDate(year: 2027, month: 3, day: 28), 1_806_209_460, 1_806_255_187),
+      ("Europe/Berlin", 52.52, 13.405, CivilDate(year: 2027, month: 6, day: 21), 1_813_545_784, 1_813_606_393),
+      ("Europe/Berlin", 52.52, 13.405, CivilDate(year: 2027, month: 12, day: 21), 1_829_373_286, 1_829_400_828),
+      ("America/Los_Angeles", 34.05, -118.24, CivilDate(year: 2030, month: 11, day: 3), 1_919_945_675, 1_919_984_283),
+      ("Australia/Sydney", -33.87, 151.21, CivilDate(year: 2028, month: 2, day: 29), 1_835_379_733, 1_835_425_950),
+      ("Pacific/Kiritimati", 1.87, -157.4, CivilDate(year: 2027, month: 8, day: 1), 1_817_051_403, 1_817_095_316),
+      ("Atlantic/Reykjavik", 64.15, -21.94, CivilDate(year: 2027, month: 6, day: 21), 1_813_546_506, 1_813_622_639),
+      ("Europe/Oslo", 69.65, 18.96, CivilDate(year: 2045, month: 2, day: 10), 2_370_325_021, 2_370_349_258),
+    ]
+    for (name, latitude, longitude, date, rise, set) in rows {
+      let (place, zone) = (Place(latitude: latitude, longitude: longitude), try TimeZones.rule(named: name))
+      let (sunrise, sunset) = (place.sunrise(on: date, in: zone), place.sunset(on: date, in: zone))
+      #expect(sunrise.happens && abs(sunrise.instant - rise) < 20, "\(name) \(date)")
+      #expect(sunset.happens && abs(sunset.instant - set) < 20, "\(name) \(date)")
+      #expect(place.hasDaylight(at: sunrise.instant) && !place.hasDaylight(at: sunset.instant))
+    }
+    for month in [6, 12] {
+      let date = CivilDate(year: 2027, month: month, day: 21)
+      #expect(!Place(latitude: 69.65, longitude: 18.96).sunrise(on: date, in: .utc).happens)
+    }
+  }
+
   @Test func daysAndDatesCorrespond() {
     for days in stride(from: Int64(-800_000), to: 800_000, by: 97) {
       let date = CivilDate(days: days)

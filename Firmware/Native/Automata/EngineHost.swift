@@ -1,5 +1,8 @@
 /// Replaces the functions for scripts, which are not needed without the interpreter.
 enum HostFunctions {
-  struct Entry { var name: StaticString }
+  struct Entry {
+    var name: StaticString
+    func isDefined(in model: Automaton) -> Bool { false }
+  }
   static var all: [Entry] { [] }
 }

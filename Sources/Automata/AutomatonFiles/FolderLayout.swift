@@ -56,9 +56,14 @@ extension AutomatonLoader {
       keep(ScriptFile(bytes), path, .file(index))
     }
     for index in automaton.transitions.indices where sources.place(of: .script(.transitionFile(index))) == nil {
+      let (name, first) = sharedTransitions[index] ?? (automaton.transitions[index].name, index)
+      guard first == index else {
+        automaton.transitions[index].file = automaton.transitions[first].file
+        sources.copyTransition(first, to: index)
+        continue
+      }
       // A transition needs no file, so its name need not be a valid file name.
-      guard FolderHooks.fileName(automaton.transitions[index].name) != nil,
-        let path = claim(automaton.transitions[index].name, .transition(index), &owners),
+      guard FolderHooks.fileName(name) != nil, let path = claim(name, .transition(index), &owners),
         let bytes = scriptFile(path, folder, .transition(index), isRequired: false)
       else { continue }
       automaton.transitions[index].file = bytes

@@ -10,6 +10,7 @@ public enum IRSubset {
     func add(_ subject: ModelProblem.Subject, _ message: String, fix: String = "") {
       found.append(ProfileProblem(subject, message, fix: fix, isSubset: true))
     }
+    if automaton.site != nil { add(.automaton, "a time zone requires a script interpreter") }
     for (index, state) in automaton.states.enumerated() {
       for (script, key) in [
         (state.onEnter, "on_enter"), (state.body, "code"), (state.onExit, "on_exit"), (state.file, "a script file"),
@@ -22,6 +23,8 @@ public enum IRSubset {
       }
     }
     for (index, variable) in automaton.variables.enumerated() {
+      if variable.safe != nil { add(.variable(index), "a safe value requires a script interpreter") }
+      if variable.silentAfter != 0 { add(.variable(index), "silent_after requires a script interpreter") }
       switch variable.type {
       case .bool, .int32, .float32, .string: break
       default:
@@ -43,6 +46,7 @@ public enum IRSubset {
     if !transition.body.isEmpty { found.append("a body") }
     if !transition.triggered.isEmpty { found.append("a triggered script") }
     if !transition.file.isEmpty { found.append("a script file") }
+    if transition.isInternal { found.append("an internal transition") }
     switch transition.trigger {
     case .immediate: break
     case .classic(let classic):
@@ -75,6 +79,7 @@ public enum IRSubset {
     for signal in event.signals {
       if signal.kind == .onMatch, signal.pattern.isEmpty { found.append("on_match with an empty pattern") }
       if signal.kind == .onThreshold, signal.threshold == .void { found.append("on_threshold without a value") }
+      if signal.kind == .onWrite { found.append("on_write") }
       if signal.isOneShot { found.append("one_shot") }
     }
     return found

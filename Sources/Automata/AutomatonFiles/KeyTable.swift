@@ -80,7 +80,7 @@ struct Key: Sendable {
 
 /// The kinds of mappings in a file.
 enum Section: Int, Sendable, CaseIterable {
-  case document, config, target, board, hardware, component, automata, state, position, transition, timed, event,
+  case document, config, place, target, board, hardware, component, automata, state, position, transition, timed, event,
     trigger
   case threshold, probabilistic, variable, blackBox, port, resource
   // Sections of a composition
@@ -94,6 +94,7 @@ enum Section: Int, Sendable, CaseIterable {
     switch self {
     case .document: "the document"
     case .config: "config"
+    case .place: "place"
     case .target: "target"
     case .board: "target.esp32"
     case .hardware: "a hardware resource"

@@ -5,6 +5,7 @@ extension Section {
     switch self {
     case .document: DocumentKeys.document
     case .config: DocumentKeys.config
+    case .place: DocumentKeys.place
     case .target: DocumentKeys.target
     case .board: DocumentKeys.board
     case .hardware: DocumentKeys.hardware
@@ -51,7 +52,15 @@ enum DocumentKeys {
     Key("tags", .texts, "", "search keywords"),
     Key("language", .choice([Choice("lua")]), "lua", "language of the scripts"),
     Key("semantics", .choice([Choice("strict"), Choice("compat")]), "strict", "execution semantics"),
+    Key("time_zone", .text, "", "for calendar timers and local time: an IANA name such as Europe/Berlin, or UTC"),
+    Key("time_zone_rule", .text, "that of time_zone", "POSIX TZ string, so that no time zone database is needed"),
+    Key("place", .section(.place), "", "for sunrise and sunset"),
     Key("target", .section(.target), "", "target device"),
+  ]
+
+  static let place: [Key] = [
+    Key("latitude", .number(minimum: -90), "", "degrees north, -90 to 90", required: true),
+    Key("longitude", .number(minimum: -180), "", "degrees east, -180 to 180", required: true),
   ]
 
   static let target: [Key] = [
@@ -115,8 +124,9 @@ enum AutomataKeys {
 
 enum TransitionKeys {
   static let transition: [Key] = [
-    Key("from", .text, "", "source state", required: true),
-    Key("to", .text, "", "target state", required: true),
+    Key("from", .texts, "", "source state, or several", required: true),
+    Key("to", .text, "", "target state; needed unless internal"),
+    Key("internal", .flag, "false", "stays in the source state, without exit and entry"),
     Key(
       "type",
       .choice([
@@ -129,6 +139,7 @@ enum TransitionKeys {
     Key("delay_ms", ["delayMs"], .duration(.milliseconds), "0", "short for timed.delay_ms"),
     Key("after", .duration(.seconds), "0", "short for timed.after"),
     Key("timeout", .duration(.seconds), "", "short for timed: {mode: timeout, after: ...}"),
+    Key("at", .text, "", "short for timed.at"),
     Key("event", .sectionOrText(.event), "", "for type event; a name alone means on_change of that variable"),
     Key("probabilistic", .section(.probabilistic), "", "for type probabilistic"),
     Key("weight", .weight, "1", "relative probability, with two decimals"),
@@ -145,7 +156,8 @@ enum TransitionKeys {
       "mode",
       .choice([
         Choice("after"), Choice("at"), Choice("every", "periodic"), Choice("timeout"), Choice("window"),
-      ]), "after", "kind of timer"),
+        Choice("calendar"),
+      ]), "after; with at: calendar", "kind of timer"),
     Key("delay_ms", ["delayMs"], .duration(.milliseconds), "0", "delay; a bare number is milliseconds"),
     Key("after", .duration(.seconds), "0", "delay; a bare number is seconds"),
     Key(
@@ -161,6 +173,10 @@ enum TransitionKeys {
     Key(
       "absolute_time_ms", ["absoluteTimeMs", "at_ms"], .instant, "0",
       "mode at: milliseconds since 1970; compat: since entry"),
+    Key("at", .text, "", "mode calendar: local time such as 06:30, sunrise or sunset-30m"),
+    Key("weekdays", .texts, "all", "mode calendar: mon to sun, or ranges such as mon-fri"),
+    Key("days", .texts, "all", "mode calendar: days of the month, 1 to 31, or ranges"),
+    Key("months", .texts, "all", "mode calendar: jan to dec, or ranges"),
     Key(
       "condition", ["additional_condition", "additionalCondition"], .script(isExpression: true), "true",
       "additional condition"),
@@ -187,7 +203,8 @@ enum TransitionKeys {
       "trigger", ["trigger_type", "triggerType"],
       .choice([
         Choice("on_change", "change"), Choice("on_rise", "rise"), Choice("on_fall", "fall"),
-        Choice("on_threshold", "threshold"), Choice("on_match", "match"),
+        Choice("on_threshold", "threshold"), Choice("on_match", "match"), Choice("on_write", "write"),
+        Choice("on_silence", "silence"),
       ]), "on_change", "which change of the signal fires the trigger"),
     Key("threshold", .section(.threshold), "", "for on_threshold"),
     Key("pattern", .text, "", "for on_match: wildcard pattern, * matches any bytes, ? one byte"),
@@ -220,6 +237,8 @@ enum VariableKeys {
     Key("type", .choice(ValueTypeWords.choices + [Choice("void")]), "string", "type of the value"),
     Key("direction", .choice(directions), "internal", "input: written from outside; output, internal: by scripts"),
     Key("default", .scalar, "zero of the type", "initial value; binary: Base64"),
+    Key("safe", .scalar, "", "output: its value after a script error, while an input is silent, and when stopped"),
+    Key("silent_after", .duration(.seconds), "never", "input: it is silent when it has not been written for this long"),
     Key("description", .text, "", "free text"),
   ]
 

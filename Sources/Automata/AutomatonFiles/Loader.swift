@@ -14,6 +14,8 @@ final class AutomatonLoader {
   /// Variables without a `direction`; the lists of the states determine it.
   var openDirections: Set<Int> = []
   var checked = CheckedScripts()
+  /// For transitions that were written as one with several sources: its name, and the index of the first of them.
+  var sharedTransitions: [Int: (name: Name, first: Int)] = [:]
 
   var problems: Problems { context.problems }
 
@@ -57,6 +59,7 @@ final class AutomatonLoader {
     case "compat": automaton.semantics = .compat
     default: break
     }
+    readSite(config)
     if let target = config.section("target", .target) { readTarget(target) }
   }
 

@@ -83,6 +83,17 @@ extension ModelProblem.Rule {
     case .thresholdNotANumber: "the threshold is not a number"
     case .tooMany: "it has more than \(Automaton.countMax) states, transitions or variables"
     case .textTooLong: "a text is longer than 65535 bytes"
+    case .placeOutOfRange: "the latitude must be from -90 to 90, the longitude from -180 to 180"
+    case .safeValueNotOfOutput: "only outputs have a safe value"
+    case .safeValueType: "the safe value does not have the variable's type"
+    case .silenceNotOfInput: "only inputs have silent_after"
+    case .signalNotAnInput: "the signal of on_write and on_silence must be an input"
+    case .silenceWithoutLimit: "the input of on_silence has no silent_after"
+    case .internalWithOtherTarget: "an internal transition cannot lead to another state"
+    case .scheduleWithoutZone: "a calendar timer needs a time zone"
+    case .sunWithoutPlace: "sunrise and sunset need a place"
+    case .scheduleInvalid: "a calendar timer needs \"at\", and a day that one of its months has"
+    case .scheduleWithOtherTimes: "\"at\" cannot be combined with a delay, jitter or a mode other than calendar"
     }
   }
 
@@ -93,6 +104,10 @@ extension ModelProblem.Rule {
     case .parentAfterChild: "declare the parent state first"
     case .initialChildOfParallel: "remove initial, or parallel"
     case .tableVariable: "use a string, or keep the table in a global of the scripts"
+    case .silenceWithoutLimit: "give the variable one, such as silent_after: 5m"
+    case .internalWithOtherTarget: "remove to, or internal"
+    case .scheduleWithoutZone: "add one to config, such as time_zone: Europe/Berlin"
+    case .sunWithoutPlace: "add one to config, such as place: {latitude: 52.5, longitude: 13.4}"
     default: ""
     }
   }

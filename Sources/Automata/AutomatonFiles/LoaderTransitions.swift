@@ -22,9 +22,15 @@ extension AutomatonLoader {
     let index = automaton.transitions.count
     sources.set(.transition(index), place(entry.position))
     // Read even when a state is unknown, so that all problems are found at once.
-    let from = state("from", in: fields) ?? .none
-    let to = state("to", in: fields) ?? .none
+    let origins = fields.texts("from").map { state(named: $0.text, $0.position, "\"from\"") ?? .none }
+    let from = origins.first ?? .none
+    let isInternal = fields.flag("internal") ?? false
+    let to = fields.has("to") ? state("to", in: fields) ?? .none : from
+    if !fields.has("to"), !isInternal {
+      problems.error(.missingKey, fields.position, "a transition needs \"to\"", fix: "target state, or internal: true")
+    }
     var transition = Transition(name: Array(name.utf8), from: from, to: to, trigger: .immediate)
+    transition.isInternal = isInternal
     transition.description = fields.text("description") ?? []
     transition.body = script("body", .transitionBody(index), in: fields)
     transition.triggered = script("triggered", .triggered(index), in: fields)
@@ -45,6 +51,24 @@ extension AutomatonLoader {
           condition: script("condition", .condition(index), in: fields, isExpression: true),
           isRisingEdge: fields.flag("on_rising_edge") ?? false))
     }
+    guard case .sequence(let items)? = fields.node("from")?.content else {
+      return automaton.transitions.append(transition)
+    }
+    if items.isEmpty {
+      problems.error(.structure, fields.position(of: "from"), "\"from\" is empty", fix: "name a state")
+    }
+    for origin in origins { add(transition, from: origin, staysThere: !fields.has("to"), first: index) }
+  }
+
+  /// Adds the transition `NAME@STATE` for one of several sources.
+  private func add(_ shared: Transition, from origin: StateIndex, staysThere: Bool, first: Int) {
+    guard automaton.transitions.count < 0xFFFF else { return }
+    var transition = shared
+    transition.from = origin
+    if staysThere { transition.to = origin }
+    if !origin.isNone { transition.name += [UInt8(ascii: "@")] + automaton.states[origin.index].name }
+    sources.copyTransition(first, to: automaton.transitions.count)
+    sharedTransitions[automaton.transitions.count] = (shared.name, first)
     automaton.transitions.append(transition)
   }
 
@@ -60,13 +84,14 @@ extension AutomatonLoader {
 
   /// Keys that imply the type of a transition without `type`.
   private static let typesByKey: [(key: StaticString, type: String)] = [
-    ("timed", "timed"), ("timeout", "timed"), ("after", "timed"), ("delay_ms", "timed"), ("event", "event"),
+    ("timed", "timed"), ("timeout", "timed"), ("after", "timed"), ("delay_ms", "timed"), ("at", "timed"),
+    ("event", "event"),
     ("probabilistic", "probabilistic"),
   ]
 
   /// Keys that only some types use.
   private static let users: [(key: StaticString, types: [String])] = [
-    ("timed", ["timed"]), ("timeout", ["timed"]), ("after", ["timed"]), ("delay_ms", ["timed"]),
+    ("timed", ["timed"]), ("timeout", ["timed"]), ("after", ["timed"]), ("delay_ms", ["timed"]), ("at", ["timed"]),
     ("event", ["event"]), ("probabilistic", ["probabilistic"]), ("on_rising_edge", ["classic"]),
     ("condition", ["classic", "timed", "event"]),
   ]
@@ -92,20 +117,27 @@ extension AutomatonLoader {
       case "every": timed.mode = .every
       case "timeout": timed.mode = .timeout
       case "window": timed.mode = .window
+      case "calendar": timed.mode = .calendar
       default: break
       }
+      timed.schedule = readSchedule(block)
+      if timed.schedule != nil, !block.has("mode") { timed.mode = .calendar }
       timed.delay = either("delay_ms", "after", in: block) ?? 0
       timed.jitter = block.duration("jitter_ms") ?? 0
       timed.repeatCount = block.whole("repeat_count").map { UInt32(clamping: $0) } ?? 0
       timed.windowEnd = either("window_end_ms", "window_end", in: block) ?? 0
       timed.absoluteTime = block.instant("absolute_time_ms") ?? 0
       timed.isBlocking = block.flag("blocking") ?? false
-      for key in ["timeout", "after", "delay_ms"] as [StaticString] where fields.has(key) {
+      for key in ["timeout", "after", "delay_ms", "at"] as [StaticString] where fields.has(key) {
         problems.warning(
           .noEffect, fields.position(of: key), "\"\(key)\" has no effect together with a \"timed\" block",
           fix: "move it into the block")
         fields.validate(key)
       }
+    } else if fields.has("at") {
+      timed.mode = .calendar
+      timed.schedule = readSchedule(fields)
+      timed.delay = max(either("delay_ms", "after", in: fields) ?? 0, fields.duration("timeout") ?? 0)
     } else if let timeout = fields.duration("timeout") {
       timed.mode = .timeout
       timed.delay = timeout
@@ -217,6 +249,8 @@ extension AutomatonLoader {
     case "on_fall": trigger.kind = .onFall
     case "on_threshold": trigger.kind = .onThreshold
     case "on_match": trigger.kind = .onMatch
+    case "on_write": trigger.kind = .onWrite
+    case "on_silence": trigger.kind = .onSilence
     default: break
     }
     if trigger.kind == .onThreshold { trigger.threshold = .float64(0) }

@@ -30,6 +30,8 @@ extension AutomatonLoader {
       if let word = fields.choice("direction") { variable.direction = AutomatonLoader.direction(word) }
       variable.description = fields.text("description") ?? []
       if let initial = value("default", of: type, in: fields) { variable.initial = initial }
+      variable.safe = value("safe", of: type, in: fields)
+      variable.silentAfter = fields.duration("silent_after") ?? 0
       if !fields.has("type"), fields.has("default"), fields.node("default")?.string == nil {
         problems.warning(
           .impliedType, fields.position(of: "default"), "\"\(text)\" has no type and is read as a string",

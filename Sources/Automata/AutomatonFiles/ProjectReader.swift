@@ -11,13 +11,15 @@ struct ProjectReader {
   private typealias Members = [FileNode.Member]
 
   /// Keys for which an empty text differs from a missing one.
-  private static let mayBeEmpty: Set<String> = ["signal", "from", "to", "name", "location"]
+  private static let mayBeEmpty: Set<String> = ["signal", "from", "to", "name", "location", "safe"]
 
   func document(of automaton: FileNode) -> FileNode {
     var document: Members = []
     var config = renamed(
       automaton["config"],
-      same("name", "type", "location", "description", "author", "version", "tags", "semantics"))
+      same(
+        "name", "type", "location", "description", "author", "version", "tags", "semantics", "place",
+        and: ["timeZone": "time_zone", "timeZoneRule": "time_zone_rule"]))
     if let target = target(automaton["config"]?["target"]) { config.append(member("target", target)) }
     document.append(member("config", FileNode(.mapping(config), automaton["config"]?.position ?? automaton.position)))
     let names = stateNames(automaton)
@@ -169,7 +171,8 @@ struct ProjectReader {
     var members = reference(
       renamed(
         node,
-        same("from", "to", "type", "body", "triggered", "file", "priority", "description", "enabled")), ["from", "to"],
+        same("from", "to", "type", "body", "triggered", "file", "priority", "description", "enabled", "internal")),
+      ["from", "to"],
       names)
     // The editor keeps the blocks of other types; only the one for the transition's type counts.
     let type = node["type"]?.string ?? "classic"
@@ -197,7 +200,7 @@ struct ProjectReader {
     var members = renamed(
       node["timed"],
       same(
-        "mode", "blocking", "condition",
+        "mode", "blocking", "condition", "at", "weekdays", "days", "months",
         and: [
           "delayMs": "delay_ms", "jitterMs": "jitter_ms", "repeatCount": "repeat_count",
           "windowEndMs": "window_end_ms", "absoluteTimeMs": "absolute_time_ms", "additionalCondition": "condition",
@@ -256,7 +259,9 @@ struct ProjectReader {
   private func variables(_ node: FileNode) -> FileNode {
     let entries = items(node).map { variable in
       var members = renamed(
-        variable, same("name", "direction", "description", and: ["valueType": "type"]))
+        variable,
+        same("name", "direction", "description", "safe", and: ["valueType": "type", "silentAfterMs": "silent_after"]))
+      members = spans(members, ["silent_after"])
       if !members.contains(where: { $0.name == "type" }) {
         members += renamed(variable, same("type")).map(engineType)
       }

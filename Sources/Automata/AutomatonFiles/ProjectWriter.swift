@@ -108,11 +108,13 @@ struct ProjectWriter {
     case .compat: members.put("semantics", "compat")
     case nil: break
     }
+    try members.put(automaton.site, zone: "timeZone", rule: "timeZoneRule")
     let target = try YAMLForm(automaton).target()
     if !target.object.isEmpty {
       members.put("target", merged(old["config"]?["target"], target, known: ["profile", "esp32"]))
     }
-    return merged(old["config"], members, known: ["location", "semantics", "target"])
+    return merged(
+      old["config"], members, known: ["location", "semantics", "target", "timeZone", "timeZoneRule", "place"])
   }
 
   // MARK: States
@@ -179,6 +181,7 @@ struct ProjectWriter {
     members.put("priority", .integer(Int64(transition.priority)))
     members.put("weight", Texts.weight(transition.weight))
     members.put("enabled", false, unless: transition.isEnabled)
+    members.put("internal", true, unless: !transition.isInternal)
     var condition: Name = []
     switch transition.trigger {
     case .classic(let classic):
@@ -203,7 +206,7 @@ struct ProjectWriter {
     case .immediate: members.put("type", "immediate")
     }
     members.put("condition", try text(condition))
-    return merged(before, members, known: ["file", "description", "enabled", "onRisingEdge"])
+    return merged(before, members, known: ["file", "description", "enabled", "onRisingEdge", "internal"])
   }
 
   private func timed(_ timed: Timed, _ before: JSON?) throws(UnwritableModel) -> JSON {
@@ -214,12 +217,14 @@ struct ProjectWriter {
     block.put("repeatCount", .integer(Int64(timed.repeatCount)), unless: timed.repeatCount == 0)
     block.put("windowEndMs", .integer(Int64(timed.windowEnd)), unless: timed.windowEnd == 0)
     block.put("absoluteTimeMs", .integer(timed.absoluteTime), unless: timed.absoluteTime == 0)
+    try block.put(timed.schedule)
     try block.put("additionalCondition", text: timed.condition)
     block.put("blocking", true, unless: !timed.isBlocking)
     return merged(
       before, block,
       known: [
         "jitterMs", "repeatCount", "windowEndMs", "absoluteTimeMs", "additionalCondition", "condition", "blocking",
+        "at", "weekdays", "days", "months",
       ])
   }
 
@@ -272,11 +277,13 @@ struct ProjectWriter {
         }
         members.put("default", value)
       }
+      try members.put(safeValueOf: variable)
+      members.put("silentAfterMs", .integer(Int64(variable.silentAfter)), unless: variable.silentAfter == 0)
       members.put("description", try text(variable.description))
       all.append(
         merged(
           entry(named: name, in: old["variables"]), members,
-          known: ["valueType", "default", "defaultValue", "initial", "initialValue"]))
+          known: ["valueType", "default", "defaultValue", "initial", "initialValue", "safe", "silentAfterMs"]))
     }
     return .array(all)
   }

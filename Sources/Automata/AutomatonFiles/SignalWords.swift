@@ -9,6 +9,8 @@ enum SignalWords {
     case .onFall: "on_fall"
     case .onThreshold: "on_threshold"
     case .onMatch: "on_match"
+    case .onWrite: "on_write"
+    case .onSilence: "on_silence"
     }
   }
 
@@ -30,6 +32,7 @@ enum SignalWords {
     case .every: "every"
     case .timeout: "timeout"
     case .window: "window"
+    case .calendar: "calendar"
     }
   }
 }

@@ -111,6 +111,16 @@ public struct SourceMap: Sendable {
     SourceMap.set(place, at: index, in: &scripts[kind])
   }
 
+  /// Gives a transition and its scripts the positions of another one.
+  mutating func copyTransition(_ original: Int, to index: Int) {
+    if let place = place(of: .transition(original)) { set(.transition(index), place) }
+    for script in [
+      Script.condition, Script.weightExpression, Script.transitionBody, Script.triggered, Script.transitionFile,
+    ] {
+      if let place = scriptPlace(script(original)) { set(script(index), place) }
+    }
+  }
+
   private static func set<Place>(_ place: Place, at index: Int, in list: inout [Place?]) {
     while list.count <= index { list.append(nil) }
     list[index] = place

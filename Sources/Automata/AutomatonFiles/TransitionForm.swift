@@ -16,6 +16,7 @@ struct TransitionForm {
     let name = "of \"\(String(decoding: transition.name, as: UTF8.self))\""
     members.put("from", try form.stateName(transition.from, "the source \(name)"))
     members.put("to", try form.stateName(transition.to, "the target \(name)"))
+    members.put("internal", true, unless: !transition.isInternal)
     try members.put("description", text: transition.description)
     try putTrigger(&members)
     members.put("priority", .integer(Int64(transition.priority)), unless: transition.priority == 0)
@@ -65,6 +66,7 @@ struct TransitionForm {
     block.put("jitter_ms", span: timed.jitter)
     block.put("repeat_count", .integer(Int64(timed.repeatCount)), unless: timed.repeatCount == 0)
     block.put("absolute_time_ms", .integer(timed.absoluteTime), unless: timed.absoluteTime == 0)
+    try block.put(timed.schedule)
     try block.put("condition", text: timed.condition)
     block.put("blocking", true, unless: !timed.isBlocking)
     return block

@@ -128,6 +128,7 @@ struct YAMLForm {
     case .compat: members.put("semantics", "compat")
     case nil: break
     }
+    try members.put(automaton.site, zone: "time_zone", rule: "time_zone_rule")
     members.put("target", try target())
     return members
   }
@@ -269,6 +270,8 @@ struct YAMLForm {
         }
         members.put("default", value)
       }
+      try members.put(safeValueOf: variable)
+      members.put("silent_after", span: variable.silentAfter)
       try members.put("description", text: variable.description)
       all.appendUnique(try Texts.string(variable.name), .object(members.object))
     }

@@ -251,6 +251,7 @@ public struct TraceFile: Sendable {
       let (index, value) = try variable(line, part, number)
       return .keep(variable: index, value)
     case "raise": return .raise(Array((line["name"]?.stringValue ?? "").utf8))
+    case "safe": return line["reason"] == "asked" ? .safe : nil
     case "pause": return .pause
     case "resume": return .resume
     case "reset":

@@ -34,6 +34,11 @@ public enum Bytecode {
       case delayRange = 22
       case textLength = 23
       case folderLayout = 24
+      case site = 25
+      case safeValue = 26
+      case silence = 27
+      case internalTransition = 28
+      case onWrite = 29
     }
 
     public var feature: Feature
@@ -79,8 +84,11 @@ public enum Bytecode {
     if automaton.semantics != nil { add(.semantics, .automaton) }
     if automaton.errorPolicy != .continue { add(.errorPolicy, .automaton) }
     if automaton.blackBox != nil { add(.blackBox, .automaton) }
+    if automaton.site != nil { add(.site, .automaton) }
     for (index, variable) in automaton.variables.enumerated() {
       if !variable.description.isEmpty { add(.description, .variable(index)) }
+      if variable.safe != nil { add(.safeValue, .variable(index)) }
+      if variable.silentAfter != 0 { add(.silence, .variable(index)) }
       switch variable.type {
       case .void, .bool, .int32, .float32, .string: break
       default: add(.valueType, .variable(index))
@@ -97,6 +105,7 @@ public enum Bytecode {
       let subject = ModelProblem.Subject.transition(index)
       if !transition.description.isEmpty { add(.description, subject) }
       if transition.weight > 0xFFFF { add(.weightRange, subject) }
+      if transition.isInternal { add(.internalTransition, subject) }
       check([transition.body, transition.triggered], subject)
       switch transition.trigger {
       case .immediate: break
@@ -116,6 +125,7 @@ public enum Bytecode {
         if event.debounce != 0 { add(.debounce, subject) }
         check([event.condition], subject)
         for signal in event.signals {
+          if signal.kind == .onWrite { add(.onWrite, subject) }
           check([signal.pattern], subject)
           switch signal.threshold {
           case .void, .bool, .int32, .float32, .string: break

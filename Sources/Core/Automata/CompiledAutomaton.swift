@@ -20,6 +20,8 @@ public final class CompiledAutomaton: Sendable {
   let sharedVariables: FixedList<Int32>
   let hostFunctions: UInt32
   let isHierarchical: Bool
+  private let storedExtensions: CompiledExtensions?
+  @inline(__always) var extensions: CompiledExtensions? { Image.hasExtensions ? storedExtensions : nil }
   /// `nil` if it was loaded from the device format.
   private let source: Source?
 
@@ -85,10 +87,15 @@ public final class CompiledAutomaton: Sendable {
     parts.programs = compiler.programs
     parts.sharedVariables = compiler.sharedVariables()
     parts.hostFunctions = compiler.hostFunctions()
-    self.init(FixedParts(parts), Source(model))
+    self.init(FixedParts(parts), ModelExtensions(model), Source(model))
   }
 
-  private init(_ parts: consuming FixedParts, _ source: Source?) {
+  private init(_ parts: consuming FixedParts, _ extensions: ModelExtensions?, _ source: Source?) {
+    if Image.hasExtensions, let extensions {
+      storedExtensions = CompiledExtensions(extensions, parts)
+    } else {
+      storedExtensions = nil
+    }
     self.source = source
     isHierarchical = parts.isHierarchical
     semantics = parts.semantics
@@ -110,7 +117,8 @@ public final class CompiledAutomaton: Sendable {
   /// Reads the device format. Input is fully validated: whatever the bytes are, the result is safe to run.
   public convenience init(deviceForm bytes: [UInt8]) throws(DeviceForm.DecodingError) {
     var reader = DeviceFormReader(bytes)
-    self.init(try reader.parts(), nil)
+    let parts = try reader.parts()
+    self.init(parts, reader.extensions, nil)
   }
 
   // MARK: Names
@@ -269,6 +277,7 @@ struct ScriptCollector {
   func hostFunctions() -> UInt32 {
     var bits: UInt32 = 0
     for (index, entry) in HostFunctions.all.enumerated() where usesEnvironment || names.contains(Name(entry.name)) {
+      guard entry.isDefined(in: model) else { continue }
       bits |= 1 << UInt32(index)
     }
     return bits

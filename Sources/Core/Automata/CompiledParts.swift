@@ -245,6 +245,9 @@ struct CompiledTimer: Sendable {
   var windowEnd: Int64 = 0
   var absoluteTime: Int64 = 0
 
+  /// Whether a self-transition of its state leaves it running.
+  var isPeriodic: Bool { mode == .every || (Image.hasExtensions && mode == .calendar) }
+
   init() {}
 
   init(_ timed: Timed) {
@@ -275,10 +278,11 @@ struct CompiledSignal: Sendable {
 
 extension CompiledSignal {
   init(_ signal: SignalTrigger, _ model: Automaton, _ names: inout [Name]) {
-    variable = model.variable(named: signal.signal).map { Int32($0) } ?? -1
+    let isEvent = signal.kind == .onWrite || signal.kind == .onSilence
+    variable = isEvent ? -1 : model.variable(named: signal.signal).map { Int32($0) } ?? -1
     name = Int32(names.count)
     pattern = name + 1
-    names.append(signal.signal)
+    names.append(isEvent ? SignalTrigger.event(signal.kind, signal.signal) : signal.signal)
     names.append(signal.pattern)
     kind = signal.kind
     comparison = signal.comparison

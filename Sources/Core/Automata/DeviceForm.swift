@@ -8,7 +8,8 @@ import Script
 /// Layout: "AETHDV01", then big-endian numbers, 16-bit indexes with 0xFFFF for none, 16-bit counts, and texts with a
 /// 32-bit length. SHA-256 of the model, encoding of scripts, semantics, host functions, name; counts of states,
 /// transitions, signals, programs, names, variables, list entries; names; variables; shared variables; list entries, to
-/// which states refer by start and count; error policy, initial state; states; transitions; signals; programs.
+/// which states refer by start and count; error policy, initial state; states; transitions; signals; programs;
+/// `ModelExtensions`, if there are any.
 public enum DeviceForm {
   public static var magic: [UInt8] { [0x41, 0x45, 0x54, 0x48, 0x44, 0x56, 0x30, 0x31] }
 
@@ -65,6 +66,7 @@ public enum DeviceForm {
     writer.put(automaton.signals) { $0.put($1) }
     let model = automaton.model
     writer.put(automaton.programs) { $0.put($1, model, scripts) }
+    automaton.extensions?.model.write(to: &writer)
     return writer.bytes
   }
 }

@@ -5,6 +5,8 @@ import Script
 struct DeviceFormReader {
   private var reader: SteadyReader
   private var counts = Counts()
+  /// Known once the parts are read.
+  private(set) var extensions: ModelExtensions?
 
   fileprivate struct Counts {
     var states = 0
@@ -22,10 +24,21 @@ struct DeviceFormReader {
 
   @inline(never) mutating func parts() throws(DeviceForm.DecodingError) -> FixedParts {
     let parts = read()
+    if Image.hasExtensions, !reader.isAtEnd, !reader.isBroken { readExtensions(of: parts) }
+    reader.require(reader.isAtEnd)
     guard !reader.isBroken, parts.isConnected else { throw DeviceForm.DecodingError(offset: reader.offset) }
     let name = parts.functionLeftOut
     guard name.isEmpty else { throw DeviceForm.DecodingError(offset: reader.offset, functionLeftOut: name) }
     return parts
+  }
+
+  private mutating func readExtensions(of parts: borrowing FixedParts) {
+    let read = ModelExtensions(&reader, variables: parts.variables, transitionCount: counts.transitions)
+    for index in read.schedules.indices where read.schedules[index] != nil {
+      let transition = parts.transitions[index]
+      reader.require(transition.isTimed && transition.timer.mode == .calendar)
+    }
+    extensions = read
   }
 
   private mutating func read() -> FixedParts {
@@ -57,7 +70,6 @@ struct DeviceFormReader {
     let transitions = FixedList(count: counts.transitions) { _ in reader.transition(counts) }
     let signals = FixedList(count: counts.signals) { _ in reader.signal(counts.variables, counts.names) }
     let programs = FixedList(count: counts.programs) { _ in reader.program(counts) }
-    reader.require(reader.isAtEnd)
     return FixedParts(
       semantics: semantics, hash: hash, name: name, variables: variables, errorPolicy: errorPolicy,
       initialState: initialState, names: names, states: states, transitions: transitions, signals: signals,
@@ -118,7 +130,7 @@ extension SteadyReader {
     return Variable(name: name, type: value.type, direction: direction, initial: value)
   }
 
-  private mutating func value() -> AutomatonValue {
+  mutating func value() -> AutomatonValue {
     switch variant(ValueType(rawValue: u8()), .void) {
     case .void: return .void
     case .bool: return .bool(flag())

@@ -53,6 +53,9 @@ public final class Engine {
   /// For debounces of several signals: since when each signal is waiting, `.max` if it is not. Valid while its
   /// transition waits.
   var signalTimes: FixedList<Int64>
+  /// `nil` for an automaton without safe values and silence limits.
+  var storedWatchdog: Watchdog?
+  @inline(__always) var watchdog: Watchdog? { Image.hasExtensions ? storedWatchdog : nil }
 
   public init(
     _ automaton: CompiledAutomaton, options: EngineOptions = EngineOptions(), hardware: Hardware = Hardware()
@@ -70,6 +73,9 @@ public final class Engine {
     choiceStream = RandomStream(seed: options.seed, name: [UInt8]("choice"))
     jitterStream = RandomStream(seed: options.seed, name: [UInt8]("jitter"))
     scriptStream = RandomStream(seed: options.seed, name: [UInt8]("script"))
+    if automaton.extensions?.model.needsWatchdog == true {
+      storedWatchdog = Watchdog(variableCount: automaton.variables.count)
+    }
     if !automaton.programs.isEmpty { scripts = ScriptRunner(self, hardware) }
     allowScripts()
   }
@@ -125,12 +131,14 @@ public final class Engine {
     errorCount = 0
     execution = .running
     forgetActivity()
+    startWatching()
     emit(.lifecycle, .started(first))
     scripts?.loadFiles(self)
     writeFlag = VariableStore.Flags.seen
     tickedAt = now
     enter(first.index, at: now)
     settle()
+    updateOutputs()
     if !isStrict { variables.clearFlags(all: true, hasFired: false) }
   }
 
@@ -141,6 +149,8 @@ public final class Engine {
     exitAll()
     execution = .stopped
     emit(.lifecycle, .stopped(.asked))
+    watchdog?.parking = .stopped
+    updateOutputs()
   }
 
   public func pause(at time: Int64) throws(EngineError) {
@@ -180,9 +190,11 @@ public final class Engine {
     guard state.index < automaton.states.count else { throw .unknownState }
     advance(to: time)
     exitAll()
+    forgetFailures()
     emit(.lifecycle, .forced(state))
     enter(state.index, at: now)
     settle()
+    updateOutputs()
   }
 
   // MARK: Inputs
@@ -231,6 +243,7 @@ public final class Engine {
     writeFlag = VariableStore.Flags.seen
     emit(.inputs, .input(variable: index, value))
     store(index, value)
+    if let extensions = automaton.extensions { hear(index, extensions) }
   }
 
   /// Raises an event that has no variable. Transitions that wait for its name see it in the next tick.
@@ -238,20 +251,28 @@ public final class Engine {
     advance(to: time)
     emit(.inputs, .raised(name))
     // Events that no transition waits for are dropped; they would only fill memory while the automaton is paused.
-    let signal = automaton.firstSignal(waitingFor: name)
+    trigger(automaton.firstSignal(waitingFor: name))
+  }
+
+  /// Raises the event that a signal waits for; -1 is none.
+  func trigger(_ signal: Int32) {
     guard signal >= 0, !raised.contains(signal) else { return }
     raised.append(signal)
     quietUntil = .min
   }
 
-  public func value(_ index: Int) -> AutomatonValue { variables.entries[index].value }
+  /// The value that others see, which for an output may be its safe value.
+  public func value(_ index: Int) -> AutomatonValue { cover(index) ?? ownValue(index) }
+
+  /// The value that scripts see.
+  public func ownValue(_ index: Int) -> AutomatonValue { variables.entries[index].value }
 
   func store(_ index: Int, _ value: AutomatonValue) {
     guard variables.write(index, value, at: now, flag: writeFlag, semantics: automaton.semantics) else { return }
     quietUntil = .min
     scripts?.markStale(index)
     switch automaton.variables[index].direction {
-    case .output: emit(.outputs, .output(variable: index, value))
+    case .output: if cover(index) == nil { emit(.outputs, .output(variable: index, value)) }
     case .internal: emit(.variables, .variable(index: index, value))
     case .input: break
     }
@@ -277,10 +298,12 @@ public final class Engine {
     allowScripts()
     // Changes by scripts from here on are also visible in the next tick.
     writeFlag = VariableStore.Flags.seen | VariableStore.Flags.fresh
+    if watchdog != nil { watchInputs() }
     let hasFired = automaton.isHierarchical ? stepRegions() : stepFlat()
     if !raised.isEmpty || !waitingEvents.isEmpty { endEvents(hasFired) }
     variables.clearFlags(all: !isStrict, hasFired: hasFired)
     if hasUnhandledError { settle() }
+    if watchdog != nil { watchOutputs() }
     writeFlag = VariableStore.Flags.seen
     return hasFired
   }

@@ -160,7 +160,12 @@ extension Engine {
       guard holds && before.level == false else { return false }
       offer(index, before)
       return true
-    case .timed: return isDue(Int(index), transition) && condition(transition)
+    case .timed:
+      guard isDue(Int(index), transition) else { return false }
+      if condition(transition) { return true }
+      // A calendar timer does not wait for its condition, but for its next time.
+      if schedule(of: Int(index)) != nil { armCalendar(Int(index), after: now) }
+      return false
     case .event:
       guard !memories.isEmpty else { return hasTriggered(Int(index), transition) && condition(transition) }
       let before = memories[Int(index)]
@@ -272,7 +277,7 @@ extension Engine {
     let variable = Int(signal.variable)
     let isChanged = variables.isPending(variable)
     switch signal.kind {
-    case .onChange: return isChanged
+    case .onChange, .onWrite, .onSilence: return isChanged
     case .onRise:
       return isChanged && variables.entries[variable].previous == .bool(false)
         && variables.entries[variable].value == .bool(true)

@@ -1,3 +1,4 @@
+import Calendar
 import Script
 
 /// Implements the functions that scripts of automata can call.
@@ -74,6 +75,8 @@ final class EngineHost: ScriptHost {
     case .component: try component(call)
     case .invoke: try invoke(call)
     case .method: try method(call)
+    case .silent: call.give(.boolean(engine.isSilent(try variable(call, engine))))
+    case .localTime, .between, .sunrise, .sunset, .daylight: try timeOfDay(known, call, engine)
     }
   }
 
@@ -116,6 +119,50 @@ final class EngineHost: ScriptHost {
       throw HostError(message: Name("cannot store this value in variable ") + variable.name)
     }
     do throws(ScriptFault) { try scripts.assign(index, value, engine) } catch {
+      throw HostError(message: error.message)
+    }
+  }
+
+  // MARK: Time of day
+
+  private func timeOfDay(
+    _ function: HostFunctions.Number, _ call: borrowing HostCall, _ engine: Engine
+  ) throws(HostError) {
+    guard let site = engine.automaton.extensions?.model.site else { throw HostError("config has no time_zone") }
+    let instant = Site.seconds(engine.wallTime)
+    let now = site.zone.localTime(at: instant)
+    // Finding a sunrise costs about as much as this many instructions.
+    call.noteWork(500)
+    let value: ScriptValue?
+    switch function {
+    case .localTime: return try give(now, call)
+    case .between:
+      guard let start = TimeOfDay(call.text(0)), let end = TimeOfDay(call.text(1)) else {
+        throw HostError("between takes two times of day, such as '06:30', 'sunrise' or 'sunset-30m'")
+      }
+      value = site.isBetween(start, end, at: now).map { .boolean($0) }
+    case .daylight: value = site.place.map { .boolean($0.hasDaylight(at: instant)) }
+    default:
+      let time = TimeOfDay(anchor: function == .sunrise ? .sunrise : .sunset)
+      value = site.clockSeconds(of: time, on: now.date).map { .float(Double($0) / 3600) }
+    }
+    guard let value else { throw HostError("the sun needs a place in config") }
+    call.give(value)
+  }
+
+  private func give(_ time: CivilTime, _ call: borrowing HostCall) throws(HostError) {
+    let fields: [(StaticString, Int)] = [
+      ("year", time.date.year), ("month", time.date.month), ("day", time.date.day), ("hour", time.hour),
+      ("min", time.minute), ("sec", time.second), ("weekday", time.date.weekday), ("yday", time.date.dayOfYear),
+    ]
+    let machine = call.machine
+    do throws(ScriptFault) {
+      let table = try machine.table()
+      defer { machine.release(table) }
+      for (name, number) in fields { try machine.setField(table, Name(name), .integer(Int64(number))) }
+      try machine.setField(table, Name("hours"), .float(Double(time.secondOfDay) / 3600))
+      call.give(machine.value(table))
+    } catch {
       throw HostError(message: error.message)
     }
   }
@@ -182,6 +229,12 @@ enum HostFunctions {
     case component
     case invoke
     case method
+    case silent
+    case localTime
+    case between
+    case sunrise
+    case sunset
+    case daylight
   }
 
   /// A global: a function, or a table of hardware functions.
@@ -189,6 +242,15 @@ enum HostFunctions {
     var name: StaticString
     var function: Number?
     var members: [(StaticString, Hardware.Function)] = []
+
+    /// Automata without a site or silence limits may use the names of those functions for their own globals.
+    func isDefined(in model: Automaton) -> Bool {
+      switch function {
+      case .silent: model.variables.contains { $0.silentAfter > 0 }
+      case .localTime, .between, .sunrise, .sunset, .daylight: model.site != nil
+      default: true
+      }
+    }
   }
 
   static var all: [Entry] {
@@ -205,6 +267,9 @@ enum HostFunctions {
       Entry(name: "adc", function: nil, members: [("read", .adcRead), ("read_mv", .adcReadMillivolts)]),
       Entry(name: "dac", function: nil, members: [("write", .dacWrite)]),
       Entry(name: "i2c", function: nil, members: [("open", .i2cOpen), ("scan", .i2cScan)]),
+      Entry(name: "silent", function: .silent), Entry(name: "localtime", function: .localTime),
+      Entry(name: "between", function: .between), Entry(name: "sunrise", function: .sunrise),
+      Entry(name: "sunset", function: .sunset), Entry(name: "daylight", function: .daylight),
     ]
   }
 }

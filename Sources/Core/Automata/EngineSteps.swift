@@ -2,8 +2,13 @@ import Script
 
 /// Execution of transitions: which states are exited and entered, and in which order.
 extension Engine {
+  @inline(__always) func isInternal(_ transition: Int32) -> Bool {
+    automaton.extensions?.model.isInternal[Int(transition)] ?? false
+  }
+
   /// Takes a transition: exit, body, triggered, enter.
   func fire(_ index: Int32) {
+    if isInternal(index) { return fireInternal(index) }
     let transition = automaton.transitions[Int(index)]
     let from = Int(transition.from)
     let to = Int(transition.to)
@@ -13,19 +18,46 @@ extension Engine {
       if from == to { keepsRhythm = from }
       if transition.kind == .event { useUp(transition.signals) }
     }
+    let due = automaton.extensions == nil ? nil : dueCalendarTimers()
     if automaton.isHierarchical {
       exitInside(transition.domain)
     } else {
       exit(from)
     }
+    if watchdog != nil { forgetFailures() }
     run(transition.body)
     run(transition.triggered)
     transitionCount &+= 1
     emit(.transitions, .transition(index: Int(index), from: StateIndex(from), to: StateIndex(to)))
     if from == to && isEvery && isStrict { rearm(index) }
     enter(to, at: entry, domain: transition.domain)
+    if let due, !due.isEmpty { carryCalendarTimers(after: Int(index), due: due) }
     keepsRhythm = -1
     if from == to && isEvery && !isStrict { rearm(index) }
+  }
+
+  /// Takes an internal transition: its state stays as it is, with its timers and its children.
+  private func fireInternal(_ index: Int32) {
+    let transition = automaton.transitions[Int(index)]
+    let state = Int(transition.from)
+    if transition.kind == .event { useUp(transition.signals) }
+    run(transition.body)
+    run(transition.triggered)
+    transitionCount &+= 1
+    emit(.transitions, .transition(index: Int(index), from: StateIndex(state), to: StateIndex(state)))
+    if transition.isTimed {
+      switch transition.timer.mode {
+      case .every: rearm(index)
+      case .calendar: armCalendar(Int(index), after: now)
+      case .after, .at, .timeout, .window: timers[Int(index)].deadline = .max
+      }
+    }
+    quietUntil = .min
+    // Thresholds are evaluated in the first tick after entry. If this was that tick, they get the next one.
+    guard !transition.signals.range.contains(where: { automaton.signals[$0].kind == .onThreshold }) else { return }
+    for active in activity.indices where activity[active].isActive && activity[active].enteredInTick &+ 1 == tickCount {
+      if active == state || isInside(state, Int32(active)) { activity[active].enteredInTick = tickCount }
+    }
   }
 
   private func forgetMemories(of state: Int) {
@@ -126,6 +158,7 @@ extension Engine {
     activity[state].enteredInTick = tickCount
     quietUntil = .min
     armTimers(of: state, at: entry)
+    if watchdog != nil { repeatSilence(for: state) }
     run(automaton.states[state].onEnter)
   }
 
@@ -207,8 +240,11 @@ extension Engine {
 
   /// Whether a transition would exit states that a previously chosen one exits.
   private func conflicts(_ transition: Int32) -> Bool {
+    guard !isInternal(transition) else { return false }
     let domain = automaton.transitions[Int(transition)].domain
-    for place in chosen.indices where overlaps(domain, automaton.transitions[Int(chosen[place])].domain) { return true }
+    for place in chosen.indices where !isInternal(chosen[place]) {
+      if overlaps(domain, automaton.transitions[Int(chosen[place])].domain) { return true }
+    }
     return false
   }
 
@@ -236,12 +272,22 @@ extension Engine {
     runBodies(false)
   }
 
+  /// Whether this tick has taken an internal transition of a state or one of its ancestors.
+  private func hasTakenInternal(around state: Int32) -> Bool {
+    for place in chosen.indices where isInternal(chosen[place]) {
+      let source = automaton.transitions[Int(chosen[place])].from
+      if source == state || isInside(Int(state), source) { return true }
+    }
+    return false
+  }
+
   /// Runs the bodies of active states, outer ones first. If transitions were taken, skips states that were entered in
   /// this tick, and branches in which a transition was taken.
   private func runBodies(_ hasFired: Bool) {
     for index in activity.indices { activity[index].isResting = false }
     for place in activeLeaves.indices where !hasFired || activity[Int(activeLeaves[place])].enteredInTick != tickCount {
       var state = activeLeaves[place]
+      if hasFired && hasTakenInternal(around: state) { continue }
       while state >= 0 {
         if !hasFired || activity[Int(state)].enteredInTick != tickCount { activity[Int(state)].isResting = true }
         state = automaton.states[Int(state)].parent

@@ -18,7 +18,11 @@ extension Engine {
     for place in automaton.states[state].timers.range {
       let index = automaton.lists[place]
       let timed = automaton.transitions[Int(index)].timer
-      if state == keepsRhythm && timed.mode == .every { continue }
+      if state == keepsRhythm && timed.isPeriodic { continue }
+      if Image.hasExtensions, timed.mode == .calendar {
+        armCalendar(Int(index), after: now)
+        continue
+      }
       // In compat, a timer that fires once is never armed again.
       if !isStrict, timed.mode == .every, timed.repeatCount == 1, timers[Int(index)].firedCount > 0 { continue }
       arm(Int(index), timed, at: entry)
@@ -30,7 +34,7 @@ extension Engine {
       timers[index].firedCount = 0
       switch timed.mode {
       case .at: timers[index].base = timed.absoluteTime &- options.epoch
-      case .after, .timeout, .every, .window: timers[index].base = entry &+ timed.delay
+      case .after, .timeout, .every, .window, .calendar: timers[index].base = entry &+ timed.delay
       }
     } else {
       timers[index].base = entry &+ (timed.mode == .at ? timed.absoluteTime : timed.delay)
@@ -48,7 +52,7 @@ extension Engine {
   func disarmTimers(of state: Int) {
     for place in automaton.states[state].timers.range {
       let index = Int(automaton.lists[place])
-      if state == keepsRhythm && automaton.transitions[index].timer.mode == .every { continue }
+      if state == keepsRhythm && automaton.transitions[index].timer.isPeriodic { continue }
       timers[index].deadline = .max
     }
   }
@@ -58,7 +62,10 @@ extension Engine {
     let timed = transition.timer
     let elapsed = now &- activity[Int(transition.from)].enteredAt
     let isFired = timers[index].deadline <= now
+    // An internal transition that is not periodic is taken once.
+    if isInternal(Int32(index)), timers[index].deadline == .max { return false }
     switch timed.mode {
+    case .calendar: return isFired
     case .after, .timeout: return isFired || (!isStrict && elapsed >= timed.delay)
     case .at: return isFired || (!isStrict && elapsed >= timed.absoluteTime)
     case .every:
@@ -105,6 +112,7 @@ extension Engine {
     func pause(_ state: Int) -> Int64 { max(0, now &- max(pausedAt, activity[state].enteredAt)) }
     for index in timers.indices where timers[index].deadline != .max {
       if isStrict, automaton.transitions[index].timer.mode == .at { continue }
+      if schedule(of: index) != nil { continue }
       let pause = pause(Int(automaton.transitions[index].from))
       timers[index].deadline &+= pause
       if timers[index].base != .max { timers[index].base &+= pause }
@@ -124,13 +132,14 @@ extension Engine {
 
   /// Whether a timer may still become due while its state stays active.
   func isWaiting(_ index: Int, _ transition: CompiledTransition) -> Bool {
+    if isInternal(Int32(index)), timers[index].deadline == .max { return false }
     switch transition.timer.mode {
     case .every:
       return transition.timer.repeatCount == 0 || timers[index].firedCount < transition.timer.repeatCount
     case .window:
       let elapsed = now &- activity[Int(transition.from)].enteredAt
       return transition.timer.windowEnd == 0 || elapsed <= transition.timer.windowEnd
-    case .after, .at, .timeout: return true
+    case .after, .at, .timeout, .calendar: return true
     }
   }
 
@@ -152,6 +161,9 @@ extension Engine {
 
   private func deadline(_ index: Int, _ transition: CompiledTransition) -> Int64 {
     let timed = transition.timer
+    if schedule(of: index) != nil || (isInternal(Int32(index)) && timers[index].deadline == .max) {
+      return timers[index].deadline
+    }
     if timed.mode == .every {
       let isSpent = isStrict && timed.repeatCount > 0 && timers[index].firedCount >= timed.repeatCount
       return isSpent ? .max : timers[index].deadline

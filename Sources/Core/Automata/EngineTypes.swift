@@ -92,6 +92,12 @@ public enum EngineEvent: Sendable, Equatable {
   case variable(index: Int, AutomatonValue)
   /// The host raised an event that has no variable.
   case raised(Name)
+  /// Outputs show their safe values from now on, or for another reason than before.
+  case safe(SafeReason)
+  /// Outputs show their own values again.
+  case live
+  /// An input has fallen silent.
+  case silent(variable: Int)
   case log(LogLevel, [UInt8])
   case printed([UInt8])
   case error(EngineFault)

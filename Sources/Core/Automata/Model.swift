@@ -25,6 +25,8 @@ public struct Automaton: Sendable, Equatable {
   /// The initial state; in a hierarchy, one without a parent.
   public var initialState: StateIndex = .none
   public var blackBox: BlackBox?
+  /// Needed by calendar timers and by the functions for local time.
+  public var site: Site?
 
   public init(name: Name) { self.name = name }
 }
@@ -160,6 +162,8 @@ public struct Transition: Sendable, Equatable {
   /// In hundredths: 100 is a weight of 1.00.
   public var weight: UInt32 = Transition.weightDefault
   public var isEnabled = true
+  /// Whether this self-transition only runs its scripts, without exit and entry.
+  public var isInternal = false
 
   public static var weightDefault: UInt32 { 100 }
   /// Computed weights are at most 100.00, as in Aetherium Automata.
@@ -206,6 +210,8 @@ public struct Timed: Sendable, Equatable {
     case timeout = 4
     /// From `delay` to `windowEnd` after entry.
     case window = 5
+    /// By `schedule`.
+    case calendar = 6
   }
 
   public var mode: Mode
@@ -223,6 +229,8 @@ public struct Timed: Sendable, Equatable {
   public var condition: Name = []
   /// Whether transitions of lower priority are not evaluated while the timer runs.
   public var isBlocking = false
+  /// For mode `calendar`, and only for it.
+  public var schedule: Schedule?
   public init(mode: Mode, delay: Int32 = 0) {
     self.mode = mode
     self.delay = delay
@@ -248,6 +256,10 @@ public struct SignalTrigger: Sendable, Equatable {
     case onFall = 3
     case onThreshold = 4
     case onMatch = 5
+    /// An input is written, even with the value that it has.
+    case onWrite = 6
+    /// An input falls silent, or is silent when the state is entered.
+    case onSilence = 7
   }
 
   public enum Comparison: UInt8, Sendable {
@@ -303,6 +315,10 @@ public struct Variable: Sendable, Equatable {
   public var direction: Direction
   /// The initial value, which has the variable's type.
   public var initial: AutomatonValue
+  /// What an output shows after a script error, while an input is silent, and while the automaton is not run.
+  public var safe: AutomatonValue?
+  /// An input is silent when it has not been written for this many milliseconds; 0 is never.
+  public var silentAfter: Int32 = 0
 
   public init(name: Name, type: ValueType, direction: Direction, initial: AutomatonValue? = nil) {
     self.name = name

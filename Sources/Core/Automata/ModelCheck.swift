@@ -39,6 +39,17 @@ public struct ModelProblem: Error, Sendable, Equatable {
     case thresholdNotANumber = 25
     case tooMany = 26
     case textTooLong = 27
+    case placeOutOfRange = 28
+    case safeValueNotOfOutput = 29
+    case safeValueType = 30
+    case silenceNotOfInput = 31
+    case signalNotAnInput = 32
+    case silenceWithoutLimit = 33
+    case internalWithOtherTarget = 34
+    case scheduleWithoutZone = 35
+    case sunWithoutPlace = 36
+    case scheduleInvalid = 37
+    case scheduleWithOtherTimes = 38
   }
 
   public var rule: Rule
@@ -89,6 +100,7 @@ private struct ModelChecker {
       add(.initialStateHasParent, .automaton)
     }
     if case .faultState(let state) = automaton.errorPolicy, !isState(state) { add(.faultStateUnknown, .automaton) }
+    if automaton.site?.place?.isValid == false { add(.placeOutOfRange, .automaton) }
     if automaton.name.count > 0xFFFF || automaton.version.count > 0xFFFF || automaton.author.count > 0xFFFF
       || automaton.location.count > 0xFFFF || automaton.tags.contains(where: { $0.count > 0xFFFF })
     {
@@ -139,8 +151,10 @@ private struct ModelChecker {
     for (index, transition) in automaton.transitions.enumerated() {
       if !isState(transition.from) { add(.transitionWithoutSource, .transition(index)) }
       if !isState(transition.to) { add(.transitionWithoutTarget, .transition(index)) }
+      if transition.isInternal, transition.from != transition.to { add(.internalWithOtherTarget, .transition(index)) }
       switch transition.trigger {
       case .timed(let timed):
+        if let rule = scheduleProblem(timed) { add(rule, .transition(index)) }
         if timed.delay < 0 || timed.jitter < 0 || timed.windowEnd < 0 || timed.absoluteTime < 0 {
           add(.negativeTime, .transition(index))
         }
@@ -152,9 +166,28 @@ private struct ModelChecker {
         for signal in event.signals where signal.kind == .onThreshold && signal.threshold.asDouble == nil {
           add(.thresholdNotANumber, .transition(index))
         }
+        for signal in event.signals {
+          if let rule = inputProblem(signal) { add(rule, .transition(index)) }
+        }
       default: break
       }
     }
+  }
+
+  private func scheduleProblem(_ timed: Timed) -> ModelProblem.Rule? {
+    guard let schedule = timed.schedule else { return timed.mode == .calendar ? .scheduleInvalid : nil }
+    guard schedule.isValid else { return .scheduleInvalid }
+    guard timed.mode == .calendar, timed.delay == 0, timed.jitter == 0 else { return .scheduleWithOtherTimes }
+    guard let site = automaton.site else { return .scheduleWithoutZone }
+    return schedule.time.anchor != .midnight && site.place == nil ? .sunWithoutPlace : nil
+  }
+
+  private func inputProblem(_ signal: SignalTrigger) -> ModelProblem.Rule? {
+    guard signal.kind == .onWrite || signal.kind == .onSilence else { return nil }
+    guard let input = automaton.variables.first(where: { $0.name == signal.signal }), input.direction == .input else {
+      return .signalNotAnInput
+    }
+    return signal.kind == .onSilence && input.silentAfter == 0 ? .silenceWithoutLimit : nil
   }
 
   private mutating func checkVariables() {
@@ -166,6 +199,12 @@ private struct ModelChecker {
       } else if variable.initial.type != variable.type {
         add(.initialValueType, .variable(index))
       }
+      if let safe = variable.safe {
+        if variable.direction != .output { add(.safeValueNotOfOutput, .variable(index)) }
+        if safe.type != variable.type { add(.safeValueType, .variable(index)) }
+      }
+      if variable.silentAfter < 0 { add(.negativeTime, .variable(index)) }
+      if variable.silentAfter > 0, variable.direction != .input { add(.silenceNotOfInput, .variable(index)) }
     }
   }
 

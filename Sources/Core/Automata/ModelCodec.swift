@@ -3,7 +3,8 @@ import Bytes
 /// The binary format of complete models. The encoding is canonical, so its SHA-256 identifies the model.
 ///
 /// Layout: "AETHMD01", then the fields in order of declaration; numbers are big-endian, texts have a 32-bit length
-/// (names a 16-bit one), lists a 16-bit count, and variants are preceded by a byte.
+/// (names a 16-bit one), lists a 16-bit count, and variants are preceded by a byte. `ModelExtensions` follow, if
+/// there are any.
 public enum ModelCodec {
   public static var magic: [UInt8] { [0x41, 0x45, 0x54, 0x48, 0x4D, 0x44, 0x30, 0x31] }
 
@@ -29,6 +30,7 @@ public enum ModelCodec {
     var writer = ByteWriter()
     writer.put(raw: magic)
     writer.put(automaton)
+    ModelExtensions(automaton)?.write(to: &writer)
     return writer.bytes
   }
 

@@ -30,6 +30,13 @@ struct ModelReader {
     for _ in 0..<(try u16()) { automaton.transitions.append(try transition()) }
     automaton.initialState = try stateIndex()
     if try flag() { automaton.blackBox = try blackBox() }
+    if !isAtEnd {
+      var rest = SteadyReader(try take(reader.remaining))
+      let extensions = ModelExtensions(
+        &rest, variables: automaton.variables, transitionCount: automaton.transitions.count)
+      guard !rest.isBroken, rest.isAtEnd else { throw error(.trailingBytes) }
+      extensions.apply(to: &automaton)
+    }
     try checkPositions(automaton)
     return automaton
   }

@@ -48,6 +48,8 @@ public enum RunCommand: Sendable, Equatable {
   case start
   case reset
   case force(StateIndex)
+  /// See ``Engine/makeSafe(at:)``.
+  case safe
 }
 
 extension Engine {
@@ -69,6 +71,7 @@ extension Engine {
     case .start: try start(at: time)
     case .reset: reset(at: time)
     case .force(let state): try force(state, at: time)
+    case .safe: makeSafe(at: time)
     }
   }
 }
@@ -86,6 +89,9 @@ public final class AutomatonRun {
   var injector: FaultInjector
   /// Values delayed by faults.
   var messages = MessageQueue()
+  /// Whether changes of outputs and internal variables are kept for `takeWrites`.
+  public var keepsWrites = false
+  private var writes: [(variable: Int, value: AutomatonValue)] = []
 
   public init(_ automaton: CompiledAutomaton, options: RunOptions = RunOptions(), hardware: Hardware = Hardware()) {
     self.options = options
@@ -149,6 +155,12 @@ public final class AutomatonRun {
   /// Returns the bytes of the trace written since the last call.
   public func takeTrace() -> [UInt8] { trace.takeOutput() }
 
+  /// Returns the changes of outputs and internal variables since the last call, in order, as wires of a system carry them.
+  public func takeWrites() -> [(variable: Int, value: AutomatonValue)] {
+    defer { writes = [] }
+    return writes
+  }
+
   // MARK: Helpers
 
   private func clock(_ time: Int64) -> Int64 { injector.schedule.isEmpty ? time : injector.clock(time) }
@@ -193,6 +205,11 @@ public final class AutomatonRun {
     guard !engine.events.isEmpty else { return }
     for event in engine.events {
       trace.write(event, of: engine.automaton, instance: [], tick: tickCount, time: engine.now)
+      guard keepsWrites else { continue }
+      switch event {
+      case .output(let variable, let value), .variable(let variable, let value): writes.append((variable, value))
+      default: break
+      }
     }
     engine.forgetEvents()
   }

@@ -171,6 +171,7 @@ final class ScriptRunner {
   private func call(_ program: Int32, _ engine: Engine) throws(ScriptFault) -> Bool {
     if let setupFault { throw setupFault }
     let compiled = engine.automaton.programs[Int(program)]
+    engine.watchdog?.scriptBegins(compiled.place)
     if compiled.file >= 0 {
       guard let function = functions[Int(program)] else { return false }
       try push(engine)
@@ -204,6 +205,7 @@ final class ScriptRunner {
   func report(_ fault: ScriptFault, _ place: ScriptPlace, _ engine: Engine) {
     engine.errorCount &+= 1
     engine.hasUnhandledError = true
+    engine.watchdog?.scriptFailed(place)
     engine.emit(.errors, .error(EngineFault(place: place, fault: fault)))
   }
 

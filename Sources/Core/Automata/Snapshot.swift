@@ -97,6 +97,7 @@ extension Engine {
     if let scripts {
       do throws(ScriptFault) { try scripts.save(to: &writer) } catch { throw .script(error) }
     }
+    watchdog?.save(to: &writer)
     for index in signalTimes.indices { writer.put(signalTimes[index]) }
     return Snapshot(content: writer.bytes)
   }
@@ -116,6 +117,11 @@ extension Engine {
     hasUnhandledError = state.hasUnhandledError
     activity = FixedList(state.activity)
     timers = FixedList(state.timers)
+    for index in timers.indices where schedule(of: index) != nil && timers[index].deadline != .max {
+      followWallClock(index)
+      if timers[index].deadline != state.timers[index].deadline { quietUntil = .min }
+    }
+    storedWatchdog = state.watchdog
     memories = FixedList(state.memories)
     restoreSignalTimes(state.signalTimes)
     variables.entries = FixedList(state.variables)
@@ -210,6 +216,7 @@ private struct SnapshotReader {
     var waitingEvents: [Name] = []
     var streams: (RandomStream, RandomStream, RandomStream)
     var scripts: ScriptRunner.Saved?
+    var watchdog: Watchdog?
   }
 
   private var reader: ByteReader
@@ -262,6 +269,10 @@ private struct SnapshotReader {
     state.waitingEvents = try names()
     state.streams = (try reader.stream(), try reader.stream(), try reader.stream())
     if try reader.u8() != 0 { state.scripts = try ScriptRunner.Saved(&reader) }
+    if automaton.extensions?.model.needsWatchdog == true {
+      guard let watchdog = try Watchdog.read(&reader, automaton) else { return nil }
+      state.watchdog = watchdog
+    }
     // The trailing hash is not part of the state.
     if automaton.debouncesSeveral, reader.remaining == 8 * automaton.signals.count + Snapshot.noHash.count {
       for _ in automaton.signals.indices { state.signalTimes.append(try reader.i64()) }

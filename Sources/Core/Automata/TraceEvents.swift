@@ -48,6 +48,13 @@ extension TraceWriter {
     case .raised(let name):
       begin("raise", instance, tick, time)
       member("name", name)
+    case .safe(let reason):
+      begin("safe", instance, tick, time)
+      member("reason", reason.name)
+    case .live: begin("live", instance, tick, time)
+    case .silent(let index):
+      begin("silent", instance, tick, time)
+      member("name", variable(index))
     case .log(let level, let text):
       begin("log", instance, tick, time)
       member("level", level.name)

@@ -82,6 +82,7 @@ extension ByteWriter {
       put(UInt8(9))
       put(period)
       put(count)
+    case .apply(.safe): put(UInt8(15))
     case .save: put(UInt8(10))
     case .restore: put(UInt8(11))
     case .saveRun: put(UInt8(12))
@@ -117,6 +118,7 @@ extension AutomatonRequest.Step {
     case 14:
       let variable = Int(try reader.u16())
       self = .apply(.keep(variable: variable, try FaultSchedule.value(&reader) ?? .void))
+    case 15: self = .apply(.safe)
     default:
       // An unknown step ends the request.
       _ = try reader.take(reader.remaining + 1)

@@ -77,6 +77,8 @@ public struct Lints {
     let variables = Set(automaton.variables.map(\.name))
     let inputs = Set(automaton.variables.filter { $0.direction == .input }.map(\.name))
     var known = variables.union(ModelScripts.engineNames).union(ScriptCompiler.libraryNames)
+    if automaton.site != nil { known.formUnion(ModelScripts.timeNames) }
+    if automaton.variables.contains(where: { $0.silentAfter > 0 }) { known.insert(Array("silent".utf8)) }
     for script in scripts.all { known.formUnion(script.writes) }
     for script in scripts.all {
       if let error = script.error {

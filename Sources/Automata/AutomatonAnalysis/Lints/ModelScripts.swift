@@ -70,6 +70,8 @@ struct ModelScripts {
 
   static let lookups: Set<Name> = ["value", "getInput", "check", "changed"].utf8Names
   static let stores: Set<Name> = ["setVal", "emit", "setOutput"].utf8Names
+  /// Functions of automata with a time zone.
+  static let timeNames: Set<Name> = ["localtime", "between", "sunrise", "sunset", "daylight"].utf8Names
   /// Functions that the engine adds to the standard library.
   static let engineNames: Set<Name> = lookups.union(stores).union(
     ["log", "print", "now", "rand", "clamp", "gpio", "pwm", "adc", "dac", "i2c", "component"].utf8Names)

@@ -10,6 +10,10 @@ enum Overlap {
     if flow.isTimeout(left) != flow.isTimeout(right) { return false }
     let (first, second) = (automaton.transitions[left].trigger, automaton.transitions[right].trigger)
     if areApart(condition(first), condition(second)) { return false }
+    if case .timed(let a) = first, case .timed(let b) = second, let one = a.schedule?.time, let other = b.schedule?.time
+    {
+      return one == other
+    }
     if case .event(let a) = first, case .event(let b) = second, !areApart(a, b) { return true }
     if case .event = first, case .event = second { return false }
     return true
@@ -32,7 +36,7 @@ enum Overlap {
     for first in needed(left) {
       for second in needed(right) where first.signal == second.signal {
         switch (first.kind, second.kind) {
-        case (.onRise, .onFall), (.onFall, .onRise): return true
+        case (.onRise, .onFall), (.onFall, .onRise), (.onWrite, .onSilence), (.onSilence, .onWrite): return true
         case (.onMatch, .onMatch):
           let plain = [first.pattern, second.pattern].allSatisfy {
             !$0.contains(UInt8(ascii: "*")) && !$0.contains(UInt8(ascii: "?"))

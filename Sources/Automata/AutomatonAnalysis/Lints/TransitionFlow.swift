@@ -67,17 +67,20 @@ struct TransitionFlow {
     case .immediate, .probabilistic: return true
     case .event(let event): return event.signals.isEmpty && event.requiresAll && condition == true
     case .timed(let timed):
-      guard condition == true, timed.delay == 0, timed.jitter == 0 else { return false }
+      guard !automaton.transitions[index].isInternal, condition == true, timed.delay == 0, timed.jitter == 0 else {
+        return false
+      }
       return timed.mode == .after || timed.mode == .timeout || (timed.mode == .window && timed.windowEnd == 0)
     }
   }
 
   /// The latest time at which a timer without conditions fires.
   private func deadline(_ index: Int) -> Int32? {
+    guard !automaton.transitions[index].isInternal else { return nil }
     guard case .timed(let timed) = automaton.transitions[index].trigger, conditions[index] == true else { return nil }
     switch timed.mode {
     case .after, .timeout: return timed.delay.addingReportingOverflow(timed.jitter).partialValue
-    case .at, .every, .window: return nil
+    case .at, .every, .window, .calendar: return nil
     }
   }
 
@@ -123,7 +126,9 @@ struct TransitionFlow {
         if let delay = deadline(transition) { due.append((transition, delay)) }
       }
       for transition in group where obstacles[transition] == nil {
-        guard case .timed(let timed) = automaton.transitions[transition].trigger, timed.mode != .at else { continue }
+        guard case .timed(let timed) = automaton.transitions[transition].trigger, timed.mode != .at,
+          timed.mode != .calendar
+        else { continue }
         // Both may be due in the same tick; then precedence decides.
         let earlier = due.first { other in
           let isPreferred =

@@ -104,7 +104,9 @@ extension Lints {
     default: return
     }
     let own = scripts.scripts(of: .transition(index))
-    let around = scripts.scripts(of: .state(transition.from.index)).filter { $0.key != "code" }
+    let around = scripts.scripts(of: .state(transition.from.index)).filter {
+      $0.key != "code" && !transition.isInternal
+    }
     if case .classic = transition.trigger {
       guard let condition = own.first(where: { $0.key == "condition" }), condition.constant == nil, !condition.isDynamic
       else { return }
@@ -137,7 +139,9 @@ extension Lints {
       }
       let expected: String?
       switch (signal.kind, variable.type) {
-      case (.onRise, .bool), (.onFall, .bool), (.onChange, _), (.onMatch, .string), (.onMatch, .binary): expected = nil
+      case (.onRise, .bool), (.onFall, .bool), (.onChange, _), (.onWrite, _), (.onSilence, _), (.onMatch, .string),
+        (.onMatch, .binary):
+        expected = nil
       case (.onThreshold, .int32), (.onThreshold, .int64), (.onThreshold, .float32), (.onThreshold, .float64):
         expected = nil
       case (.onRise, _), (.onFall, _): expected = "bool"

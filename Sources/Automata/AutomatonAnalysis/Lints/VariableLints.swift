@@ -18,13 +18,13 @@ extension Lints {
       let isWritten = writes.contains(variable.name)
       switch variable.direction {
       case .input:
-        if !isRead {
+        if !isRead, variable.silentAfter == 0 {
           add(
             .unusedVariable, .warning, .variable(index), "the input is never read",
             fix: "use it in a condition, event or script, or remove it")
         }
       case .output:
-        if !isWritten {
+        if !isWritten, variable.safe?.isSame(variable.initial) != false {
           add(
             .unwrittenOutput, .warning, .variable(index),
             "the output is never written: its value is always \(ModelText.value(variable.initial))",

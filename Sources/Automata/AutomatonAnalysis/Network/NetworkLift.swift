@@ -329,7 +329,7 @@ struct NetworkLift {
     guard case .event(let event) = transition.trigger, event.condition.isEmpty, transition.file.isEmpty else {
       return false
     }
-    return event.signals.contains { $0.signal == signal && $0.kind == .onChange }
+    return event.signals.contains { $0.signal == signal && ($0.kind == .onChange || $0.kind == .onWrite) }
       && (!event.requiresAll || event.signals.count == 1)
   }
 

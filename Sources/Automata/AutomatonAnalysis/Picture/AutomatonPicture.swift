@@ -108,6 +108,7 @@ public struct AutomatonPicture: Sendable {
     let action = ModelText.code(transition.body.isEmpty ? transition.triggered : transition.body)
     if !action.isEmpty { edge.lines.append(ModelText.shortened("/ \(action)", 28)) }
     if transition.priority != 0 { edge.lines.append("priority \(transition.priority)") }
+    if transition.isInternal { edge.lines.append("(internal)") }
     if edge.isDisabled { edge.lines.append("(disabled)") }
     edge.tooltip = ([ModelText.text(transition.name)] + trigger + [ModelText.text(transition.description)])
       .filter { !$0.isEmpty }.joined(separator: "\n")

@@ -69,12 +69,27 @@ enum ModelText {
     let name = text(signal.signal)
     switch signal.kind {
     case .onChange: return "\(name) changes"
+    case .onWrite: return "\(name) is written"
+    case .onSilence: return "\(name) is silent"
     case .onRise: return "\(name) rises"
     case .onFall: return "\(name) falls"
     case .onThreshold:
       return "\(name) \(comparison(signal.comparison)) \(value(signal.threshold))\(signal.isOneShot ? " once" : "")"
     case .onMatch: return "\(name) is \"\(text(signal.pattern))\""
     }
+  }
+
+  /// The time of a calendar timer, then its days if it is not daily.
+  private static func schedule(_ schedule: Schedule) -> [String] {
+    let sets = [
+      (schedule.weekdays, ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"]),
+      (schedule.days, (1...31).map { String($0) }),
+      (schedule.months, ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"]),
+    ]
+    return ["at \(text(schedule.time.text))"]
+      + sets.filter { $0.0 != 0 }.map { set, words in
+        words.indices.filter { set >> UInt32($0) & 1 == 1 }.map { words[$0] }.joined(separator: " ")
+      }
   }
 
   /// The trigger of a transition, one line per part.
@@ -90,6 +105,7 @@ enum ModelText {
       case .after: lines = ["after \(delay)"]
       case .at: lines = ["at \(timed.absoluteTime) ms"]
       case .every: lines = ["every \(delay)" + (timed.repeatCount > 0 ? ", \(timed.repeatCount) times" : "")]
+      case .calendar: lines = timed.schedule.map(schedule) ?? ["never"]
       case .timeout: lines = ["timeout \(delay)"]
       case .window:
         lines = [
