@@ -109,7 +109,8 @@ import YAML
     #expect(
       found == [
         "a.yaml:1:19: error: unknown key \"typ\" in config [unknown-key]; did you mean \"type\"?; accepted: name, "
-          + "type, location, description, author, version, tags, language, semantics, target",
+          + "type, location, description, author, version, tags, language, semantics, time_zone, time_zone_rule, "
+          + "place, target",
         "a.yaml:3:18: error: \"initial_state\" is \"Idel\", which is not a state [unknown-name]; did you mean "
           + "\"Idle\"?; accepted: Idle",
         "a.yaml:5:12: error: unknown key \"on_entr\" in a state [unknown-key]; did you mean \"on_enter\"?; accepted: "

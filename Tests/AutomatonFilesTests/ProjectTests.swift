@@ -120,7 +120,7 @@ import Testing
     #expect(
       refusal(("\"every\"", "\"evry\"")) == [
         "p.aeth:15:29: error: \"mode\" of timed is \"evry\" [unknown-value]; did you mean \"every\"?; accepted: after, "
-          + "at, every, periodic, timeout, window"
+          + "at, every, periodic, timeout, window, calendar"
       ])
     #expect(
       refusal(("led = true", "led = = 1")) == ["p.aeth:11:69: error: code: unexpected symbol near '=' [script]"])

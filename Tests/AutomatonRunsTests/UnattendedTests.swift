@@ -177,6 +177,40 @@ import Testing
     }
   }
 
+  @Test(arguments: [
+    "[]", "[{action: delay, delay: 90s}]",
+    "[{action: clock_jump, by: 200s, from: 100s, to: 250s}, {action: clock_skew, ppm: 50000, from: 400s}, "
+      + "{action: clock_freeze, from: 900s, to: 1000s}]",
+  ])
+  func skippingIdleTicksChangesNothing(_ faults: String) throws {
+    let automaton = try heater(policy: "error_policy: continue")
+    var options = RunOptions()
+    (options.tickLength, options.epoch) = (1000, Self.autumn)
+    options.faults = try FaultFile.parse(Array("faults: \(faults)".utf8))
+    let network = Network(name: [], instances: [Network.Instance(name: [0x61], automaton: automaton)], wires: [])
+    for isSystem in [false, true] {
+      func result(skips: Bool) throws -> (bytes: [UInt8], executed: Int) {
+        let run: AnyRun =
+          isSystem
+          ? .system(NetworkRun(network, options: options)) : .automaton(AutomatonRun(automaton, options: options))
+        try run.start()
+        var executed = 0
+        for end: UInt64 in [50, 700, 2000] {
+          while run.tickCount < end {
+            if skips, case .system(let run) = run { run.skipIdleTicks(upTo: end - 1) }
+            if skips, case .automaton(let run) = run { run.skipIdleTicks(upTo: end - 1) }
+            run.tick()
+            executed += 1
+          }
+          try run.apply(.set(variable: 1, .int32(2)), to: 0)
+        }
+        return (try run.snapshot().bytes + run.takeTrace(), executed)
+      }
+      let (all, skipped) = (try result(skips: false), try result(skips: true))
+      #expect(all.bytes == skipped.bytes && skipped.executed < 50)
+    }
+  }
+
   @Test func damagedExtensionsAreRefusedOrRun() throws {
     let form = try #require(DeviceForm.encode(try heater(policy: "error_policy: continue")))
     var refused = 0

@@ -127,8 +127,12 @@ extension MemberList {
     guard let site else { return }
     try put(zone, text: site.zoneName)
     try put(rule, text: site.zone.text)
-    guard let place = site.place else { return }
-    put("place", ["latitude": try Texts.number(place.latitude), "longitude": try Texts.number(place.longitude)])
+  }
+
+  init(_ place: Place) throws(UnwritableModel) {
+    self.init()
+    put("latitude", try Texts.number(place.latitude))
+    put("longitude", try Texts.number(place.longitude))
   }
 
   mutating func put(safeValueOf variable: Variable) throws(UnwritableModel) {

@@ -18,8 +18,11 @@ struct ProjectReader {
     var config = renamed(
       automaton["config"],
       same(
-        "name", "type", "location", "description", "author", "version", "tags", "semantics", "place",
+        "name", "type", "location", "description", "author", "version", "tags", "semantics",
         and: ["timeZone": "time_zone", "timeZoneRule": "time_zone_rule"]))
+    if let place = automaton["config"]?["place"] {
+      config.append(member("place", FileNode(.mapping(renamed(place, same("latitude", "longitude"))), place.position)))
+    }
     if let target = target(automaton["config"]?["target"]) { config.append(member("target", target)) }
     document.append(member("config", FileNode(.mapping(config), automaton["config"]?.position ?? automaton.position)))
     let names = stateNames(automaton)

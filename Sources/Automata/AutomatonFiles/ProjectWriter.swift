@@ -109,6 +109,9 @@ struct ProjectWriter {
     case nil: break
     }
     try members.put(automaton.site, zone: "timeZone", rule: "timeZoneRule")
+    if let place = automaton.site?.place {
+      members.put("place", merged(old["config"]?["place"], try MemberList(place)))
+    }
     let target = try YAMLForm(automaton).target()
     if !target.object.isEmpty {
       members.put("target", merged(old["config"]?["target"], target, known: ["profile", "esp32"]))

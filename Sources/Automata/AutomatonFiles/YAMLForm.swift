@@ -129,6 +129,7 @@ struct YAMLForm {
     case nil: break
     }
     try members.put(automaton.site, zone: "time_zone", rule: "time_zone_rule")
+    if let place = automaton.site?.place { members.put("place", try MemberList(place)) }
     members.put("target", try target())
     return members
   }

@@ -1,3 +1,5 @@
+import Calendar
+
 /// An error in a model that prevents it from being run.
 public struct ModelProblem: Error, Sendable, Equatable {
   /// The affected part of the model.
