@@ -29,6 +29,7 @@ import Testing
       }.joined(separator: ", ")
     case .scalar: "value"
     case .texts: "text or list"
+    case .values: "by name: a value"
     case .wholes: "number or list"
     case .references: "list of NAME or NAME:TYPE"
     case .section(let section): "map: \(section.title)"

@@ -55,6 +55,8 @@ public actor AutomatonHost {
   /// Ids of automata with connections from an automaton, by the name of that automaton.
   private var readers: [Qualified: Set<String>] = [:]
   private var rounds: Task<Void, Never>?
+  private var halting: Task<Void, Never>?
+  private var forwarding: (queue: AsyncStream<[HostedAutomaton.Delivery]>.Continuation, task: Task<Void, Never>)?
   private var listeners: [Int: AsyncStream<HostReport>.Continuation] = [:]
   private var nextListener = 0
   private let cache = CompiledCache()
@@ -81,30 +83,51 @@ public actor AutomatonHost {
 
   /// Starts writing snapshots and sending reports.
   public func start() async {
-    for shard in shards {
-      await shard.setForward { [weak self] deliveries in
-        Task { [weak self] in await self?.forward(deliveries) }
-      }
-    }
+    // One queue, so that values arrive in the order in which they were sent.
+    let (sent, queue) = AsyncStream.makeStream(of: [HostedAutomaton.Delivery].self)
+    for shard in shards { await shard.setForward { queue.yield($0) } }
+    forwarding = (queue, Task { [weak self] in for await deliveries in sent { await self?.forward(deliveries) } })
     rounds = Task { [weak self] in
       var number = 0
       while (try? await Task.sleep(for: AutomatonHost.roundInterval)) != nil {
         guard let self else { return }
         await self.round(age: self.options.snapshotAge)
         number += 1
-        if number % 4 == 0 { await self.updateFigures() }
+        guard number % 4 == 0 else { continue }
+        await self.updateFigures()
+        await self.followWallClock()
       }
     }
   }
 
-  /// Writes all pending data and stops the threads.
-  public func shutdown() async {
+  /// Stops all ticks, writes the last snapshots, and puts outputs to their safe values, of which connections and readers
+  /// of traces are told. Afterwards commands are refused, but statuses can still be read. May be called repeatedly.
+  public func halt() async {
+    let task = halting ?? Task { await haltOnce() }
+    halting = task
+    await task.value
+  }
+
+  private func haltOnce() async {
     rounds?.cancel()
     await rounds?.value
     rounds = nil
     for shard in shards { await shard.stop() }
+    forwarding?.queue.finish()
+    await forwarding?.task.value
+    // Snapshots come first, so that the next daemon continues as if the safe values had never been sent.
     while await round(age: 0) > 0 {}
+    for shard in shards { await forward(await shard.secure()) }
+    var feeds: [TraceFeed] = []
+    for shard in shards { feeds += await shard.finishTraces() }
     await traces?.flush()
+    // Readers have a second to take the last lines.
+    for _ in 0..<100 where !feeds.allSatisfy(\.isDrained) { try? await Task.sleep(for: .milliseconds(10)) }
+  }
+
+  /// Halts, and stops the threads.
+  public func shutdown() async {
+    await halt()
     for listener in listeners.values { listener.finish() }
     listeners = [:]
     for shard in shards { shard.loop.shutdown() }
@@ -246,6 +269,14 @@ public actor AutomatonHost {
   /// Metrics of all automata.
   public nonisolated var figures: HostFigures { latest.withLock { $0 } }
 
+  private func followWallClock() async {
+    let before = clock.now
+    let offset = SystemClock.wall / 1_000_000 - before
+    // A thread that was suspended between the readings has not measured the offset.
+    guard clock.now - before < 100 else { return }
+    for shard in shards { await shard.followWallClock(offset) }
+  }
+
   private func updateFigures() async {
     var figures = HostFigures()
     for shard in shards {
@@ -309,7 +340,8 @@ public actor AutomatonHost {
         else { continue }
         outgoing.append(
           HostedAutomaton.Outgoing(
-            output: output, target: target, input: input, transform: link.transform, isDelayed: link.isDelayed))
+            output: output, target: target, input: input, transform: link.transform, isDelayed: link.isDelayed,
+            inputName: link.input, inputType: reader.automaton.variables[input].type))
       }
     }
     await shard(of: id).connect(id, outgoing, fresh: fresh)

@@ -34,6 +34,9 @@ final class HostCore {
   /// Whether the disk is slower than the traces. Lines are then buffered, and eventually lost.
   var isTraceBlocked = false
 
+  /// How far the wall clock is ahead of the caller's clock, in milliseconds.
+  private(set) var wallOffset: Int64 = 0
+
   init(keepsFiles: Bool = false, measure: @escaping () -> Int64 = { 0 }) {
     self.keepsFiles = keepsFiles
     self.measure = measure
@@ -60,8 +63,7 @@ final class HostCore {
 
   // MARK: Lifecycle
 
-  /// Makes an automaton run as specified: starts it, continues from a record of the same revision, or replaces a
-  /// running automaton of another revision and carries over the values of common variables.
+  /// Makes an automaton run as specified: starts it, continues from a record, or edits the running automaton.
   ///
   /// - Parameter lastRun: number of the last run with a retained trace.
   func apply(
@@ -72,20 +74,7 @@ final class HostCore {
     do throws(EngineError) {
       if let slot = places[spec.id], let present = slots[slot] {
         present.catchUp(to: now)
-        let keepsTrace = keepsFiles && spec.trace != nil
-        if present.spec.revision == spec.revision || present.spec.behaves(like: spec) {
-          // The lines so far belong to files, and to a header, of the earlier specification.
-          if !keepsTrace || present.spec.automaton.hash != spec.automaton.hash { write(slot) }
-          try present.takeOver(spec)
-          present.keepsFiles = keepsTrace
-        } else {
-          if present.hasLinesToWrite { write(slot) }
-          let next = HostedAutomaton(
-            spec, origin: now, lastRun: present.lastRun, keepsFiles: keepsTrace)
-          next.turn = present.turn
-          try next.begin(carrying: present)
-          slots[slot] = next
-        }
+        slots[slot] = try edited(present, spec, at: now)
         settle(slot, at: now, isChanged: true)
       } else {
         try add(spec, record, lastRun, at: now)
@@ -96,6 +85,33 @@ final class HostCore {
     route(at: now)
   }
 
+  /// - Returns: the automaton that runs the new specification, which may be the same one.
+  private func edited(
+    _ present: HostedAutomaton, _ spec: HostedSpec, at now: Int64
+  ) throws(EngineError) -> HostedAutomaton {
+    let keepsTrace = keepsFiles && spec.trace != nil
+    if present.spec.revision == spec.revision || present.spec.behaves(like: spec) {
+      // The lines so far belong to files, and to a header, of the earlier specification.
+      if !keepsTrace || present.spec.automaton.hash != spec.automaton.hash { traceWrites += present.takeTraceWrites() }
+      try present.takeOver(spec)
+      present.keepsFiles = keepsTrace
+      return present
+    }
+    present.endSteps()
+    finishRun(of: present)
+    if spec.onChange == .keep, let next = present.migrated(to: spec, at: now, keepsFiles: keepsTrace) { return next }
+    let next = HostedAutomaton(
+      spec, origin: spec.origin(at: now), lastRun: present.lastRun, keepsFiles: keepsTrace, wallOffset: wallOffset)
+    try next.begin(carrying: present)
+    return next
+  }
+
+  /// Passes on what an automaton has produced, before another one replaces it.
+  private func finishRun(of automaton: HostedAutomaton) {
+    if automaton.hasLinesToWrite { traceWrites += automaton.takeTraceWrites() }
+    if !automaton.outgoing.isEmpty { inbox += automaton.takeDeliveries() }
+  }
+
   private func add(
     _ spec: HostedSpec, _ record: SnapshotRecord?, _ lastRun: UInt32, at now: Int64
   ) throws(EngineError) {
@@ -103,11 +119,16 @@ final class HostCore {
     var automaton: HostedAutomaton?
     // The state in the snapshot is already on disk.
     var isRecorded = false
-    if let record, record.revision == spec.revision {
+    if let record,
+      let before = record.definition?.spec(before: spec, revision: record.revision)
+        ?? (record.revision == spec.revision ? spec : nil)
+    {
       do throws(EngineError) {
-        let restored = try HostedAutomaton(spec, record, at: now, lastRun: lastRun, keepsFiles: keepsFiles)
-        isRecorded = try !restored.goOn(at: now)
-        automaton = restored
+        let restored = try HostedAutomaton(
+          before, record, at: now, lastRun: lastRun, keepsFiles: keepsFiles, wallOffset: wallOffset)
+        let next = try edited(restored, spec, at: now)
+        isRecorded = try !next.goOn(at: now) && record.revision == spec.revision && record.definition != nil
+        automaton = next
       } catch .foreignSnapshot {
         // Another version of this program wrote it: start from the beginning.
       } catch .inconsistentSnapshot {
@@ -115,7 +136,8 @@ final class HostCore {
       } catch .notASnapshot {}
     }
     if automaton == nil {
-      let fresh = HostedAutomaton(spec, origin: now, lastRun: lastRun, keepsFiles: keepsFiles)
+      let fresh = HostedAutomaton(
+        spec, origin: spec.origin(at: now), lastRun: lastRun, keepsFiles: keepsFiles, wallOffset: wallOffset)
       try fresh.begin(carrying: nil)
       automaton = fresh
     }
@@ -125,6 +147,28 @@ final class HostCore {
     slots[slot] = automaton
     places[spec.id] = slot
     settle(slot, at: now, isChanged: true, isRecorded: isRecorded)
+  }
+
+  /// Puts the outputs of an automaton to their safe values, and tells its readers and connections.
+  func secure(_ id: String, at now: Int64) {
+    guard let slot = places[id] else { return }
+    slots[slot]?.secure()
+    settle(slot, at: now, isChanged: false)
+    route(at: now)
+  }
+
+  /// Follows a wall clock that was set. Every automaton begins a new trace, since the header holds the time of day.
+  func setWallOffset(_ offset: Int64, at now: Int64) {
+    wallOffset = offset
+    for slot in slots.indices {
+      guard let present = slots[slot] else { continue }
+      present.endSteps()
+      present.catchUp(to: now)
+      finishRun(of: present)
+      slots[slot] = present.retimed(wallOffset: offset, at: now) ?? present
+      settle(slot, at: now, isChanged: true)
+    }
+    route(at: now)
   }
 
   /// - Returns: whether the automaton existed.
@@ -172,7 +216,9 @@ final class HostCore {
       guard new.target != fresh else { return new }
       new.last =
         automaton.outgoing.first {
-          $0.output == new.output && $0.target == new.target && $0.input == new.input && $0.transform == new.transform
+          $0.output == new.output && $0.target == new.target && $0.transform == new.transform
+            && $0.inputName == new.inputName && $0.inputType == new.inputType
+            && ($0.input == new.input || !new.inputName.isEmpty)
         }?.last
       return new
     }

@@ -13,6 +13,9 @@ final class HostedAutomaton {
     var input: Int
     var transform: LinkTransform
     var isDelayed: Bool
+    /// The input's name and type; an edit of the target may change its index.
+    var inputName: Name = []
+    var inputType = ValueType.void
     /// The last value sent.
     var last: AutomatonValue?
   }
@@ -23,6 +26,7 @@ final class HostedAutomaton {
     var input: Int
     var value: AutomatonValue
     var isDelayed: Bool
+    var inputName: Name = []
   }
 
   private(set) var shared: SharedSpec
@@ -44,10 +48,16 @@ final class HostedAutomaton {
   private var hasGap = false
   /// The state it was restored from, until a file begins with it: a run in which nothing happens needs no file.
   private var restoredFrom: RunSnapshot?
+  /// Without files: the state at the first line in memory, if that is not the beginning of the run.
+  private var memoryOrigin: RunSnapshot?
+  /// Whether the node is stopping, so that no tick may follow.
+  var isHalted = false
   /// The time of the oldest unwritten line.
   var unwrittenSince: Int64?
   var feeds: [TraceFeed] = []
-  var outgoing: [Outgoing] = []
+  var outgoing: [Outgoing] = [] {
+    didSet { run.recordsOutputWrites = !outgoing.isEmpty }
+  }
   /// Values from delayed connections, which arrive after the next tick.
   private var held: [Delivery] = []
   private(set) var lastError: [UInt8] = []
@@ -103,32 +113,34 @@ final class HostedAutomaton {
   ///
   /// - Parameter lastRun: number of the last run with a retained trace.
   /// - Parameter keepsFiles: whether the trace is written to files.
-  init(_ spec: HostedSpec, origin: Int64, lastRun: UInt32 = 0, keepsFiles: Bool = false) {
+  /// - Parameter wallOffset: how far the wall clock is ahead of the caller's clock.
+  init(_ spec: HostedSpec, origin: Int64, lastRun: UInt32 = 0, keepsFiles: Bool = false, wallOffset: Int64 = 0) {
     shared = SharedSpec(spec)
     self.origin = origin
     self.lastRun = lastRun
     self.keepsFiles = keepsFiles
     recordedAt = origin
     beganAt = origin
-    run = AutomatonRun(spec.automaton, options: HostedAutomaton.options(spec, origin))
+    run = AutomatonRun(spec.automaton, options: HostedAutomaton.options(spec, origin + wallOffset))
     lineCount = run.trace.lineCount
     firstLine = lineCount
   }
 
   /// Prepares to continue from a record.
   init(
-    _ spec: HostedSpec, _ record: SnapshotRecord, at now: Int64, lastRun: UInt32 = 0, keepsFiles: Bool = false
+    _ spec: HostedSpec, _ record: SnapshotRecord, at now: Int64, lastRun: UInt32 = 0, keepsFiles: Bool = false,
+    wallOffset: Int64 = 0
   ) throws(EngineError) {
     shared = SharedSpec(spec)
     // A wall clock that was set back must not delay it.
-    origin = min(record.origin, now - record.snapshot.time)
+    origin = min(record.origin - wallOffset, spec.latestOrigin(for: record.snapshot.time, at: now))
     self.lastRun = lastRun
     self.keepsFiles = keepsFiles
     recordedAt = now
     beganAt = record.beganAt
     failedAt = record.failedAt
     run = try AutomatonRun(
-      spec.automaton, options: HostedAutomaton.options(spec, origin), from: record.snapshot)
+      spec.automaton, options: HostedAutomaton.options(spec, origin + wallOffset), from: record.snapshot)
     lineCount = run.trace.lineCount
     firstLine = lineCount
     lastError = record.lastError
@@ -136,6 +148,8 @@ final class HostedAutomaton {
     if keepsFiles {
       _ = run.takeTrace()
       restoredFrom = record.snapshot
+    } else {
+      memoryOrigin = record.snapshot
     }
   }
 
@@ -151,35 +165,89 @@ final class HostedAutomaton {
 
   // MARK: Starting
 
-  /// Starts in the initial state with the inputs of the specification. Variables with the same name, type and direction
-  /// keep their values from the earlier run.
+  /// Starts in the initial state with the inputs of the specification, and with the values of an earlier run as far as
+  /// `onChange` allows.
   func begin(carrying earlier: HostedAutomaton?) throws(EngineError) {
-    // Inputs that the earlier specification declared with the same value have already taken effect.
-    var declared: [Name: AutomatonValue] = [:]
     if let earlier {
-      let old = earlier.engine.model.variables
+      inherit(from: earlier)
+      let migration = Migration(from: earlier.engine.model, to: engine.model)
       for (index, variable) in engine.model.variables.enumerated() {
-        guard
-          let place = old.firstIndex(where: {
-            $0.name == variable.name && $0.type == variable.type && $0.direction == variable.direction
-          })
+        guard let place = migration.variables[index], spec.onChange != .reset || variable.direction != .internal,
+          let value = earlier.engine.ownValue(place).converted(to: variable.type), !value.isSame(variable.initial)
         else { continue }
-        let value = earlier.engine.value(place)
         // `keep` does not count as a change, so a button does not seem to be pressed again.
-        if !value.isSame(engine.value(index)) { try run.apply(.keep(variable: index, value)) }
+        try run.apply(.keep(variable: index, value))
+        // Listeners must hear of an output that goes back to its default.
+        if spec.onChange == .reset, variable.direction == .output { try run.apply(.set(variable: index, variable.initial)) }
       }
-      for input in earlier.spec.inputs { declared[old[input.variable].name] = input.value }
-      lastError = earlier.lastError
-      feeds = earlier.feeds
     }
-    for input in spec.inputs {
-      let variable = engine.model.variables[input.variable]
-      if let value = declared[variable.name], value.isSame(input.value) { continue }
-      try run.apply(.set(variable: input.variable, input.value))
-    }
+    try setDeclaredInputs(after: earlier?.spec)
     try run.start()
     if spec.isSuspended, engine.execution == .running { try run.apply(.pause) }
     collect()
+  }
+
+  /// Inputs that the earlier specification declared with the same value have already taken effect.
+  private func setDeclaredInputs(after before: HostedSpec?) throws(EngineError) {
+    var declared: [Name: AutomatonValue] = [:]
+    if let before { for input in before.inputs { declared[before.automaton.variables[input.variable].name] = input.value } }
+    for input in spec.inputs {
+      let variable = engine.automaton.variables[input.variable]
+      if let value = declared[variable.name], value.isSame(input.value) { continue }
+      try run.apply(.set(variable: input.variable, input.value))
+    }
+  }
+
+  /// Takes over the readers and connections of the automaton that it replaces.
+  private func inherit(from earlier: HostedAutomaton) {
+    turn = earlier.turn
+    lastError = earlier.lastError
+    feeds = earlier.feeds
+    held = earlier.held
+    linkProblems = earlier.linkProblems
+    outgoing = earlier.outgoing.compactMap { connection in
+      var connection = connection
+      guard let output = engine.automaton.variable(named: earlier.engine.automaton.variables[connection.output].name),
+        engine.automaton.variables[output].direction == .output
+      else { return nil }
+      connection.output = output
+      return connection
+    }
+  }
+
+  /// The automaton that goes on from its state with a changed specification, in a trace that begins with a snapshot.
+  ///
+  /// - Returns: `nil` if it has to start again instead.
+  func migrated(to next: HostedSpec, at now: Int64, keepsFiles: Bool) -> HostedAutomaton? {
+    let options = HostedAutomaton.options(next, run.options.epoch)
+    guard let (changed, commands) = AutomatonRun.migrating(run, to: next.automaton, options: options),
+      let snapshot = try? changed.snapshot(afterHash: snapshotHash),
+      let successor = continued(next, from: snapshot, at: now, keepsFiles: keepsFiles, run.options.epoch - origin)
+    else { return nil }
+    for command in commands { try? successor.run.apply(command) }
+    try? successor.follow(spec)
+    return successor
+  }
+
+  /// The same automaton after the wall clock was set: durations go on, and times of day follow the clock.
+  func retimed(wallOffset: Int64, at now: Int64) -> HostedAutomaton? {
+    guard let snapshot = try? run.snapshot(afterHash: snapshotHash) else { return nil }
+    return continued(spec, from: snapshot, at: now, keepsFiles: keepsFiles, wallOffset)
+  }
+
+  private func continued(
+    _ spec: HostedSpec, from snapshot: RunSnapshot, at now: Int64, keepsFiles: Bool, _ wallOffset: Int64
+  ) -> HostedAutomaton? {
+    let record = SnapshotRecord(
+      revision: spec.revision, origin: origin + wallOffset, beganAt: beganAt, failedAt: failedAt, snapshot: snapshot)
+    guard
+      let next = try? HostedAutomaton(
+        spec, record, at: now, lastRun: lastRun, keepsFiles: keepsFiles, wallOffset: wallOffset)
+    else { return nil }
+    next.inherit(from: self)
+    // Without files, the header is still to come with the first lines.
+    if keepsFiles { for feed in feeds { feed.offer(next.run.header(line: snapshot.lineCount, from: snapshot)[...]) } }
+    return next
   }
 
   /// Continues from its record at the current time, with one tick if any were due since.
@@ -197,11 +265,18 @@ final class HostedAutomaton {
   func takeOver(_ spec: HostedSpec) throws(EngineError) {
     let before = self.spec
     // Snapshots contain the hash of the full model, including documentation.
-    if spec.automaton.hash != before.automaton.hash { run = try AutomatonRun(spec.automaton, continuing: run) }
-    shared = SharedSpec(spec)
-    for input in spec.inputs where !before.inputs.contains(input) {
-      try run.apply(.set(variable: input.variable, input.value))
+    if spec.automaton.hash != before.automaton.hash {
+      run = try AutomatonRun(spec.automaton, continuing: run)
+      run.recordsOutputWrites = !outgoing.isEmpty
+      memoryOrigin = nil
     }
+    shared = SharedSpec(spec)
+    try follow(before)
+  }
+
+  /// Applies what has changed in the inputs and the suspension since an earlier specification.
+  private func follow(_ before: HostedSpec) throws(EngineError) {
+    try setDeclaredInputs(after: before)
     let wasSuspended = before.isSuspended
     if spec.isSuspended, !wasSuspended, engine.execution == .running { try run.apply(.pause) }
     if !spec.isSuspended, wasSuspended, engine.execution == .paused { try run.apply(.resume) }
@@ -213,10 +288,13 @@ final class HostedAutomaton {
   /// The latest tick time at or before `now`, on the automaton's clock.
   private func grid(_ now: Int64) -> Int64 { max(0, now - origin) / length * length }
 
+  /// After an edit of the tick length, the last tick may lie between two tick times.
+  private var nextTick: Int64 { (run.time / length + 1) * length }
+
   /// When the next tick is due; `nil` if it is not running or waits for an input.
   var deadline: Int64? {
     guard engine.execution == .running, stepsLeft == 0 else { return nil }
-    let next = run.time + length
+    let next = nextTick
     guard held.isEmpty else { return origin + next }
     let rest = engine.restsUntil
     guard rest > next else { return origin + next }
@@ -230,7 +308,7 @@ final class HostedAutomaton {
     latenessSum += lateness
     if lateness > latenessMax { latenessMax = lateness }
     skippedTicks += UInt64(lateness / length)
-    run.tick(at: max(run.time + length, grid(now)))
+    run.tick(at: max(nextTick, grid(now)))
     slowness = max(0, min(HostedAutomaton.slownessMax, slowness + (isHeldBack && lateness >= length ? 1 : -1)))
     if slowness == 0 || slowness == HostedAutomaton.slownessMax { isSlowed = slowness > 0 }
     if !held.isEmpty { deliverHeld() }
@@ -239,7 +317,7 @@ final class HostedAutomaton {
 
   /// Advances its clock before a command, as if no ticks had been skipped.
   func catchUp(to now: Int64) {
-    guard stepsLeft == 0 else { return }
+    guard stepsLeft == 0, !isHalted else { return }
     let moment = grid(now)
     if moment > run.time { run.tick(at: moment) }
     if run.trace.lineCount != lineCount { collect() }
@@ -252,7 +330,13 @@ final class HostedAutomaton {
 
   func perform(_ command: LiveCommand, at now: Int64) throws(HostError) {
     switch command {
-    case .set, .raise: break
+    case .set(let inputs):
+      for input in inputs where !input.name.isEmpty {
+        guard let index = engine.automaton.variable(named: input.name),
+          input.value.converted(to: engine.automaton.variables[index].type) != nil
+        else { throw .refused("an edit has just changed \(String(decoding: input.name, as: UTF8.self))") }
+      }
+    case .raise: break
     default: endSteps()
     }
     catchUp(to: now)
@@ -260,7 +344,9 @@ final class HostedAutomaton {
     do throws(EngineError) {
       switch command {
       case .set(let inputs):
-        for input in inputs { try run.apply(.set(variable: input.variable, input.value)) }
+        for input in inputs {
+          try run.apply(.set(variable: index(of: input.name, or: input.variable), input.value))
+        }
       case .raise(let name): try run.apply(.raise(name))
       case .pause: try run.apply(.pause)
       case .resume: try run.apply(.resume)
@@ -281,6 +367,17 @@ final class HostedAutomaton {
     } catch {
       throw HostError(error)
     }
+  }
+
+  /// -1 if there is no such variable.
+  private func index(of name: Name, or index: Int) -> Int {
+    name.isEmpty ? index : engine.automaton.variable(named: name) ?? -1
+  }
+
+  /// Puts its outputs to their safe values.
+  func secure() {
+    try? run.apply(.safe)
+    if run.trace.lineCount != lineCount { collect() }
   }
 
   private func step(_ count: Int) throws(EngineError) {
@@ -308,7 +405,8 @@ final class HostedAutomaton {
 
   /// - Returns: whether the value matches the type of the input.
   func take(_ delivery: Delivery, at now: Int64) -> Bool {
-    if delivery.isDelayed, engine.execution == .running {
+    // In lockstep, every connection takes exactly one tick.
+    if delivery.isDelayed, spec.lockstepSince == nil, engine.execution == .running, !isHalted {
       held.append(delivery)
       return true
     }
@@ -319,7 +417,7 @@ final class HostedAutomaton {
 
   private func apply(_ delivery: Delivery) -> Bool {
     do throws(EngineError) {
-      try run.apply(.set(variable: delivery.input, delivery.value))
+      try run.apply(.set(variable: index(of: delivery.inputName, or: delivery.input), delivery.value))
       return true
     } catch {
       return false
@@ -336,7 +434,9 @@ final class HostedAutomaton {
 
   /// Passes new trace lines to the buffer and to all readers.
   private func collect() {
-    if engine.execution == .error, failedAt == nil { switchOff() }
+    if engine.execution == .error, failedAt == nil {
+      for command in engine.switchingOff { try? run.apply(command) }
+    }
     lineCount = run.trace.lineCount
     let lines = run.takeTrace()
     guard !lines.isEmpty else { return }
@@ -351,14 +451,6 @@ final class HostedAutomaton {
     guard !feeds.isEmpty else { return }
     feeds.removeAll { $0.isFinished }
     for feed in feeds { feed.offer(lines[...]) }
-  }
-
-  /// Resets all outputs to their defaults after an error has stopped the automaton, so that no device stays switched
-  /// on.
-  private func switchOff() {
-    for (index, variable) in engine.model.variables.enumerated() where variable.direction == .output {
-      if !variable.initial.isSame(engine.value(index)) { try? run.apply(.set(variable: index, variable.initial)) }
-    }
   }
 
   private func keep(_ lines: [UInt8]) {
@@ -388,6 +480,7 @@ final class HostedAutomaton {
       place = nil
       // Lines so far are missing, so the first file must begin with a snapshot.
       hasGap = keepsFiles
+      memoryOrigin = nil
       if !keepsFiles {
         _ = buffer.take()
         firstLine = lineCount
@@ -456,18 +549,30 @@ final class HostedAutomaton {
     fileSize = 0
   }
 
-  /// Values of connected outputs that have changed since they were last sent.
+  /// The values of connected outputs since the last call, in order, and the present values for new connections.
   func takeDeliveries() -> [Delivery] {
     var deliveries: [Delivery] = []
-    for index in outgoing.indices {
-      let value = engine.value(outgoing[index].output)
-      if let last = outgoing[index].last, last.isSame(value) { continue }
+    func send(_ value: AutomatonValue, over index: Int) {
       outgoing[index].last = value
-      guard let sent = outgoing[index].transform.apply(value) else { continue }
+      let connection = outgoing[index]
+      guard let sent = connection.transform.apply(value) else { return }
       deliveries.append(
         Delivery(
-          target: outgoing[index].target, input: outgoing[index].input, value: sent,
-          isDelayed: outgoing[index].isDelayed))
+          target: connection.target, input: connection.input, value: sent, isDelayed: connection.isDelayed,
+          inputName: connection.inputName))
+    }
+    for (output, value) in run.takeOutputWrites() {
+      for index in outgoing.indices where outgoing[index].output == output && outgoing[index].last != nil {
+        send(value, over: index)
+      }
+    }
+    for index in outgoing.indices {
+      let value = engine.value(outgoing[index].output)
+      if outgoing[index].last == nil, spec.lockstepSince != nil, run.tickCount == 0 {
+        // As in a simulation, the default comes before what the start has written.
+        send(engine.automaton.variables[outgoing[index].output].initial, over: index)
+      }
+      if outgoing[index].last?.isSame(value) != true { send(value, over: index) }
     }
     return deliveries
   }
@@ -477,7 +582,9 @@ final class HostedAutomaton {
     feeds.removeAll { $0.isFinished }
     let feed = TraceFeed(filter)
     if !keepsFiles {
-      if filter.kinds == nil, tail == nil { feed.offer(run.header(line: missingBeginning)[...]) }
+      if filter.kinds == nil, tail == nil {
+        feed.offer(run.header(line: missingBeginning, from: buffer.lostLines == 0 ? memoryOrigin : nil)[...])
+      }
       feed.offer(buffer.tail(tail))
     }
     if follows {
@@ -498,8 +605,8 @@ final class HostedAutomaton {
     let snapshot = try run.snapshot(afterHash: snapshotHash)
     snapshotHash = snapshot.hash
     return SnapshotRecord(
-      revision: spec.revision, origin: origin, beganAt: beganAt, failedAt: failedAt, snapshot: snapshot,
-      lastError: lastError)
+      revision: spec.revision, origin: run.options.epoch, beganAt: beganAt, failedAt: failedAt, snapshot: snapshot,
+      lastError: lastError, definition: RunDefinition(spec))
   }
 
   var counters: Counters {
@@ -525,6 +632,8 @@ final class HostedAutomaton {
           name: text(variable.name), direction: variable.direction, type: variable.type, value: engine.value(index))
       }, counters: counters, lastError: ScriptFailure(traceLine: lastError), failedAt: failedAt,
       beganAt: beganAt, linkProblems: linkProblems, startedAt: origin, time: run.time,
-      isResting: engine.execution == .running && deadline == nil, isSlowed: isSlowed)
+      isResting: engine.execution == .running && deadline == nil, isSlowed: isSlowed,
+      safeReason: engine.safeReason.map { "\($0.name)" },
+      silentInputs: model.variables.indices.filter { engine.isSilent($0) }.map { text(model.variables[$0].name) })
   }
 }

@@ -24,12 +24,18 @@ public struct HostedSpec: Sendable {
   public var links: [Link]
   /// Retention of its trace on disk; `nil` to keep only the latest lines, in memory.
   public var trace: TraceKeeping?
+  public var onChange = ChangeRule.restart
+  /// For automata that run in lockstep: when they were declared, in milliseconds since 1970.
+  public var lockstepSince: Int64?
 
   public struct Input: Sendable, Equatable {
     public var variable: Int
     public var value: AutomatonValue
-    public init(variable: Int, value: AutomatonValue) {
+    /// If not empty, it counts instead of the index, which an edit may change while the value is on its way.
+    public var name: Name
+    public init(variable: Int, value: AutomatonValue, name: Name = []) {
       self.variable = variable
+      self.name = name
       self.value = value
     }
   }
@@ -53,7 +59,33 @@ public struct HostedSpec: Sendable {
   }
 }
 
+/// What an automaton keeps when an edit changes its behaviour.
+public enum ChangeRule: String, Sendable {
+  /// States, timers and variables.
+  case keep
+  /// Variables.
+  case restart
+  /// Inputs.
+  case reset
+}
+
 extension HostedSpec {
+  /// How long automata in lockstep wait for each other after they were declared, in milliseconds.
+  static let lockstepDelay: Int64 = 500
+
+  /// When the clock of a run that begins now is 0. In lockstep, ticks are at multiples of their length since 1970, and
+  /// automata that were declared together take their first tick together, once they are connected.
+  func origin(at now: Int64) -> Int64 {
+    guard let lockstepSince else { return now }
+    let length = max(1, options.tickLength)
+    return max(now, min(now, lockstepSince) + HostedSpec.lockstepDelay) / length * length
+  }
+
+  /// The latest origin of a run that has reached `time`.
+  func latestOrigin(for time: Int64, at now: Int64) -> Int64 {
+    now - time + (lockstepSince == nil ? 0 : HostedSpec.lockstepDelay)
+  }
+
   /// Whether both specifications give the same behaviour.
   func behaves(like other: HostedSpec) -> Bool { !behaviour.isEmpty && behaviour == other.behaviour }
 }
@@ -110,6 +142,9 @@ public struct AutomatonStatus: Sendable, Equatable {
   public var isResting: Bool
   /// Whether ticks are skipped because the automata of its owner exceed their share of CPU time.
   public var isSlowed = false
+  /// Why outputs show their safe values; `nil` if they do not.
+  public var safeReason: String?
+  public var silentInputs: [String] = []
 
   public var outputs: [Variable] { variables.filter { $0.direction == .output } }
 }

@@ -36,6 +36,9 @@ actor Shard {
   private static let slice: Int64 = 10_000_000
   private static let sliceBeforeCall: Int64 = 2_000_000
 
+  /// Steps of the wall clock up to this size are ignored, in milliseconds.
+  private static let wallTolerance: Int64 = 2000
+
   init(_ name: String, clock: HostClock, traces: TraceFiles?) throws(NetError) {
     loop = try EventLoop(name: name)
     core = HostCore(keepsFiles: traces != nil) { Int64(MonotonicInstant.now.nanoseconds) }
@@ -87,19 +90,32 @@ actor Shard {
   func apply(
     _ spec: HostedSpec, record: SnapshotRecord?, lastRun: UInt32
   ) throws(HostError) -> (status: AutomatonStatus, spec: SharedSpec) {
-    try turn { core, now throws(HostError) in
+    guard !isStopped else { throw .refused("the node is stopping") }
+    return try turn { core, now throws(HostError) in
       try core.apply(spec, record: record, lastRun: lastRun, at: now)
       guard let automaton = core[spec.id] else { throw .noSuchAutomaton(spec.id) }
       return (automaton.status, automaton.shared)
     }
   }
 
-  func remove(_ id: String) { turn { core, _ in _ = core.remove(id) } }
+  func remove(_ id: String) {
+    turn { core, now in
+      core.secure(id, at: now)
+      core.remove(id)
+    }
+  }
+
+  /// - Parameter offset: how far the wall clock is ahead of the host's clock.
+  func followWallClock(_ offset: Int64) {
+    guard !isStopped, abs(offset - core.wallOffset) > Shard.wallTolerance else { return }
+    turn { core, now in core.setWallOffset(offset, at: now) }
+  }
 
   /// - Parameter command: `nil` to continue the ticks of a `step`.
   /// - Returns: `nil` if ticks remain.
   func perform(_ command: LiveCommand?, on id: String) throws(HostError) -> AutomatonStatus? {
-    try turn { core, now throws(HostError) in
+    guard !isStopped else { throw .refused("the node is stopping") }
+    return try turn { core, now throws(HostError) in
       if try core.perform(command, on: id, at: now, for: Shard.slice) { return nil }
       guard let automaton = core[id] else { throw .noSuchAutomaton(id) }
       return automaton.status
@@ -167,9 +183,26 @@ actor Shard {
     timer = nil
     isStopped = true
     core.endSteps()
+    for id in core.ids { core[id]?.isHalted = true }
+  }
+
+  /// After `stop`: puts all outputs to their safe values.
+  ///
+  /// - Returns: the values for automata of other shards.
+  func secure() -> [HostedAutomaton.Delivery] {
+    for id in core.ids { core.secure(id, at: clock.now) }
+    return core.takeOutbox()
+  }
+
+  /// Passes on the last lines of all traces.
+  ///
+  /// - Returns: the feeds, which end after these lines.
+  func finishTraces() -> [TraceFeed] {
     core.isTraceBlocked = false
     core.writeTraces(age: 0, at: clock.now + 1)
     traces?.write(core.takeTraceWrites())
-    for id in core.ids { for feed in core[id]?.feeds ?? [] { feed.finish() } }
+    let feeds = core.ids.flatMap { core[$0]?.feeds ?? [] }.filter { !$0.isFinished }
+    for feed in feeds { feed.finish() }
+    return feeds
   }
 }

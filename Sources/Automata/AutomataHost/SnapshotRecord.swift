@@ -3,8 +3,8 @@ import Bytes
 
 /// The contents of a snapshot file, from which an automaton continues after a restart.
 ///
-/// Format: "AETHHS02", revision, origin, times of start and failure, latest error, snapshot of the run, and the CRC-32C
-/// of everything before. Each snapshot contains the hash of the previous one.
+/// Format: "AETHHS02", revision, origin, times of start and failure, latest error, snapshot of the run, optionally the
+/// definition, and the CRC-32C of everything before. Each snapshot contains the hash of the previous one.
 struct SnapshotRecord: Sendable, Equatable {
   static let magic = Array("AETHHS02".utf8)
 
@@ -17,6 +17,8 @@ struct SnapshotRecord: Sendable, Equatable {
   /// The state of its run.
   var snapshot: RunSnapshot
   var lastError: [UInt8]
+  /// What was running, for an edit that the next daemon applies.
+  var definition: RunDefinition?
 
   var bytes: [UInt8] {
     var writer = ByteWriter()
@@ -27,14 +29,16 @@ struct SnapshotRecord: Sendable, Equatable {
     writer.put(failedAt ?? -1)
     writer.put16(lastError)
     writer.put32(snapshot.bytes)
+    definition?.write(to: &writer)
     writer.put(CRC32C.checksum(writer.bytes))
     return writer.bytes
   }
 
   init(
     revision: String, origin: Int64, beganAt: Int64? = nil, failedAt: Int64? = nil, snapshot: RunSnapshot,
-    lastError: [UInt8] = []
+    lastError: [UInt8] = [], definition: RunDefinition? = nil
   ) {
+    self.definition = definition
     self.revision = revision
     self.origin = origin
     self.beganAt = beganAt ?? origin
@@ -58,6 +62,7 @@ struct SnapshotRecord: Sendable, Equatable {
       failedAt = failed >= 0 ? failed : nil
       lastError = try reader.bytes16()
       snapshot = try RunSnapshot(try reader.bytes32())
+      if !reader.isAtEnd { definition = try RunDefinition(&reader) }
     } catch {
       return nil
     }

@@ -65,6 +65,7 @@ public final class TraceFeed: AsyncSequence, Sendable {
     }
   }
 
+  var isDrained: Bool { state.withLock { $0.waiting.isEmpty } }
   var isFinished: Bool { state.withLock { $0.isFinished } }
 
   private static func dropLine(_ count: inout UInt64) -> [UInt8] {

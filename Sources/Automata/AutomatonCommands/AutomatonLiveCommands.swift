@@ -166,6 +166,8 @@ enum AutomatonLiveCommands {
     for (title, name) in [("Ticks", "ticks"), ("Transitions", "transitions"), ("Errors", "errors")] {
       text += "\(title):" + String(repeating: " ", count: 13 - title.count) + word(state[name]) + "\n"
     }
+    if let reason = state["safe"] { text += "Safe outputs: \(word(reason))\n" }
+    for input in state["silent"]?.arrayValue ?? [] { text += "Silent:       \(word(input))\n" }
     if let error = state["lastError"] { text += "Last error:   \(word(error))\n" }
     for problem in state["connectionProblems"]?.arrayValue ?? [] { text += "Connection:   \(word(problem))\n" }
     for (title, name) in [("Inputs", "inputs"), ("Outputs", "outputs"), ("Variables", "variables")] {

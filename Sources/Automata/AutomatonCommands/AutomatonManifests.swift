@@ -1,5 +1,6 @@
 import Automata
 import AutomatonFiles
+import AutomatonRuns
 import Bytes
 import Client
 import JSON
@@ -10,17 +11,16 @@ import YAML
 /// automata, called `SYSTEM-ID`, with the wires as connections.
 struct AutomatonManifests: ManifestReader {
   func manifests(of document: YAMLDocument, _ text: String, _ file: String) throws -> [Manifest]? {
-    guard document.value["kind"] == nil, let automata = document.value["system"]?["automata"],
-      automata.objectValue?.isEmpty == false || automata.arrayValue?.isEmpty == false
-    else { return nil }
+    // Tests lie beside their automata, and declare nothing.
+    if TestFile.isTests(document.value) { return [] }
+    guard document.value["kind"] == nil, document.value["system"] != nil else { return nil }
     let access = FileAccess.disk(folder: FileAccess.folder(of: file))
     let system: Composition
-    do { system = try CompositionFile.load(Array(text.utf8), file: file, access: access).composition } catch {
+    do { system = try CompositionFile.load(Self.bytes(of: document, text, file), file: file, access: access).composition } catch {
       let errors = error.problems.filter { $0.severity == .error }
       throw APIError(.invalid, errors.map(\.description).joined(separator: "\n"))
     }
-    let title = AutomatonManifests.resourceName(system.name.isEmpty ? AutomatonManifests.baseName(file) : system.name)
-    let names = system.instances.map { AutomatonManifests.resourceName("\(title)-\($0.id)") }
+    let (title, names) = AutomatonManifests.names(of: system, file)
     var manifests: [Manifest] = []
     for (index, instance) in system.instances.enumerated() {
       if let other = names[..<index].firstIndex(of: names[index]) {
@@ -32,11 +32,17 @@ struct AutomatonManifests: ManifestReader {
       var manifest = Manifest(file: file, document: document)
       let source = try AutomatonManifests.source(of: instance, file)
       manifest.origin = source
+      let inputs = instance.inputs.map {
+        (String(decoding: instance.automaton.variables[$0.variable].name, as: UTF8.self), $0.value.json)
+      }
       manifest.json = [
         "apiVersion": .string(Resource.apiVersion), "kind": "Automaton",
         "metadata": ["name": .string(names[index]), "labels": ["system": .string(title)]],
         "spec": [
           "source": source.json, "connections": .array(AutomatonManifests.connections(to: index, system, names)),
+          "inputs": .object(JSONObject(inputs)), "tick": .string("\(system.tick)ms"), "lockstep": true,
+          "seed": .integer(Int64(bitPattern: RunSubject.seed(system.seed, of: instance.id))),
+          "onChange": .string(system.onChange),
         ],
       ]
       manifests.append(manifest)
@@ -44,11 +50,24 @@ struct AutomatonManifests: ManifestReader {
     return manifests
   }
 
+  /// The names of a system's label and of its resources.
+  static func names(of system: Composition, _ file: String) -> (title: String, members: [String]) {
+    let title = resourceName(system.name.isEmpty ? baseName(file) : system.name)
+    return (title, system.instances.map { resourceName("\(title)-\($0.id)") })
+  }
+
+  /// A document as its file has it, with its lines and spellings, unless it was changed after it was read.
+  private static func bytes(of document: YAMLDocument, _ text: String, _ file: String) -> [UInt8] {
+    guard file != "-", let bytes = try? File.read(file) else { return Array(text.utf8) }
+    return AutomatonDocuments.isolate(document, in: bytes) ?? Array(text.utf8)
+  }
+
   func read(_ manifest: inout Manifest, _ text: String, isWhole: Bool, readsSources: Bool) throws {
     wrap(&manifest, text)
     guard readsSources else { return }
-    if manifest.origin is AutomatonSourceFile, isWhole, manifest.file != "-" {
-      return manifest.setAutomaton(try AutomatonSourceFile(Array(text.utf8), manifest.file))
+    if manifest.origin is AutomatonSourceFile, manifest.file != "-" {
+      let bytes = isWhole ? Array(text.utf8) : Self.bytes(of: manifest.document, text, manifest.file)
+      return manifest.setAutomaton(try AutomatonSourceFile(bytes, manifest.file))
     }
     guard let path = try manifest.sourcePath(of: "Automaton") else { return }
     let bytes: [UInt8]

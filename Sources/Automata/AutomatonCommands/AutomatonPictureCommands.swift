@@ -25,11 +25,7 @@ enum AutomatonPictureCommands {
   ) { arguments in
     try refusing {
       let source = try AutomatonSource(arguments.operand("FILE") ?? "-")
-      let picture =
-        switch source.content {
-        case .automaton(let automaton): AutomatonPicture(automaton)
-        case .system(let system, let title): AutomatonPicture(system, title: title)
-        }
+      let picture = try source.picture()
       let text = arguments.value("format") == "dot" ? picture.dot : picture.svg
       if let path = arguments.value("output") {
         try File.write(Array(text.utf8), to: path)
@@ -213,16 +209,34 @@ struct AutomatonSource {
   }
 
   let content: Content
+  private let documents: AutomatonDocuments
 
   /// - Throws: `APIError` when the file cannot be read, `RefusedFile` when it is wrong.
   init(_ path: String) throws {
-    let bytes = try File.read(path) ?? []
-    let access = FileAccess.disk(folder: FileAccess.folder(of: path))
-    if CompositionFile.isComposition(bytes) {
-      let system = try CompositionFile.load(bytes, file: path, access: access).composition
+    documents = try AutomatonDocuments(path)
+    if documents.isSystem {
+      let system = try documents.system()
       content = .system(AnalyzedNetwork(system), title: system.name.isEmpty ? path : system.name)
     } else {
-      content = .automaton(try AutomatonFile.loadAny(bytes, file: path, access: access).automaton)
+      content = .automaton(try documents.automaton())
     }
+  }
+
+  /// With the wires that the file declares for its automata.
+  func picture() throws -> AutomatonPicture {
+    let wires = documents.wires
+    let members = wires.isEmpty ? [] : try documents.members()
+    var picture =
+      switch content {
+      case .automaton(let automaton) where wires.isEmpty: AutomatonPicture(automaton)
+      case .automaton(let automaton): AutomatonPicture(AnalyzedNetwork(automaton), title: members[0].resource)
+      case .system(let system, let title): AutomatonPicture(system, title: title)
+      }
+    for wire in wires {
+      guard let member = members.firstIndex(where: { $0.resource == wire.automaton }) else { continue }
+      let type = wire.variable(in: members[member].automaton)?.type.word ?? "unknown"
+      picture.addWire([wire.name, "\(wire.port): \(type)"], peer: wire.peer, member: member, isInput: wire.isInput)
+    }
+    return picture
   }
 }

@@ -14,10 +14,12 @@ struct AutomatonReport {
 
   var isAccepted: Bool { !problems.contains { $0.severity == .error } }
 
-  init(_ bytes: [UInt8], _ path: String, options: LoadOptions, lints: Bool) {
+  init(_ whole: [UInt8], _ path: String, options: LoadOptions, lints: Bool) {
     file = path
+    let documents = AutomatonDocuments(whole, path)
+    let bytes = documents.bytes
     let access = FileAccess.disk(folder: FileAccess.folder(of: path))
-    do {
+    do throws(RefusedFile) {
       switch AutomatonForm(of: bytes) {
       case .project:
         let project = try ProjectFile(reading: bytes, file: path)
@@ -43,10 +45,30 @@ struct AutomatonReport {
           + AutomatonReport.count(loaded.automaton.transitions.count, "transition", "transitions") + ", "
           + AutomatonReport.count(loaded.automaton.variables.count, "variable", "variables")
       }
+      if !documents.wires.isEmpty { check(documents.wires, try documents.members()) }
     } catch {
       problems += error.problems
     }
     sort()
+  }
+
+  /// Checks the ends at automata; the daemon checks the others.
+  private mutating func check(_ wires: [OuterWire], _ members: [(resource: String, automaton: Automaton)]) {
+    contents += ", " + AutomatonReport.count(wires.count, "Wire document", "Wire documents")
+    for wire in wires {
+      guard let automaton = members.first(where: { $0.resource == wire.automaton })?.automaton else {
+        let message = "Wire \"\(wire.name)\" names \"\(wire.automaton)\", which is not an automaton of this file"
+        problems.append(FileProblem(.warning, .wiring, file: file, position: nil, message, accepted: members.map(\.resource)))
+        continue
+      }
+      guard wire.variable(in: automaton) == nil else { continue }
+      let known = automaton.variables.filter { $0.direction == (wire.isInput ? .input : .output) }
+      problems.append(
+        FileProblem(
+          .error, .wiring, file: file, position: nil,
+          "Wire \"\(wire.name)\": \(wire.automaton) has no \(wire.isInput ? "input" : "output") \"\(wire.port)\"",
+          accepted: known.map { String(decoding: $0.name, as: UTF8.self) }))
+    }
   }
 
   /// Sorts problems in file order; those of other files come last.

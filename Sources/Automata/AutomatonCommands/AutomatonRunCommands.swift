@@ -8,7 +8,7 @@ import JSON
 
 /// Commands that run automata locally, without a daemon.
 enum AutomatonRunCommands {
-  static let all = [run, replay, diff]
+  static let all = [run, AutomatonTestCommand.test, replay, diff]
 
   static let run = Command(
     "run", "Run an automaton, or a system of automata",
@@ -20,16 +20,24 @@ enum AutomatonRunCommands {
       examples:
         aether automaton run thermostat.yaml --ticks 2000 --tick-ms 10 --input 100:temp=31.5 --trace t.jsonl
         aether automaton run house.yaml --seed 7 --input 2s:room.temp=17 --faults faults.yaml --trace -
+        aether automaton run greenhouse.yaml --inputs weather.csv --map sensor.air=temp --tick 1s --for 365d
         aether automaton run blink.yaml --clock real --ticks 100 --tick-ms 100 --events
         aether automaton run long.yaml --ticks 1000000 --trace t.jsonl --snapshots s.bin --snapshot-every 10000
       """,
     options: [
-      .value("seed", nil, "NUMBER", "Seed of all random numbers", default: "0"),
+      .value("seed", nil, "NUMBER", "Seed of all random numbers; by default that of the system, or 0"),
       .value(
         "clock", nil, "CLOCK", "Run as fast as possible (virtual) or in real time (real)", default: "virtual",
         choices: ["virtual", "real"]),
       .value("ticks", nil, "COUNT", "Number of ticks to run", default: "1000"),
-      .value("tick-ms", nil, "MS", "Length of a tick in milliseconds", default: "10"),
+      .value("for", nil, "TIME", "How long to run, such as 48h or 365d, instead of --ticks"),
+      .value("tick", nil, "TIME", "Length of a tick, such as 1s; by default that of the system, or 10ms"),
+      .value("tick-ms", nil, "MS", "The same in milliseconds"),
+      .value(
+        "inputs", nil, "FILE", "Readings in CSV, JSON Lines, a trace or a Home Assistant history; runs to the last one",
+        isRepeatable: true, completion: .files),
+      .value("map", nil, "NAME=INPUT", "The input for a name in the readings", isRepeatable: true),
+      .value("start", nil, "TIME", "Date and time at the start, or now; by default that of the first reading"),
       .value(
         "input", "i", "TICK:NAME=VALUE",
         "Set an input after this many ticks, or after a time such as 2s; the next tick sees it",
@@ -51,9 +59,7 @@ enum AutomatonRunCommands {
     operands: [Operand("FILE", "automaton or system, or - for standard input", completion: .files)]
   ) { arguments in
     try RefusedInput.reporting {
-      let loaded = try RunnableFile(arguments.operand("FILE") ?? "-")
-      let plan = try RunPlan(arguments)
-      return try RunSession(plan, try loaded.makeRun(plan.options)).run()
+      try RunSession(try RunPlan(arguments, try AutomatonDocuments(arguments.operand("FILE") ?? "-").subject())).run()
     }
   }
 
@@ -63,13 +69,16 @@ enum AutomatonRunCommands {
       The exit status is 0 if the run gives the same bytes, and 1 if there is a difference. An incomplete trace is
       compared up to its last line. With the snapshots of the run, replay starts at the last snapshot before the given
       tick: --from-tick compares from there on, --to-tick stops at that tick without running the earlier ones.
+      With --against, a changed automaton gets the recorded inputs, and states, outputs and errors are compared.
 
       examples:
         aether automaton replay t.jsonl
         aether automaton replay t.jsonl --to-tick 150      # the state at that tick
         aether automaton replay t.jsonl --snapshots s.bin --from-tick 900000
+        aether automaton replay t.jsonl --against changed.yaml
       """,
     options: [
+      .value("against", nil, "FILE", "Show where this automaton or system first behaves differently", completion: .files),
       .value("automaton", nil, "FILE", "The automaton, for traces without it", completion: .files),
       .value("snapshots", nil, "FILE", "Snapshots that the run has written", completion: .files),
       .value("from-tick", nil, "TICK", "Start from the last snapshot before this tick"),
@@ -80,7 +89,14 @@ enum AutomatonRunCommands {
   ) { arguments in
     try RefusedInput.reporting {
       let bytes = try File.read(arguments.operand("TRACE") ?? "-", sizeMax: AutomatonRunCommands.traceSizeMax) ?? []
-      let model = try arguments.value("automaton").map { try RunnableFile.automaton($0) }
+      let model = try arguments.value("automaton").map { try AutomatonDocuments($0).automaton() }
+      if let changed = arguments.value("against") {
+        if let other = ["snapshots", "from-tick", "to-tick"].first(where: arguments.isGiven) {
+          throw UsageError("--against compares whole traces, without --\(other)", path: arguments.path)
+        }
+        return try AutomatonTestCommand.compare(
+          bytes, model: model, against: changed, asJSON: arguments.value("output") == "json")
+      }
       let (from, to) = (try tick("from-tick", arguments), try tick("to-tick", arguments))
       let snapshots = try arguments.value("snapshots").map {
         try SnapshotFile(try File.read($0, sizeMax: AutomatonRunCommands.traceSizeMax) ?? [])
@@ -203,150 +219,6 @@ struct TraceExplanation {
     }
     let tick = left["tick"]?.integerValue.map { "in tick \($0), " } ?? ""
     return parts.isEmpty ? nil : tick + Readable.line(parts.joined(separator: "; "))
-  }
-}
-
-/// A file that can be run.
-enum RunnableFile {
-  case automaton(CompiledAutomaton)
-  case system(Network)
-
-  init(_ path: String) throws {
-    let bytes = try File.read(path) ?? []
-    let access = FileAccess.disk(folder: FileAccess.folder(of: path))
-    if AutomatonForm(of: bytes) == .yaml, CompositionFile.isComposition(bytes) {
-      self = .system(try CompositionFile.load(bytes, file: path, access: access).composition.network())
-    } else {
-      self = .automaton(try CompiledAutomaton(try AutomatonFile.loadAny(bytes, file: path, access: access).automaton))
-    }
-  }
-
-  static func automaton(_ path: String) throws -> Automaton {
-    let access = FileAccess.disk(folder: FileAccess.folder(of: path))
-    return try AutomatonFile.loadAny(try File.read(path) ?? [], file: path, access: access).automaton
-  }
-
-  /// Prepares a run with the given options.
-  func makeRun(_ options: RunOptions) throws -> AnyRun {
-    switch self {
-    case .automaton(let automaton):
-      let semantics = options.semantics ?? automaton.semantics
-      let compiled =
-        semantics == automaton.semantics ? automaton : try CompiledAutomaton(automaton.model, semantics: semantics)
-      return .automaton(AutomatonRun(compiled, options: options))
-    case .system(var network):
-      if let semantics = options.semantics {
-        for index in network.instances.indices {
-          network.instances[index].automaton = try CompiledAutomaton(
-            network.instances[index].automaton.model, semantics: semantics)
-        }
-      }
-      return .system(NetworkRun(network, options: options))
-    }
-  }
-}
-
-extension AnyRun {
-  /// Converts an input from the command line to a command and the index of its automaton.
-  func command(_ input: RunInput) throws -> (part: Int, command: RunCommand) {
-    let names = engines.map(\.name)
-    guard let part = names.firstIndex(of: input.automaton) else {
-      let text = "\(input.tick):\(input.automaton).\(input.name)"
-      throw RunInput.Invalid(
-        text: text,
-        problem: names == [""]
-          ? "has an automaton name, but there is only one automaton"
-          : "does not name an automaton (accepted: \(names.joined(separator: ", ")))")
-    }
-    return (part, try input.command(for: engines[part].engine.model))
-  }
-}
-
-/// The parsed command line of `run`.
-struct RunPlan {
-  var options = RunOptions()
-  var ticks: UInt64
-  var inputs: [RunInput]
-  var tracePath: String?
-  var snapshotsPath: String?
-  var snapshotInterval: UInt64
-  var showsEvents: Bool
-  var goesOn: Bool
-  let arguments: ParsedArguments
-
-  init(_ arguments: ParsedArguments) throws {
-    func number<Number: FixedWidthInteger>(_ name: String, _ range: ClosedRange<Number>) throws -> Number {
-      let text = arguments.value(name) ?? ""
-      guard let number = Number(text), range.contains(number) else {
-        throw UsageError(
-          "--\(name) is \"\(text)\"; accepted: \(range.lowerBound) to \(range.upperBound)", path: arguments.path)
-      }
-      return number
-    }
-    self.arguments = arguments
-    options.seed = try number("seed", UInt64.min...UInt64.max)
-    options.clock = arguments.value("clock") == "real" ? .real : .virtual
-    options.tickLength = try number("tick-ms", 1...3_600_000)
-    options.epoch = try number("epoch", 0...4_102_444_800_000)
-    options.instructions = try number("instructions", 1...1_000_000_000_000)
-    options.semantics = arguments.value("semantics").flatMap { Semantics.named($0) }
-    ticks = try number("ticks", 0...1_000_000_000_000)
-    let tickLength = options.tickLength
-    inputs = try arguments.all("input").map { try RunInput($0, tickLength: tickLength) }
-    // Sorted by time; inputs for the same tick keep their order.
-    inputs = inputs.enumerated().sorted { ($0.element.tick, $0.offset) < ($1.element.tick, $1.offset) }.map(\.element)
-    if let path = arguments.value("faults") {
-      do { options.faults = try FaultFile.parse(try File.read(path) ?? []) } catch let problem as FaultFile.Problem {
-        throw RefusedInput(text: "\(path):\(problem.description)")
-      }
-    }
-    tracePath = arguments.value("trace")
-    snapshotsPath = arguments.value("snapshots")
-    snapshotInterval = try number("snapshot-every", 1...1_000_000_000_000)
-    showsEvents = arguments.flag("events")
-    goesOn = arguments.flag("to-the-end")
-  }
-}
-
-/// Executes a run: time, inputs, trace, events, summary.
-struct RunSession {
-  private let plan: RunPlan
-  private let subject: AnyRun
-
-  init(_ plan: RunPlan, _ run: AnyRun) {
-    self.plan = plan
-    subject = run
-  }
-
-  func run() throws -> Int32 {
-    // Refuses unknown inputs before anything is written.
-    for input in plan.inputs { _ = try subject.command(input) }
-    let trace = try TraceOutput(plan.tracePath, showsEvents: plan.showsEvents)
-    var snapshots = try plan.snapshotsPath.map { try SnapshotOutput($0, every: plan.snapshotInterval) }
-    try subject.start()
-    try snapshots?.write(subject)
-    var next = 0
-    var pace = Pace(plan.options)
-    while true {
-      while next < plan.inputs.count, plan.inputs[next].tick <= subject.tickCount {
-        let (part, command) = try subject.command(plan.inputs[next])
-        try subject.apply(command, to: part)
-        next += 1
-      }
-      guard subject.tickCount < plan.ticks, plan.goesOn || !subject.hasStopped, pace.wait() else { break }
-      subject.tick()
-      try snapshots?.write(subject)
-      if subject.tickCount % 256 == 0 || plan.options.clock == .real { try trace.write(subject.takeTrace()) }
-    }
-    subject.finish()
-    try trace.write(subject.takeTrace())
-    try trace.end()
-    try snapshots?.end()
-    if plan.tracePath != "-" {
-      try Output.write(
-        RunSummary(subject.engines, ticks: subject.tickCount, last: trace.lastTransition).text(plan.arguments))
-    }
-    return subject.engines.contains { $0.engine.execution == .error } ? 1 : 0
   }
 }
 

@@ -21,18 +21,19 @@ extension AutomatonSourceFile {
   init(_ bytes: [UInt8], _ path: String) throws(APIError) {
     self.path = path
     name = String(path.split(separator: "/").last ?? "")
-    let isText = AutomatonForm(of: bytes) == .yaml
-    if isText, (try? AutomatonFile.load(bytes)) != nil {
-      json = ["file": .string(name), "text": .string(String(decoding: bytes, as: UTF8.self))]
-      return
-    }
     let access = FileAccess.disk(folder: FileAccess.folder(of: path))
     let loaded: LoadedAutomaton
     do { loaded = try AutomatonFile.loadAny(bytes, file: path, access: access) } catch {
       throw APIError(
         .invalid, error.problems.filter { $0.severity == .error }.map(\.description).joined(separator: "\n"))
     }
-    let artifact = Artifact.isArtifact(bytes) ? bytes : AutomatonSourceFile.artifact(of: loaded.automaton)
+    // Without its files, a document may be valid and still lack scripts.
+    let isComplete = (try? AutomatonFile.loadAny(bytes, file: name)).map { ModelCodec.hash($0.automaton) } == ModelCodec.hash(loaded.automaton)
+    if isComplete, AutomatonForm(of: bytes) == .yaml, let text = String(validating: bytes, as: UTF8.self) {
+      json = ["file": .string(name), "text": .string(text)]
+      return
+    }
+    let artifact = isComplete && Artifact.isArtifact(bytes) ? bytes : AutomatonSourceFile.artifact(of: loaded.automaton)
     json = ["file": .string(name), "artifact": .string(Base64.encode(artifact))]
   }
 

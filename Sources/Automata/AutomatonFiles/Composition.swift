@@ -35,6 +35,14 @@ public struct Composition: Sendable, Equatable {
     public var automatonID: String
     public var description: String
     public var automaton: Automaton
+    /// Values that are set before the start.
+    public var inputs: [Input] = []
+  }
+
+  public struct Input: Sendable, Equatable {
+    /// Position in the automaton's variables.
+    public var variable: Int
+    public var value: AutomatonValue
   }
 
   /// One end of a wire.
@@ -61,6 +69,11 @@ public struct Composition: Sendable, Equatable {
   public var instances: [Instance]
   /// In order of declaration.
   public var wires: [Wire]
+  /// In milliseconds.
+  public var tick: Int64 = 10
+  public var seed: UInt64 = 0
+  /// `keep`, `restart` or `reset`.
+  public var onChange = "keep"
 }
 
 extension Composition {

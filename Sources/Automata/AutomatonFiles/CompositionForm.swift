@@ -18,6 +18,11 @@ struct CompositionForm {
       item.put("source", .string(instance.source))
       item.put("automaton", .string(instance.automatonID), unless: instance.automatonID.isEmpty)
       item.put("description", .string(instance.description), unless: instance.description.isEmpty)
+      var inputs = JSONObject()
+      for input in instance.inputs {
+        inputs[try Texts.string(instance.automaton.variables[input.variable].name)] = ValueText.json(input.value)
+      }
+      item.put("inputs", .object(inputs), unless: inputs.isEmpty)
       automata.appendUnique(instance.id, .object(item.object))
     }
     var wires: [JSON] = []
@@ -34,6 +39,9 @@ struct CompositionForm {
     var system = MemberList()
     system.put("name", .string(composition.name), unless: composition.name.isEmpty)
     system.put("description", .string(composition.description), unless: composition.description.isEmpty)
+    system.put("tick", .string(DurationText.text(composition.tick)), unless: composition.tick == 10)
+    system.put("seed", .integer(Int64(clamping: composition.seed)), unless: composition.seed == 0)
+    system.put("on_change", .string(composition.onChange), unless: composition.onChange == "keep")
     system.put("automata", .object(automata))
     system.put("wiring", .array(wires), unless: wires.isEmpty)
     return YAML.text(["version": "0.0.1"]) + "\n" + YAML.text(["system": .object(system.object)])

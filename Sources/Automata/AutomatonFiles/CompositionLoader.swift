@@ -26,6 +26,14 @@ final class CompositionLoader {
     guard let system = document.section("system", .system) else { return }
     composition.name = system.string("name") ?? ""
     composition.description = system.string("description") ?? ""
+    if let tick = system.duration("tick") {
+      if !(1...3_600_000).contains(tick) {
+        problems.error(.outOfRange, system.position(of: "tick"), "\"tick\" is \(tick)ms", accepted: ["1ms to 1h"])
+      }
+      composition.tick = Int64(tick)
+    }
+    composition.seed = UInt64(system.whole("seed") ?? 0)
+    composition.onChange = system.choice("on_change") ?? composition.onChange
     let entries = system.entries("automata", .instance)
     guard entries.count <= CompositionFile.instancesMax else {
       problems.error(
@@ -60,8 +68,33 @@ final class CompositionLoader {
     composition.instances.append(
       Composition.Instance(
         id: id, source: source, automatonID: automatonID, description: entry.fields.string("description") ?? "",
-        automaton: automaton.automaton))
+        automaton: automaton.automaton, inputs: inputs(entry.fields, of: automaton.automaton, id)))
     sources.append(automaton.sources)
+  }
+
+  private func inputs(_ fields: Fields, of automaton: Automaton, _ id: String) -> [Composition.Input] {
+    guard let node = fields.node("inputs") else { return [] }
+    guard case .mapping(let members) = node.content else {
+      problems.error(.wrongKind, node.position, "\"inputs\" must be a map of names and values")
+      return []
+    }
+    return members.compactMap { member in
+      guard let index = automaton.variable(named: Array(member.name.utf8)), automaton.variables[index].direction == .input
+      else {
+        problems.unknown(
+          .unknownName, member.position, "\"\(id)\" has no input \"\(member.name)\"", word: member.name,
+          accepted: automaton.variables.filter { $0.direction == .input }.map { String(decoding: $0.name, as: UTF8.self) })
+        return nil
+      }
+      let type = automaton.variables[index].type
+      guard let value = context.source.spelling(of: member.value).flatMap({ ValueText.value($0, of: type) }) else {
+        problems.error(
+          .wrongKind, member.value.position, "\"\(member.name)\" is not a value of type \(type.word)",
+          accepted: ValueText.accepted(type))
+        return nil
+      }
+      return Composition.Input(variable: index, value: value)
+    }
   }
 
   private func automaton(_ source: String, _ id: String, _ position: YAMLPosition) -> LoadedAutomaton? {

@@ -424,6 +424,7 @@ extension Fields {
     case .choice: _ = choice(key)
     case .texts, .references: _ = texts(key)
     case .wholes: _ = pins()
+    case .values: break
     case .section(let section): Fields(node, section, context).validateAll()
     case .sectionOrText(let section):
       if case .scalar = node.content { return }

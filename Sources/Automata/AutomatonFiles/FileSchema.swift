@@ -167,6 +167,7 @@ public enum FileSchema {
     case .choice(let choices):
       return ["enum": .array(choices.flatMap { [$0.word] + $0.aliases }.map(JSON.string) + [.null])]
     case .texts: return any(reference("text"), list(of: given))
+    case .values: return any(null, ["type": "object", "additionalProperties": given])
     case .wholes:
       let whole: JSON = ["type": "integer", "minimum": -2_147_483_648, "maximum": 2_147_483_647]
       return any(null, whole, wholeText, list(of: ["anyOf": [whole, wholeText]]))

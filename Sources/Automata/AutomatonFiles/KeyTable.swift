@@ -36,6 +36,8 @@ indirect enum Accepts: Sendable {
   case texts
   /// A whole number or a list of whole numbers.
   case wholes
+  /// A map from names to scalars.
+  case values
   /// A list of `name` or `name:type`.
   case references
   case section(Section)

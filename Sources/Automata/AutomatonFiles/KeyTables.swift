@@ -276,6 +276,11 @@ enum CompositionKeys {
   static let system: [Key] = [
     Key("name", .text, "", "name of the system"),
     Key("description", .text, "", "free text"),
+    Key("tick", .duration(.milliseconds), "10ms", "time between two ticks, from 1ms to 1h"),
+    Key("seed", .whole(0...Int64(UInt32.max)), "0", "seed of all random numbers"),
+    Key(
+      "on_change", ["onChange"], .choice([Choice("keep"), Choice("restart"), Choice("reset")]), "keep",
+      "what its automata keep on a node when they are edited"),
     Key("automata", .entries(.instance), "", "automata of the system, by id", required: true),
     Key("wiring", .list(.wire, textAllowed: false), "", "connections from outputs to inputs"),
   ]
@@ -283,6 +288,7 @@ enum CompositionKeys {
   static let instance: [Key] = [
     Key("source", .text, "", "file of the automaton, relative to this file", required: true),
     Key("automaton", .text, "", "id of the automaton, when the file is a project with several"),
+    Key("inputs", .values, "", "values of inputs, set before the start"),
     Key("description", .text, "", "free text"),
   ]
 
@@ -291,7 +297,7 @@ enum CompositionKeys {
     Key("to", .text, "", "ID.in.NAME", required: true),
     Key("transform", .choice(WireTransforms.all.map { Choice($0.word) }), "", "conversion of the value"),
     Key("enabled", .flag, "true", "false: no values are passed on"),
-    Key("feedback", .flag, "false", "the wire may close a cycle; its values arrive one tick later"),
+    Key("feedback", .flag, "false", "the wire may close a cycle"),
     Key("description", .text, "", "free text"),
   ]
 }

@@ -102,7 +102,7 @@ public enum Replay {
     }
   }
 
-  private static func makeRun(_ trace: TraceFile) throws(Failure) -> AnyRun {
+  static func makeRun(_ trace: TraceFile) throws(Failure) -> AnyRun {
     var compiled: [CompiledAutomaton] = []
     do throws(CompiledAutomaton.Failure) {
       for part in trace.parts { compiled.append(try CompiledAutomaton(part.model, semantics: part.semantics)) }

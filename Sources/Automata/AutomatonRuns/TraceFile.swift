@@ -43,6 +43,8 @@ public struct TraceFile: Sendable {
     public var command: RunCommand
     /// Its line in the trace, from 1.
     public var line: Int
+    /// In milliseconds since the start.
+    public var time: Int64 = 0
   }
 
   /// In order of declaration; a single automaton is one part.
@@ -56,6 +58,8 @@ public struct TraceFile: Sendable {
   public var moments: [UInt64: Int64] = [:]
   /// Number of ticks in the run.
   public var tickCount: UInt64 = 0
+  /// The latest time in the trace, in milliseconds since the start.
+  public var time: Int64 = 0
   /// The snapshot that the trace starts from, if it does not start at the beginning of the run.
   public var origin: RunSnapshot?
   /// The line of the first start, from 1; `nil` if there is none.
@@ -216,6 +220,8 @@ public struct TraceFile: Sendable {
       throw TraceProblem(line: number, "has no kind or tick")
     }
     tickCount = max(tickCount, UInt64(tick))
+    let moment = max(0, line["t"].whole)
+    time = max(time, moment)
     switch kind {
     case "clock":
       guard let time = line["t"]?.integerValue else { throw TraceProblem(line: number, "has no time") }
@@ -233,7 +239,7 @@ public struct TraceFile: Sendable {
       throw TraceProblem(line: number, "\"\(named)\" is not an automaton of the system")
     }
     if let command = try command(kind, line, part, number) {
-      steps.append(Step(tick: UInt64(tick), part: part, command: command, line: number))
+      steps.append(Step(tick: UInt64(tick), part: part, command: command, line: number, time: moment))
     }
   }
 

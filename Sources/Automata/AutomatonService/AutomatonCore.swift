@@ -10,6 +10,7 @@ import Model
 /// run it), `Terminating`.
 struct AutomatonCore: WorkloadCore {
   private var declared: Declared<AutomatonSpec>
+  private let createdAt: Timestamp
   private var isRunning = false
   private var history: AutomatonHistory
   /// The latest script error with its source position, cached because the lookup parses the source.
@@ -17,6 +18,7 @@ struct AutomatonCore: WorkloadCore {
 
   init(resource: Resource) {
     declared = Declared(resource)
+    createdAt = resource.metadata.createdAt
     history = AutomatonHistory(status: resource.status)
   }
 
@@ -56,6 +58,8 @@ struct AutomatonCore: WorkloadCore {
     guard let spec = declared.spec else { return declared.invalid }
     guard let automaton, automaton.fingerprint == spec.fingerprint, automaton.liveFingerprint == spec.liveFingerprint
     else {
+      var spec = spec
+      if spec.isInLockstep { spec.createdAt = createdAt }
       plan.command = AutomatonCommand.applyAutomaton(declared.workload, declared.key, spec)
       plan.isTransient = true
       return Progress(

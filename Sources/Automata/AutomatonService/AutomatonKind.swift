@@ -27,7 +27,7 @@ enum AutomatonKind {
         (resource.spec["connections"]?.arrayValue ?? []).compactMap { connection in
           connection["from"]?.stringValue.flatMap { ResourceName.parent($0) }
         }
-      }, check: checkPeers))
+      }, check: checkPeers), consequence: consequence)
 
   @Sendable static func validate(_ resource: Resource, _ previous: Resource?) throws(APIError) {
     let spec = try AutomatonSpec(resource.spec)

@@ -4,6 +4,7 @@ import Gateway
 import HTTPServer
 import JSON
 import Model
+import Net
 
 /// The daemon's service for automata on this node.
 public struct AutomatonService: Service {
@@ -40,5 +41,9 @@ public struct AutomatonService: Service {
 
   public var driver: (any Driver)? { AutomatonDriver(host) }
   public func routes(_ gateway: Gateway) -> [Route] { AutomatonRoutes(gateway: gateway, host: host).all }
+  /// Outputs go to their safe values while listeners are still connected.
+  public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
+    { [host] in await host.halt() }
+  }
   public func stop(endsWork: Bool) async { await host.shutdown() }
 }

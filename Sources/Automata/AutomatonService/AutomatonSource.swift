@@ -90,10 +90,16 @@ extension AutomatonSpec {
       id: id, owner: key.owner, name: key.name, automaton: compiled, revision: fingerprint.text,
       liveRevision: liveFingerprint.text, options: options, inputs: try inputs(of: automaton), isSuspended: isSuspended,
       links: links, trace: trace)
-    hosted.behaviour =
-      "\(Hex.encode(ModelCodec.hash(automaton.withoutNotes()))) \(compiled.semantics.name) \(seed) \(tick) "
-      + "\(instructions) \(memoryBytes)"
+    hosted.behaviour = behaviour(of: automaton)
+    hosted.onChange = onChange
+    hosted.lockstepSince = createdAt?.milliseconds
     return hosted
+  }
+
+  /// Equal for specifications with the same meaning.
+  func behaviour(of automaton: Automaton) -> String {
+    "\(Hex.encode(ModelCodec.hash(automaton.withoutNotes()))) \((semantics ?? automaton.semantics ?? .strict).name) "
+      + "\(seed) \(tick) \(instructions) \(memoryBytes)"
   }
 
   func inputs(of automaton: Automaton) throws(APIError) -> [HostedSpec.Input] {
@@ -128,7 +134,7 @@ extension HostedSpec.Input {
       guard let value = AutomatonValue(json: member.value, type: type) else {
         throw .invalid(path + member.name, "is \(member.value.text().prefix(80))", accepted: type.accepted)
       }
-      inputs.append(HostedSpec.Input(variable: index, value: value))
+      inputs.append(HostedSpec.Input(variable: index, value: value, name: Array(member.name.utf8)))
     }
     return inputs
   }

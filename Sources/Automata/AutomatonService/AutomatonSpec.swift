@@ -34,6 +34,10 @@ public struct AutomatonSpec: WorkloadSpec, Equatable {
   var restart: RestartRule
   /// Retention of the trace on disk; `nil` to keep none.
   public var trace: TraceKeeping?
+  public var onChange: ChangeRule
+  public var isInLockstep: Bool
+  /// When the resource was created; not part of the declared specification.
+  var createdAt: Timestamp?
   /// Fingerprint of everything that requires a new run when it changes.
   public var fingerprint: Fingerprint
   /// Fingerprint of what can change while the automaton runs: inputs, connections, trace and whether it is suspended.
@@ -55,7 +59,9 @@ public struct AutomatonSpec: WorkloadSpec, Equatable {
     guard AutomatonSpec.tickRange.contains(tick) else {
       throw .invalid("spec.tick", "is \(spec["tick"]?.text() ?? "")", accepted: "1ms to 1h")
     }
-    seed = UInt64(clamping: spec["seed"]?.integerValue ?? 0)
+    seed = UInt64(bitPattern: spec["seed"]?.integerValue ?? 0)
+    onChange = ChangeRule(rawValue: spec["onChange"].text) ?? .keep
+    isInLockstep = spec.flag("lockstep") ?? false
     isSuspended = spec.flag("suspended") ?? false
     instructions = spec["budget"]?["instructions"]?.integerValue ?? 100_000
     memoryBytes = spec["budget"]?.quantity("memory", .bytes) ?? 256 << 10
@@ -89,7 +95,7 @@ public struct AutomatonSpec: WorkloadSpec, Equatable {
     identity["source"] = .string(
       AutomatonForm(of: source) == .yaml ? String(decoding: source, as: UTF8.self) : Base64.encode(source))
     fingerprint = Fingerprint(.object(identity))
-    liveFingerprint = Fingerprint(spec.members("inputs", "suspended", "connections", "trace"))
+    liveFingerprint = Fingerprint(spec.members("inputs", "suspended", "connections", "trace", "lockstep"))
   }
 
   /// The document and its file name.

@@ -25,6 +25,8 @@ extension AutomatonStatus {
       let place = try? AutomatonSpec(automaton.spec).place(of: lastError)
       state["lastError"] = .string(place.map { "\($0): \(lastError.text)" } ?? lastError.text)
     }
+    if let safeReason { state["safe"] = .string(safeReason) }
+    if !silentInputs.isEmpty { state["silent"] = .array(silentInputs.map { .string($0) }) }
     if !linkProblems.isEmpty { state["connectionProblems"] = .array(linkProblems.map { .string($0) }) }
     return .object(state)
   }

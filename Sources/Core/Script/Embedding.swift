@@ -269,7 +269,7 @@ extension Machine {
     return Int32(pins.count - 1)
   }
 
-  private func unpin(_ pin: Int32) {
+  func unpin(_ pin: Int32) {
     guard pin < pins.count else { return }
     pins[Int(pin)] = .null
     freePins.append(pin)
