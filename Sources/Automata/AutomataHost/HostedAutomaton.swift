@@ -56,7 +56,7 @@ final class HostedAutomaton {
   var unwrittenSince: Int64?
   var feeds: [TraceFeed] = []
   var outgoing: [Outgoing] = [] {
-    didSet { run.recordsOutputWrites = !outgoing.isEmpty }
+    didSet { run.keepsWrites = !outgoing.isEmpty }
   }
   /// Values from delayed connections, which arrive after the next tick.
   private var held: [Delivery] = []
@@ -173,7 +173,7 @@ final class HostedAutomaton {
       let migration = Migration(from: earlier.engine.model, to: engine.model)
       for (index, variable) in engine.model.variables.enumerated() {
         guard let place = migration.variables[index], spec.onChange != .reset || variable.direction != .internal,
-          let value = earlier.engine.ownValue(place).converted(to: variable.type), !value.isSame(variable.initial)
+          let value = earlier.engine.value(place).converted(to: variable.type), !value.isSame(variable.initial)
         else { continue }
         // `keep` does not count as a change, so a button does not seem to be pressed again.
         try run.apply(.keep(variable: index, value))
@@ -267,7 +267,7 @@ final class HostedAutomaton {
     // Snapshots contain the hash of the full model, including documentation.
     if spec.automaton.hash != before.automaton.hash {
       run = try AutomatonRun(spec.automaton, continuing: run)
-      run.recordsOutputWrites = !outgoing.isEmpty
+      run.keepsWrites = !outgoing.isEmpty
       memoryOrigin = nil
     }
     shared = SharedSpec(spec)
@@ -561,7 +561,7 @@ final class HostedAutomaton {
           target: connection.target, input: connection.input, value: sent, isDelayed: connection.isDelayed,
           inputName: connection.inputName))
     }
-    for (output, value) in run.takeOutputWrites() {
+    for (output, value) in run.takeWrites() {
       for index in outgoing.indices where outgoing[index].output == output && outgoing[index].last != nil {
         send(value, over: index)
       }

@@ -132,6 +132,7 @@ public struct BehaviourComparison {
     case "output" where outputs.contains(title(automaton, json["name"].text)):
       let value = json["value"] ?? .null
       text = "\(json["name"].text) = \((value.integerValue.map { JSON.integer($0) } ?? value).text())"
+    case "safe": text = "outputs safe (\(json["reason"].text))"
     case "error": text = "error in \(json["in"].text)"
     case "stop": text = "stop (\(json["reason"].text))"
     default: return nil

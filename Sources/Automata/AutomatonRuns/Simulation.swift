@@ -20,7 +20,7 @@ public struct RunSubject: Sendable {
 
   /// The zone of times without an offset: that of the first automaton that has one.
   public var zone: ZoneRule {
-    network.instances.map(\.automaton.model.site.zone).first { $0 != .utc } ?? .utc
+    network.instances.compactMap { $0.automaton.model.site?.zone }.first ?? .utc
   }
 
   /// The seed that an automaton of a system gets from the seed of the run.

@@ -21,6 +21,7 @@ extension Engine {
     copyCounters(of: old)
     copyVariables(of: old, migration)
     copyHistory(of: old, migration)
+    carryWatchdog(from: old)
     var entered: [Int] = []
     for state in active {
       activity[state].isActive = true
@@ -36,6 +37,7 @@ extension Engine {
       }
     }
     collectLeaves()
+    forgetFailures()
     for state in entered { run(automaton.states[state].onEnter) }
     // An error here must show in a trace, as it does when the automaton starts again.
     if hasUnhandledError { return nil }
@@ -107,6 +109,7 @@ extension Engine {
       let index = Int(automaton.lists[place])
       let earlier = migration.transitions[index]
       if let earlier, old.automaton.semantics == automaton.semantics,
+        schedule(of: index) == nil || old.model.site == model.site,
         old.model.transitions[earlier].trigger.unconditional == model.transitions[index].trigger.unconditional
       {
         copyTransition(earlier, of: old, to: index)
@@ -182,71 +185,11 @@ extension Engine {
   private func takeOutputChanges(since before: [AutomatonValue]) -> [RunCommand] {
     var commands: [RunCommand] = []
     for (index, variable) in automaton.variables.enumerated()
-    where variable.direction == .output && !value(index).isSame(before[index]) {
+    where variable.direction == .output && cover(index) == nil && !value(index).isSame(before[index]) {
       commands.append(.set(variable: index, value(index)))
       variables.entries[index].value = before[index]
       scripts?.markStale(index)
     }
     return commands
-  }
-
-  /// Copies the globals that the old scripts have set and the new ones mention.
-  ///
-  /// - Returns: `false` if one of them cannot be copied.
-  private func copyGlobals(of old: Engine) -> Bool {
-    guard let target = scripts?.machine, let source = old.scripts?.machine else { return true }
-    // What a new engine has is library, not data.
-    let blank = Engine(old.automaton, options: old.options)
-    guard let library = blank.scripts?.machine else { return true }
-    defer { withExtendedLifetime(blank) {} }
-    do throws(ScriptFault) {
-      for name in model.scriptWords where automaton.variable(named: name) == nil {
-        let value = try source.global(named: name)
-        guard !value.isNone, old.automaton.variable(named: name) == nil, try library.global(named: name).isNone else {
-          continue
-        }
-        guard let copy = target.copy(value) else { return false }
-        var slot = try target.globalSlot(name)
-        try target.setGlobal(&slot, target.value(copy))
-        target.release(slot)
-        target.release(copy)
-      }
-    } catch {
-      return false
-    }
-    return true
-  }
-}
-
-extension Machine {
-  fileprivate func global(named name: Name) throws(ScriptFault) -> ScriptValue {
-    var slot = try globalSlot(name)
-    defer { release(slot) }
-    return global(&slot)
-  }
-}
-
-extension Automaton {
-  /// The words of all scripts, each once; this includes words in comments and strings.
-  public var scriptWords: [Name] {
-    var scripts: [Name] = []
-    for state in states { scripts += [state.onEnter, state.body, state.onExit, state.file] }
-    for transition in transitions {
-      scripts += [transition.body, transition.triggered, transition.file]
-      switch transition.trigger {
-      case .classic(let classic): scripts.append(classic.condition)
-      case .timed(let timed): scripts.append(timed.condition)
-      case .event(let event): scripts.append(event.condition)
-      case .probabilistic(let probabilistic): scripts.append(probabilistic.weightExpression)
-      case .immediate: break
-      }
-    }
-    var words: [Name] = []
-    for script in scripts {
-      for word in script.split(whereSeparator: { !(($0 | 0x20) &- 97 < 26 || $0 == 95 || $0 &- 48 < 10) }) {
-        if !words.contains(where: { $0.elementsEqual(word) }) { words.append(Name(word)) }
-      }
-    }
-    return words
   }
 }

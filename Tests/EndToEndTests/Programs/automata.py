@@ -1,0 +1,206 @@
+"""Edits of running automata, systems on a node, readings and tests, through the command line."""
+
+import json
+import os
+import subprocess
+
+from node import Collected, main, read, same, scenario, until, write
+
+LAMP = """config: {name: lamp}
+automata:
+  states:
+    dark: {on_enter: light = false}
+    lit: {on_enter: light = true uses = uses + 1}
+  transitions:
+    press: {from: dark, to: lit, type: event, event: {triggers: [{signal: button, trigger: on_rise}]}}
+    late: {from: lit, to: dark, type: timed, after: 5m}
+variables:
+  button: {type: bool, direction: input}
+  level: {type: double, direction: input}
+  light: {type: bool, direction: output, safe: false}
+  uses: {type: int}
+"""
+
+DICE = """config: {name: dice}
+automata:
+  states: {roll: {}}
+  transitions:
+    again: {from: roll, to: roll, type: event, event: asked, body: "face = asked * 1000 + math.random(sides)"}
+variables:
+  asked: {type: int, direction: input}
+  sides: {type: int, direction: input, default: 1}
+  face: {type: int, direction: output}
+"""
+
+PLAYER = """config: {name: player, type: folder, location: scripts}
+automata:
+  states: {play: {}}
+  transitions:
+    next: {from: play, to: play, type: event, event: face}
+variables:
+  face: {type: int, direction: input}
+  round: {type: int, direction: output}
+"""
+
+GAME = """system:
+  name: game
+  tick: 100ms
+  seed: 7
+  automata:
+    dice: {source: dice.yaml, inputs: {sides: 900}}
+    player: {source: player.yaml}
+  wiring:
+    - {from: player.out.round, to: dice.in.asked}
+    - {from: dice.out.face, to: player.in.face, feedback: true}
+"""
+
+WIRE = """---
+kind: Wire
+metadata: {name: score}
+spec: {from: {automaton: game-dice/face}, to: {mqtt: {topic: game/score}}}
+"""
+
+
+def put(node, name, text):
+    os.makedirs(os.path.dirname(f"{node.folder}/{name}"), exist_ok=True)
+    write(f"{node.folder}/{name}", text)
+
+
+def put_game(node):
+    put(node, "dice.yaml", DICE)
+    put(node, "player.yaml", PLAYER)
+    put(node, "scripts/play.lua", "function on_enter() if round < 3 then round = round + 1 end end\n")
+    put(node, "scripts/next.lua", "function body() end\n")
+    put(node, "game.yaml", GAME)
+
+
+def state(node, name):
+    return json.loads(node.sh(f"aether automaton state {name} -o json"))
+
+
+def lines(text, kind):
+    return [line for line in map(json.loads, text.splitlines()) if line.get("kind") == kind]
+
+
+@scenario
+def edits_keep_the_state_and_outputs_end_safe(node):
+    node.start()
+    put(node, "lamp.yaml", LAMP)
+    node.sh("aether apply -f lamp.yaml && aether wait automaton lamp && aether automaton set lamp button=true")
+    until(lambda: node.get("automaton lamp")["status"]["state"] == "lit")
+    put(node, "lamp.yaml", "# the hall\n" + LAMP)
+    same(node.sh("aether apply --dry-run -f lamp.yaml"), "automaton lamp valid")
+    put(node, "lamp.yaml", LAMP.replace("5m", "9m").replace("level", "height"))
+    notice = node.sh("aether apply --dry-run -f lamp.yaml")
+    assert "changes timers late" in notice and "light, uses; loses variables level" in notice, notice
+    node.sh("aether apply -f lamp.yaml")
+    until(lambda: "height" in state(node, "lamp")["inputs"])
+    found = state(node, "lamp")
+    same((found["state"], found["variables"], found["transitions"]), ("lit", {"uses": 1}, 1))
+
+    events = Collected(node.spawn("aether automaton events lamp -o json", stdout=subprocess.PIPE).stdout)
+    events.until(lambda line: '"state"' in line)
+    node.daemon.terminate()
+    same(json.loads(events.until(lambda line: '"kind":"output"' in line))["value"], False)
+    node.daemon.wait()
+    node.start()
+    until(lambda: node.succeeds("aether automaton state lamp"))
+    same(state(node, "lamp")["outputs"], {"light": True})
+    for run in [1, 2]:
+        assert "identical" in node.sh(f"aether automaton trace lamp --run {run} | aether automaton replay -")
+
+    events = Collected(node.spawn("aether automaton events lamp -o json", stdout=subprocess.PIPE).stdout)
+    events.until(lambda line: '"state"' in line)
+    node.sh("aether delete automaton lamp")
+    same(json.loads(events.until(lambda line: '"kind":"output"' in line))["value"], False)
+
+
+@scenario
+def a_system_gives_the_same_values_on_a_node(node):
+    put_game(node)
+    simulated = lines(node.sh("aether automaton run game.yaml --for 2s --trace -"), "output")
+    faces = [line["value"] for line in simulated if line["automaton"] == "dice"]
+    same([face // 1000 for face in faces], [1, 2, 3])
+    node.start()
+    node.sh("aether apply -f game.yaml && aether wait automaton game-dice")
+    until(lambda: state(node, "game-dice")["outputs"]["face"] > 3000)
+    same([line["value"] for line in lines(node.sh("aether automaton trace game-dice"), "output")], faces)
+    same(state(node, "game-dice")["startedAt"][-3:], "00Z")
+
+
+@scenario
+def readings_and_a_changed_automaton(node):
+    put(node, "lamp.yaml", LAMP.replace("{name: lamp}", "{name: lamp, time_zone: Europe/Berlin}"))
+    files = {
+        "wide.csv": "Hall\r\n\r\nTime;Button;level;other\r\n01.01.2026 01:00;off;1,5;x\r\n31.12.2026 01:00;on;;y\r\n",
+        "history.csv": "entity_id,state,last_changed\nsensor.level,1.5,2026-01-01T00:00:00.000Z\n"
+        "sensor.level,unavailable,2026-02-01T00:00:00.000Z\nswitch.hall,on,2026-12-31T00:00:00.000Z\n",
+        "history.json": '[[{"entity_id":"sensor.level","state":"1.5","last_changed":"2026-01-01T00:00:00+00:00"}],'
+        '[{"entity_id":"switch.hall","state":"off","last_changed":"2026-01-01T00:00:00+00:00"},'
+        '{"state":"on","last_changed":"2026-12-31T00:00:00+00:00"}]]',
+        "lines.jsonl": '{"time":0,"level":1.5}\n{"time":"364d","name":"button","value":true}\n',
+    }
+    for name, text in files.items():
+        put(node, name, text)
+        mapping = "--map switch.hall=button" if name.startswith("history") else ""
+        node.sh(f"aether automaton run lamp.yaml --inputs {name} {mapping} --for 365d --trace {name}.trace")
+    node.sh("aether automaton run lamp.yaml --inputs wide.csv.trace --trace again.trace")
+    for name in [*files, "again"]:
+        trace = read(f"{node.folder}/{name}.trace")
+        same([line["t"] - 364 * 86400_000 for line in lines(trace, "transition")], [10, 300_010])
+        same([line["value"] for line in lines(trace, "input") if line["name"] == "level"], [1.5])
+    assert "identical" in node.sh("aether automaton replay wide.csv.trace")
+    for text, message in [
+        ("time,level\n1s,warm\n", 'bad.csv:2: level is "warm"'),
+        ("time,level\n01/02/2026 10:00,1\n", "day and month"),
+        ("time,heat\n1s,1\n", "accepted: button, level"),
+    ]:
+        put(node, "bad.csv", text)
+        node.refuses("aether automaton run lamp.yaml --inputs bad.csv", message)
+
+    put(node, "renamed.yaml", LAMP.replace("press", "push"))
+    assert "same behaviour" in node.sh("aether automaton replay wide.csv.trace --against renamed.yaml")
+    put(node, "shorter.yaml", LAMP.replace("5m", "2m"))
+    report = node.sh("aether automaton replay wide.csv.trace --against shorter.yaml", status=1)
+    assert "at 364d2m10ms (2026-12-31T00:02:00+00:00)" in report and "state lit -> dark; light = false" in report, report
+
+
+@scenario
+def expectations_and_wire_documents(node):
+    put(node, "lamp.yaml", LAMP)
+    tests = """tests:
+  - name: goes off
+    never: {light: true, state: dark}
+    steps:
+      - {set: {button: true}, expect: {state: lit, uses: ["> 0", "< 2"]}}
+      - {expect: {light: true}, for: 4m}
+      - {expect: {light: false}, within: 1m}
+"""
+    put(node, "lamp.test.yaml", tests)
+    same(node.sh("aether automaton test lamp.yaml"), "ok    goes off (5m10ms)\n1 passed, 0 failed")
+    for old, new, message in [
+        ("4m", "6m", "lamp.test.yaml:6:26: at 5m10ms: expected light = true for 6m, but light = false"),
+        ("1m}", "59s}", "expected light = false within 59s"),
+        ("state: dark", "state: lit", "expected never light = true and state = lit"),
+    ]:
+        put(node, "lamp.test.yaml", tests.replace(old, new))
+        report = node.sh("aether automaton test lamp.test.yaml", status=1)
+        assert message in report and "dark -> lit (press)" in report, report
+    put(node, "lamp.test.yaml", tests.replace("uses", "used"))
+    node.refuses("aether automaton test lamp.yaml", '"used" is unknown; accepted: state')
+    put(node, "lamp.test.yaml", tests)
+    put(node, "lamp.yaml", LAMP.replace("uses + 1", "uses + nothing"))
+    assert "a script failed" in node.sh("aether automaton test lamp.yaml", status=1)
+
+    put_game(node)
+    put(node, "game.yaml", GAME + WIRE)
+    put(node, "game.test.yaml", "tests: [{steps: [{expect: {player.round: 3, dice.face: '> 3000'}, within: 1s}]}]")
+    assert "1 passed" in node.sh("aether automaton test game.yaml")
+    assert "1 Wire document" in node.sh("aether automaton validate game.yaml")
+    picture = node.sh("aether automaton graph game.yaml")
+    assert all(word in picture for word in ["score", "face: int", "mqtt game/score"]), picture
+    put(node, "game.yaml", GAME + WIRE.replace("/face", "/fase"))
+    assert 'no output "fase"' in node.sh("aether automaton validate game.yaml", status=3)
+
+
+main()
