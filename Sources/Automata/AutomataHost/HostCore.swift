@@ -211,7 +211,7 @@ final class HostCore {
   /// - Parameter fresh: a target that has not received any values yet.
   func connect(_ id: String, _ outgoing: [HostedAutomaton.Outgoing], fresh: String? = nil, at now: Int64) {
     guard let slot = places[id], let automaton = slots[slot] else { return }
-    automaton.outgoing = outgoing.map { new in
+    let continued = outgoing.map { new in
       var new = new
       guard new.target != fresh else { return new }
       new.last =
@@ -222,6 +222,7 @@ final class HostCore {
         }?.last
       return new
     }
+    automaton.connect(continued)
     settle(slot, at: now, isChanged: false)
     route(at: now)
   }

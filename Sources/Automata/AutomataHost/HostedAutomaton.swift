@@ -13,6 +13,8 @@ final class HostedAutomaton {
     var input: Int
     var transform: LinkTransform
     var isDelayed: Bool
+    /// Whether the input also gets writes that do not change the value.
+    var hearsRewrites = false
     /// The input's name and type; an edit of the target may change its index.
     var inputName: Name = []
     var inputType = ValueType.void
@@ -55,9 +57,7 @@ final class HostedAutomaton {
   /// The time of the oldest unwritten line.
   var unwrittenSince: Int64?
   var feeds: [TraceFeed] = []
-  var outgoing: [Outgoing] = [] {
-    didSet { run.keepsWrites = !outgoing.isEmpty }
-  }
+  private(set) var outgoing: [Outgoing] = []
   /// Values from delayed connections, which arrive after the next tick.
   private var held: [Delivery] = []
   private(set) var lastError: [UInt8] = []
@@ -213,6 +213,7 @@ final class HostedAutomaton {
       connection.output = output
       return connection
     }
+    connect(outgoing)
   }
 
   /// The automaton that goes on from its state with a changed specification, in a trace that begins with a snapshot.
@@ -267,7 +268,7 @@ final class HostedAutomaton {
     // Snapshots contain the hash of the full model, including documentation.
     if spec.automaton.hash != before.automaton.hash {
       run = try AutomatonRun(spec.automaton, continuing: run)
-      run.keepsWrites = !outgoing.isEmpty
+      connect(outgoing)
       memoryOrigin = nil
     }
     shared = SharedSpec(spec)
@@ -549,6 +550,12 @@ final class HostedAutomaton {
     fileSize = 0
   }
 
+  func connect(_ outgoing: [Outgoing]) {
+    self.outgoing = outgoing
+    run.keepsWrites = !outgoing.isEmpty
+    engine.notesRewrites = outgoing.contains { $0.hearsRewrites }
+  }
+
   /// The values of connected outputs since the last call, in order, and the present values for new connections.
   func takeDeliveries() -> [Delivery] {
     var deliveries: [Delivery] = []
@@ -566,13 +573,15 @@ final class HostedAutomaton {
         send(value, over: index)
       }
     }
+    let rewrites = engine.notesRewrites ? engine.takeRewrites() : []
     for index in outgoing.indices {
       let value = engine.value(outgoing[index].output)
+      let isNews = outgoing[index].hearsRewrites && rewrites.contains(outgoing[index].output)
       if outgoing[index].last == nil, spec.lockstepSince != nil, run.tickCount == 0 {
         // As in a simulation, the default comes before what the start has written.
         send(engine.automaton.variables[outgoing[index].output].initial, over: index)
       }
-      if outgoing[index].last?.isSame(value) != true { send(value, over: index) }
+      if isNews || outgoing[index].last?.isSame(value) != true { send(value, over: index) }
     }
     return deliveries
   }

@@ -32,6 +32,9 @@ public final class Engine {
   var raised = PositionList()
   /// Events that were raised earlier and not consumed yet, because the ticks since then took other transitions.
   var waitingEvents = PositionList()
+  /// Whether outputs that are written without a change are kept for `takeRewrites`.
+  public var notesRewrites = false
+  var rewrites = PositionList()
   var pausedAt: Int64 = 0
   /// Time of the previous tick.
   var tickedAt: Int64 = 0
@@ -268,7 +271,10 @@ public final class Engine {
   public func ownValue(_ index: Int) -> AutomatonValue { variables.entries[index].value }
 
   func store(_ index: Int, _ value: AutomatonValue) {
-    guard variables.write(index, value, at: now, flag: writeFlag, semantics: automaton.semantics) else { return }
+    guard variables.write(index, value, at: now, flag: writeFlag, semantics: automaton.semantics) else {
+      if Image.hasExtensions, notesRewrites { noteRewrite(index) }
+      return
+    }
     quietUntil = .min
     scripts?.markStale(index)
     switch automaton.variables[index].direction {

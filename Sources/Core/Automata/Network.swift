@@ -102,9 +102,13 @@ public final class NetworkRun {
   }
 
   static func engines(of network: Network, _ options: RunOptions) -> [Engine] {
-    network.instances.map { instance in
+    let engines = network.instances.map { instance in
       Engine(instance.automaton, options: options.engine(seed: RandomStream.seed(options.seed, instance.name)))
     }
+    for wire in network.wires where engines[wire.target].automaton.hearsWrites(to: wire.input) {
+      engines[wire.source].notesRewrites = true
+    }
+    return engines
   }
 
   public func start() throws(EngineError) {
@@ -127,7 +131,7 @@ public final class NetworkRun {
     var hasFired = false
     for index in engines.indices {
       if engines[index].tick(at: clock(time)) { hasFired = true }
-      if !engines[index].events.isEmpty { flush(index) }
+      if !engines[index].events.isEmpty || !engines[index].rewrites.isEmpty { flush(index) }
     }
     return hasFired
   }
@@ -189,6 +193,12 @@ public final class NetworkRun {
       case .output(let variable, let value), .variable(let variable, let value):
         for wire in network.wires where wire.source == index && wire.output == variable { send(wire, value) }
       default: break
+      }
+    }
+    guard !engines[index].rewrites.isEmpty else { return }
+    for output in engines[index].takeRewrites() {
+      for wire in network.wires where wire.source == index && wire.output == output {
+        if engines[wire.target].automaton.hearsWrites(to: wire.input) { send(wire, engines[index].value(output)) }
       }
     }
   }
