@@ -352,7 +352,7 @@ let automata: [Module] = [
   tests("AutomatonFiles", ["Automata", "Calendar", "JSON", "PythonPeer", "YAML"]),
   library("AutomatonAnalysis", in: "Sources/Automata", ["Automata", "JSON", "Script", "Spelling"]),
   tests("AutomatonAnalysis", ["Automata", "JSON", "PythonPeer"]),
-  library("AutomatonRuns", in: "Sources/Automata", ["Automata", "Bytes", "JSON", "Script", "YAML"]),
+  library("AutomatonRuns", in: "Sources/Automata", ["Automata", "Bytes", "Calendar", "JSON", "Script", "YAML"]),
   tests("AutomatonRuns", ["Automata", "AutomatonFiles"]),
   library("AutomataHost", in: "Sources/Automata", ["Automata", "Bytes", "JSON", "Logging", "Net", "System"]),
   tests("AutomataHost", ["Automata", "AutomatonFiles", "AutomatonRuns", "System"]),
@@ -361,7 +361,7 @@ let automata: [Module] = [
     [
       "Automata", "AutomataHost", "AutomatonFiles", "AutomatonRuns", "Bytes", "Control", "Gateway", "HTTP",
       "HTTPServer",
-      "JSON", "Model", "Telemetry", "WebSocket", "YAML",
+      "JSON", "Model", "Net", "Telemetry", "WebSocket", "YAML",
     ], resources: [.embedInCode("Contract")]),
   library(
     "AutomatonCommands", in: "Sources/Automata",
