@@ -23,7 +23,9 @@ import Testing
     return spec
   }
 
-  @Test(arguments: [("timeout:", "renamed:", 400), ("300ms", "700ms", 800), ("300ms", "50ms", 300)] as [(String, String, Int64)])
+  @Test(
+    arguments: [("timeout:", "renamed:", 400), ("300ms", "700ms", 800), ("300ms", "50ms", 300)]
+      as [(String, String, Int64)])
   func timersGoOn(_ old: String, _ new: String, _ end: Int64) async throws {
     try light()
     try core.apply(edited(Models.lamp.replacing(old, with: new)), at: 250)
@@ -60,8 +62,10 @@ import Testing
 
   @Test func aStateMovesIntoANewParent() throws {
     try light()
-    let text = Models.lamp.replacing("    on: {on_enter", with: "    outer: {on_enter: uses = uses + 10, states: {other: {}, on: {on_enter")
-      .replacing("uses + 1'}", with: "uses + 1'}}}")
+    let text = Models.lamp.replacing(
+      "    on: {on_enter", with: "    outer: {on_enter: uses = uses + 10, states: {other: {}, on: {on_enter"
+    )
+    .replacing("uses + 1'}", with: "uses + 1'}}}")
     try core.apply(edited(text), at: 150)
     #expect(status?.states == ["on"] && status?.value("uses") == .int32(11))
     core.advance(to: 400)
@@ -70,14 +74,16 @@ import Testing
 
   @Test(arguments: [("{n = {41, 'x'}}", 42), ("{n = {41}, f = function() end}", 1)] as [(String, Int32)])
   func globalsAreKeptOrItStartsAgain(_ value: String, _ uses: Int32) throws {
-    let text = Models.lamp.replacing("'setOutput(\"light\", true); uses = uses + 1'", with: "\"memo = \(value) uses = 1\"")
+    let text = Models.lamp.replacing(
+      "'setOutput(\"light\", true); uses = uses + 1'", with: "\"memo = \(value) uses = 1\"")
     try light(text)
     try core.apply(edited(text.replacing("300ms}", with: "300ms}, body: 'uses = memo.n[1] + 1'")), at: 150)
     core.advance(to: 400)
     #expect(status?.value("uses") == .int32(uses) && status?.counters.errors == 0)
   }
 
-  @Test(arguments: [(ChangeRule.keep, "on", 1), (.restart, "off", 1), (.reset, "off", 0)] as [(ChangeRule, String, Int32)])
+  @Test(
+    arguments: [(ChangeRule.keep, "on", 1), (.restart, "off", 1), (.reset, "off", 0)] as [(ChangeRule, String, Int32)])
   func theRuleHoldsAcrossARestart(_ rule: ChangeRule, _ state: String, _ uses: Int32) throws {
     try light()
     let record = SnapshotRecord(core.takeRecords(max: 1, age: 0, at: 100)[0].bytes)

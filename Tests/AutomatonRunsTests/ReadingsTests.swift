@@ -36,7 +36,9 @@ import Testing
     var read = 0
     for round in 0..<2000 {
       var bytes = samples[round % samples.count]
-      for _ in 0...random(2) { bytes[random(bytes.count)] = random(4) == 0 ? UInt8(random(256)) : bytes[random(bytes.count)] }
+      for _ in 0...random(2) {
+        bytes[random(bytes.count)] = random(4) == 0 ? UInt8(random(256)) : bytes[random(bytes.count)]
+      }
       if random(8) == 0 { bytes.removeLast(random(bytes.count)) }
       if let test = (try? TestFile(bytes))?.tests.first { try? TestRun(test, subject, readings: ([], 0)).run() }
       guard let readings = try? Readings(bytes, for: subject) else { continue }

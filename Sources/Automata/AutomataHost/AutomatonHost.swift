@@ -341,7 +341,8 @@ public actor AutomatonHost {
         outgoing.append(
           HostedAutomaton.Outgoing(
             output: output, target: target, input: input, transform: link.transform, isDelayed: link.isDelayed,
-            hearsRewrites: reader.automaton.hearsWrites(to: input), inputName: link.input, inputType: reader.automaton.variables[input].type))
+            hearsRewrites: reader.automaton.hearsWrites(to: input), inputName: link.input,
+            inputType: reader.automaton.variables[input].type))
       }
     }
     await shard(of: id).connect(id, outgoing, fresh: fresh)

@@ -178,7 +178,9 @@ final class HostedAutomaton {
         // `keep` does not count as a change, so a button does not seem to be pressed again.
         try run.apply(.keep(variable: index, value))
         // Listeners must hear of an output that goes back to its default.
-        if spec.onChange == .reset, variable.direction == .output { try run.apply(.set(variable: index, variable.initial)) }
+        if spec.onChange == .reset, variable.direction == .output {
+          try run.apply(.set(variable: index, variable.initial))
+        }
       }
     }
     try setDeclaredInputs(after: earlier?.spec)
@@ -190,7 +192,9 @@ final class HostedAutomaton {
   /// Inputs that the earlier specification declared with the same value have already taken effect.
   private func setDeclaredInputs(after before: HostedSpec?) throws(EngineError) {
     var declared: [Name: AutomatonValue] = [:]
-    if let before { for input in before.inputs { declared[before.automaton.variables[input.variable].name] = input.value } }
+    if let before {
+      for input in before.inputs { declared[before.automaton.variables[input.variable].name] = input.value }
+    }
     for input in spec.inputs {
       let variable = engine.automaton.variables[input.variable]
       if let value = declared[variable.name], value.isSame(input.value) { continue }

@@ -19,7 +19,9 @@ struct AutomatonDocuments {
   init(_ bytes: [UInt8], _ path: String) {
     self.path = path
     self.bytes = bytes
-    guard AutomatonForm(of: bytes) == .yaml, let documents = try? YAML.parse(bytes).filter({ !$0.value.isNull }) else { return }
+    guard AutomatonForm(of: bytes) == .yaml, let documents = try? YAML.parse(bytes).filter({ !$0.value.isNull }) else {
+      return
+    }
     let own = documents.filter { $0.value["kind"] == nil }
     guard own.count == 1, let text = AutomatonDocuments.isolate(own[0], in: bytes) else { return }
     self.bytes = text
@@ -29,18 +31,26 @@ struct AutomatonDocuments {
   /// The text of one document, at its lines in the file; `nil` if the file does not have it there.
   static func isolate(_ document: YAMLDocument, in bytes: [UInt8]) -> [UInt8]? {
     let lines = bytes.split(separator: 10, omittingEmptySubsequences: false)
-    let markers = lines.indices.filter { lines[$0].starts(with: "---".utf8) && lines[$0].dropFirst(3).first ?? 0 <= 0x20 }
+    let markers = lines.indices.filter {
+      lines[$0].starts(with: "---".utf8) && lines[$0].dropFirst(3).first ?? 0 <= 0x20
+    }
     let line = document.root.position.line - 1
     let (first, end) = (markers.last { $0 <= line } ?? 0, markers.first { $0 > line } ?? lines.count)
-    let text = [UInt8](repeating: 10, count: first) + lines[first..<end].joined(separator: [10]) + (end < lines.count ? [10] : [])
+    let text =
+      [UInt8](repeating: 10, count: first) + lines[first..<end].joined(separator: [10])
+      + (end < lines.count ? [10] : [])
     return (try? YAML.parse(text))?.map(\.value) == [document.value] ? text : nil
   }
 
   var access: FileAccess { .disk(folder: FileAccess.folder(of: path)) }
   var isSystem: Bool { AutomatonForm(of: bytes) == .yaml && CompositionFile.isComposition(bytes) }
 
-  func system() throws(RefusedFile) -> Composition { try CompositionFile.load(bytes, file: path, access: access).composition }
-  func automaton() throws(RefusedFile) -> Automaton { try AutomatonFile.loadAny(bytes, file: path, access: access).automaton }
+  func system() throws(RefusedFile) -> Composition {
+    try CompositionFile.load(bytes, file: path, access: access).composition
+  }
+  func automaton() throws(RefusedFile) -> Automaton {
+    try AutomatonFile.loadAny(bytes, file: path, access: access).automaton
+  }
 
   func subject() throws -> RunSubject {
     guard isSystem else { return RunSubject(try CompiledAutomaton(try automaton())) }
@@ -58,7 +68,8 @@ struct AutomatonDocuments {
   func members() throws(RefusedFile) -> [(resource: String, automaton: Automaton)] {
     guard isSystem else {
       let automaton = try automaton()
-      let name = automaton.name.isEmpty ? AutomatonManifests.baseName(path) : String(decoding: automaton.name, as: UTF8.self)
+      let name =
+        automaton.name.isEmpty ? AutomatonManifests.baseName(path) : String(decoding: automaton.name, as: UTF8.self)
       return [(AutomatonManifests.resourceName(name), automaton)]
     }
     let system = try system()

@@ -16,7 +16,9 @@ struct AutomatonManifests: ManifestReader {
     guard document.value["kind"] == nil, document.value["system"] != nil else { return nil }
     let access = FileAccess.disk(folder: FileAccess.folder(of: file))
     let system: Composition
-    do { system = try CompositionFile.load(Self.bytes(of: document, text, file), file: file, access: access).composition } catch {
+    do {
+      system = try CompositionFile.load(Self.bytes(of: document, text, file), file: file, access: access).composition
+    } catch {
       let errors = error.problems.filter { $0.severity == .error }
       throw APIError(.invalid, errors.map(\.description).joined(separator: "\n"))
     }

@@ -58,7 +58,8 @@ struct AutomatonReport {
     for wire in wires {
       guard let automaton = members.first(where: { $0.resource == wire.automaton })?.automaton else {
         let message = "Wire \"\(wire.name)\" names \"\(wire.automaton)\", which is not an automaton of this file"
-        problems.append(FileProblem(.warning, .wiring, file: file, position: nil, message, accepted: members.map(\.resource)))
+        problems.append(
+          FileProblem(.warning, .wiring, file: file, position: nil, message, accepted: members.map(\.resource)))
         continue
       }
       guard wire.variable(in: automaton) == nil else { continue }

@@ -78,7 +78,8 @@ enum AutomatonRunCommands {
         aether automaton replay t.jsonl --against changed.yaml
       """,
     options: [
-      .value("against", nil, "FILE", "Show where this automaton or system first behaves differently", completion: .files),
+      .value(
+        "against", nil, "FILE", "Show where this automaton or system first behaves differently", completion: .files),
       .value("automaton", nil, "FILE", "The automaton, for traces without it", completion: .files),
       .value("snapshots", nil, "FILE", "Snapshots that the run has written", completion: .files),
       .value("from-tick", nil, "TICK", "Start from the last snapshot before this tick"),

@@ -28,7 +28,9 @@ extension AutomatonSourceFile {
         .invalid, error.problems.filter { $0.severity == .error }.map(\.description).joined(separator: "\n"))
     }
     // Without its files, a document may be valid and still lack scripts.
-    let isComplete = (try? AutomatonFile.loadAny(bytes, file: name)).map { ModelCodec.hash($0.automaton) } == ModelCodec.hash(loaded.automaton)
+    let isComplete =
+      (try? AutomatonFile.loadAny(bytes, file: name)).map { ModelCodec.hash($0.automaton) }
+      == ModelCodec.hash(loaded.automaton)
     if isComplete, AutomatonForm(of: bytes) == .yaml, let text = String(validating: bytes, as: UTF8.self) {
       json = ["file": .string(name), "text": .string(text)]
       return

@@ -23,7 +23,9 @@ enum AutomatonTestCommand {
       .value("only", nil, "TEXT", "Run only the tests whose names contain this text"),
       .value("output", "o", "FORMAT", "Output format", default: "table", choices: ["table", "json"]),
     ],
-    operands: [Operand("FILE", "automaton, system, file of tests, or folder of such files", .atLeastOne, completion: .files)]
+    operands: [
+      Operand("FILE", "automaton, system, file of tests, or folder of such files", .atLeastOne, completion: .files)
+    ]
   ) { arguments in
     try RefusedInput.reporting {
       var outcomes: [Outcome] = []
@@ -32,7 +34,8 @@ enum AutomatonTestCommand {
       for (path, automaton) in try arguments.allOperands("FILE").flatMap(files) where seen.insert(path).inserted {
         do {
           let file = try TestFile(try File.read(path) ?? [])
-          let subject = try AutomatonDocuments(automaton ?? file.automaton.map { beside(path, $0) } ?? tested(by: path)).subject()
+          let subject = try AutomatonDocuments(automaton ?? file.automaton.map { beside(path, $0) } ?? tested(by: path))
+            .subject()
           for test in file.tests where arguments.value("only").map({ test.name.contains($0) }) ?? true {
             let outcome = try run(test, subject, path)
             outcomes.append(outcome)
@@ -42,7 +45,9 @@ enum AutomatonTestCommand {
           throw RefusedInput(text: Readable.line("\(path):\(problem)"))
         }
       }
-      guard !outcomes.isEmpty else { throw RefusedInput(text: "no test has \"\(arguments.value("only") ?? "")\" in its name") }
+      guard !outcomes.isEmpty else {
+        throw RefusedInput(text: "no test has \"\(arguments.value("only") ?? "")\" in its name")
+      }
       let failed = outcomes.count { $0.failure != nil }
       let json: JSON = ["tests": .array(outcomes.map(\.json))]
       try Output.write(isJSON ? json.text(.pretty) + "\n" : "\(outcomes.count - failed) passed, \(failed) failed\n")
@@ -67,7 +72,9 @@ enum AutomatonTestCommand {
       return names.sorted().map { (path.hasSuffix("/") ? path + $0 : "\(path)/\($0)", nil) }
     }
     let bytes = try File.read(path) ?? []
-    if suffixes.contains(where: path.hasSuffix) || (try? YAML.parse(bytes).first).map({ TestFile.isTests($0.value) }) == true {
+    if suffixes.contains(where: path.hasSuffix)
+      || (try? YAML.parse(bytes).first).map({ TestFile.isTests($0.value) }) == true
+    {
       return [(path, nil)]
     }
     let stem = path.lastIndex(of: ".").flatMap { path[$0...].contains("/") ? nil : String(path[..<$0]) } ?? path
@@ -79,7 +86,8 @@ enum AutomatonTestCommand {
 
   private static func tested(by path: String) throws -> String {
     let stem = suffixes.first(where: path.hasSuffix).map { String(path.dropLast($0.count)) } ?? ""
-    guard let found = [".yaml", ".yml", ".json", ".aeth"].map({ stem + $0 }).first(where: { access($0, F_OK) == 0 }) else {
+    guard let found = [".yaml", ".yml", ".json", ".aeth"].map({ stem + $0 }).first(where: { access($0, F_OK) == 0 })
+    else {
       throw RefusedInput(text: "\(path): there is no automaton of the same name; write automaton: FILE")
     }
     return found
@@ -116,7 +124,8 @@ enum AutomatonTestCommand {
     let run = try TestRun(test, subject, readings: readings.stimuli(epoch: subject.options.epoch))
     var outcome = Outcome(file: path, name: test.name)
     do { try run.run() } catch { outcome.failure = error }
-    outcome.time = TimeText.text(run.time, epoch: outcome.failure == nil ? 0 : subject.options.epoch, zone: subject.zone)
+    outcome.time = TimeText.text(
+      run.time, epoch: outcome.failure == nil ? 0 : subject.options.epoch, zone: subject.zone)
     return outcome
   }
 
@@ -150,7 +159,11 @@ enum AutomatonTestCommand {
     let subject = try AutomatonDocuments(path).subject()
     var count = 0
     var leftOut: Set<String> = []
-    defer { if !leftOut.isEmpty { Output.error(Readable.line("not in both, so left out: \(leftOut.sorted().joined(separator: ", "))")) } }
+    defer {
+      if !leftOut.isEmpty {
+        Output.error(Readable.line("not in both, so left out: \(leftOut.sorted().joined(separator: ", "))"))
+      }
+    }
     for part in TraceFile.split(bytes) {
       let trace = try TraceFile(Array(part), model: model)
       let comparison = try BehaviourComparison(trace, against: subject)
@@ -160,13 +173,15 @@ enum AutomatonTestCommand {
       func time(_ time: Int64) -> String { TimeText.text(time, epoch: trace.options.epoch, zone: subject.zone) }
       func line(_ events: [String]) -> String { events.isEmpty ? "-" : Readable.line(events.joined(separator: "; ")) }
       let json: JSON = [
-        "same": false, "milliseconds": .integer(difference.time), "recorded": .array(difference.recorded.map { .string($0) }),
+        "same": false, "milliseconds": .integer(difference.time),
+        "recorded": .array(difference.recorded.map { .string($0) }),
         "changed": .array(difference.changed.map { .string($0) }),
       ]
       var text = "first difference at \(time(difference.time))\n  recorded: \(line(difference.recorded))\n"
       text += "  changed:  \(line(difference.changed))\n"
       if let cause = difference.cause { text += "last input before: \(line([cause.text])) at \(time(cause.time))\n" }
-      text += "changes of states and outputs in all: \(comparison.recorded.count) recorded, \(comparison.changed.count) now\n"
+      text +=
+        "changes of states and outputs in all: \(comparison.recorded.count) recorded, \(comparison.changed.count) now\n"
       try Output.write(asJSON ? json.text(.pretty) + "\n" : text)
       return 1
     }

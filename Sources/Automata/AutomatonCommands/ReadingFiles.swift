@@ -17,7 +17,8 @@ struct ReadingFiles {
       let ignored = readings.ignored
       if !ignored.isEmpty {
         let more = ignored.count > 10 ? " and \(ignored.count - 10) more" : ""
-        notes.append(Readable.line("\(path): no input for \(ignored.prefix(10).joined(separator: ", "))\(more); ignored"))
+        notes.append(
+          Readable.line("\(path): no input for \(ignored.prefix(10).joined(separator: ", "))\(more); ignored"))
       }
       files.append(readings)
     }

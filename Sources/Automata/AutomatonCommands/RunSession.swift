@@ -98,7 +98,9 @@ struct RunPlan {
   }
 
   private func duration(_ name: String) throws -> Int64 {
-    guard let duration = TimeText.duration(arguments.value(name) ?? "") else { throw refusal(name, TimeText.acceptedDurations) }
+    guard let duration = TimeText.duration(arguments.value(name) ?? "") else {
+      throw refusal(name, TimeText.acceptedDurations)
+    }
     return duration
   }
 
@@ -125,12 +127,15 @@ struct RunSession {
     try simulation.start(inputs: plan.subject.inputs)
     try snapshots?.write(run)
     var pace = Pace(plan.subject.options)
-    let (isReal, goesOn, interval) = (plan.subject.options.clock == .real, arguments.flag("to-the-end"), plan.snapshotInterval)
+    let (isReal, goesOn, interval) = (
+      plan.subject.options.clock == .real, arguments.flag("to-the-end"), plan.snapshotInterval
+    )
     while true {
       simulation.deliver()
       let now = run.tickCount
       guard now < plan.ticks, goesOn || !simulation.hasStopped, pace.wait() else { break }
-      simulation.tick(until: isReal ? now + 1 : snapshots == nil ? plan.ticks : min(plan.ticks, (now / interval + 1) * interval))
+      simulation.tick(
+        until: isReal ? now + 1 : snapshots == nil ? plan.ticks : min(plan.ticks, (now / interval + 1) * interval))
       try snapshots?.write(run)
       if simulation.busyTicks % 256 == 0 || isReal { try trace.write(run.takeTrace()) }
       if simulation.busyTicks == RunSession.patience, plan.ticks / 10 > run.tickCount, !arguments.isGiven("ticks") {

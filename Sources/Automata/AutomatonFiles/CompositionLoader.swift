@@ -79,11 +79,14 @@ final class CompositionLoader {
       return []
     }
     return members.compactMap { member in
-      guard let index = automaton.variable(named: Array(member.name.utf8)), automaton.variables[index].direction == .input
+      guard let index = automaton.variable(named: Array(member.name.utf8)),
+        automaton.variables[index].direction == .input
       else {
         problems.unknown(
           .unknownName, member.position, "\"\(id)\" has no input \"\(member.name)\"", word: member.name,
-          accepted: automaton.variables.filter { $0.direction == .input }.map { String(decoding: $0.name, as: UTF8.self) })
+          accepted: automaton.variables.filter { $0.direction == .input }.map {
+            String(decoding: $0.name, as: UTF8.self)
+          })
         return nil
       }
       let type = automaton.variables[index].type

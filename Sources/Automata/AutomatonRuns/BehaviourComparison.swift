@@ -26,7 +26,8 @@ public struct BehaviourComparison {
 
   public init(_ trace: TraceFile, against changed: RunSubject) throws(Replay.Failure) {
     guard trace.isSystem == changed.isSystem else {
-      throw Replay.Failure(description: "the trace is of \(trace.isSystem ? "a system" : "one automaton"), but the file is not")
+      throw Replay.Failure(
+        description: "the trace is of \(trace.isSystem ? "a system" : "one automaton"), but the file is not")
     }
     let runs = (old: try Replay.makeRun(trace), new: try Self.makeRun(changed, like: trace))
     let (old, new) = (Self.outputs(runs.old), Self.outputs(runs.new.run))
@@ -47,23 +48,31 @@ public struct BehaviourComparison {
     let isOwn = trace.parts.allSatisfy { $0.semantics == $0.model.semantics ?? .strict }
     subject.options.semantics = isOwn ? nil : trace.parts.first?.semantics
     let run: AnyRun
-    do { run = try subject.makeRun() } catch { throw Replay.Failure(description: "the automaton cannot be run: \(error)") }
-    guard trace.origin != nil, case .automaton(let fresh) = run, case .automaton(let old) = try Replay.makeRun(trace) else {
+    do { run = try subject.makeRun() } catch {
+      throw Replay.Failure(description: "the automaton cannot be run: \(error)")
+    }
+    guard trace.origin != nil, case .automaton(let fresh) = run, case .automaton(let old) = try Replay.makeRun(trace)
+    else {
       return (run, subject.inputs)
     }
     guard let migrated = AutomatonRun.migrating(old, to: fresh.engine.automaton, options: subject.options) else {
       throw Replay.Failure(
-        description: "the trace begins in the middle of a run, where the changed automaton cannot continue; use run --inputs")
+        description:
+          "the trace begins in the middle of a run, where the changed automaton cannot continue; use run --inputs")
     }
     return (.automaton(migrated.run), migrated.commands.map { Stimulus(part: 0, command: $0) })
   }
 
-  private static func title(_ automaton: String, _ name: String) -> String { automaton.isEmpty ? name : "\(automaton).\(name)" }
+  private static func title(_ automaton: String, _ name: String) -> String {
+    automaton.isEmpty ? name : "\(automaton).\(name)"
+  }
 
   private static func outputs(_ run: AnyRun) -> Set<String> {
     Set(
       run.engines.flatMap { name, engine in
-        engine.model.variables.filter { $0.direction == .output }.map { title(name, String(decoding: $0.name, as: UTF8.self)) }
+        engine.model.variables.filter { $0.direction == .output }.map {
+          title(name, String(decoding: $0.name, as: UTF8.self))
+        }
       })
   }
 
@@ -87,13 +96,17 @@ public struct BehaviourComparison {
     let simulation = Simulation(run, trace.origin == nil ? stimuli : first + stimuli)
     if trace.origin == nil {
       // What the changed file declares replaces what the recorded one did.
-      do { try simulation.start(inputs: before + first) } catch { throw Replay.Failure(description: "it cannot start: \(error)") }
+      do { try simulation.start(inputs: before + first) } catch {
+        throw Replay.Failure(description: "it cannot start: \(error)")
+      }
     }
     let end = trace.options.clock == .virtual ? trace.tickCount : tick(trace.time)
     var events: [Event] = []
     while true {
       simulation.deliver()
-      for line in run.takeTrace().split(separator: 10) { if let event = Self.event(line, outputs) { events.append(event) } }
+      for line in run.takeTrace().split(separator: 10) {
+        if let event = Self.event(line, outputs) { events.append(event) }
+      }
       guard run.tickCount < end else { return events }
       simulation.tick(until: end)
     }
@@ -109,7 +122,8 @@ public struct BehaviourComparison {
     switch step.command {
     case .set(let index, let value), .keep(let index, let value):
       let name = old.model.variables[index].name
-      guard let variable = model.variable(named: name), let value = value.converted(to: model.variables[variable].type) else {
+      guard let variable = model.variable(named: name), let value = value.converted(to: model.variables[variable].type)
+      else {
         let title = Self.title(old.name, String(decoding: name, as: UTF8.self))
         if !leftOut.contains(title) { leftOut.append(title) }
         return nil

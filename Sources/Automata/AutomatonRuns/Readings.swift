@@ -51,7 +51,9 @@ public struct Readings {
     zone = subject.zone
     for (name, input) in map.sorted(by: <) where subject.inputs(named: input).isEmpty && !input.hasSuffix("!") {
       throw Problem(
-        line: 0, problem: "\(name) is mapped to \"\(input)\", which is not an input; accepted: \(subject.titles(subject.openInputs))")
+        line: 0,
+        problem:
+          "\(name) is mapped to \"\(input)\", which is not an input; accepted: \(subject.titles(subject.openInputs))")
     }
     let bytes = try Readings.text(file)
     switch bytes.first(where: { $0 > 0x20 }) {
@@ -65,7 +67,8 @@ public struct Readings {
     let found = ignored.isEmpty ? "" : " (it has \(ignored.prefix(20).joined(separator: ", ")))"
     throw Problem(
       line: 0,
-      problem: "has no reading for an input\(found); rename or map them; accepted: \(subject.titles(subject.openInputs))")
+      problem:
+        "has no reading for an input\(found); rename or map them; accepted: \(subject.titles(subject.openInputs))")
   }
 
   /// Names in the file that lead to no input.
@@ -103,7 +106,9 @@ public struct Readings {
   /// The index of the series of a name.
   mutating func place(of name: String, line: Int) throws(Problem) -> Int {
     if let place = places[name] { return place }
-    guard series.count < Readings.seriesMax else { throw Problem(line: line, problem: "more than \(Readings.seriesMax) names") }
+    guard series.count < Readings.seriesMax else {
+      throw Problem(line: line, problem: "more than \(Readings.seriesMax) names")
+    }
     let wanted = map[name] ?? name
     var ports = subject.inputs(named: wanted)
     if ports.isEmpty {
@@ -117,7 +122,8 @@ public struct Readings {
       }
     }
     if let other = series.first(where: { $0.ports.contains(where: ports.contains) }), map[name] == nil {
-      throw Problem(line: line, problem: "both \(other.name) and \(name) lead to \(subject.titles(ports)); map one of them to it")
+      throw Problem(
+        line: line, problem: "both \(other.name) and \(name) lead to \(subject.titles(ports)); map one of them to it")
     }
     series.append(
       Series(
@@ -194,7 +200,8 @@ public struct Readings {
     if let index = bytes.firstIndex(where: { $0 == UInt8(ascii: ",") || $0 == UInt8(ascii: ".") }) {
       // Only three digits can be a group of thousands.
       if bytes[index] == UInt8(ascii: ","), !hasDecimalCommas, bytes.count - index == 4 {
-        throw refusal(", in which the comma may separate decimals or thousands; write a decimal point, and no other separator")
+        throw refusal(
+          ", in which the comma may separate decimals or thousands; write a decimal point, and no other separator")
       }
       guard series[place].separator ?? bytes[index] == bytes[index] else {
         throw refusal(", but earlier values have another decimal separator; use one, and none for thousands")
@@ -206,13 +213,19 @@ public struct Readings {
     if let number, number.isFinite, type == .float64 { return .float64(number) }
     let lower = word.lowercased()
     if ["unavailable", "unknown", "null", "none", "nan", "n/a", "na", "#n/a", "-"].contains(lower) { return nil }
-    if let value = AutomatonValue.string(bytes).parsed(as: type) ?? AutomatonValue.string(Array(lower.utf8)).parsed(as: type) {
+    if let value = AutomatonValue.string(bytes).parsed(as: type)
+      ?? AutomatonValue.string(Array(lower.utf8)).parsed(as: type)
+    {
       return value
     }
-    if let whole = number.flatMap({ Int64(exactly: $0) }), let value = AutomatonValue.string(Array("\(whole)".utf8)).parsed(as: type) {
+    if let whole = number.flatMap({ Int64(exactly: $0) }),
+      let value = AutomatonValue.string(Array("\(whole)".utf8)).parsed(as: type)
+    {
       return value
     }
-    if type == .bool, let flag = ["open": true, "closed": false, "home": true, "not_home": false][lower] { return .bool(flag) }
+    if type == .bool, let flag = ["open": true, "closed": false, "home": true, "not_home": false][lower] {
+      return .bool(flag)
+    }
     throw refusal(", which is not a value of type \(type.word)")
   }
 
@@ -223,11 +236,14 @@ public struct Readings {
     if bytes.starts(with: [0xEF, 0xBB, 0xBF]) { return Array(bytes[3...]) }
     if bytes.starts(with: [0xFF, 0xFE]) || bytes.starts(with: [0xFE, 0xFF]) {
       let low = bytes[0] == 0xFF ? 0 : 1
-      let units = stride(from: 2, to: bytes.count - 1, by: 2).map { UInt16(bytes[$0 + low]) | UInt16(bytes[$0 + 1 - low]) << 8 }
+      let units = stride(from: 2, to: bytes.count - 1, by: 2).map {
+        UInt16(bytes[$0 + low]) | UInt16(bytes[$0 + 1 - low]) << 8
+      }
       return Array(String(decoding: units, as: UTF16.self).utf8)
     }
     guard !bytes.prefix(4096).contains(0) else {
-      throw Problem(line: 0, problem: "is not text; accepted: CSV, JSON Lines, a trace, or a history of Home Assistant, in UTF-8")
+      throw Problem(
+        line: 0, problem: "is not text; accepted: CSV, JSON Lines, a trace, or a history of Home Assistant, in UTF-8")
     }
     guard String(validating: bytes, as: UTF8.self) == nil else { return bytes }
     return Array(String(decoding: bytes.map { UInt16($0) }, as: UTF16.self).utf8)

@@ -8,7 +8,9 @@ extension Readings {
     for (index, line) in bytes.split(separator: 10, omittingEmptySubsequences: false).enumerated()
     where line.contains(where: { $0 > 0x20 }) {
       let json: JSON
-      do { json = try JSON.parse(Array(line)) } catch { throw Problem(line: index + 1, problem: "\(error); accepted: one object on each line") }
+      do { json = try JSON.parse(Array(line)) } catch {
+        throw Problem(line: index + 1, problem: "\(error); accepted: one object on each line")
+      }
       entity = nil
       try read(json, &entity, line: index + 1)
     }
@@ -36,9 +38,13 @@ extension Readings {
       for name in names { if let found = members.first(where: { $0.name.lowercased() == name }) { return found } }
       return nil
     }
-    func text(_ value: JSON) -> ArraySlice<UInt8> { value.isNull ? [] : Array((value.stringValue ?? value.text()).utf8)[...] }
+    func text(_ value: JSON) -> ArraySlice<UInt8> {
+      value.isNull ? [] : Array((value.stringValue ?? value.text()).utf8)[...]
+    }
     guard let time = member(Readings.timeNames) else {
-      throw Problem(line: line, problem: "has no time; accepted: an object with one of \(Readings.timeNames.joined(separator: ", "))")
+      throw Problem(
+        line: line,
+        problem: "has no time; accepted: an object with one of \(Readings.timeNames.joined(separator: ", "))")
     }
     let moment = try moment(text(time.value), line: line)
     entity = member(Readings.nameNames)?.value.stringValue ?? entity
@@ -55,7 +61,9 @@ extension Readings {
     var lines = 0
     for part in TraceFile.split(bytes) {
       let trace: TraceFile
-      do { trace = try TraceFile(Array(part)) } catch { throw Problem(line: lines + error.line, problem: error.problem) }
+      do { trace = try TraceFile(Array(part)) } catch {
+        throw Problem(line: lines + error.line, problem: error.problem)
+      }
       try read(trace, after: lines)
       lines += part.count { $0 == 10 }
     }

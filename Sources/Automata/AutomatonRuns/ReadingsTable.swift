@@ -4,15 +4,17 @@ extension Readings {
   private static let preambleMax = 20
 
   mutating func readTable(_ bytes: [UInt8]) throws(Problem) {
-    guard var (rows, header) = Readings.header(bytes) else {
+    guard case (var rows, let header)? = Readings.header(bytes) else {
       throw Problem(
-        line: 0, problem: "has no header with a column for the time; accepted: \(Readings.timeNames.joined(separator: ", "))")
+        line: 0,
+        problem: "has no header with a column for the time; accepted: \(Readings.timeNames.joined(separator: ", "))")
     }
     let plain = header.map { Readings.plain($0[...]) }
     func column(_ names: [String]) -> Int? { names.lazy.compactMap { plain.firstIndex(of: $0) }.first }
     let time = column(Readings.timeNames) ?? 0
     let date = plain[time] == "time" ? plain.firstIndex(of: "date") : nil
-    let long = column(Readings.nameNames).flatMap { name in column(Readings.valueNames).map { (name: name, value: $0) } }
+    let long = column(Readings.nameNames).flatMap { name in column(Readings.valueNames).map { (name: name, value: $0) }
+    }
     var columns: [(column: Int, place: Int)] = []
     for index in header.indices where long == nil && index != time && index != date {
       let place = try place(of: header[index], line: rows.line)

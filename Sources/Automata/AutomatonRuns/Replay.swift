@@ -63,6 +63,7 @@ public enum Replay {
     let run = try makeRun(trace)
     let end = min(lastTick ?? .max, trace.tickCount)
     var next = 0
+    var moments = trace.moments.keys.sorted()[...]
     if let snapshot {
       do throws(EngineError) { try run.restore(snapshot) } catch {
         throw Failure(description: "the snapshot of tick \(snapshot.tick) cannot be used: \(error)")
@@ -84,6 +85,9 @@ public enum Replay {
           next += 1
         }
         guard run.tickCount < end else { break }
+        while let moment = moments.first, moment <= run.tickCount { moments.removeFirst() }
+        run.skipIdleTicks(
+          upTo: min(end, moments.first ?? end, next < trace.steps.count ? trace.steps[next].tick : end) - 1)
         run.tick(at: trace.moments[run.tickCount + 1])
       }
     } catch {
@@ -139,6 +143,14 @@ public enum AnyRun {
     switch self {
     case .automaton(let run): if let moment { run.tick(at: moment) } else { run.tick() }
     case .system(let run): run.tick()
+    }
+  }
+
+  /// Passes over ticks without effect, up to tick `limit` at most.
+  public func skipIdleTicks(upTo limit: UInt64) {
+    switch self {
+    case .automaton(let run): run.skipIdleTicks(upTo: limit)
+    case .system(let run): run.skipIdleTicks(upTo: limit)
     }
   }
 

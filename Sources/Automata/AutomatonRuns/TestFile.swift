@@ -74,14 +74,17 @@ public struct TestFile: Sendable {
   public init(_ bytes: [UInt8]) throws(Problem) {
     let documents: [YAMLDocument]
     do { documents = try YAML.parse(bytes) } catch { throw Problem(error.position, error.message) }
-    guard documents.count == 1 else { throw Problem(YAMLPosition(line: 1, column: 1), "must be one document with \"tests\"") }
+    guard documents.count == 1 else {
+      throw Problem(YAMLPosition(line: 1, column: 1), "must be one document with \"tests\"")
+    }
     let root = try documents[0].root.fields(["automaton", "tests"] + TestFile.settingKeys)
     automaton = try root["automaton"]?.scalar().text
     let common = try TestFile.settings(root, Settings())
     for (index, node) in (root["tests"]?.items ?? []).enumerated() {
       let fields = try node.fields(["name", "steps"] + TestFile.settingKeys)
       var test = Test(
-        name: try fields["name"]?.scalar().text ?? "test \(index + 1)", settings: try TestFile.settings(fields, common), steps: [])
+        name: try fields["name"]?.scalar().text ?? "test \(index + 1)", settings: try TestFile.settings(fields, common),
+        steps: [])
       for step in fields["steps"]?.items ?? [] { test.steps += try TestFile.steps(step) }
       let expects = test.steps.contains { if case .expect = $0 { true } else { false } }
       guard expects || !test.settings.always.isEmpty || !test.settings.never.isEmpty else {
@@ -89,7 +92,9 @@ public struct TestFile: Sendable {
       }
       tests.append(test)
     }
-    guard !tests.isEmpty else { throw Problem(documents[0].root.position, "has no tests; accepted: a list in \"tests\"") }
+    guard !tests.isEmpty else {
+      throw Problem(documents[0].root.position, "has no tests; accepted: a list in \"tests\"")
+    }
   }
 
   private static func settings(_ fields: [String: YAMLNode], _ common: Settings) throws(Problem) -> Settings {
@@ -98,7 +103,9 @@ public struct TestFile: Sendable {
     settings.seed = try fields["seed"]?.scalar() ?? common.seed
     settings.start = try fields["start"]?.scalar() ?? common.start
     settings.faults = try fields["faults"]?.scalar() ?? common.faults
-    if let inputs = fields["inputs"] { settings.inputs = try inputs.items.map { node throws(Problem) in try node.scalar() } }
+    if let inputs = fields["inputs"] {
+      settings.inputs = try inputs.items.map { node throws(Problem) in try node.scalar() }
+    }
     for pair in try fields["map"]?.pairs() ?? [] { settings.map[pair.name] = pair.value.text }
     for node in fields["always"]?.items ?? [] { settings.always.append(try node.pairs()) }
     for node in fields["never"]?.items ?? [] { settings.never.append(try node.pairs()) }
@@ -116,9 +123,13 @@ public struct TestFile: Sendable {
     switch (fields["expect"], fields["within"], fields["for"]) {
     case (nil, nil, nil): break
     case (let expected?, nil, nil): steps.append(.expect(try expected.pairs(), .now))
-    case (let expected?, let span?, nil): steps.append(.expect(try expected.pairs(), .within(try span.scalar().duration())))
-    case (let expected?, nil, let span?): steps.append(.expect(try expected.pairs(), .throughout(try span.scalar().duration())))
-    default: throw Problem(node.position, "\"within\" or \"for\", only one of them, belongs beside \"expect\" in the same step")
+    case (let expected?, let span?, nil):
+      steps.append(.expect(try expected.pairs(), .within(try span.scalar().duration())))
+    case (let expected?, nil, let span?):
+      steps.append(.expect(try expected.pairs(), .throughout(try span.scalar().duration())))
+    default:
+      throw Problem(
+        node.position, "\"within\" or \"for\", only one of them, belongs beside \"expect\" in the same step")
     }
     return steps
   }
@@ -140,7 +151,9 @@ extension YAMLNode {
   fileprivate var items: [YAMLNode] { if case .sequence(let items) = content { items } else { [self] } }
 
   fileprivate func scalar() throws(TestFile.Problem) -> TestFile.Text {
-    guard case .scalar(let value) = content, !value.isNull else { throw TestFile.Problem(position, "must be a single value") }
+    guard case .scalar(let value) = content, !value.isNull else {
+      throw TestFile.Problem(position, "must be a single value")
+    }
     return TestFile.Text(text: value.stringValue ?? value.text(), position: position)
   }
 
@@ -158,7 +171,9 @@ extension YAMLNode {
 
   fileprivate func fields(_ keys: [String]) throws(TestFile.Problem) -> [String: YAMLNode] {
     let accepted = keys.joined(separator: ", ")
-    guard case .mapping(let members) = content else { throw TestFile.Problem(position, "must be a map with \(accepted)") }
+    guard case .mapping(let members) = content else {
+      throw TestFile.Problem(position, "must be a map with \(accepted)")
+    }
     if let unknown = members.first(where: { !keys.contains($0.name) }) {
       throw TestFile.Problem(unknown.position, "unknown key \"\(unknown.name.prefix(80))\"; accepted: \(accepted)")
     }

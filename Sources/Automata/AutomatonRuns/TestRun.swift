@@ -78,7 +78,8 @@ public final class TestRun {
     var ports = subject.inputs(named: pair.name)
     if ports.isEmpty { ports = subject.ports.filter { subject.title($0.part, subject.variable($0).name) == pair.name } }
     guard !ports.isEmpty else {
-      throw TestFile.Problem(pair.value.position, "\"\(pair.name)\" is unknown; accepted: \(subject.titles(subject.ports))")
+      throw TestFile.Problem(
+        pair.value.position, "\"\(pair.name)\" is unknown; accepted: \(subject.titles(subject.ports))")
     }
     return try ports.map { port in
       let type = subject.variable(port).type
@@ -140,8 +141,10 @@ public final class TestRun {
       try checkErrors()
       for conditions in always { try require(conditions, " always") }
       for conditions in never where holds(conditions) {
-        throw failure(conditions[0].position, "expected never \(conditions.map(\.text).joined(separator: " and ")), but "
-          + conditions.map { $0.finding(in: engines) }.joined(separator: " and "))
+        throw failure(
+          conditions[0].position,
+          "expected never \(conditions.map(\.text).joined(separator: " and ")), but "
+            + conditions.map { $0.finding(in: engines) }.joined(separator: " and "))
       }
       if simulation.busyTicks % 256 == 0 { keepLines() }
     }

@@ -10,7 +10,8 @@ public enum TimeText {
   }
 
   public static let acceptedDurations = "a duration such as 500ms, 90s, 2h30m or 365d"
-  public static let acceptedInstants = "a time such as 2026-03-29T06:00:00+02:00, or 2026-03-29 06:00 in the automaton's zone"
+  public static let acceptedInstants =
+    "a time such as 2026-03-29T06:00:00+02:00, or 2026-03-29 06:00 in the automaton's zone"
   /// The year 2100, which also bounds durations.
   public static let millisecondsMax: Int64 = 4_102_444_800_000
 
@@ -51,7 +52,8 @@ public enum TimeText {
     var time = CivilTime(date: date)
     var fraction: Int64 = 0
     if !scanner.isAtEnd {
-      guard scanner.take("T") || scanner.take(" ") || scanner.take("t"), let hour = scanner.number(1...2), scanner.take(":"),
+      guard scanner.take("T") || scanner.take(" ") || scanner.take("t"), let hour = scanner.number(1...2),
+        scanner.take(":"),
         let minute = scanner.number(2...2), let second = scanner.take(":") ? scanner.number(2...2) : 0,
         hour < 24, minute < 60, second < 61
       else { return nil }
@@ -85,7 +87,8 @@ public enum TimeText {
     func two(_ number: Int) -> String { number < 10 ? "0\(number)" : "\(number)" }
     let seconds = (epoch + time) / 1000
     let (local, offset) = (zone.localTime(at: seconds), zone.offset(at: seconds) / 60)
-    return "\(text(duration: time)) (\(local.date.year)-\(two(local.date.month))-\(two(local.date.day))T\(two(local.hour)):"
+    return
+      "\(text(duration: time)) (\(local.date.year)-\(two(local.date.month))-\(two(local.date.day))T\(two(local.hour)):"
       + "\(two(local.minute)):\(two(local.second))\(offset < 0 ? "-" : "+")\(two(abs(offset) / 60)):\(two(abs(offset) % 60)))"
   }
 }
@@ -121,7 +124,9 @@ private struct Scanner {
     guard let first = number(1...4) else { return nil }
     let isYear = first > 31
     func separator() -> Bool { take(".") || (isYear && (take("-") || take("/"))) }
-    guard separator(), let month = number(1...2), separator(), let last = number(isYear ? 1...2 : 4...4) else { return nil }
+    guard separator(), let month = number(1...2), separator(), let last = number(isYear ? 1...2 : 4...4) else {
+      return nil
+    }
     let date = CivilDate(year: isYear ? first : last, month: month, day: isYear ? last : first)
     return date.isValid && date.year >= 1969 ? date : nil
   }

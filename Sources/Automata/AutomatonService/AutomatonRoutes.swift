@@ -98,7 +98,8 @@ struct AutomatonRoutes: Sendable {
 
   /// The kinds that clients can request, as kinds of trace lines (docs/reference/automata-traces.md).
   static let eventKinds: [String: Set<String>] = [
-    "state": ["start", "stop", "pause", "resume", "reset", "restore", "force", "safe", "live"], "transitions": ["transition"],
+    "state": ["start", "stop", "pause", "resume", "reset", "restore", "force", "safe", "live"],
+    "transitions": ["transition"],
     "outputs": ["output"], "inputs": ["input", "raise", "silent"], "variables": ["variable"], "logs": ["log", "print"],
     "errors": ["error"],
   ]

@@ -33,7 +33,8 @@ private struct EditNotice {
     migration = Migration(from: old, to: new)
     let states = status["states"]?.arrayValue ?? [status["state"] ?? .null]
     leaves = states.compactMap(\.stringValue).filter { !$0.isEmpty }.map { Array($0.utf8) }
-    hasEnded = ["Failed", "BackOff"].contains(status["phase"].text) || (status["phase"] == "Stopped" && !leaves.isEmpty)
+    hasEnded =
+      ["Failed", "BackOff"].contains(status["phase"].text) || (status["phase"] == "Stopped" && !leaves.isEmpty)
   }
 
   func parts(_ rule: ChangeRule) -> [String] {
@@ -42,7 +43,8 @@ private struct EditNotice {
     }
     let lost = old.variables.indices.filter { index in !kept.contains { migration.variables[$0] == index } }
     let variables =
-      list("keeps variables", kept.map { new.variables[$0].name }) + list("loses variables", lost.map { old.variables[$0].name })
+      list("keeps variables", kept.map { new.variables[$0].name })
+      + list("loses variables", lost.map { old.variables[$0].name })
     guard rule == .keep, !hasEnded else {
       let reason = rule == .keep ? "it has ended" : "onChange: \(rule.rawValue)"
       let initial = String(decoding: new.states[new.initialState.index].name, as: UTF8.self)
@@ -56,7 +58,9 @@ private struct EditNotice {
     let gone = old.states.map(\.name).filter { new.state(named: $0) == nil }
     let parts =
       list("stays in state", leaves.filter { !gone.contains($0) })
-      + list("exits removed state", leaves.filter(gone.contains)).map { $0 + " and enters the initial state in its place" }
+      + list("exits removed state", leaves.filter(gone.contains)).map {
+        $0 + " and enters the initial state in its place"
+      }
     return (parts.isEmpty ? ["keeps its state"] : parts) + list("removes states", gone.filter { !leaves.contains($0) })
   }
 
@@ -80,13 +84,16 @@ private struct EditNotice {
       isTimed(old.transitions[index])
         && !new.transitions.indices.contains { migration.transitions[$0] == index && isTimed(new.transitions[$0]) }
     }
-    return list("keeps timers", kept) + list("changes timers", changed).map { $0 + " (the time that has passed counts)" }
+    return list("keeps timers", kept)
+      + list("changes timers", changed).map { $0 + " (the time that has passed counts)" }
       + list("adds timers", added) + list("loses timers", lost.map { old.transitions[$0].name })
   }
 
   private func list(_ title: String, _ names: [Name]) -> [String] {
     guard !names.isEmpty else { return [] }
     let shown = names.prefix(EditNotice.namesMax).map { String(decoding: $0, as: UTF8.self) }.joined(separator: ", ")
-    return ["\(title) \(shown)" + (names.count > EditNotice.namesMax ? " and \(names.count - EditNotice.namesMax) more" : "")]
+    return [
+      "\(title) \(shown)" + (names.count > EditNotice.namesMax ? " and \(names.count - EditNotice.namesMax) more" : "")
+    ]
   }
 }

@@ -135,7 +135,8 @@ extension Engine {
     if !timers.isEmpty, !old.timers.isEmpty { timers[index] = old.timers[earlier] }
     if !memories.isEmpty, !old.memories.isEmpty { memories[index] = old.memories[earlier] }
     guard !signalTimes.isEmpty, !old.signalTimes.isEmpty else { return }
-    for (place, other) in zip(automaton.transitions[index].signals.range, old.automaton.transitions[earlier].signals.range)
+    for (place, other) in zip(
+      automaton.transitions[index].signals.range, old.automaton.transitions[earlier].signals.range)
     {
       signalTimes[place] = old.signalTimes[other]
     }

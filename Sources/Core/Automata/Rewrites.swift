@@ -10,7 +10,9 @@ extension CompiledAutomaton {
 
 extension Engine {
   func noteRewrite(_ index: Int) {
-    if automaton.variables[index].direction == .output, !rewrites.contains(Int32(index)) { rewrites.append(Int32(index)) }
+    if automaton.variables[index].direction == .output, !rewrites.contains(Int32(index)) {
+      rewrites.append(Int32(index))
+    }
   }
 
   /// The outputs that were written without a change since the last call, unless safe values cover them.

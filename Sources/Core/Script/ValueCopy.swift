@@ -25,7 +25,8 @@ extension Machine {
     let result = pin(Value(table))
     let listed = Int(source.pointee.arrayCount)
     for index in 0..<listed + Int(source.pointee.entryCount) {
-      let key = index < listed ? .integer(Int64(index + 1)) : source.pointee.entries.unsafelyUnwrapped[index - listed].key
+      let key =
+        index < listed ? .integer(Int64(index + 1)) : source.pointee.entries.unsafelyUnwrapped[index - listed].key
       let item =
         index < listed
         ? source.pointee.array.unsafelyUnwrapped[index] : source.pointee.entries.unsafelyUnwrapped[index - listed].value
