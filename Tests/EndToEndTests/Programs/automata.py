@@ -98,7 +98,7 @@ def edits_keep_the_state_and_outputs_end_safe(node):
     found = state(node, "lamp")
     same((found["state"], found["variables"], found["transitions"]), ("lit", {"uses": 1}, 1))
 
-    events = Collected(node.spawn("aether automaton events lamp -o json", stdout=subprocess.PIPE).stdout)
+    events = Collected(node.spawn("aether automaton events lamp", stdout=subprocess.PIPE).stdout)
     events.until(lambda line: '"state"' in line)
     node.daemon.terminate()
     same(json.loads(events.until(lambda line: '"kind":"output"' in line))["value"], False)
@@ -109,7 +109,7 @@ def edits_keep_the_state_and_outputs_end_safe(node):
     for run in [1, 2]:
         assert "identical" in node.sh(f"aether automaton trace lamp --run {run} | aether automaton replay -")
 
-    events = Collected(node.spawn("aether automaton events lamp -o json", stdout=subprocess.PIPE).stdout)
+    events = Collected(node.spawn("aether automaton events lamp", stdout=subprocess.PIPE).stdout)
     events.until(lambda line: '"state"' in line)
     node.sh("aether delete automaton lamp")
     same(json.loads(events.until(lambda line: '"kind":"output"' in line))["value"], False)
