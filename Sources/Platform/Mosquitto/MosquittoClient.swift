@@ -28,6 +28,8 @@ public final class MosquittoClient: @unchecked Sendable {
     /// Delay between connection attempts: the first and the maximum one; it doubles after each attempt.
     public var retryDelay: Duration
     public var retryDelayMax: Duration
+    /// What the broker publishes, with quality 1, when the connection ends other than by ``MosquittoClient/close()``.
+    public var will: Message?
 
     public init(
       host: String, port: UInt16 = 1883, security: Security = .plain, clientID: String = "", user: String? = nil,
@@ -111,6 +113,10 @@ public final class MosquittoClient: @unchecked Sendable {
     try MosquittoError.check(mosquitto_threaded_set(handle, true))
     if let user = options.user {
       try MosquittoError.check(mosquitto_username_pw_set(handle, user, options.password))
+    }
+    if let will = options.will {
+      try MosquittoError.check(
+        mosquitto_will_set(handle, will.topic, Int32(will.payload.count), will.payload, 1, will.isRetained))
     }
     switch options.security {
     case .plain: break
