@@ -338,6 +338,12 @@ public actor NodeRuntime {
     context.networks.state.withLock { $0.members[id]?.rules.addresses ?? [] }
   }
 
+  /// Whether an address is one of the node's own, or in the pools of its cells.
+  public nonisolated func isInside(_ address: IPNetwork) -> Bool {
+    let options = context.networks.options
+    return options.pool.contains(address) || options.pool6.contains(address) || Surroundings.isOwn(address)
+  }
+
   /// Freezes or thaws every process of a cell.
   public func setPaused(cell id: String, _ paused: Bool) async throws(NodeError) {
     try await cell(id).setPaused(paused)
