@@ -17,7 +17,7 @@ public struct AppService: Service {
   public static var contract: [UInt8] { PackageResources.apps_yaml }
 
   private let apps: NodeApps
-  private let installed: InstalledApps
+  let installed: InstalledApps
   private let artifacts: ArtifactStore
 
   public init(_ settings: AppServiceSettings, _ context: ServiceContext) async throws {

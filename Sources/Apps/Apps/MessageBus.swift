@@ -31,9 +31,11 @@ public final class MessageBus: Sendable {
   // MARK: For the host
 
   /// Publishes from the host.
+  ///
+  /// - Parameter app: the only recipient; `nil`: all subscribers.
   @discardableResult
-  public func publish(_ topic: String, _ bytes: [UInt8]) -> Delivery {
-    deliver(Message(topic: topic, bytes: bytes, sender: nil))
+  public func publish(_ topic: String, _ bytes: [UInt8], to app: String? = nil) -> Delivery {
+    deliver(Message(topic: topic, bytes: bytes, sender: nil), to: app)
   }
 
   /// Calls a closure with each message, on the publisher's thread: it must not block. Topics are those of

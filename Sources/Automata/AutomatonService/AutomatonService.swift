@@ -5,6 +5,7 @@ import HTTPServer
 import JSON
 import Model
 import Net
+import Store
 
 /// The daemon's service for automata on this node.
 public struct AutomatonService: Service {
@@ -29,12 +30,14 @@ public struct AutomatonService: Service {
   public static let kinds = AutomatonDriver.kinds
   public static var contract: [UInt8] { PackageResources.automata_yaml }
 
-  private let host: AutomatonHost
+  let host: AutomatonHost
+  let store: ResourceStore
 
   public init(_ settings: Settings, _ context: ServiceContext) async throws {
     var options = AutomatonHost.Options(directory: context.folders.state + "/automata")
     if let count = settings.tickInstructions { options.tickInstructions = count }
     host = try AutomatonHost(options)
+    store = context.store
     await host.start()
     context.metrics.addAutomata(host)
   }

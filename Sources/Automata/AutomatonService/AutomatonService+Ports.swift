@@ -1,0 +1,78 @@
+import Automata
+import AutomataHost
+import AutomatonRuns
+import JSON
+import Model
+import Store
+import Wiring
+
+extension AutomatonService: AutomatonPorts {
+  public func port(_ address: PortAddress) async throws(APIError) -> PortState {
+    let (spec, index) = try await find(address)
+    let variable = spec.automaton.model.variables[index]
+    let type: PortState.ValueType
+    switch variable.type {
+    case .bool: type = .bool
+    case .int32, .int64: type = .integer
+    case .float32, .float64: type = .number
+    case .string, .binary: type = .text
+    case .void, .table: throw APIError(.notFound, "\(address.name) has a type without values that can be sent")
+    }
+    guard let present = try? await host.status(spec.id).variables.first(where: { $0.name == address.name }) else {
+      throw Self.absent(address)
+    }
+    return PortState(type: type, value: present.value.json, safe: nil)
+  }
+
+  public func write(_ value: JSON, to address: PortAddress) async throws(APIError) {
+    let (spec, _) = try await find(address)
+    let inputs = try HostedSpec.Input.read([address.name: value], of: spec.automaton.model, areInputs: true)
+    do { _ = try await host.perform(.set(inputs), on: spec.id) } catch {
+      if case .value = error { throw APIError(.invalid, error.description) }
+      throw APIError(.failedPrecondition, error.description)
+    }
+  }
+
+  public func changes(of address: PortAddress, buffered: Int) async throws(APIError) -> AsyncStream<JSON> {
+    let (spec, _) = try await find(address)
+    guard let lines = try? await host.trace(of: spec.id, TraceFilter(kinds: ["output"]), tail: 0, follows: true) else {
+      throw Self.absent(address)
+    }
+    return AsyncStream(bufferingPolicy: .bufferingNewest(buffered)) { values in
+      values.onTermination = { _ in lines.cancel() }
+      Task {
+        for await part in lines {
+          for line in part.split(separator: 10) {
+            guard let json = try? JSON.parse(Array(line)), json["name"]?.stringValue == address.name else { continue }
+            if let value = json["value"] { values.yield(value) }
+          }
+        }
+        values.finish()
+      }
+    }
+  }
+
+  public func halt() async {}
+
+  private func find(_ address: PortAddress) async throws(APIError) -> (spec: HostedSpec, variable: Int) {
+    guard
+      let resource = try? await store.get(
+        ResourceKey(owner: address.owner, kind: "Automaton", name: address.automaton)),
+      let spec = await host.spec(of: resource.metadata.uid)
+    else { throw Self.absent(address) }
+    let (model, direction) = (spec.automaton.model, address.isInput ? Variable.Direction.input : .output)
+    guard let index = model.variable(named: Array(address.name.utf8)), model.variables[index].direction == direction
+    else {
+      let known = model.variables.filter { $0.direction == direction }.map { String(decoding: $0.name, as: UTF8.self) }
+      throw APIError(
+        .notFound,
+        "automaton \(address.automaton) has no \(address.isInput ? "input" : "output") \(address.name); it has: "
+          + (known.isEmpty ? "none" : known.prefix(40).joined(separator: ", ")))
+    }
+    return (spec, index)
+  }
+
+  private static func absent(_ address: PortAddress) -> APIError {
+    APIError(.notFound, "there is no automaton \(address.automaton) on the node")
+  }
+}
