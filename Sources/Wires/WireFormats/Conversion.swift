@@ -1,0 +1,139 @@
+import Glibc
+import JSON
+import Model
+import Wiring
+
+/// A value that does not fit where it is to go. The wire counts it and goes on.
+public struct Misfit: Error, Sendable, Equatable, CustomStringConvertible {
+  public let description: String
+
+  public init(_ description: String) { self.description = description }
+  public init(_ value: JSON, _ problem: String) {
+    description = "\(String(String.UnicodeScalarView(value.text().unicodeScalars.prefix(80)))) \(problem)"
+  }
+}
+
+/// Between the messages of a peer and the values of a port. Scale and offset apply in the direction of the wire.
+public struct Conversion: Sendable, Equatable {
+  public struct Words: Sendable, Equatable {
+    public var on: String
+    public var off: String
+  }
+
+  public static let messageBytesMax = 64 << 10
+
+  /// The path of the value in a JSON message; empty: the message is the value.
+  public let field: [String]
+  public let words: Words?
+  private let scale: Double
+  private let offset: Double
+
+  public init(_ spec: JSON) throws(APIError) {
+    field = spec["field"]?.stringValue?.split(separator: ".", omittingEmptySubsequences: false).map(String.init) ?? []
+    guard !field.contains(""), field.count <= 16 else {
+      throw .invalid(
+        "spec.field", "is \"\(spec["field"].text.prefix(80))\"", accepted: "up to 16 names with dots between")
+    }
+    words = spec["words"].map { Words(on: $0["on"].text, off: $0["off"].text) }
+    if let words, words.on == words.off { throw .invalid("spec.words", "has the same word for on and off") }
+    scale = spec["scale"]?.doubleValue ?? 1
+    offset = spec["offset"]?.doubleValue ?? 0
+  }
+
+  private var isScaled: Bool { scale != 1 || offset != 0 }
+
+  /// Refuses what has no meaning for a port of this type.
+  public func check(_ type: PortState.ValueType) throws(APIError) {
+    if isScaled, type == .bool || type == .text {
+      throw .invalid(scale != 1 ? "spec.scale" : "spec.offset", "is for numbers, and the port is \(type)")
+    }
+    if words != nil, type != .bool { throw .invalid("spec.words", "is for bool, and the port is \(type)") }
+  }
+
+  // MARK: To an input
+
+  /// The value in a message: its text, or its field.
+  public func reading(of message: [UInt8]) throws(Misfit) -> JSON {
+    guard message.count <= Self.messageBytesMax else {
+      throw Misfit("the message is longer than \(Self.messageBytesMax) bytes")
+    }
+    var bytes = message.starts(with: [0xEF, 0xBB, 0xBF]) ? message.dropFirst(3) : message[...]
+    while bytes.last == 10 || bytes.last == 13 { bytes.removeLast() }
+    guard !bytes.contains(0), let text = String(validating: bytes, as: UTF8.self) else {
+      throw Misfit("a message of \(message.count) bytes is not text in UTF-8")
+    }
+    guard !field.isEmpty else { return .string(text) }
+    guard let whole = try? JSON.parse(text) else { throw Misfit(.string(text), "is not JSON") }
+    var value = whole
+    for name in field {
+      let item = Int(name).flatMap { index in value.arrayValue.flatMap { $0.indices.contains(index) ? $0[index] : nil }
+      }
+      guard let inner = value[name] ?? item else { throw Misfit(whole, "has no field \(field.joined(separator: "."))") }
+      value = inner
+    }
+    return value
+  }
+
+  /// The value for an input of this type.
+  public func input(_ reading: JSON, type: PortState.ValueType) throws(Misfit) -> JSON {
+    let text = reading.stringValue ?? reading.text()
+    let word = String(String(text.drop(while: \.isWhitespace).reversed().drop(while: \.isWhitespace)).reversed())
+    switch type {
+    case .text:
+      guard !reading.isNull else { throw Misfit(reading, "is not text") }
+      return .string(text)
+    case .bool:
+      if let words {
+        guard word == words.on || word == words.off else {
+          throw Misfit(reading, "is neither \(words.on) nor \(words.off)")
+        }
+        return .bool(word == words.on)
+      }
+      switch word.lowercased() {
+      case "true", "on", "1": return true
+      case "false", "off", "0": return false
+      default: throw Misfit(reading, "is not true, false, on, off, 1 or 0")
+      }
+    case .integer, .number:
+      // Whole numbers beyond 2^53 stay exact.
+      if type == .integer, !isScaled, let whole = Int64(word) { return .integer(whole) }
+      let isDecimal = word.utf8.allSatisfy("0123456789+-.eE".utf8.contains)
+      guard let number = reading.boolValue.map({ $0 ? 1 : 0 }) ?? (isDecimal ? Double(word) : nil) else {
+        throw Misfit(reading, word.contains(",") ? "is not a number: the decimal sign is a point" : "is not a number")
+      }
+      let value = try scaled(number, of: reading)
+      if type == .number { return .number(value) }
+      guard let whole = Int64(exactly: value) else {
+        throw Misfit(reading, isScaled ? "gives \(value), which is not a whole number" : "is not a whole number")
+      }
+      return .integer(whole)
+    }
+  }
+
+  // MARK: From an output
+
+  /// The value of an output as the peer gets it.
+  public func output(_ value: JSON, type: PortState.ValueType) throws(Misfit) -> JSON {
+    if let words, let flag = value.boolValue { return .string(flag ? words.on : words.off) }
+    guard type == .integer || type == .number else { return value }
+    guard let number = value.doubleValue else { throw Misfit(value, "is not a finite number") }
+    if type == .integer, !isScaled { return value }
+    let result = try scaled(number, of: value)
+    return Int64(exactly: result).map { .integer($0) } ?? .number(result)
+  }
+
+  /// The message for a result of ``output(_:type:)``.
+  public func message(_ value: JSON) -> String {
+    guard !field.isEmpty else { return value.stringValue ?? value.text() }
+    return field.reversed().reduce(value) { inner, name in .object(JSONObject([(name, inner)])) }.text()
+  }
+
+  /// Rounded to 15 digits of the larger term, so that 215 × 0.1 is 21.5 and 2 × 0.1 + 0.1 is 0.3.
+  private func scaled(_ number: Double, of original: JSON) throws(Misfit) -> Double {
+    let value = number * scale + offset
+    guard value.isFinite else { throw Misfit(original, "is too large") }
+    let decimals = 15 - log10(max(abs(number * scale), abs(offset))).rounded(.up)
+    guard isScaled, (0...22).contains(decimals) else { return value }
+    return (value * pow(10, decimals)).rounded() / pow(10, decimals)
+  }
+}

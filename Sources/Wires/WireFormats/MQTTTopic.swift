@@ -1,0 +1,121 @@
+import JSON
+import Model
+import Wiring
+
+/// A topic at an MQTT broker.
+public struct MQTTTopic: Sendable, Equatable {
+  public let broker: Origin
+  public let topic: String
+  public let secret: String?
+  public let quality: Int
+  public let isRetained: Bool
+  /// The field `homeAssistant`.
+  public let homeAssistant: JSON?
+
+  init(_ fields: Fields) throws(APIError) {
+    guard let (broker, rest) = Origin.split(fields.text("broker") ?? "", scheme: "mqtt", ports: (1883, 8883)),
+      rest.isEmpty || rest == "/"
+    else {
+      throw .invalid(
+        fields.path + ".broker", "is not a usable URL", accepted: "mqtt[s]://HOST[:PORT]; credentials belong in secret")
+    }
+    self.broker = broker
+    topic = fields.text("topic") ?? ""
+    secret = try fields.name("secret")
+    quality = Int(fields.json["qos"]?.integerValue ?? 1)
+    homeAssistant = fields.json["homeAssistant"]
+    isRetained = fields.json.flag("retain") ?? (homeAssistant != nil)
+    let isFilter = fields.isInbound && homeAssistant == nil
+    guard Self.isValid(topic, allowsWildcards: isFilter) else {
+      throw fields.invalid(
+        "topic", accepted: isFilter ? "a topic, with + for a whole level and # for the last" : "a topic without + and #"
+      )
+    }
+    if isFilter { try fields.refuse("retain", because: "in from without homeAssistant") }
+    guard let homeAssistant else { return }
+    let entity = Fields(homeAssistant, path: fields.path + ".homeAssistant", isInbound: fields.isInbound)
+    if let prefix = entity.text("prefix"), !Self.isValid(prefix, allowsWildcards: false) {
+      throw entity.invalid("prefix", accepted: "a topic without + and #")
+    }
+    if let id = entity.text("id"), !id.utf8.allSatisfy({ Discovery.isPlain($0) || $0 == UInt8(ascii: "_") }) {
+      throw entity.invalid("id", accepted: "letters, digits, _ and -")
+    }
+    let range = Discovery.range(homeAssistant)
+    guard range.min < range.max else { throw entity.invalid("max", accepted: "more than min, \(range.min)") }
+  }
+
+  /// MQTT 3.1.1, sections 1.5.3 and 4.7.
+  private static func isValid(_ topic: String, allowsWildcards: Bool) -> Bool {
+    let levels = topic.utf8.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
+    return !topic.isEmpty
+      && topic.unicodeScalars.allSatisfy {
+        $0.properties.generalCategory != .control && !$0.properties.isNoncharacterCodePoint
+      }
+      && levels.enumerated().allSatisfy { index, level in
+        guard level.contains(where: "+#".utf8.contains) else { return true }
+        return allowsWildcards && level.count == 1 && (level.first == UInt8(ascii: "+") || index == levels.count - 1)
+      }
+  }
+}
+
+/// An entity for Home Assistant's MQTT discovery (https://www.home-assistant.io/integrations/mqtt/#mqtt-discovery).
+public struct Discovery: Sendable, Equatable {
+  /// Where the configuration is retained; an empty message there removes the entity.
+  public let topic: String
+  public let configuration: JSON
+  /// Retains `online` or `offline`.
+  public let availability: String
+
+  /// `nil` for a wire without `homeAssistant`.
+  public init?(_ spec: WireSpec, key: ResourceKey, type: PortState.ValueType) {
+    guard case .mqtt(let mqtt) = spec.peer, let entity = mqtt.homeAssistant else { return nil }
+    let id = entity["id"]?.stringValue ?? Self.id(key.owner, key.name)
+    availability = "aether/wires/\(id)/availability"
+    var fields: JSONObject = [
+      "name": entity["name"] ?? .string(spec.port), "unique_id": .string(id), "state_topic": .string(mqtt.topic),
+      "availability_topic": .string(availability), "qos": .integer(Int64(mqtt.quality)),
+      "device": ["identifiers": [.string(Self.id(key.owner, spec.automaton))], "name": .string(spec.automaton)],
+      "origin": ["name": "Aether"],
+    ]
+    fields["device_class"] = entity["deviceClass"]
+    fields["unit_of_measurement"] = entity["unit"]
+    if spec.isInbound {
+      fields["command_topic"] = .string(mqtt.topic)
+      fields["retain"] = .bool(mqtt.isRetained)
+    }
+    let component: String
+    switch (type, spec.isInbound) {
+    case (.bool, _):
+      component = spec.isInbound ? "switch" : "binary_sensor"
+      fields["payload_on"] = .string(spec.conversion.words?.on ?? "true")
+      fields["payload_off"] = .string(spec.conversion.words?.off ?? "false")
+    case (.text, _): component = spec.isInbound ? "text" : "sensor"
+    case (_, false):
+      component = "sensor"
+      fields["state_class"] = entity["stateClass"] ?? "measurement"
+    case (_, true):
+      component = "number"
+      let range = Self.range(entity)
+      (fields["min"], fields["max"]) = (.number(range.min), .number(range.max))
+      fields["step"] = entity["step"] ?? (type == .integer ? 1 : 0.1)
+    }
+    topic = "\(entity["prefix"]?.stringValue ?? "homeassistant")/\(component)/\(id)/config"
+    configuration = .object(fields)
+  }
+
+  static func range(_ entity: JSON) -> (min: Double, max: Double) {
+    (entity["min"]?.doubleValue ?? 0, entity["max"]?.doubleValue ?? 100)
+  }
+
+  static func isPlain(_ byte: UInt8) -> Bool {
+    (0x30...0x39).contains(byte) || (0x61...0x7A).contains(byte | 0x20) || byte == UInt8(ascii: "-")
+  }
+
+  /// Different for different owners: other bytes than letters, digits and `-` are written as `_` and two digits.
+  private static func id(_ owner: String, _ name: String) -> String {
+    let words = [owner, name].map { text in
+      text.utf8.map { isPlain($0) ? String(Unicode.Scalar($0)) : ($0 < 16 ? "_0" : "_") + String($0, radix: 16) }
+    }
+    return "aether_" + words.map { $0.joined() }.joined(separator: "__")
+  }
+}

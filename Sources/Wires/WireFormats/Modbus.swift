@@ -1,0 +1,135 @@
+import JSON
+import Model
+
+/// A coil, or one or two registers, of a device, and the requests that read and write it (MODBUS Application Protocol
+/// Specification V1.1b3, section 6).
+public struct ModbusPoint: Sendable, Equatable {
+  public enum Table: String, Sendable { case coil, discreteInput, holdingRegister, inputRegister }
+  enum Number: String, Sendable { case uint16, int16, uint32, int32, float32 }
+
+  public let host: String
+  public let port: UInt16
+  public let unit: UInt8
+  public let table: Table
+  /// As in the frame, from 0.
+  public let address: UInt16
+  private let number: Number
+  private let isLowWordFirst: Bool
+
+  init(_ fields: Fields) throws(APIError) {
+    host = fields.text("host") ?? ""
+    guard Origin.isHost(host), host.count(where: { $0 == ":" }) != 1 else {
+      throw fields.invalid("host", accepted: "a name or an address, without a port")
+    }
+    port = UInt16(clamping: fields.json["port"]?.integerValue ?? 502)
+    unit = UInt8(clamping: fields.json["unit"]?.integerValue ?? 1)
+    table = fields.text("table").flatMap(Table.init) ?? .holdingRegister
+    address = UInt16(clamping: fields.json["address"].whole)
+    number = fields.text("type").flatMap(Number.init) ?? .uint16
+    isLowWordFirst = fields.text("wordOrder") == "lowFirst"
+    if isBit { try fields.refuse("type", because: "for a single bit") }
+    if count == 1 { try fields.refuse("wordOrder", because: "without a type of 32 bits") }
+    if count == 2, address == .max { throw fields.invalid("address", accepted: "0 to 65534 for two registers") }
+  }
+
+  private var isBit: Bool { table == .coil || table == .discreteInput }
+  private var count: UInt16 { number == .uint16 || number == .int16 ? 1 : 2 }
+
+  public var readRequest: [UInt8] {
+    let function: UInt8 =
+      switch table {
+      case .coil: 1
+      case .discreteInput: 2
+      case .holdingRegister: 3
+      case .inputRegister: 4
+      }
+    return [function] + address.bytes + count.bytes
+  }
+
+  /// The value in the answer to ``readRequest``; text for a float that is not finite.
+  public func value(in answer: [UInt8]) throws(ModbusError) -> JSON {
+    let size = isBit ? 1 : Int(count) * 2
+    guard answer.count == 2 + size, answer[0] == readRequest[0], answer[1] == size else { throw ModbusError(answer) }
+    if isBit { return .bool(answer[2] & 1 == 1) }
+    let bits = ordered(Array(answer[2...])).reduce(UInt32(0)) { $0 << 8 | UInt32($1) }
+    switch number {
+    case .uint16, .uint32: return .integer(Int64(bits))
+    case .int16: return .integer(Int64(Int16(truncatingIfNeeded: bits)))
+    case .int32: return .integer(Int64(Int32(truncatingIfNeeded: bits)))
+    case .float32:
+      // By way of its shortest text, so that 21.3 does not become 21.299999237.
+      let float = Float(bitPattern: bits)
+      return float.isFinite ? .number(Double("\(float)") ?? Double(float)) : .string("\(float)")
+    }
+  }
+
+  /// Numbers are rounded for registers of whole numbers.
+  public func writeRequest(_ value: JSON) throws(Misfit) -> [UInt8] {
+    guard let amount = value.boolValue.map({ $0 ? 1 : 0 }) ?? value.doubleValue else {
+      throw Misfit(value, "is not a number")
+    }
+    if isBit {
+      guard amount == 0 || amount == 1 else { throw Misfit(value, "does not fit a coil") }
+      return [5] + address.bytes + [amount == 1 ? 0xFF : 0, 0]
+    }
+    let whole = amount.rounded()
+    let bits: UInt32? =
+      switch number {
+      case .uint16: UInt16(exactly: whole).map { UInt32($0) }
+      case .int16: Int16(exactly: whole).map { UInt32(UInt16(bitPattern: $0)) }
+      case .uint32: UInt32(exactly: whole)
+      case .int32: Int32(exactly: whole).map { UInt32(bitPattern: $0) }
+      case .float32: Float(amount).isFinite ? Float(amount).bitPattern : nil
+      }
+    guard let bits else { throw Misfit(value, "does not fit \(number.rawValue)") }
+    let (high, low) = (UInt16(bits >> 16).bytes, UInt16(truncatingIfNeeded: bits).bytes)
+    if count == 1 { return [6] + address.bytes + low }
+    let head: [UInt8] = [16] + address.bytes + count.bytes
+    return head + [4] + ordered(high + low)
+  }
+
+  /// A device confirms a write by repeating function, address, and value or count.
+  public static func confirm(_ answer: [UInt8], ofWrite request: [UInt8]) throws(ModbusError) {
+    guard answer.elementsEqual(request.prefix(5)) else { throw ModbusError(answer) }
+  }
+
+  private func ordered(_ bytes: [UInt8]) -> [UInt8] { isLowWordFirst ? Array(bytes[2...] + bytes[..<2]) : bytes }
+}
+
+/// The header around requests and answers on TCP (MODBUS Messaging on TCP/IP Implementation Guide V1.0b, section 3.1.3).
+public enum ModbusFrame {
+  public static func wrap(_ request: [UInt8], transaction: UInt16, unit: UInt8) -> [UInt8] {
+    let head: [UInt8] = transaction.bytes + [0, 0] + UInt16(request.count + 1).bytes
+    return head + [unit] + request
+  }
+
+  /// - Returns: the answer; `nil` while bytes are missing.
+  public static func unwrap(_ bytes: [UInt8], transaction: UInt16) throws(ModbusError) -> [UInt8]? {
+    guard bytes.count >= 7 else { return nil }
+    let length = Int(bytes[4]) << 8 | Int(bytes[5])
+    guard bytes.starts(with: transaction.bytes + [0, 0]), (3...254).contains(length), bytes.count <= 6 + length else {
+      throw .malformed
+    }
+    return bytes.count == 6 + length ? Array(bytes[7...]) : nil
+  }
+}
+
+public enum ModbusError: Error, Sendable, Equatable, CustomStringConvertible {
+  case exception(UInt8)
+  case malformed
+
+  init(_ answer: [UInt8]) { self = answer.count == 2 && answer[0] & 0x80 != 0 ? .exception(answer[1]) : .malformed }
+
+  public var description: String {
+    guard case .exception(let code) = self else { return "the answer is not Modbus TCP, or is for another request" }
+    let names: [UInt8: String] = [
+      1: "illegal function", 2: "illegal data address", 3: "illegal data value", 4: "device failure", 6: "device busy",
+      10: "gateway path unavailable", 11: "the unit behind the gateway does not answer",
+    ]
+    return "the device answers with exception \(code)" + (names[code].map { " (\($0))" } ?? "")
+  }
+}
+
+extension UInt16 {
+  fileprivate var bytes: [UInt8] { [UInt8(self >> 8), UInt8(truncatingIfNeeded: self)] }
+}

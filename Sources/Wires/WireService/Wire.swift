@@ -1,0 +1,258 @@
+import Control
+import Crypto
+import JSON
+import Model
+import Store
+import Synchronization
+import WireFormats
+import Wiring
+
+/// A wire at work: connects, carries values, and after a failure starts again with growing delays.
+final class Wire: Sendable {
+  /// Values that wait for a slow reader; of more, the oldest are dropped.
+  static let queueMax = 64
+  private static let pollInterval = Duration.seconds(10)
+  private static let retryDelayMax = Duration.seconds(15)
+  /// An attempt that lasted this long resets the delay.
+  private static let steadyTime = Duration.seconds(15)
+  /// Time between looks at the port, for an edit of its automaton.
+  private static let checkInterval = Duration.seconds(1)
+
+  struct State: Sendable {
+    var link = WireObservation.Link.pending
+    var figures = WireFigures()
+    var type = PortState.ValueType.text
+    /// The time of the last line that was taken from a process, in nanoseconds since 1970.
+    var lineTime = UInt64(clamping: Timestamp.now().milliseconds) * 1_000_000
+    /// While a webhook takes values.
+    var webhook: Webhook?
+    /// The automaton has been halted, and the peer has its last value.
+    var isDone = false
+  }
+
+  let id: WorkloadID
+  let key: ResourceKey
+  let spec: WireSpec
+  let surroundings: Surroundings
+  let state = Mutex(State())
+  /// Opens when the automata have been halted: the wire delivers the last value and ends.
+  let finishing = Latch()
+  /// Whether closing removes its entity from Home Assistant.
+  let withdraws = Atomic(false)
+  private let report: @Sendable (WireObservation) -> Void
+
+  init(
+    _ id: WorkloadID, _ key: ResourceKey, _ spec: WireSpec, _ surroundings: Surroundings,
+    report: @escaping @Sendable (WireObservation) -> Void
+  ) {
+    (self.id, self.key, self.spec, self.surroundings, self.report) = (id, key, spec, surroundings, report)
+  }
+
+  var observation: WireObservation { state.withLock { WireObservation(id, spec, $0.link) } }
+
+  private var address: PortAddress {
+    PortAddress(owner: key.owner, automaton: spec.automaton, name: spec.port, isInput: spec.isInbound)
+  }
+
+  private func set(_ link: WireObservation.Link) {
+    if state.withLock({ exchange(&$0.link, with: link) }) != link { report(observation) }
+  }
+
+  func noteConnected() { set(.connected) }
+
+  // MARK: Attempts
+
+  /// Returns when it is cancelled, or has delivered the last value.
+  func run() async {
+    // A service that is asked rarely is not asked much more often while it fails.
+    let longest = max(Self.retryDelayMax, spec.isPolled ? min(spec.every ?? .zero, .seconds(300)) : .zero)
+    let backoff = Backoff(first: .milliseconds(100), last: longest)
+    var (failures, number) = (0, 0)
+    while !Task.isCancelled {
+      let start = ContinuousClock.now
+      do { return try await attempt(number) } catch {
+        guard !Task.isCancelled else { return }
+        let message = (error as? APIError)?.message ?? (error as? StoreError)?.apiError.message ?? "\(error)"
+        let wasConnected = state.withLock { state in
+          state.figures.failures += 1
+          return state.link == .connected
+        }
+        set(.retrying(message))
+        if !wasConnected { number += 1 }
+        failures = wasConnected && .now - start > Self.steadyTime ? 1 : failures + 1
+      }
+      if finishing.isOpen {
+        guard (try? await surroundings.ports.port(address)) != nil else { return }
+        try? await Task.sleep(for: .milliseconds(250))
+      } else {
+        let delay = backoff.spreadDelay(failures: failures, workload: id)
+        try? await race({ try await Task.sleep(for: delay) }, against: finishing.wait)
+      }
+    }
+  }
+
+  private func attempt(_ number: Int) async throws {
+    let port = try await surroundings.ports.port(address)
+    try spec.conversion.check(port.type)
+    state.withLock { $0.type = port.type }
+    var declared: Resource?
+    var secret: [String: Secret] = [:]
+    if let name = spec.secret {
+      declared = try await surroundings.find("Secret", name, owner: key.owner)
+      secret = try await surroundings.secrets.secret(name, owner: key.owner)
+    }
+    let peer = try await Attempt(wire: self, port: port, secret: secret, number: number).open()
+    do {
+      try await withThrowingTaskGroup(of: Void.self) { [declared] group in
+        defer { group.cancelAll() }
+        group.addTask { try await peer.watch() }
+        if let declared { group.addTask { try await self.watch(secret: declared) } }
+        if spec.isInbound {
+          group.addTask { try await peer.receive(into: self) }
+          group.addTask { try await self.watch(input: port) }
+        } else {
+          group.addTask { try await self.carry(port, to: peer) }
+        }
+        try await group.next()
+      }
+    } catch {
+      await peer.close()
+      throw error
+    }
+    await peer.close()
+    guard state.withLock({ $0.isDone }) else { throw APIError(.unavailable, "the connection has ended") }
+  }
+
+  private func watch(secret: Resource) async throws {
+    try await surroundings.store.wait(for: secret) { $0.metadata.generation != secret.metadata.generation }
+    throw APIError(.unavailable, "secret \(secret.metadata.name) has changed")
+  }
+
+  /// The port as it is now.
+  ///
+  /// - Throws: if it is gone, or no longer what the peer was opened for.
+  private func current(_ port: PortState) async throws -> PortState {
+    let now = try await surroundings.ports.port(address)
+    guard now.type == port.type, now.safe == port.safe else {
+      throw APIError(.unavailable, "the declaration of \(spec.port) has changed")
+    }
+    return now
+  }
+
+  private func refuse(_ misfit: Misfit) {
+    state.withLock { $0.figures.refuse(misfit.description, at: .now()) }
+  }
+
+  // MARK: To an input
+
+  private func watch(input: PortState) async throws {
+    while true {
+      try await Task.sleep(for: Self.checkInterval)
+      _ = try await current(input)
+    }
+  }
+
+  /// Writes the value in a message to the input; one that does not fit is counted.
+  @discardableResult
+  func take(message: [UInt8]) async throws -> Result<JSON, Misfit> {
+    try await take { try spec.conversion.reading(of: message) }
+  }
+
+  @discardableResult
+  func take(_ read: () async throws -> JSON) async throws -> Result<JSON, Misfit> {
+    do {
+      let value = try spec.conversion.input(try await read(), type: state.withLock { $0.type })
+      do throws(APIError) { try await surroundings.ports.write(value, to: address) } catch {
+        throw error.code == .invalid ? Misfit(error.message) as any Error : error
+      }
+      state.withLock { $0.figures.count(value, at: .now()) }
+      return .success(value)
+    } catch let misfit as Misfit {
+      refuse(misfit)
+      return .failure(misfit)
+    }
+  }
+
+  /// Takes a reading now and at every interval.
+  func poll(_ read: () async throws -> JSON) async throws {
+    while true {
+      let next = ContinuousClock.now + (spec.every ?? Self.pollInterval)
+      try await take(read)
+      noteConnected()
+      try await Task.sleep(until: next)
+    }
+  }
+
+  // MARK: From an output
+
+  private enum Event: Sendable {
+    case changed(JSON)
+    case check
+    case again
+    /// The automaton has been removed or halted.
+    case ended
+  }
+
+  /// Sends the output's value, then each change in order.
+  private func carry(_ port: PortState, to peer: any Peer) async throws {
+    let changes = try await surroundings.ports.changes(of: address, buffered: Self.queueMax)
+    let (events, queue) = AsyncStream.makeStream(of: Event.self, bufferingPolicy: .bufferingNewest(Self.queueMax))
+    let add: @Sendable (Event) -> Void = { event in
+      guard case .dropped(.changed(let value)) = queue.yield(event) else { return }
+      self.refuse(Misfit(value, "was dropped: the output changes faster than the other end takes values"))
+    }
+    let tasks = [
+      Task {
+        for await value in changes { add(.changed(value)) }
+        add(.ended)
+      },
+      Task { if (try? await finishing.wait()) != nil { add(.ended) } },
+      Task { while (try? await Task.sleep(for: Self.checkInterval)) != nil { add(.check) } },
+      Task { while let every = spec.every, (try? await Task.sleep(for: every)) != nil { add(.again) } },
+    ]
+    defer { for task in tasks { task.cancel() } }
+
+    var sent = try await current(port).value
+    try await send(sent, of: port, to: peer)
+    noteConnected()
+    var isQuiet = true
+    for await event in events {
+      if finishing.isOpen { break }
+      var value = sent
+      switch event {
+      case .changed(let changed): (value, isQuiet) = (changed, false)
+      case .again: try await send(sent, of: port, to: peer)
+      case .check, .ended:
+        do {
+          // A reset changes outputs without a line in the trace. Changes that are queued go first.
+          let now = try await current(port).value
+          if exchange(&isQuiet, with: true) { value = now }
+        } catch let error as APIError where error.code == .notFound {
+          if let safe = port.safe { try await send(safe, of: port, to: peer) }
+          throw error
+        }
+      }
+      if value != sent { try await send(value, of: port, to: peer) }
+      sent = value
+      guard case .ended = event else { continue }
+      // When the daemon ends, the changes end a moment before the wires are told.
+      try await race(finishing.wait) {
+        try await Task.sleep(for: Self.checkInterval)
+        throw APIError(.unavailable, "automaton \(self.spec.automaton) has been replaced")
+      }
+      break
+    }
+    try Task.checkCancellation()
+    let last = try await current(port).value
+    if last != sent { try await send(last, of: port, to: peer) }
+    state.withLock { $0.isDone = true }
+  }
+
+  private func send(_ value: JSON, of port: PortState, to peer: any Peer) async throws {
+    do {
+      let converted = try spec.conversion.output(value, type: port.type)
+      try await peer.send(converted)
+      state.withLock { $0.figures.count(converted, at: .now()) }
+    } catch let misfit as Misfit { refuse(misfit) }
+  }
+}

@@ -1,0 +1,101 @@
+import Control
+import Gateway
+import HTTPServer
+import JSON
+import Model
+import Net
+import Telemetry
+import WireFormats
+
+/// Carries values between the ports of automata and MQTT, HTTP, Modbus TCP, apps and processes.
+public struct WireService: Service {
+  /// The section `wires` of the configuration, which has no settings.
+  public struct Settings: ServiceSettings {
+    public static let section = "wires"
+
+    public init() {}
+    public mutating func read(_ section: JSON) throws(APIError) { throw .invalid(Self.section, "has no settings") }
+  }
+
+  public static let kinds = Wires.kinds
+  public static var contract: [UInt8] { PackageResources.wires_yaml }
+
+  private let wires: Wires
+
+  public init(_ settings: Settings, _ context: ServiceContext) async throws {
+    wires = Wires(try Surroundings(context))
+    context.metrics.addWires(wires)
+  }
+
+  public var driver: (any Driver)? { wires }
+  public var adapter: HTTPMiddleware? { WebhookRoutes(wires: wires).admit }
+  public func routes(_ gateway: Gateway) -> [Route] { WebhookRoutes(wires: wires).all(gateway) }
+
+  public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
+    wires.surroundings.gateway.withLock { $0 = gateway }
+    return {}
+  }
+
+  public func stop(endsWork: Bool) async {
+    await wires.finish()
+    wires.surroundings.gateway.withLock { $0 = nil }
+  }
+
+  public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] {
+    guard resource.kind == WireKind.definition.kind, let spec = try? WireSpec(resource.spec) else { return [] }
+    var accesses: [ResourceAccess] = [(spec.isInbound ? .send : .get, "Automaton", spec.automaton)]
+    if let secret = spec.secret { accesses.append((.get, "Secret", secret)) }
+    switch spec.peer {
+    case .appTopic(let app, _): accesses.append((spec.isInbound ? .logs : .send, "App", app))
+    case .appCommand(let app, _): accesses.append((.send, "App", app))
+    case .processOutput(let process, _): accesses.append((.logs, "Process", process))
+    case .cellCommand(let cell, _): accesses.append((.exec, "Cell", cell))
+    case .mqtt, .http, .webhook, .modbus: break
+    }
+    return accesses
+  }
+}
+
+enum WireKind {
+  static let definition = KindDefinition.embedded(
+    "Wire", plural: "wires", singular: "wire", shortNames: [],
+    summary: "Carries values between a port of an automaton and MQTT, HTTP, Modbus TCP, an app or a process.",
+    schema: PackageResources.wire_json,
+    columns: [
+      PrinterColumn("NAME", "metadata.name"),
+      PrinterColumn("PHASE", "status.phase"),
+      PrinterColumn("FROM", "status.from"),
+      PrinterColumn("TO", "status.to"),
+      PrinterColumn("VALUE", "status.value"),
+      PrinterColumn("SINCE", "status.valueAt", .age),
+      PrinterColumn("REFUSED", "status.refused", .integer),
+      PrinterColumn("AGE", "metadata.createdAt", .age, isWide: true),
+      PrinterColumn("MESSAGE", "status.message", isWide: true),
+    ],
+    validate: { (resource, _) throws(APIError) in _ = try WireSpec(resource.spec) },
+    // What listens on the node's own addresses is otherwise open only to cells that share its network.
+    rights: { $0.spec.flag("allowLocal") == true ? [.init("spec.allowLocal", .namespace("network"))] : [] })
+}
+
+extension MetricsRegistry {
+  fileprivate func addWires(_ wires: Wires) {
+    func add(
+      _ name: String, _ help: String, _ kind: MetricSnapshot.Kind, _ read: @escaping @Sendable (Wire.State) -> Double?
+    ) {
+      observe("aether_wire_\(name)", help: help, kind: kind, labels: ["owner", "wire"]) {
+        wires.all.compactMap { wire in
+          wire.state.withLock { read($0) }.map { Observation($0, labels: [wire.key.owner, wire.key.name]) }
+        }
+      }
+    }
+    add("connected", "1 while the wire is connected.", .gauge) { $0.link == .connected ? 1 : 0 }
+    add("values_total", "Values that the wire has carried.", .counter) { Double($0.figures.values) }
+    add("refused_total", "Values that did not fit, or were dropped.", .counter) { Double($0.figures.refused) }
+    add("failures_total", "Attempts that failed, and connections that were lost.", .counter) {
+      Double($0.figures.failures)
+    }
+    add("last_value_timestamp_seconds", "When the wire last carried a value.", .gauge) {
+      $0.figures.last.map { Double($0.at.milliseconds) / 1000 }
+    }
+  }
+}

@@ -1,0 +1,29 @@
+paths:
+  /v1/wires/{name}/values:
+    post:
+      operationId: sendWireValue
+      tags: [automata]
+      summary: "Give a value to a wire from a webhook"
+      description: >-
+        The body is the value as text, or JSON if the wire has a `field`; up to 64 KiB. Besides the credentials of users,
+        the `token` of the wire's secret is accepted as a bearer token.
+      parameters:
+        - {$ref: "#/components/parameters/Name"}
+      requestBody:
+        required: true
+        content:
+          text/plain: {schema: {type: string}}
+          application/json: {schema: {}}
+      responses:
+        "200":
+          description: "The input has been written"
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/WireValue"}}}
+        "422": {$ref: "#/components/responses/FailedPrecondition"}
+components:
+  schemas:
+    WireValue:
+      type: object
+      required: [value]
+      properties:
+        value: {description: "As the input got it"}
