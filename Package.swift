@@ -152,6 +152,7 @@ let resources: [Module] = [
     "Images", in: "Sources/Resources",
     ["Archive", "Bytes", "Compression", "Crypto", "HTTPClient", "JSON", "Logging", "Model", "Records", "System"]),
   tests("Images", ["Archive", "Bytes", "Compression", "Crypto", "JSON", "Model", "PythonPeer", "System"]),
+  library("Wiring", in: "Sources/Resources", ["JSON", "Model"]),
   library("Secrets", in: "Sources/Resources", ["Bytes", "Crypto", "JSON", "Model"]),
   tests(
     "Secrets",
@@ -361,7 +362,7 @@ let automata: [Module] = [
     [
       "Automata", "AutomataHost", "AutomatonFiles", "AutomatonRuns", "Bytes", "Control", "Gateway", "HTTP",
       "HTTPServer",
-      "JSON", "Model", "Net", "Telemetry", "WebSocket", "YAML",
+      "JSON", "Model", "Net", "Store", "Telemetry", "WebSocket", "Wiring", "YAML",
     ], resources: [.embedInCode("Contract")]),
   library(
     "AutomatonCommands", in: "Sources/Automata",
@@ -434,7 +435,7 @@ let apps: [Module] = [
     [
       "AppDevices", "AppFormat", "AppManager", "AppSigning", "Apps", "Arguments", "Artifacts", "Bytes", "Compression",
       "Control", "Crypto", "Gateway", "HTTP", "HTTPServer", "JSON", "Logging", "Model", "Mosquitto", "Packages",
-      "Records", "Signing", "Store", "System", "Telemetry", "WebSocket",
+      "Records", "Signing", "Store", "System", "Telemetry", "WebSocket", "Wiring",
     ], resources: [.embedInCode("Contract")]),
   library(
     "AppCommands", in: "Sources/Apps",
@@ -492,6 +493,19 @@ let secrets: [Module] = [
   library("SecretCommands", in: "Sources/Secrets", ["Arguments", "Client", "JSON", "Secrets"]),
 ]
 
+// MARK: Wires: between the ports of automata and everything else
+
+let wires: [Module] = [
+  library("WireFormats", in: "Sources/Wires", ["HTTP", "JSON", "Model", "Wiring"]),
+  tests("WireFormats", ["JSON", "Model", "Wiring"]),
+  library(
+    "WireService", in: "Sources/Wires",
+    [
+      "Bytes", "Control", "Crypto", "Gateway", "HTTP", "HTTPClient", "HTTPServer", "JSON", "Logging", "Model",
+      "Mosquitto", "Net", "Node", "NodeAPI", "Secrets", "Store", "System", "Telemetry", "WireFormats", "Wiring",
+    ], resources: [.embedInCode("Contract")]),
+]
+
 // MARK: Programs
 
 let programs: [Module] = [
@@ -502,7 +516,7 @@ let programs: [Module] = [
       "Discovery",
       "Gateway", "Guest", "HTTPServer", "HostService", "Identity", "ImageService", "JSON", "Linux", "Logging",
       "MachineService", "Model", "Net", "SecretService", "Store", "SwarmService", "System",
-      "Telemetry", "Version", "YAML",
+      "Telemetry", "Version", "WireService", "YAML",
     ]),
   executable(
     "aether", in: "Sources",
@@ -556,6 +570,7 @@ let modules =
   core + base + platform + resources + fleet + gateway + cells + machines + agents + swarm + automata + apps + host
   + images
   + secrets
+  + wires
   + programs
   + tools
 

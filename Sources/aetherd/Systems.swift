@@ -11,10 +11,13 @@ import HostService
 import ImageService
 import SecretService
 import SwarmService
+import WireService
 
 /// The systems of this daemon, in the order of their start: those that others use come first.
 let systems: [any ServicePlan] = [
   Planned<SecretService>(), Planned<ImageService>(), Planned<HostService>(), Planned<CellService>(),
   Planned<MachineService>(), Planned<DiscoveryService>(), Planned<AuraeService>(), Planned<GuestService>(),
   Planned<AutomatonService>(), Planned<AppService>(), Planned<AgentService>(), Planned<SwarmService>(),
+  // Last, and so stopped first: wires deliver safe values to apps and cells that still run.
+  Planned<WireService>(),
 ]

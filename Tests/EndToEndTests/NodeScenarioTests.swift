@@ -17,4 +17,5 @@ import Testing
   @Test func auraesClients() throws { try run("aurae_clients.py") }
   @Test func images() throws { try run("images.py") }
   @Test func eventsServicesAndTenants() throws { try run("cells.py") }
+  @Test func wires() throws { try run("wires.py") }
 }

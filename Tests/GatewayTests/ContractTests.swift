@@ -15,7 +15,7 @@ import YAML
     ("Gateway/Gateway", "openapi"), ("Cells/CellService", "cells"), ("Automata/AutomatonService", "automata"),
     ("Apps/AppService", "apps"), ("Host/HostService", "host"), ("Images/ImageService", "images"),
     ("Secrets/SecretService", "secrets"), ("Cells/Discovery", "discovery"), ("Machines/MachineService", "machines"),
-    ("Agents/AgentService", "agents"), ("Swarm/SwarmService", "swarms"),
+    ("Agents/AgentService", "agents"), ("Swarm/SwarmService", "swarms"), ("Wires/WireService", "wires"),
   ])
   func routesAndContractAgree(_ module: String, _ part: String) throws {
     let folder = ContractTests.root.appendingPathComponent("Sources/\(module)").path
