@@ -21,7 +21,7 @@ extension AutomatonService: AutomatonPorts {
     guard let present = try? await host.status(spec.id).variables.first(where: { $0.name == address.name }) else {
       throw Self.absent(address)
     }
-    return PortState(type: type, value: present.value.json, safe: nil)
+    return PortState(type: type, value: present.value.json, safe: variable.safe?.json)
   }
 
   public func write(_ value: JSON, to address: PortAddress) async throws(APIError) {
@@ -52,7 +52,7 @@ extension AutomatonService: AutomatonPorts {
     }
   }
 
-  public func halt() async {}
+  public func halt() async { await host.halt() }
 
   private func find(_ address: PortAddress) async throws(APIError) -> (spec: HostedSpec, variable: Int) {
     guard

@@ -26,7 +26,11 @@ final class Wire: Sendable {
     var lineTime = UInt64(clamping: Timestamp.now().milliseconds) * 1_000_000
     /// While a webhook takes values.
     var webhook: Webhook?
-    /// The automaton has been halted, and the peer has its last value.
+    /// Whether the output declares a safe value.
+    var hasSafeValue = false
+    /// The wire is being deleted.
+    var isDeleted = false
+    /// The peer has the last value.
     var isDone = false
   }
 
@@ -35,7 +39,7 @@ final class Wire: Sendable {
   let spec: WireSpec
   let surroundings: Surroundings
   let state = Mutex(State())
-  /// Opens when the automata have been halted: the wire delivers the last value and ends.
+  /// Opens when the automata have been halted or the wire is deleted: it delivers the last value and ends.
   let finishing = Latch()
   /// Whether closing removes its entity from Home Assistant.
   let withdraws = Atomic(false)
@@ -94,7 +98,7 @@ final class Wire: Sendable {
   private func attempt(_ number: Int) async throws {
     let port = try await surroundings.ports.port(address)
     try spec.conversion.check(port.type)
-    state.withLock { $0.type = port.type }
+    state.withLock { ($0.type, $0.hasSafeValue) = (port.type, port.safe != nil) }
     var declared: Resource?
     var secret: [String: Secret] = [:]
     if let name = spec.secret {
@@ -212,7 +216,7 @@ final class Wire: Sendable {
     ]
     defer { for task in tasks { task.cancel() } }
 
-    var sent = try await current(port).value
+    var sent = try await value(of: port)
     try await send(sent, of: port, to: peer)
     noteConnected()
     var isQuiet = true
@@ -243,9 +247,15 @@ final class Wire: Sendable {
       break
     }
     try Task.checkCancellation()
-    let last = try await current(port).value
+    let last = try await value(of: port)
     if last != sent { try await send(last, of: port, to: peer) }
     state.withLock { $0.isDone = true }
+  }
+
+  /// What the peer should have now.
+  private func value(of port: PortState) async throws -> JSON {
+    if let safe = port.safe, state.withLock({ $0.isDeleted }) { return safe }
+    return try await current(port).value
   }
 
   private func send(_ value: JSON, of port: PortState, to peer: any Peer) async throws {

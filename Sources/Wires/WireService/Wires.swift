@@ -10,7 +10,7 @@ import Wiring
 /// The wires of a node.
 final class Wires: Driver {
   static let perOwnerMax = 256
-  /// How long the daemon's end waits for the last values.
+  /// How long the end of the daemon, or of a wire, waits for the last values.
   private static let finishTime = Duration.seconds(5)
 
   static let kinds = [ControlledKind(WireKind.definition) { WireCore(resource: $0) }]
@@ -66,6 +66,10 @@ final class Wires: Driver {
       return [mqtt.broker.authority, discovery.topic, spec.automaton, spec.port]
     }
     wire.withdraws.store(entity(wire.spec) != entity(successor), ordering: .releasing)
+    if successor == nil, wire.state.withLock({ $0.hasSafeValue }) {
+      wire.state.withLock { $0.isDeleted = true }
+      await deliverLastValues([entry])
+    }
     entry.task.cancel()
     await entry.task.value
     try? Files.removeTree("\(surroundings.folder)/\(id).pem")
@@ -87,6 +91,10 @@ final class Wires: Driver {
     let entries = running.withLock { Array($0.values) }
     for entry in entries where entry.wire.spec.isInbound { entry.task.cancel() }
     await surroundings.ports.halt()
+    await deliverLastValues(entries)
+  }
+
+  private func deliverLastValues(_ entries: [Running]) async {
     for entry in entries { entry.wire.finishing.open() }
     try? await within(Self.finishTime, "a wire") { for entry in entries { try await entry.ended.wait() } }
     for entry in entries {

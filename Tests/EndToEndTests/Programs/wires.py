@@ -1,0 +1,352 @@
+"""Wires with mosquitto, pymodbus, Python's HTTP server, an app and a process."""
+
+import http.server
+import json
+import socket
+import subprocess
+import sys
+import threading
+
+from node import PROJECT, Collected, free_port, main, read, same, scenario, until, write
+from pymodbus.client import ModbusTcpClient
+
+DEVICE = """
+import sys
+from pymodbus.datastore import ModbusServerContext, ModbusSlaveContext, ModbusSequentialDataBlock as Block
+from pymodbus.server import StartTcpServer
+tables = ModbusSlaveContext(
+    co=Block(1, [0] * 8), di=Block(1, [0, 1]), hr=Block(1, [0] * 8), ir=Block(1, [65536 - 55, 7]))
+StartTcpServer(ModbusServerContext(tables, single=True), address=("127.0.0.1", int(sys.argv[1])))
+"""
+APP = """
+#include "aether_app.h"
+static char text[64];
+int32_t main(void) {
+  msg_subscribe("lamp");
+  msg_subscribe("echo.cmd");
+  for (;;) {
+    int32_t size = msg_recv("lamp", text, 64, 20);
+    if (size > 0) msg_publish("seen", text, size);
+    if (msg_try_recv("echo.cmd", text, 64) > 0) msg_publish("echo.evt", "{\\"level\\": 7}", 12);
+  }
+}
+"""
+
+
+def automaton(node, name="a"):
+    """Copies `on` to `heater` and `temp` to `power`."""
+    inputs = {"on": "bool", "door": "bool", "temp": "double", "count": "int", "note": "string"}
+    variables = {name: {"type": kind, "direction": "input"} for name, kind in inputs.items()}
+    variables["heater"] = {"type": "bool", "direction": "output", "safe": False}
+    variables["power"] = {"type": "double", "direction": "output"}
+    code = 'setOutput("heater", getInput("on"))\nsetOutput("power", temp)'
+    states = {"run": {"inputs": list(inputs), "outputs": ["heater", "power"], "code": code}, "never": {}}
+    transitions = {"t": {"from": "run", "to": "never", "condition": "count == -1"}}
+    machine = {"initial_state": "run", "states": states, "transitions": transitions}
+    source = {"version": "0.0.1", "config": {"name": name}, "automata": machine, "variables": variables}
+    node.apply("Automaton", name, source=source, tick="10ms")
+
+
+def wire(name, source, target, **spec):
+    ends = [{"automaton": end} if isinstance(end, str) else end for end in (source, target)]
+    return {"kind": "Wire", "metadata": {"name": name}, "spec": {"from": ends[0], "to": ends[1]} | spec}
+
+
+def local(*words, **spec):
+    return wire(*words, allowLocal=True, **spec)
+
+
+def apply(node, *wires, phase="Connected"):
+    node.sh("aether apply -f -", json.dumps(wires))
+    for one in wires:
+        expect(node, one["metadata"]["name"], phase=phase)
+
+
+def api(node, path, body=None):
+    data = "" if body is None else "-H 'content-type: application/json' -d @-"
+    return node.sh(f"curl -sSf --unix-socket state/run/aetherd.sock {data} http://localhost{path}", json.dumps(body))
+
+
+def status(node, name):
+    return json.loads(api(node, "/v1/wires/" + name))["status"]
+
+
+def expect(node, name, **fields):
+    try:
+        return until(lambda: fields.items() <= (now := status(node, name)).items() and now)
+    except TimeoutError:
+        raise AssertionError(f"{name}: {status(node, name)} instead of {fields}") from None
+
+
+def says(node, name, field, text):
+    until(lambda: text in status(node, name).get(field, ""))
+
+
+def has(node, **inputs):
+    until(lambda: inputs.items() <= json.loads(api(node, "/v1/automata/a/state"))["inputs"].items())
+
+
+def put(node, **inputs):
+    api(node, "/v1/automata/a/inputs", inputs)
+
+
+def stop(node):
+    node.daemon.terminate()
+    same(node.daemon.wait(timeout=60), 0)
+
+
+def listening(node, command, port):
+    def accepts():
+        with socket.socket() as probe:
+            return probe.connect_ex(("127.0.0.1", port)) == 0
+
+    child = node.spawn(command + " >>log 2>&1")
+    until(accepts)
+    return child
+
+
+class Web(http.server.ThreadingHTTPServer):
+    def __init__(self):
+        super().__init__(("127.0.0.1", free_port()), Handler)
+        self.url, self.calls, self.status = f"http://127.0.0.1:{self.server_port}", [], 200
+        threading.Thread(target=self.serve_forever, daemon=True).start()
+
+
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        body = self.rfile.read(int(self.headers.get("content-length", 0))).decode()
+        self.server.calls.append((self.command, self.path, body, self.headers["authorization"]))
+        self.send_response(self.server.status)
+        self.end_headers()
+        self.wfile.write(b'{"air": [{"tenths": 215}]}')
+
+    do_PUT = do_GET
+
+    def log_message(self, *_):
+        pass
+
+
+@scenario
+def mqtt(node):
+    port, secure = free_port(), free_port()
+    node.sh(
+        "mosquitto_passwd -cb users ada sesame; openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes"
+        " -subj /CN=broker -addext subjectAltName=IP:127.0.0.1 -keyout key.pem -out ca.pem; chmod a+r users key.pem"
+    )
+    write(
+        node.folder + "/broker.conf",
+        f"password_file users\nlistener {port} 127.0.0.1\n"
+        f"listener {secure} 127.0.0.1\ncertfile ca.pem\nkeyfile key.pem\n",
+    )
+    broker = listening(node, "mosquitto -c broker.conf", port)
+    client = f"-h 127.0.0.1 -p {port} -u ada -P sesame"
+
+    def retained(topic):
+        return node.result(f"mosquitto_sub {client} -t {topic} -C 1 -W 1").stdout.strip()
+
+    def at(topic, broker=f"mqtt://127.0.0.1:{port}", **fields):
+        return {"mqtt": {"broker": broker, "secret": "broker", "topic": topic} | fields}
+
+    node.start()
+    automaton(node)
+    node.sh("aether secret create broker username=ada password=wrong")
+    air = local("air", at("air/+"), "a/temp", field="t")
+    apply(node, air, phase="Retrying")
+    says(node, "air", "message", "not authorised")
+    node.sh("aether secret create broker username=ada password=sesame ca=@ca.pem")
+    words = {"on": "ON", "off": "OFF"}
+    heater = at("heater", f"mqtts://127.0.0.1:{secure}", homeAssistant={"id": "heater", "deviceClass": "heat"})
+    count = at("count", homeAssistant={"id": "count", "max": 9})
+    apply(node, air, local("heater", "a/heater", heater, words=words), local("count", count, "a/count"))
+
+    node.sh(f"mosquitto_pub {client} -q 1 -t air/1 -l", '{"t": 21.5}\n{"t": "warm"}\n{"t": 21.5}\n')
+    expect(node, "air", value=21.5, values=2, refused=1, lastRefusal='"warm" is not a number')
+    same(node.sh("aether automaton trace a").count('"temp","value":21.5'), 2)
+    assert 'aether_wire_refused_total{owner="root",wire="air"} 1' in api(node, "/metrics")
+    entity = json.loads(retained("homeassistant/number/count/config"))
+    same((entity["min"], entity["max"], entity["step"]), (0, 9, 1))
+    node.sh(f"mosquitto_pub {client} -t {entity['command_topic']} -m 3")
+    has(node, count=3)
+    entity = json.loads(retained("homeassistant/binary_sensor/heater/config"))
+    same((entity["payload_on"], entity["state_topic"], entity["device_class"]), ("ON", "heater", "heat"))
+    available = entity["availability_topic"]
+    same((retained(available), retained("heater")), ("online", "OFF"))
+
+    broker.kill()
+    expect(node, "heater", phase="Retrying")
+    put(node, on=True)
+    listening(node, "mosquitto -c broker.conf", port)
+    for name in "heater", "count":
+        expect(node, name, phase="Connected")
+    same(retained("heater"), "ON")
+    messages = Collected(node.spawn(f"mosquitto_sub {client} -t '#' -v", stdout=subprocess.PIPE).stdout)
+    messages.until(lambda line: line.startswith("homeassistant/number"))
+    node.sh("aether delete wire count")
+    messages.until(lambda line: line == "homeassistant/number/count/config (null)\n")
+
+    stop(node)
+    same((retained(available), retained("heater")), ("offline", "OFF"))
+    node.start()
+    until(lambda: (retained(available), retained("heater")) == ("online", "ON"))
+    node.kill()
+    until(lambda: (retained(available), retained("heater")) == ("offline", "OFF"))
+    assert "sesame" not in read(node.folder + "/log")
+
+
+@scenario
+def http_and_modbus(node):
+    web, port = Web(), free_port()
+    write(node.folder + "/device.py", DEVICE)
+    device = f"{sys.executable} device.py {port}"
+    server = listening(node, device, port)
+
+    def at(table, address, **fields):
+        return {"modbus": {"host": "127.0.0.1", "port": port, "table": table, "address": address} | fields}
+
+    def ask(question):
+        with ModbusTcpClient("127.0.0.1", port=port) as client:
+            return question(client)
+
+    def coil():
+        return ask(lambda client: client.read_coils(2).bits[0])
+
+    def number(client):
+        return client.convert_from_registers(
+            client.read_holding_registers(4, count=2).registers, client.DATATYPE.FLOAT32
+        )
+
+    node.start()
+    automaton(node)
+    node.sh("aether secret create web token=0123456789abcdef")
+    apply(
+        node,
+        local("poll", {"http": {"url": web.url, "secret": "web"}}, "a/count", field="air.0.tenths", every="100ms"),
+        local("put", "a/heater", {"http": {"url": web.url + "/r?on={value}", "method": "PUT"}}, field="set.on"),
+        wire("hook", {"webhook": {"secret": "web"}}, "a/on"),
+        local("frost", at("inputRegister", 0, type="int16"), "a/temp", scale=0.1, every="100ms"),
+        local("door", at("discreteInput", 1), "a/door"),
+        local("coil", "a/heater", at("coil", 2), every="200ms"),
+        local("float", "a/power", at("holdingRegister", 4, type="float32")),
+        local("word", "a/power", at("holdingRegister", 0), scale=10, offset=100),
+        local("small", "a/power", at("holdingRegister", 1)),
+    )
+    has(node, count=215, temp=-5.5, door=True)
+    assert ("GET", "/", "", "Bearer 0123456789abcdef") in web.calls
+    until(lambda: ask(number) == -5.5)
+    until(lambda: ask(lambda client: client.read_holding_registers(0).registers) == [45])
+    says(node, "small", "lastRefusal", "-5.5 does not fit uint16")
+    apply(node, local("beyond", at("coil", 100), "a/door"), phase="Retrying")
+    says(node, "beyond", "message", "illegal data address")
+
+    def post(token, body, path="wires/hook/values"):
+        url = f"https://127.0.0.1:{node.port}/v1/{path}"
+        options = f"--cacert state/pki/bundle.pem -o /dev/null -w '%{{http_code}}' -H 'Authorization: Bearer {token}'"
+        return int(node.sh(f"curl -s {options} -d {body} {url}"))
+
+    token = "0123456789abcdef"
+    same([post(token[1:], "on"), post(token, "on", "wires/poll/values"), post(token, "maybe")], [401, 401, 400])
+    same(post(token, "on"), 200)
+    until(coil)
+    until(lambda: ("PUT", "/r?on=true", '{"set":{"on":true}}', None) in web.calls)
+
+    server.kill()
+    web.status = 503
+    says(node, "poll", "message", "status 503")
+    web.status = 200
+    expect(node, "frost", phase="Retrying")
+    listening(node, device, port)
+    for name in "poll", "frost":
+        expect(node, name, phase="Connected")
+    # The device has lost its coils.
+    until(coil)
+    assert "modbus 127.0.0.1 coil 2" in node.sh("aether get wires")
+    stop(node)
+    same((coil(), [call[1] for call in web.calls if call[0] == "PUT"][-1]), (False, "/r?on=false"))
+    node.start()
+    until(lambda: [call[1] for call in web.calls if call[0] == "PUT"][-1] == "/r?on=true")
+    node.sh("aether delete wire put")
+    until(lambda: [call[1] for call in web.calls if call[0] == "PUT"][-1] == "/r?on=false")
+    until(coil)
+    node.sh("aether delete automaton a")
+    until(lambda: not coil())
+    says(node, "coil", "message", "there is no automaton a")
+
+
+@scenario
+def apps_and_processes(node):
+    node.start(apps={"allowUnsigned": True})
+    automaton(node)
+    node.sh("aether app new echo")
+    write(node.folder + "/echo/main.c", APP)
+    manifest = json.loads(read(node.folder + "/echo/app.json")) | {"capabilities": ["ipc"]}
+    write(node.folder + "/echo/app.json", json.dumps(manifest))
+    node.sh("aether app build echo")
+    node.apply("App", "echo", source={"file": "echo/build/echo.wasm"}, capabilities=["ipc"], autostart=True)
+    node.apply("Cell", "c")
+    script = "mkfifo /tmp/in; echo starting; while :; do while read v; do echo got=$v; done </tmp/in; done"
+    node.apply("Process", "c/p", command=["sh", "-c", script])
+    until(lambda: node.sh("aether logs c/p"))
+    apply(
+        node,
+        wire("seen", {"app": {"name": "echo", "topic": "seen"}}, "a/door"),
+        wire("lamp", "a/heater", {"app": {"name": "echo", "topic": "lamp"}}),
+        wire("level", {"app": {"name": "echo", "command": "get"}}, "a/count", field="level"),
+        wire("dim", "a/power", {"app": {"name": "echo", "command": "dim"}}),
+        wire("lines", {"process": {"name": "c/p", "prefix": "got="}}, "a/note"),
+        wire("pipe", "a/heater", {"process": {"name": "c", "command": ["sh", "-c", "cat >/tmp/in"]}}),
+    )
+    put(node, on=True)
+    has(node, door=True, count=7, note="true")
+    put(node, door=False)
+    api(node, "/v1/apps/echo/control", {"action": "restart"})
+    has(node, door=True)
+    apply(
+        node,
+        wire("bad", "a/power", {"process": {"name": "c", "command": ["sh", "-c", "exit $((VALUE + 3))"]}}),
+        phase="Retrying",
+    )
+    says(node, "bad", "message", "3")
+    node.sh("aether delete wire bad")
+    stop(node)
+    same(node.sh("grep -rh got= state/node | tail -1").split()[-1], "got=false")
+
+
+@scenario
+def mistakes_and_rights(node):
+    web = Web()
+    node.start(policy={"access": [{"users": ["ada"], "names": ["ada-*"]}]})
+    node.sh(f"aether apply --dry-run -f {PROJECT}/Examples/automata/wires/heating.yaml")
+    hook, page = {"webhook": {}}, {"http": {"url": web.url}}
+    for message, one in {
+        "both automata": wire("w", "a/heater", "a/on"),
+        "must be an automaton": wire("w", hook, page),
+        "AUTOMATON/PORT": wire("w", hook, "a"),
+        "is not polled": wire("w", hook, "a/on", every="1s"),
+        "either topic or command": wire("w", {"app": {"name": "x"}}, "a/on"),
+        "without + and #": wire("w", "a/heater", {"mqtt": {"broker": "mqtt://127.0.0.1", "topic": "a/#"}}),
+    }.items():
+        node.refuses("aether apply --dry-run -f -", message, json.dumps(one))
+    automaton(node)
+    for message, one in {
+        "has no input heater; it has: ": wire("port", hook, "a/heater"),
+        "spec.scale is for numbers": wire("scale", hook, "a/on", scale=2),
+        "needs allowLocal": wire("page", page, "a/note"),
+    }.items():
+        apply(node, one, phase="Retrying")
+        says(node, one["metadata"]["name"], "message", message)
+    token = node.sh("aether user add ada >/dev/null; aether user token ada")
+    ada = f"AETHER_TOKEN={token} aether --server https://127.0.0.1:{node.port} --ca state/pki/bundle.pem"
+    for message, one in [
+        ("spec.allowLocal", local("ada-w", page, "ada-a/note")),
+        ("policy.access", wire("ada-w", hook, "a/on")),
+        ("policy.access", wire("ada-w", {"webhook": {"secret": "db"}}, "ada-a/on")),
+        ("policy.access", wire("ada-w", "ada-a/heater", {"process": {"name": "c", "command": ["true"]}})),
+    ]:
+        node.refuses(ada + " apply -f -", message, json.dumps(one))
+    automaton(node, "ada-a")
+    node.sh(ada + " apply -f -", json.dumps(wire("ada-w", hook, "ada-a/on")))
+    until(lambda: "there is no automaton" in node.sh(ada + " get wires -o wide"))
+    same(web.calls, [])
+
+
+main()
