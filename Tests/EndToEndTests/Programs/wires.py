@@ -1,5 +1,6 @@
 """Wires with mosquitto, pymodbus, Python's HTTP server, an app and a process."""
 
+import http.client
 import http.server
 import json
 import socket
@@ -63,8 +64,16 @@ def apply(node, *wires, phase="Connected"):
 
 
 def api(node, path, body=None):
-    data = "" if body is None else "-H 'content-type: application/json' -d @-"
-    return node.sh(f"curl -sSf --unix-socket state/run/aetherd.sock {data} http://localhost{path}", json.dumps(body))
+    connection = http.client.HTTPConnection("localhost")
+    with socket.socket(socket.AF_UNIX) as connection.sock:
+        connection.sock.connect(node.root + "/run/aetherd.sock")
+        connection.request(
+            "POST" if body else "GET", path, body and json.dumps(body), {"content-type": "application/json"}
+        )
+        response = connection.getresponse()
+        text = response.read().decode()
+    assert response.status == 200, text
+    return text
 
 
 def status(node, name):
@@ -130,7 +139,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
 def mqtt(node):
     port, secure = free_port(), free_port()
     node.sh(
-        "mosquitto_passwd -cb users ada sesame; openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes"
+        "mosquitto_passwd -c -b users ada sesame; openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes"
         " -subj /CN=broker -addext subjectAltName=IP:127.0.0.1 -keyout key.pem -out ca.pem; chmod a+r users key.pem"
     )
     write(
@@ -153,7 +162,7 @@ def mqtt(node):
     air = local("air", at("air/+"), "a/temp", field="t")
     apply(node, air, phase="Retrying")
     says(node, "air", "message", "not authorised")
-    node.sh("aether secret create broker username=ada password=sesame ca=@ca.pem")
+    node.sh("aether secret create broker --replace username=ada password=sesame ca=@ca.pem")
     words = {"on": "ON", "off": "OFF"}
     heater = at("heater", f"mqtts://127.0.0.1:{secure}", homeAssistant={"id": "heater", "deviceClass": "heat"})
     count = at("count", homeAssistant={"id": "count", "max": 9})
@@ -162,7 +171,7 @@ def mqtt(node):
     node.sh(f"mosquitto_pub {client} -q 1 -t air/1 -l", '{"t": 21.5}\n{"t": "warm"}\n{"t": 21.5}\n')
     expect(node, "air", value=21.5, values=2, refused=1, lastRefusal='"warm" is not a number')
     same(node.sh("aether automaton trace a").count('"temp","value":21.5'), 2)
-    assert 'aether_wire_refused_total{owner="root",wire="air"} 1' in api(node, "/metrics")
+    assert "aether_wire_refused_total 1\n" in api(node, "/metrics")
     entity = json.loads(retained("homeassistant/number/count/config"))
     same((entity["min"], entity["max"], entity["step"]), (0, 9, 1))
     node.sh(f"mosquitto_pub {client} -t {entity['command_topic']} -m 3")
@@ -235,8 +244,9 @@ def http_and_modbus(node):
     until(lambda: ask(number) == -5.5)
     until(lambda: ask(lambda client: client.read_holding_registers(0).registers) == [45])
     says(node, "small", "lastRefusal", "-5.5 does not fit uint16")
-    apply(node, local("beyond", at("coil", 100), "a/door"), phase="Retrying")
+    apply(node, local("beyond", "a/heater", at("coil", 100)), phase="Retrying")
     says(node, "beyond", "message", "illegal data address")
+    apply(node, local("beyond", "a/heater", at("coil", 7)))
 
     def post(token, body, path="wires/hook/values"):
         url = f"https://127.0.0.1:{node.port}/v1/{path}"
