@@ -325,7 +325,8 @@ def apps_and_processes(node):
 def mistakes_and_rights(node):
     web = Web()
     node.start(policy={"access": [{"users": ["ada"], "names": ["ada-*"]}]})
-    node.sh(f"aether apply --dry-run -f {PROJECT}/Examples/automata/wires/heating.yaml")
+    node.sh(f"aether apply --dry-run -f {PROJECT}/Examples/automata/heating.yaml")
+    assert "modbus relay.example coil 0" in node.sh(f"aether automaton graph {PROJECT}/Examples/automata/heating.yaml")
     hook, page = {"webhook": {}}, {"http": {"url": web.url}}
     for message, one in {
         "both automata": wire("w", "a/heater", "a/on"),

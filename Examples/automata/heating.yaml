@@ -1,15 +1,16 @@
 # The thermostat with a Zigbee thermometer, a window contact that calls a webhook, a Modbus relay, and an alarm in Home
 # Assistant. Put in the addresses of your broker and relay.
 #
+#   aether automaton graph Examples/automata/heating.yaml
 #   aether secret create broker username=aether password=-
 #   aether secret create window token=-
-#   aether apply -f Examples/automata/wires/heating.yaml
+#   aether apply -f Examples/automata/heating.yaml
 #   aether get wires
-apiVersion: aether/v1
-kind: Automaton
-metadata: {name: thermostat}
-spec:
-  source: {file: ../thermostat.yaml}
+system:
+  name: heating
+  tick: 100ms
+  automata:
+    room: {source: thermostat.yaml}
 ---
 apiVersion: aether/v1
 kind: Wire
@@ -17,7 +18,7 @@ metadata: {name: thermometer}
 spec:
   from:
     mqtt: {broker: "mqtt://broker.example", secret: broker, topic: zigbee2mqtt/thermometer}
-  to: {automaton: thermostat/temp}
+  to: {automaton: heating-room/temp}
   field: temperature
 ---
 apiVersion: aether/v1
@@ -26,14 +27,14 @@ metadata: {name: window}
 spec:
   from:
     webhook: {secret: window}
-  to: {automaton: thermostat/window_open}
+  to: {automaton: heating-room/window_open}
   words: {"on": open, "off": closed}
 ---
 apiVersion: aether/v1
 kind: Wire
 metadata: {name: heater}
 spec:
-  from: {automaton: thermostat/heater}
+  from: {automaton: heating-room/heater}
   to:
     modbus: {host: relay.example, table: coil, address: 0}
   # Feeds the relay's watchdog, and restores the coil after a loss of power.
@@ -43,7 +44,7 @@ apiVersion: aether/v1
 kind: Wire
 metadata: {name: alarm}
 spec:
-  from: {automaton: thermostat/alarm}
+  from: {automaton: heating-room/alarm}
   to:
     mqtt:
       broker: mqtt://broker.example
