@@ -71,7 +71,8 @@ let core: [Module] = [
   library("Bytes", in: "Sources/Core"), tests("Bytes"),
   library("Calendar", in: "Sources/Core"), tests("Calendar", ["PythonPeer", "TimeZones"]),
   library("Script", in: "Sources/Core", ["Bytes"]), tests("Script", ["PythonPeer"]),
-  library("Automata", in: "Sources/Core", ["Bytes", "Script"]), tests("Automata", ["Bytes", "PythonPeer", "Script"]),
+  library("Automata", in: "Sources/Core", ["Bytes", "Calendar", "Script"]),
+  tests("Automata", ["Bytes", "PythonPeer", "Script"]),
   library("Runner", in: "Sources/Core", ["Automata", "Bytes", "Script"]),
   library("Consensus", in: "Sources/Core", ["Bytes"]),
   tests("Consensus", ["Bytes", "Crypto", "PythonPeer", "Simulator", "aether-simulate"]),
@@ -151,6 +152,7 @@ let resources: [Module] = [
     "Images", in: "Sources/Resources",
     ["Archive", "Bytes", "Compression", "Crypto", "HTTPClient", "JSON", "Logging", "Model", "Records", "System"]),
   tests("Images", ["Archive", "Bytes", "Compression", "Crypto", "JSON", "Model", "PythonPeer", "System"]),
+  library("Wiring", in: "Sources/Resources", ["JSON", "Model"]),
   library("Secrets", in: "Sources/Resources", ["Bytes", "Crypto", "JSON", "Model"]),
   tests(
     "Secrets",
@@ -346,11 +348,12 @@ let swarm: [Module] = [
 
 let automata: [Module] = [
   library(
-    "AutomatonFiles", in: "Sources/Automata", ["Automata", "Bytes", "JSON", "Script", "Spelling", "YAML"]),
-  tests("AutomatonFiles", ["Automata", "JSON", "PythonPeer", "YAML"]),
+    "AutomatonFiles", in: "Sources/Automata",
+    ["Automata", "Bytes", "Calendar", "JSON", "Script", "Spelling", "TimeZones", "YAML"]),
+  tests("AutomatonFiles", ["Automata", "Calendar", "JSON", "PythonPeer", "YAML"]),
   library("AutomatonAnalysis", in: "Sources/Automata", ["Automata", "JSON", "Script", "Spelling"]),
   tests("AutomatonAnalysis", ["Automata", "JSON", "PythonPeer"]),
-  library("AutomatonRuns", in: "Sources/Automata", ["Automata", "Bytes", "JSON", "Script", "YAML"]),
+  library("AutomatonRuns", in: "Sources/Automata", ["Automata", "Bytes", "Calendar", "JSON", "Script", "YAML"]),
   tests("AutomatonRuns", ["Automata", "AutomatonFiles"]),
   library("AutomataHost", in: "Sources/Automata", ["Automata", "Bytes", "JSON", "Logging", "Net", "System"]),
   tests("AutomataHost", ["Automata", "AutomatonFiles", "AutomatonRuns", "System"]),
@@ -359,7 +362,7 @@ let automata: [Module] = [
     [
       "Automata", "AutomataHost", "AutomatonFiles", "AutomatonRuns", "Bytes", "Control", "Gateway", "HTTP",
       "HTTPServer",
-      "JSON", "Model", "Telemetry", "WebSocket", "YAML",
+      "JSON", "Model", "Net", "Store", "Telemetry", "WebSocket", "Wiring", "YAML",
     ], resources: [.embedInCode("Contract")]),
   library(
     "AutomatonCommands", in: "Sources/Automata",
@@ -432,7 +435,7 @@ let apps: [Module] = [
     [
       "AppDevices", "AppFormat", "AppManager", "AppSigning", "Apps", "Arguments", "Artifacts", "Bytes", "Compression",
       "Control", "Crypto", "Gateway", "HTTP", "HTTPServer", "JSON", "Logging", "Model", "Mosquitto", "Packages",
-      "Records", "Signing", "Store", "System", "Telemetry", "WebSocket",
+      "Records", "Signing", "Store", "System", "Telemetry", "WebSocket", "Wiring",
     ], resources: [.embedInCode("Contract")]),
   library(
     "AppCommands", in: "Sources/Apps",
@@ -516,6 +519,19 @@ let alerts: [Module] = [
   library("AlertCommands", in: "Sources/Alerts", ["Arguments", "Client", "JSON"]),
 ]
 
+// MARK: Wires: between the ports of automata and everything else
+
+let wires: [Module] = [
+  library("WireFormats", in: "Sources/Wires", ["HTTP", "JSON", "Model", "Wiring"]),
+  tests("WireFormats", ["JSON", "Model", "Wiring"]),
+  library(
+    "WireService", in: "Sources/Wires",
+    [
+      "Bytes", "Control", "Crypto", "Gateway", "HTTP", "HTTPClient", "HTTPServer", "JSON", "Logging", "Model",
+      "Mosquitto", "Net", "Node", "NodeAPI", "Secrets", "Store", "System", "Telemetry", "WireFormats", "Wiring",
+    ], resources: [.embedInCode("Contract")]),
+]
+
 // MARK: Programs
 
 let programs: [Module] = [
@@ -526,7 +542,7 @@ let programs: [Module] = [
       "Discovery",
       "Gateway", "Guest", "HTTPServer", "HostService", "Identity", "ImageService", "JSON", "Linux", "Logging",
       "MachineService", "Model", "Net", "SecretService", "Store", "SwarmService", "System",
-      "Telemetry", "Version", "YAML", "AlertService", "JobService",
+      "Telemetry", "Version", "YAML", "AlertService", "JobService", "WireService",
     ]),
   executable(
     "aether", in: "Sources",
@@ -580,7 +596,7 @@ let tools: [Module] = [
 let modules =
   core + base + platform + resources + fleet + gateway + cells + machines + agents + swarm + automata + apps + host
   + images
-  + secrets + jobs + alerts
+  + secrets + jobs + alerts + wires
   + programs
   + tools
 

@@ -13,6 +13,7 @@ import ImageService
 import JobService
 import SecretService
 import SwarmService
+import WireService
 
 /// The systems of this daemon, in the order of their start: those that others use come first.
 let systems: [any ServicePlan] = [
@@ -21,4 +22,6 @@ let systems: [any ServicePlan] = [
   Planned<GuestService>(),
   Planned<AutomatonService>(), Planned<AppService>(), Planned<AgentService>(), Planned<SwarmService>(),
   Planned<JobService<CellService>>(), Planned<AlertService>(),
+  // Last, and so stopped first: wires deliver safe values to apps and cells that still run.
+  Planned<WireService>(),
 ]

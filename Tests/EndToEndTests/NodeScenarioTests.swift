@@ -17,6 +17,7 @@ import Testing
   @Test func auraesClients() throws { try run("aurae_clients.py") }
   @Test func images() throws { try run("images.py") }
   @Test func eventsServicesAndTenants() throws { try run("cells.py") }
+  @Test func wires() throws { try run("wires.py") }
   @Test func filesAndTeams() throws { #expect(try PythonPeer.failing(scenarios: ["files.py", "teams.py"]) == []) }
 
   @Test func rolloutsAndTheGuideForCompose() throws {

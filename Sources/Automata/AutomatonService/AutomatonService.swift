@@ -4,6 +4,8 @@ import Gateway
 import HTTPServer
 import JSON
 import Model
+import Net
+import Store
 
 /// The daemon's service for automata on this node.
 public struct AutomatonService: Service {
@@ -28,17 +30,23 @@ public struct AutomatonService: Service {
   public static let kinds = AutomatonDriver.kinds
   public static var contract: [UInt8] { PackageResources.automata_yaml }
 
-  private let host: AutomatonHost
+  let host: AutomatonHost
+  let store: ResourceStore
 
   public init(_ settings: Settings, _ context: ServiceContext) async throws {
     var options = AutomatonHost.Options(directory: context.folders.state + "/automata")
     if let count = settings.tickInstructions { options.tickInstructions = count }
     host = try AutomatonHost(options)
+    store = context.store
     await host.start()
     context.metrics.addAutomata(host)
   }
 
   public var driver: (any Driver)? { AutomatonDriver(host) }
   public func routes(_ gateway: Gateway) -> [Route] { AutomatonRoutes(gateway: gateway, host: host).all }
+  /// Outputs go to their safe values while listeners are still connected.
+  public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
+    { [host] in await host.halt() }
+  }
   public func stop(endsWork: Bool) async { await host.shutdown() }
 }
