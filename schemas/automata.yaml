@@ -139,6 +139,8 @@ components:
         clockMilliseconds: {type: integer, format: int64}
         resting: {type: boolean}
         lastError: {type: string}
+        safe: {type: string, enum: [asked, stopped, error, silence], description: Why outputs show their safe values.}
+        silent: {type: array, items: {type: string}, description: Inputs that have not been written in time.}
         connectionProblems: {type: array, items: {type: string}}
     TraceRunList:
       type: object

@@ -13,7 +13,9 @@ struct AutomatonManifests: ManifestReader {
   func manifests(of document: YAMLDocument, _ text: String, _ file: String) throws -> [Manifest]? {
     // Tests lie beside their automata, and declare nothing.
     if TestFile.isTests(document.value) { return [] }
-    guard document.value["kind"] == nil, document.value["system"] != nil else { return nil }
+    guard document.value["kind"] == nil, document.value["system"] != nil, document.value["automata"] == nil else {
+      return nil
+    }
     let access = FileAccess.disk(folder: FileAccess.folder(of: file))
     let system: Composition
     do {

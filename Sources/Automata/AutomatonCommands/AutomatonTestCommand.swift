@@ -121,9 +121,14 @@ enum AutomatonTestCommand {
       }
       subject.options.epoch = epoch
     }
-    let run = try TestRun(test, subject, readings: readings.stimuli(epoch: subject.options.epoch))
+    let stimuli = readings.stimuli(epoch: subject.options.epoch)
+    let run = try TestRun(test, subject, readings: stimuli)
     var outcome = Outcome(file: path, name: test.name)
-    do { try run.run() } catch { outcome.failure = error }
+    if (try? run.run(keepsHistory: false)) == nil {
+      // Runs are deterministic, so the second one fails in the same way.
+      let again = try TestRun(test, subject, readings: stimuli)
+      do { try again.run() } catch { outcome.failure = error }
+    }
     outcome.time = TimeText.text(
       run.time, epoch: outcome.failure == nil ? 0 : subject.options.epoch, zone: subject.zone)
     return outcome

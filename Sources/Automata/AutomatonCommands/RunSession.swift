@@ -124,6 +124,7 @@ struct RunSession {
     let run = simulation.run
     let trace = try TraceOutput(arguments.value("trace"), showsEvents: arguments.flag("events"))
     var snapshots = try arguments.value("snapshots").map { try SnapshotOutput($0, every: plan.snapshotInterval) }
+    if !["trace", "events", "snapshots"].contains(where: arguments.isGiven) { run.muteTrace() }
     try simulation.start(inputs: plan.subject.inputs)
     try snapshots?.write(run)
     var pace = Pace(plan.subject.options)

@@ -138,7 +138,15 @@ public struct Readings {
   func isUsed(_ place: Int) -> Bool { !series[place].ports.isEmpty || series[place].event != nil }
 
   func moment(_ text: ArraySlice<UInt8>, line: Int) throws(Problem) -> TimeText.Moment {
-    if let moment = TimeText.moment(text, zone: zone) { return moment }
+    if let moment = TimeText.moment(text, zone: zone) {
+      // Spreadsheets count days since 1900.
+      guard isDated == nil, case .sinceStart(20_000_000...) = moment, text.last?.isDigit == true else { return moment }
+      throw Problem(
+        line: line,
+        problem:
+          "the first time is \(String(decoding: text, as: UTF8.self)), which may be seconds or a date as a number; "
+          + "add the unit s, or write \(TimeText.acceptedInstants)")
+    }
     let cause = text.contains(UInt8(ascii: "/")) ? ", in which day and month cannot be told apart" : ""
     throw Problem(
       line: line,
@@ -194,14 +202,16 @@ public struct Readings {
     var bytes = Array(text)
     let word = String(decoding: text, as: UTF8.self)
     if type == .string { return word == "unavailable" || word == "unknown" ? nil : .string(bytes) }
+    if bytes.starts(with: "\u{2212}".utf8) { bytes.replaceSubrange(..<3, with: "-".utf8) }
     func refusal(_ cause: String) -> Problem {
       Problem(line: line, problem: "\(series[place].name) is \"\(word.prefix(60))\"\(cause)")
     }
     if let index = bytes.firstIndex(where: { $0 == UInt8(ascii: ",") || $0 == UInt8(ascii: ".") }) {
       // Only three digits can be a group of thousands.
-      if bytes[index] == UInt8(ascii: ","), !hasDecimalCommas, bytes.count - index == 4 {
+      let isWhole = type == .int32 || type == .int64
+      if isWhole || (bytes[index] == UInt8(ascii: ",") && !hasDecimalCommas), bytes.count - index == 4 {
         throw refusal(
-          ", in which the comma may separate decimals or thousands; write a decimal point, and no other separator")
+          ", in which the separator may be for decimals or thousands; write \(isWhole ? "none" : "a decimal point")")
       }
       guard series[place].separator ?? bytes[index] == bytes[index] else {
         throw refusal(", but earlier values have another decimal separator; use one, and none for thousands")

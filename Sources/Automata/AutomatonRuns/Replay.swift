@@ -162,6 +162,13 @@ public enum AnyRun {
     }
   }
 
+  public func muteTrace() {
+    switch self {
+    case .automaton(let run): run.muteTrace()
+    case .system(let run): run.muteTrace()
+    }
+  }
+
   public func finish() {
     switch self {
     case .automaton(let run): run.finish()

@@ -92,7 +92,9 @@ public final class TestRun {
 
   // MARK: Running
 
-  public func run() throws(Failure) {
+  /// - Parameter keepsHistory: whether a failure has its history, which takes most of the time of a long test.
+  public func run(keepsHistory: Bool = true) throws(Failure) {
+    if !keepsHistory { simulation.run.muteTrace() }
     do { try simulation.start(inputs: subject.inputs) } catch { throw failure(nil, "it cannot start: \(error)") }
     try checkErrors()
     for action in actions {

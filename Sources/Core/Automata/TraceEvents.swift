@@ -5,6 +5,7 @@ extension TraceWriter {
   mutating func write(
     _ event: EngineEvent, of automaton: CompiledAutomaton, instance: Name, tick: UInt64, time: Int64
   ) {
+    guard !isMuted else { return }
     func variable(_ index: Int) -> Name { automaton.variables[index].name }
     func state(_ index: StateIndex) -> Name { automaton.name(of: index) }
     switch event {
@@ -131,4 +132,14 @@ extension ScriptFault.Code {
     case .busy: "busy"
     }
   }
+}
+
+extension AutomatonRun {
+  /// Writes no further lines; the run is not affected.
+  public func muteTrace() { trace.isMuted = true }
+}
+
+extension NetworkRun {
+  /// Writes no further lines; the run is not affected.
+  public func muteTrace() { trace.isMuted = true }
 }

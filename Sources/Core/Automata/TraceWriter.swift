@@ -10,6 +10,8 @@ public struct TraceWriter: Sendable {
   public private(set) var output: [UInt8] = []
   /// Number of lines in the run including the header, which is the number of the next line.
   public internal(set) var lineCount: UInt64 = 0
+  /// Whether lines are dropped, which saves most of the time of a run that nobody reads.
+  var isMuted = false
   private var hash = SHA256()
   private var line: [UInt8] = []
   private var isFirst = true
@@ -52,6 +54,7 @@ public struct TraceWriter: Sendable {
   }
 
   mutating func end() {
+    guard !isMuted else { return }
     line.append(UInt8(ascii: "}"))
     line.append(10)
     hash.update(line)

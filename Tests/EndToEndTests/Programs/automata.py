@@ -69,7 +69,11 @@ def put(node, name, text):
 def put_game(node):
     put(node, "dice.yaml", DICE)
     put(node, "player.yaml", PLAYER)
-    put(node, "scripts/play.lua", "function on_enter() if round < 3 then round = round + 1 end end\n")
+    put(
+        node,
+        "scripts/play.lua",
+        "function on_enter() if round < 3 then round = round + 1 end end\n",
+    )
     put(node, "scripts/next.lua", "function body() end\n")
     put(node, "game.yaml", GAME)
 
@@ -78,59 +82,106 @@ def state(node, name):
     return json.loads(node.sh(f"aether automaton state {name} -o json"))
 
 
+def listen(node, name):
+    events = Collected(
+        node.spawn(f"aether automaton events {name}", stdout=subprocess.PIPE).stdout
+    )
+    events.until(lambda line: '"state"' in line)
+    return events
+
+
 def lines(text, kind):
-    return [line for line in map(json.loads, text.splitlines()) if line.get("kind") == kind]
+    return [
+        line for line in map(json.loads, text.splitlines()) if line.get("kind") == kind
+    ]
 
 
 @scenario
 def edits_keep_the_state_and_outputs_end_safe(node):
     node.start()
-    put(node, "lamp.yaml", LAMP)
-    node.sh("aether apply -f lamp.yaml && aether wait automaton lamp && aether automaton set lamp button=true")
+    connections = [{"from": "lamp/light", "to": "button"}]
+    follower = {
+        "kind": "Automaton",
+        "metadata": {"name": "next"},
+        "spec": {"source": LAMP, "connections": connections},
+    }
+    put(node, "lamp.yaml", f"{json.dumps(follower)}\n---\n{LAMP}")
+    node.sh(
+        "aether apply -f lamp.yaml && aether wait automaton lamp && aether automaton set lamp button=true"
+    )
     until(lambda: node.get("automaton lamp")["status"]["state"] == "lit")
     put(node, "lamp.yaml", "# the hall\n" + LAMP)
     same(node.sh("aether apply --dry-run -f lamp.yaml"), "automaton lamp valid")
     put(node, "lamp.yaml", LAMP.replace("5m", "9m").replace("level", "height"))
     notice = node.sh("aether apply --dry-run -f lamp.yaml")
-    assert "changes timers late" in notice and "light, uses; loses variables level" in notice, notice
+    assert (
+        "changes timers late" in notice
+        and "light, uses; loses variables level" in notice
+    ), notice
     node.sh("aether apply -f lamp.yaml")
     until(lambda: "height" in state(node, "lamp")["inputs"])
     found = state(node, "lamp")
-    same((found["state"], found["variables"], found["transitions"]), ("lit", {"uses": 1}, 1))
+    same(
+        (found["state"], found["variables"], found["transitions"]),
+        ("lit", {"uses": 1}, 1),
+    )
 
-    events = Collected(node.spawn("aether automaton events lamp", stdout=subprocess.PIPE).stdout)
-    events.until(lambda line: '"state"' in line)
+    events, followed = listen(node, "lamp"), listen(node, "next")
     node.daemon.terminate()
-    same(json.loads(events.until(lambda line: '"kind":"output"' in line))["value"], False)
+    same(
+        json.loads(followed.until(lambda line: '"kind":"input"' in line))["value"],
+        False,
+    )
+    same(
+        json.loads(events.until(lambda line: '"kind":"output"' in line))["value"], False
+    )
     node.daemon.wait()
     node.start()
     until(lambda: node.succeeds("aether automaton state lamp"))
     same(state(node, "lamp")["outputs"], {"light": True})
     for run in [1, 2]:
-        assert "identical" in node.sh(f"aether automaton trace lamp --run {run} | aether automaton replay -")
+        assert "identical" in node.sh(
+            f"aether automaton trace lamp --run {run} | aether automaton replay -"
+        )
+    assert "same behaviour" in node.sh(
+        "aether automaton trace lamp --run 2 | aether automaton replay - --against lamp.yaml"
+    )
 
-    events = Collected(node.spawn("aether automaton events lamp", stdout=subprocess.PIPE).stdout)
-    events.until(lambda line: '"state"' in line)
+    events = listen(node, "lamp")
     node.sh("aether delete automaton lamp")
-    same(json.loads(events.until(lambda line: '"kind":"output"' in line))["value"], False)
+    same(
+        json.loads(events.until(lambda line: '"kind":"output"' in line))["value"], False
+    )
 
 
 @scenario
 def a_system_gives_the_same_values_on_a_node(node):
     put_game(node)
-    simulated = lines(node.sh("aether automaton run game.yaml --for 2s --trace -"), "output")
+    simulated = lines(
+        node.sh("aether automaton run game.yaml --for 2s --trace -"), "output"
+    )
     faces = [line["value"] for line in simulated if line["automaton"] == "dice"]
     same([face // 1000 for face in faces], [1, 2, 3])
     node.start()
     node.sh("aether apply -f game.yaml && aether wait automaton game-dice")
     until(lambda: state(node, "game-dice")["outputs"]["face"] > 3000)
-    same([line["value"] for line in lines(node.sh("aether automaton trace game-dice"), "output")], faces)
+    same(
+        [
+            line["value"]
+            for line in lines(node.sh("aether automaton trace game-dice"), "output")
+        ],
+        faces,
+    )
     same(state(node, "game-dice")["startedAt"][-3:], "00Z")
 
 
 @scenario
 def readings_and_a_changed_automaton(node):
-    put(node, "lamp.yaml", LAMP.replace("{name: lamp}", "{name: lamp, time_zone: Europe/Berlin}"))
+    put(
+        node,
+        "lamp.yaml",
+        LAMP.replace("{name: lamp}", "{name: lamp, time_zone: Europe/Berlin}"),
+    )
     files = {
         "wide.csv": "Hall\r\n\r\nTime;Button;level;other\r\n01.01.2026 01:00;off;1,5;x\r\n31.12.2026 01:00;on;;y\r\n",
         "history.csv": "entity_id,state,last_changed\nsensor.level,1.5,2026-01-01T00:00:00.000Z\n"
@@ -143,26 +194,48 @@ def readings_and_a_changed_automaton(node):
     for name, text in files.items():
         put(node, name, text)
         mapping = "--map switch.hall=button" if name.startswith("history") else ""
-        node.sh(f"aether automaton run lamp.yaml --inputs {name} {mapping} --for 365d --trace {name}.trace")
-    node.sh("aether automaton run lamp.yaml --inputs wide.csv.trace --trace again.trace")
+        node.sh(
+            f"aether automaton run lamp.yaml --inputs {name} {mapping} --for 365d --trace {name}.trace"
+        )
+    node.sh(
+        "aether automaton run lamp.yaml --inputs wide.csv.trace --trace again.trace"
+    )
     for name in [*files, "again"]:
         trace = read(f"{node.folder}/{name}.trace")
-        same([line["t"] - 364 * 86400_000 for line in lines(trace, "transition")], [10, 300_010])
-        same([line["value"] for line in lines(trace, "input") if line["name"] == "level"], [1.5])
+        same(
+            [line["t"] - 364 * 86400_000 for line in lines(trace, "transition")],
+            [10, 300_010],
+        )
+        same(
+            [
+                line["value"]
+                for line in lines(trace, "input")
+                if line["name"] == "level"
+            ],
+            [1.5],
+        )
     assert "identical" in node.sh("aether automaton replay wide.csv.trace")
     for text, message in [
         ("time,level\n1s,warm\n", 'bad.csv:2: level is "warm"'),
         ("time,level\n01/02/2026 10:00,1\n", "day and month"),
+        ("time,level\n46035.25,1\n", "a date as a number"),
         ("time,heat\n1s,1\n", "accepted: button, level"),
     ]:
         put(node, "bad.csv", text)
         node.refuses("aether automaton run lamp.yaml --inputs bad.csv", message)
 
     put(node, "renamed.yaml", LAMP.replace("press", "push"))
-    assert "same behaviour" in node.sh("aether automaton replay wide.csv.trace --against renamed.yaml")
+    assert "same behaviour" in node.sh(
+        "aether automaton replay wide.csv.trace --against renamed.yaml"
+    )
     put(node, "shorter.yaml", LAMP.replace("5m", "2m"))
-    report = node.sh("aether automaton replay wide.csv.trace --against shorter.yaml", status=1)
-    assert "at 364d2m10ms (2026-12-31T00:02:00+00:00)" in report and "state lit -> dark; light = false" in report, report
+    report = node.sh(
+        "aether automaton replay wide.csv.trace --against shorter.yaml", status=1
+    )
+    assert (
+        "at 364d2m10ms (2026-12-31T00:02:00+00:00)" in report
+        and "state lit -> dark; light = false" in report
+    ), report
 
 
 @scenario
@@ -177,9 +250,16 @@ def expectations_and_wire_documents(node):
       - {expect: {light: false}, within: 1m}
 """
     put(node, "lamp.test.yaml", tests)
-    same(node.sh("aether automaton test lamp.yaml"), "ok    goes off (5m10ms)\n1 passed, 0 failed")
+    same(
+        node.sh("aether automaton test lamp.yaml"),
+        "ok    goes off (5m10ms)\n1 passed, 0 failed",
+    )
     for old, new, message in [
-        ("4m", "6m", "lamp.test.yaml:6:26: at 5m10ms: expected light = true for 6m, but light = false"),
+        (
+            "4m",
+            "6m",
+            "lamp.test.yaml:6:26: at 5m10ms: expected light = true for 6m, but light = false",
+        ),
         ("1m}", "59s}", "expected light = false within 59s"),
         ("state: dark", "state: lit", "expected never light = true and state = lit"),
     ]:
@@ -187,20 +267,30 @@ def expectations_and_wire_documents(node):
         report = node.sh("aether automaton test lamp.test.yaml", status=1)
         assert message in report and "dark -> lit (press)" in report, report
     put(node, "lamp.test.yaml", tests.replace("uses", "used"))
-    node.refuses("aether automaton test lamp.yaml", '"used" is unknown; accepted: state')
+    node.refuses(
+        "aether automaton test lamp.yaml", '"used" is unknown; accepted: state'
+    )
     put(node, "lamp.test.yaml", tests)
     put(node, "lamp.yaml", LAMP.replace("uses + 1", "uses + nothing"))
     assert "a script failed" in node.sh("aether automaton test lamp.yaml", status=1)
 
     put_game(node)
     put(node, "game.yaml", GAME + WIRE)
-    put(node, "game.test.yaml", "tests: [{steps: [{expect: {player.round: 3, dice.face: '> 3000'}, within: 1s}]}]")
+    put(
+        node,
+        "game.test.yaml",
+        "tests: [{steps: [{expect: {player.round: 3, dice.face: '> 3000'}, within: 1s}]}]",
+    )
     assert "1 passed" in node.sh("aether automaton test game.yaml")
     assert "1 Wire document" in node.sh("aether automaton validate game.yaml")
     picture = node.sh("aether automaton graph game.yaml")
-    assert all(word in picture for word in ["score", "face: int", "mqtt game/score"]), picture
+    assert all(word in picture for word in ["score", "face: int", "mqtt game/score"]), (
+        picture
+    )
     put(node, "game.yaml", GAME + WIRE.replace("/face", "/fase"))
-    assert 'no output "fase"' in node.sh("aether automaton validate game.yaml", status=3)
+    assert 'no output "fase"' in node.sh(
+        "aether automaton validate game.yaml", status=3
+    )
 
 
 main()
