@@ -50,8 +50,16 @@ private struct EditNotice {
       let initial = String(decoding: new.states[new.initialState.index].name, as: UTF8.self)
       return ["starts again in state \(initial) and loses its timers (\(reason))"] + variables
     }
-    let caveat = "starts again if its scripts have stored functions in globals"
-    return states + timers + variables + (old.scriptWords.contains(Array("function".utf8)) ? [caveat] : [])
+    return states + timers + variables + globals
+  }
+
+  private var globals: [String] {
+    var inline = old
+    for index in inline.states.indices { inline.states[index].file = [] }
+    for index in inline.transitions.indices { inline.transitions[index].file = [] }
+    let definesFunctions = inline.scriptWords.contains(Array("function".utf8))
+    return (inline == old ? [] : ["loses the globals of script files"])
+      + (definesFunctions ? ["starts again if its scripts have stored functions in globals"] : [])
   }
 
   private var states: [String] {
