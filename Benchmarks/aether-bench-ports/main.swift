@@ -64,8 +64,8 @@ private func measure(in folder: String) async throws -> BenchReport {
   defer { server.stop() }
   let proxy = try Command(["/usr/sbin/haproxy", "-q", "-db", "-f", folder + "/haproxy.cfg"]).start()
   defer { proxy.stop() }
-  try Command(daemon.aether + ["apply", "-f", folder + "/web.yaml"]).run()
-  try Command(daemon.aether + ["rollout", "status", "web"]).run()
+  _ = try Command(daemon.aether + ["apply", "-f", folder + "/web.yaml"]).run()
+  _ = try Command(daemon.aether + ["rollout", "status", "web"]).run()
   var report = BenchReport(name: "ports")
   for (metric, unit, arguments, path) in [
     ("requests on 64 connections", "1/s", ["-c64"], "/"),
