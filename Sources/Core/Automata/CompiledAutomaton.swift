@@ -87,15 +87,13 @@ public final class CompiledAutomaton: Sendable {
     parts.programs = compiler.programs
     parts.sharedVariables = compiler.sharedVariables()
     parts.hostFunctions = compiler.hostFunctions()
-    self.init(FixedParts(parts), ModelExtensions(model), Source(model))
+    var fixed = FixedParts(parts)
+    if let used = ModelExtensions(model) { fixed.extensions = CompiledExtensions(used, fixed) }
+    self.init(fixed, Source(model))
   }
 
-  private init(_ parts: consuming FixedParts, _ extensions: ModelExtensions?, _ source: Source?) {
-    if Image.hasExtensions, let extensions {
-      storedExtensions = CompiledExtensions(extensions, parts)
-    } else {
-      storedExtensions = nil
-    }
+  private init(_ parts: consuming FixedParts, _ source: Source?) {
+    storedExtensions = parts.extensions
     self.source = source
     isHierarchical = parts.isHierarchical
     semantics = parts.semantics
@@ -117,8 +115,7 @@ public final class CompiledAutomaton: Sendable {
   /// Reads the device format. Input is fully validated: whatever the bytes are, the result is safe to run.
   public convenience init(deviceForm bytes: [UInt8]) throws(DeviceForm.DecodingError) {
     var reader = DeviceFormReader(bytes)
-    let parts = try reader.parts()
-    self.init(parts, reader.extensions, nil)
+    self.init(try reader.parts(), nil)
   }
 
   // MARK: Names

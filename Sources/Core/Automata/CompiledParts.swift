@@ -38,6 +38,7 @@ struct FixedParts: ~Copyable {
   let programs: FixedList<CompiledProgram>
   let sharedVariables: FixedList<Int32>
   let hostFunctions: UInt32
+  var extensions: CompiledExtensions?
 }
 
 extension FixedParts {

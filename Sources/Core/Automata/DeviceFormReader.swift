@@ -5,8 +5,6 @@ import Script
 struct DeviceFormReader {
   private var reader: SteadyReader
   private var counts = Counts()
-  /// Known once the parts are read.
-  private(set) var extensions: ModelExtensions?
 
   fileprivate struct Counts {
     var states = 0
@@ -23,8 +21,8 @@ struct DeviceFormReader {
   var offset: Int { reader.offset }
 
   @inline(never) mutating func parts() throws(DeviceForm.DecodingError) -> FixedParts {
-    let parts = read()
-    if Image.hasExtensions, !reader.isAtEnd, !reader.isBroken { readExtensions(of: parts) }
+    var parts = read()
+    if Image.hasExtensions, !reader.isAtEnd, !reader.isBroken { parts.extensions = extensions(of: parts) }
     reader.require(reader.isAtEnd)
     guard !reader.isBroken, parts.isConnected else { throw DeviceForm.DecodingError(offset: reader.offset) }
     let name = parts.functionLeftOut
@@ -32,13 +30,13 @@ struct DeviceFormReader {
     return parts
   }
 
-  private mutating func readExtensions(of parts: borrowing FixedParts) {
+  private mutating func extensions(of parts: borrowing FixedParts) -> CompiledExtensions {
     let read = ModelExtensions(&reader, variables: parts.variables, transitionCount: counts.transitions)
     for index in read.schedules.indices where read.schedules[index] != nil {
       let transition = parts.transitions[index]
       reader.require(transition.isTimed && transition.timer.mode == .calendar)
     }
-    extensions = read
+    return CompiledExtensions(read, parts)
   }
 
   private mutating func read() -> FixedParts {

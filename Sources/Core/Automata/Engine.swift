@@ -265,7 +265,10 @@ public final class Engine {
   }
 
   /// The value that others see, which for an output may be its safe value.
-  public func value(_ index: Int) -> AutomatonValue { cover(index) ?? ownValue(index) }
+  public func value(_ index: Int) -> AutomatonValue {
+    if let safe = cover(index) { return safe }
+    return variables.entries[index].value
+  }
 
   /// The value that scripts see.
   public func ownValue(_ index: Int) -> AutomatonValue { variables.entries[index].value }
