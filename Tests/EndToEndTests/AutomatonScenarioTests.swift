@@ -2,5 +2,5 @@ import PythonPeer
 import Testing
 
 @Suite struct AutomatonScenarioTests {
-  @Test func scenarios() throws { #expect(try PythonPeer.failing(scenarios: ["automata.py"]) == []) }
+  @Test func scenarios() throws { #expect(try PythonPeer.failing(scenarios: ["automata.py", "greenhouse.py"]) == []) }
 }

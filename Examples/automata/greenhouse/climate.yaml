@@ -17,18 +17,19 @@ automata:
     hot:
       from: [Idle, Heating]
       to: Venting
+      priority: 1
       type: event
       event: {triggers: [{signal: temp, trigger: on_write}], condition: temp > 28}
     warm:
       from: Heating
       to: Idle
-      priority: 1
+      priority: 2
       type: event
       event: {triggers: [{signal: temp, trigger: on_write}], condition: temp > target + 1}
     mild:
       from: Venting
       to: Idle
-      priority: 1
+      priority: 2
       type: event
       event: {triggers: [{signal: temp, trigger: on_write}], condition: temp < 25}
     lost:

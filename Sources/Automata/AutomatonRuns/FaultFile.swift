@@ -75,8 +75,8 @@ public enum FaultFile {
     }
     var rule = FaultRule(action)
     rule.signal = Array((try fields.text("signal") ?? "").utf8)
-    rule.begin = Int64(try fields.time("from"))
-    if fields.json("to") != nil { rule.end = Int64(try fields.time("to")) }
+    rule.begin = try fields.time("from")
+    if fields.json("to") != nil { rule.end = try fields.time("to") }
     rule.probability = try fields.number("probability") ?? 1
     guard (0...1).contains(rule.probability) else {
       throw fields.problem("probability", "must be a number from 0 to 1")
@@ -124,20 +124,23 @@ public enum FaultFile {
       return number
     }
 
-    /// A duration in milliseconds, written as a number, or as a number with ms, s, m or h.
-    mutating func time(_ name: String, needed: Bool = false, isSigned: Bool = false) throws(Problem) -> Int32 {
+    /// A duration in milliseconds, written as a number, or as a number with ms, s, m, h or d.
+    mutating func time<Span: FixedWidthInteger>(_ name: String, needed: Bool = false, isSigned: Bool = false)
+      throws(Problem) -> Span
+    {
       guard let value = json(name) else {
         if needed { throw problem(name, "is missing") }
         return 0
       }
       var milliseconds = value.doubleValue
       if let text = value.stringValue {
-        for (unit, factor) in [("ms", 1), ("s", 1000), ("m", 60_000), ("h", 3_600_000)] as [(String, Double)]
+        for (unit, factor) in [("ms", 1), ("s", 1000), ("m", 60_000), ("h", 3_600_000), ("d", 86_400_000)]
+          as [(String, Double)]
         where milliseconds == nil && text.hasSuffix(unit) {
           milliseconds = Double(text.dropLast(unit.count)).map { $0 * factor }
         }
       }
-      guard let milliseconds, isSigned || milliseconds >= 0, let time = Int32(exactly: milliseconds.rounded()) else {
+      guard let milliseconds, isSigned || milliseconds >= 0, let time = Span(exactly: milliseconds.rounded()) else {
         throw problem(name, "must be a time such as 200ms or 2s")
       }
       return time
