@@ -28,11 +28,11 @@ def commands(text):
 def follow(node, folder, command, pattern):
     def run():
         result = node.result(f"cd {folder}; {command} 2>&1")
-        same((command, result.returncode, result.stdout), (command, int("--against" in command), result.stdout))
+        assert result.returncode == int("--against" in command), result
         return "\n".join(line.rstrip() for line in result.stdout.splitlines())
 
-    if " state " in command:
-        # The automaton reacts in its next tick.
+    if any(word in command for word in [" state ", " get ", "--dry-run"]):
+        # The automaton reacts in its next tick, and its status is stored within a second.
         until(lambda: pattern.fullmatch(run()))
     else:
         output = run()
@@ -81,8 +81,8 @@ def check_year(path):
 
     # Of heater, vent and alarm at most one is on, and no cold or hot reading goes unanswered.
     values, was_read = {"target": 12}, False
-    for _, tick in itertools.groupby(select(automaton="climate"), lambda line: line["tick"]):
-        tick = [line for line in tick if line["kind"] in ("input", "output")]
+    for _, tick in itertools.groupby(select(automaton="climate"), lambda line: line.get("tick")):
+        tick = [line for line in tick if line.get("kind") in ("input", "output")]
         reading = next((line for line in tick if line["name"] == "temp"), None)
         if reading and was_read and not values.get("alarm"):
             assert values.get("heater") or values["temp"] >= 11, reading
@@ -90,6 +90,11 @@ def check_year(path):
         was_read = was_read or reading is not None
         values |= {line["name"]: line["value"] for line in tick}
         assert sum(values.get(name, False) for name in ["heater", "vent", "alarm"]) <= 1, tick
+
+
+def is_carried_out(node):
+    climate = node.get("automaton greenhouse-climate")
+    return climate.get("status", {}).get("observedGeneration") == climate["metadata"]["generation"]
 
 
 def check_restart(node):
@@ -117,6 +122,8 @@ def the_guide_works_as_written(node):
         if command.startswith("aether automaton control"):
             check_restart(node)
         follow(node, folder, command, pattern)
+        if command == "aether apply -f greenhouse.yaml":
+            until(lambda: is_carried_out(node))
         if command.startswith("cd "):
             folder = command[3:]
     check_year(node.folder + "/greenhouse/year.jsonl")
