@@ -95,7 +95,8 @@ enum RolloutCommands {
       switch status["phase"]?.stringValue {
       case "Running": result = "runs revision \(status["revision"]?.integerValue ?? 0)"
       case "Stopped": result = "is stopped"
-      case _ where status["reason"] == "RolledBack": throw APIError(.failedPrecondition, message)
+      case _ where status["reason"] == "RolledBack" || status["phase"] == "Failed":
+        throw APIError(.failedPrecondition, message)
       default: if message != shown { try Output.write(message + "\n", to: STDERR_FILENO) }
       }
       shown = message

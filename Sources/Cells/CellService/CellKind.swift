@@ -91,8 +91,8 @@ enum CellKind {
       if port.clientAddress == .keep, spec.isInMachine {
         throw .invalid(field, "cannot be kept for a machine", accepted: "hidden, proxyProtocol")
       }
-      if port.clientAddress == .proxyProtocol, port.transport == .udp {
-        throw .invalid(field, "is proxyProtocol, which needs TCP", accepted: "hidden, keep")
+      if port.clientAddress != .hidden, port.transport == .udp {
+        throw .invalid(field, "is \(port.clientAddress), which needs TCP", accepted: "hidden")
       }
     }
     if spec.isReplica, ResourceName.parent(resource.metadata.name) == nil {

@@ -60,6 +60,12 @@ public struct CellService: Service, NodeProvider {
   }
 
   public var driver: (any Driver)? { cells }
+
+  public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource {
+    if previous == nil, resource.kind == "Cell" { try await store.refuse(resource, ifNamedLike: DeploymentKind.name) }
+    return resource
+  }
+
   public func routes(_ gateway: Gateway) -> [Route] {
     CellRoutes(gateway: gateway, driver: cells).all
   }

@@ -24,6 +24,10 @@ extension CellRoutes {
         "action", "is \"\(word.prefix(80))\"", accepted: Action.allCases.map(\.rawValue).joined(separator: ", "))
     }
     let resource = try await gateway.find(key)
+    if action == .stop, kind == "Process", let deployment = resource.metadata.labels[Replica.deploymentLabel] {
+      throw APIError(
+        .failedPrecondition, "process \(key.name) is a replica; stop deployment \(deployment), or lower its replicas")
+    }
     let wasStopped = resource.spec["stopped"] == true
     if action == .reload {
       try await reload(resource)

@@ -152,7 +152,9 @@ struct ProcessCore: WorkloadCore {
     // An earlier version has started it.
     history.variablesVersion = history.variablesVersion ?? variables
     history.filesVersion = history.filesVersion ?? cell.filesVersion
-    let hasOldVariables = history.variablesVersion != variables
+    // A deployment replaces its replicas one by one instead.
+    let isReplica = view.resource.metadata.labels[Replica.deploymentLabel] != nil
+    let hasOldVariables = history.variablesVersion != variables && !(isReplica && spec.onChange == .reload)
     guard hasOldVariables || history.filesVersion != cell.filesVersion else { return false }
     switch spec.onChange {
     case .ignore: return hasOldVariables

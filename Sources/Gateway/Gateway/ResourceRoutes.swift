@@ -236,7 +236,16 @@ extension Gateway {
   }
 
   private func delete(_ key: ResourceKey, _ kind: KindDefinition, expected: Int64?) async throws -> WriteOutcome {
-    var alike = kind.parentKind == nil ? try await store.keys(of: kind.kind, inside: key) : []
+    var alike: [ResourceKey] = []
+    // What another resource has made only has a name below this one.
+    var spared: Set<String> = []
+    for inner in kind.parentKind == nil ? try await store.keys(of: kind.kind, inside: key) : [] {
+      if try await present(inner)?.metadata.annotations[Gateway.madeBy] == nil {
+        alike.append(inner)
+      } else {
+        spared.insert(inner.name)
+      }
+    }
     let insideMax = Gateway.applyCountMax - 1
     while alike.count > insideMax {
       _ = try await store.transaction(alike.suffix(insideMax).map { .delete($0) })
@@ -246,6 +255,7 @@ extension Gateway {
     for inner in kinds.kinds where inner.parentKind == kind.kind {
       inside += try await store.keys(of: inner.kind, inside: key)
     }
+    inside.removeAll { ResourceName.parent($0.name).map(spared.contains) ?? false }
     // The control loop deletes the resources that exceed the limit, since their parent is being deleted.
     var writes: [Write] = (alike.reversed() + inside).prefix(insideMax).map { .delete($0) }
     writes.append(.delete(key, expected: expected == 0 ? nil : expected))

@@ -100,10 +100,8 @@ extension Cgroup {
     return stats
   }
 
-  private func threadCount() -> Int {
-    guard let text = try? Files.text(unifiedDirectory + "/cgroup.threads") else { return 0 }
-    return text.split(separator: "\n").count
-  }
+  /// Including those of the groups below it.
+  private func threadCount() -> Int { Cgroup.members("cgroup.threads", below: unifiedDirectory).count }
 
   private func pressure(_ kind: String) -> CgroupStats.Pressure? {
     (try? Files.text("\(unifiedDirectory)/\(kind).pressure")).flatMap { CgroupStats.Pressure($0) }

@@ -11,7 +11,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-#define EVENTS (EPOLLIN | EPOLLOUT | EPOLLRDHUP | EPOLLET)
+#define EVENTS (EPOLLIN | EPOLLOUT | EPOLLRDHUP | EPOLLPRI | EPOLLET)
 #define ROUNDS_MAX 16  // reads from one side before others get their turn
 #define READ_MAX (64 * 1024)
 // What waits for slow clients is memory of the cell: with much of it, reads are small.
@@ -24,7 +24,8 @@ enum { CLIENT, SERVER };
 
 struct side {
   int fd;
-  uint8_t is_readable, has_hung_up, input_ended, output_ended;
+  uint8_t is_readable, input_ended, output_ended, was_reset;
+  uint8_t reads_short;  // a read may stop early, before the end of the input or urgent data, which raise no further event
   char *waiting;  // bytes that the socket has not accepted yet; nothing more is read for it until it has
   size_t waiting_count;
 };
@@ -78,10 +79,8 @@ static void pass(struct side *to, const char *bytes, size_t count) {
   size_t left = sent < 0 ? 0 : count - (size_t)sent;
   char *rest = left ? malloc(left) : NULL;
   if (rest) memcpy(rest, bytes + sent, left);
-  if (sent < 0 || (left && !rest)) {
-    shutdown(to->fd, SHUT_WR);
-    to->output_ended = 1;
-  }
+  if (left && !rest) shutdown(to->fd, SHUT_RDWR);
+  if (sent < 0 || (left && !rest)) to->output_ended = to->was_reset = 1;
   keep(to, rest, rest ? left : 0);
 }
 
@@ -110,19 +109,22 @@ static void forward(uint32_t slot, int which) {
     }
     ssize_t size = waiting_total < WAITING_BYTES_HIGH ? READ_MAX : READ_MIN;
     ssize_t count = recv(from->fd, buffer, (size_t)size, 0);
-    // More bytes raise another event; an end that came with these does not.
-    if (count < 0 ? errno == EAGAIN : count < size && !from->has_hung_up) from->is_readable = 0;
+    if (count < 0 ? errno == EAGAIN : count < size && !from->reads_short) from->is_readable = 0;
     if (count < 0 && errno == EAGAIN) break;
     if (count <= 0) {
       from->input_ended = 1;
-      if (count < 0) from->output_ended = 1;
+      if (count < 0) from->output_ended = from->was_reset = 1;
       break;
     }
     if (which == CLIENT) connection->awaits_response = connection->is_http;
     pass(to, buffer, which == SERVER ? ask_to_reconnect(connection, (size_t)count) : (size_t)count);
   }
   if (from->input_ended && !to->waiting && !to->output_ended) {
-    shutdown(to->fd, SHUT_WR);
+    // A transfer that was cut off must not look complete: closing the socket then resets its connection, too.
+    if (from->was_reset)
+      setsockopt(to->fd, SOL_SOCKET, SO_LINGER, &(struct linger){1, 0}, sizeof(struct linger));
+    else
+      shutdown(to->fd, SHUT_WR);
     to->output_ended = 1;
   }
 }
@@ -132,8 +134,8 @@ void handle_connection(uint32_t slot, int which, uint32_t events) {
   struct connection *connection = connections[slot];
   if (!connection) return;
   struct side *side = &connection->sides[which];
-  if (events & (EPOLLRDHUP | EPOLLHUP | EPOLLERR)) side->has_hung_up = 1;
-  if (events & EPOLLIN || side->has_hung_up) side->is_readable = 1;
+  if (events & (EPOLLRDHUP | EPOLLHUP | EPOLLERR | EPOLLPRI)) side->reads_short = 1;
+  if (events & ~(uint32_t)EPOLLOUT) side->is_readable = 1;
   if (side->waiting) pass(side, side->waiting, side->waiting_count);
   // A reset after the end of its input: nothing more is read, which would show it.
   if (events & EPOLLERR && side->input_ended && send(side->fd, "", 0, MSG_NOSIGNAL) < 0) side->output_ended = 1;

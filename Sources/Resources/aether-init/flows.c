@@ -39,10 +39,7 @@ static struct flow *find_flow(const struct port *port, const struct clinux_way *
   }
   if (flow_count < AI_FLOWS_MAX && (!flow_count || oldest->port)) oldest = &flows[flow_count++];
   end_flow(oldest);
-  union address client;
-  memcpy(&client, way->peer, sizeof client);
-  unmap_address(&client);
-  int fd = connect_upstream(port, &client);
+  int fd = connect_upstream(port, NULL);
   if (fd < 0) return NULL;
   *oldest = (struct flow){port, *way, fd, now};
   watch_events(EPOLL_CTL_ADD, fd, EPOLLIN, (uint32_t)(oldest - flows), WATCH_FLOW);

@@ -141,7 +141,7 @@ static int connect_from(const union address *client, int type, uint16_t port) {
 
 int connect_upstream(const struct port *port, const union address *client) {
   int type = port->flags & AI_PORT_DATAGRAMS ? SOCK_DGRAM : SOCK_STREAM;
-  if (!(port->flags & AI_PORT_CLIENT_ADDRESS)) return connect_from(NULL, type, port->cell_port);
+  if (!client || !(port->flags & AI_PORT_CLIENT_ADDRESS)) return connect_from(NULL, type, port->cell_port);
   int fd = connect_from(client, type, port->cell_port);
   // The program may listen on IPv4 alone.
   return fd < 0 && client->any.sa_family == AF_INET6 ? connect_from(NULL, type, port->cell_port) : fd;

@@ -7,6 +7,7 @@ import re
 import shutil
 import signal
 import socket
+import struct
 import subprocess
 import urllib.request
 
@@ -140,7 +141,7 @@ def probes_configs_and_handles(node):
     specs["cell"]["ports"] = [
         {"port": 80, "hostPort": port, "clientAddress": "keep"},
         {"port": 81, "hostPort": proxied, "clientAddress": "proxyProtocol"},
-        {"port": 53, "hostPort": datagrams, "protocol": "udp", "clientAddress": "keep"},
+        {"port": 53, "hostPort": datagrams, "protocol": "udp"},
     ]
     node.apply("Cell", "shop", **specs["cell"])
     probes = {"readiness": {"http": "/ready", "port": 80} | QUICK, "liveness": {"http": "/", "port": 80} | QUICK}
@@ -199,9 +200,8 @@ while True:
     node.kill()
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as client:
         client.settimeout(30)
-        client.bind(("127.1.2.3", 0))
         client.sendto(b"?", ("127.0.0.1", datagrams))
-        same(client.recv(99), b"127.1.2.3")
+        same(client.recv(99), b"127.0.0.1")
     node.start()
     node.sh("aether reload shop/worker")
     same(status(node, "process shop/worker")["pid"], pid)
@@ -226,6 +226,65 @@ while True:
         assert re.search(f'^aether_{series}{{owner="[^"]+",cell="shop"', text, re.MULTILINE), text
     node.sh("aether delete cell shop")
     assert not os.path.lexists(named)
+
+
+@scenario
+def resets_and_urgent_data_pass(node):
+    node.start()
+    port = free_port()
+    script = """
+import socket
+server = socket.create_server(("127.0.0.1", 80))
+while True:
+    with server.accept()[0] as client:
+        try:
+            while data := client.recv(99):
+                client.sendall(data)
+        except ConnectionResetError:
+            print("reset", flush=True)
+"""
+    cell, process = {"ports": [{"port": 80, "hostPort": port}]}, {"command": ["/usr/bin/python3", "-c", script]}
+    node.apply("Deployment", "echo", cell=cell, process=process, rollout={"minReady": "0s"})
+    with socket.create_connection(("127.0.0.1", port), timeout=30) as client, client.makefile("rb") as answers:
+        client.setsockopt(socket.IPPROTO_TCP, socket.TCP_CORK, 1)
+        for data, flags in [(b"abc", 0), (b"!", socket.MSG_OOB), (b"def", 0)]:
+            client.send(data, flags)
+        client.setsockopt(socket.IPPROTO_TCP, socket.TCP_CORK, 0)
+        same(answers.read(6), b"abcdef")
+        client.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+    until(lambda: "reset" in node.sh("aether logs echo"))
+    cell["ports"][0]["hostAddress"] = "0.0.0.0"
+    moved = {"kind": "Deployment", "metadata": {"name": "echo"}, "spec": {"cell": cell, "process": process}}
+    node.refuses("aether apply -f -", "after `aether stop echo`", json.dumps(moved))
+    node.refuses("aether apply -f -", "is the name of a deployment", "{kind: Cell, metadata: {name: echo}}")
+    node.refuses("aether stop echo/v1-1", "is a replica")
+
+
+@scenario
+def failed_rollouts_end(node):
+    node.start()
+    node.apply("Deployment", "once", wait="Failed", process={"command": ["/bin/false"], "restart": {"policy": "never"}})
+    node.refuses("aether rollout status once", "exited with code 1")
+
+    # A bad value reaches one new replica only, also where files are reloaded.
+    node.apply("Config", "value", wait=None, data={"V": "good"})
+    node.apply("Cell", "shop")
+    process = {
+        "command": ["/bin/sh", "-c", 'test "$V" = good && exec sleep 600'],
+        "environment": {"V": {"config": "value", "key": "V"}},
+        "onChange": "reload",
+    }
+    node.apply("Deployment", "shop/web", process=process, rollout={"minReady": "500ms", "timeout": "1s"})
+    pid = status(node, "process shop/web/v1-1/main")["pid"]
+    node.apply("Config", "value", wait=None, data={"V": "bad"})
+    until(lambda: status(node, "deployment shop/web").get("reason") == "RolledBack")
+    node.sh("aether delete cell shop")
+    same(status(node, "process shop/web/v1-1/main")["pid"], pid)
+
+    node.sh("aether user quota root processes=4")
+    sleep = {"command": ["/bin/sleep", "600"]}
+    node.apply("Deployment", "many", wait="Failed", replicas=9, process=sleep, rollout={"timeout": "1100ms"})
+    assert 0 < status(node, "deployment many")["replicas"]["ready"] < 9
 
 
 @scenario

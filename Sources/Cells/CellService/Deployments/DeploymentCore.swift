@@ -7,7 +7,8 @@ import NodeAPI
 /// Decides which replicas a deployment creates and removes next.
 ///
 /// Phases: `Pending` (waits for a secret or config), `Progressing` (replicas are being started or replaced), `Running`,
-/// `Degraded` (replicas are not ready, or the last revision was rolled back), `Stopped`, `Terminating`.
+/// `Degraded` (replicas are not ready, or the last revision was rolled back), `Failed` (a rollout is overdue, and goes on),
+/// `Stopped`, `Terminating`.
 struct DeploymentCore: WorkloadCore {
   private var declared: Declared<DeploymentSpec>
   private var revisions: Revisions
@@ -45,7 +46,7 @@ struct DeploymentCore: WorkloadCore {
     let wanted = declared.isDeleting || declared.spec?.isStopped != false ? 0 : declared.spec?.replicas ?? 0
     var plan = Plan()
     var progress = decide(replicas, wanted, view, &plan)
-    if let failure = view.failure {
+    if let failure = view.failure, progress.reason != "RolledBack" {
       (progress.reason, progress.message) = (failure.failure.code, failure.failure.message)
     }
     let live = replicas.filter { !$0.isDeleting }
@@ -76,13 +77,14 @@ struct DeploymentCore: WorkloadCore {
     }
     guard let spec = declared.spec else { return declared.invalid }
     let missing = noteRevision(spec, view)
-    if wanted > 0 { judgeRollout(replicas, spec, view, &plan) }
+    let overdue = wanted > 0 ? judgeRollout(replicas, spec, view, &plan) : nil
     if let target = revisions.target { plan.command = nextStep(replicas, wanted, target, spec, view, &plan) }
     if let missing, wanted > 0, revisions.latest?.template != spec.template {
       plan.isTransient = true
       return Progress(phase: "Pending", waitingFor: missing)
     }
-    return progress(replicas, wanted, view)
+    return overdue.map { Progress(phase: "Failed", reason: "RolloutFailed", message: $0, isUpdated: false) }
+      ?? progress(replicas, wanted, view)
   }
 
   /// Begins a revision if something has changed that replicas are made from.
@@ -110,23 +112,38 @@ struct DeploymentCore: WorkloadCore {
   }
 
   /// Ends the rollout when all replicas are replaced, or a new one has failed.
+  ///
+  /// - Returns: why it has failed, if it goes on all the same.
   private mutating func judgeRollout(
     _ replicas: [Replica], _ spec: DeploymentSpec, _ view: WorkloadView, _ plan: inout Plan
-  ) {
-    guard let latest = revisions.latest, latest.outcome == .rollingOut else { return }
+  ) -> String? {
+    guard let latest = revisions.latest, latest.outcome == .rollingOut else { return nil }
     let new = replicas.filter { $0.version == latest.version && !$0.isDeleting }
-    let unproven = new.filter { !$0.isReady(for: spec.minReady, at: view.now) }
-    if unproven.isEmpty, new.count >= spec.replicas, replicas.allSatisfy({ $0.version == latest.version }) {
-      return revisions.endLatest(.complete)
+    if new.count >= spec.replicas, new.allSatisfy({ $0.isReady(for: spec.minReady, at: view.now) }),
+      replicas.allSatisfy({ $0.version == latest.version })
+    {
+      revisions.endLatest(.complete)
+      return nil
     }
-    guard spec.rollsBack, let fallback = revisions.lastComplete, fallback.version != latest.version else { return }
-    for replica in unproven where replica.readySince == nil {
-      let deadline = max(replica.createdAt, awakeSince ?? view.now) + spec.timeout
-      if replica.hasEnded || deadline <= view.now {
-        return revisions.endLatest(.rolledBack, "\(replica.key.name) did not get ready: \(replica.problem)")
+    var troubles = new.filter { $0.readySince == nil }.map {
+      (since: $0.createdAt, isFinal: $0.hasEnded, text: "\($0.key.name) did not get ready: \($0.problem)")
+    }
+    if let failure = view.failure {
+      troubles.append((new.map(\.createdAt).max() ?? latest.createdAt, false, failure.failure.message))
+    }
+    for trouble in troubles {
+      let deadline = max(trouble.since, awakeSince ?? view.now) + spec.timeout
+      guard trouble.isFinal || deadline <= view.now else {
+        plan.wake(at: deadline)
+        continue
       }
-      plan.wake(at: deadline)
+      guard spec.rollsBack, let fallback = revisions.lastComplete, fallback.version != latest.version else {
+        return trouble.text
+      }
+      revisions.endLatest(.rolledBack, trouble.text)
+      break
     }
+    return nil
   }
 
   private func nextStep(

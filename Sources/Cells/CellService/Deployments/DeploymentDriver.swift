@@ -8,7 +8,7 @@ import Synchronization
 final class DeploymentDriver: Driver {
   static let kinds = [ControlledKind(DeploymentKind.definition) { DeploymentCore(resource: $0) }]
 
-  private let store: ResourceStore
+  let store: ResourceStore
   /// Has the quotas and the policy. It exists a moment after the control loop has started.
   let gateway = Mutex<Gateway?>(nil)
 
@@ -23,8 +23,11 @@ final class DeploymentDriver: Driver {
         if let approval = gateway.configuration.policy.approvals.approval(of: command.key) {
           for index in resources.indices { resources[index].metadata.approval = approval }
         }
-        _ = try await store.transaction(
-          resources.map { .create($0) }, within: gateway.storeQuota(of: command.key.owner))
+        // One by one, so that those are created that a quota allows.
+        for index in stride(from: 0, to: resources.count, by: 2) {
+          let writes = resources[index..<index + 2].map(Write.create)
+          _ = try await store.transaction(writes, within: gateway.storeQuota(of: command.key.owner))
+        }
       case .remove(let replicas):
         // The control loop deletes their processes.
         for replica in replicas {

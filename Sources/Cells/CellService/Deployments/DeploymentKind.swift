@@ -66,6 +66,14 @@ enum DeploymentKind {
       try ProcessKind.validate(process, nil)
       try ProcessKind.requireProgram(process.spec, cell: cell.spec)
     }
+    if let old = previous.flatMap({ try? DeploymentSpec($0.spec) }), !old.isStopped, !spec.isStopped {
+      for (index, port) in spec.cell.publishedPorts.map(\.host).enumerated()
+      where old.cell.publishedPorts.contains(where: { $0.host != port && $0.host.overlaps(port) }) {
+        throw .invalid(
+          "spec.cell.ports[\(index)].hostAddress", "overlaps the address at which the running replicas listen",
+          accepted: "this change after `aether stop \(resource.metadata.name)`")
+      }
+    }
     guard spec.timeout > spec.minReady else {
       throw .invalid("spec.rollout.timeout", "is not longer than spec.rollout.minReady", accepted: "a longer time")
     }

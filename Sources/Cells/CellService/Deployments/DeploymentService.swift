@@ -4,6 +4,7 @@ import HTTPServer
 import JSON
 import Model
 import Net
+import Store
 
 /// Deployments, as the daemon runs them.
 public struct DeploymentService: Service {
@@ -25,6 +26,11 @@ public struct DeploymentService: Service {
   public var driver: (any Driver)? { replicas }
   public func routes(_ gateway: Gateway) -> [Route] { [] }
 
+  public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource {
+    if previous == nil { try await replicas.store.refuse(resource, ifNamedLike: "Cell") }
+    return resource
+  }
+
   /// The secrets and configs that it reads.
   public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] {
     guard resource.kind == DeploymentKind.name else { return [] }
@@ -38,4 +44,15 @@ public struct DeploymentService: Service {
   }
 
   public func stop(endsWork: Bool) { replicas.gateway.withLock { $0 = nil } }
+}
+
+extension ResourceStore {
+  /// Replicas would run inside a cell that has the name of their deployment, and end with it.
+  func refuse(_ resource: Resource, ifNamedLike kind: String) async throws(APIError) {
+    let (owner, name) = (resource.metadata.owner, resource.metadata.name)
+    guard (try? await get(ResourceKey(owner: owner, kind: kind, name: name)))?.isDeleting == false else { return }
+    throw .invalid(
+      "metadata.name", "is the name of a \(kind.lowercased())",
+      accepted: "another name, or this one after `aether delete \(kind.lowercased()) \(name)`")
+  }
 }
