@@ -147,7 +147,7 @@ public struct Readings {
           "the first time is \(String(decoding: text, as: UTF8.self)), which may be seconds or a date as a number; "
           + "add the unit s, or write \(TimeText.acceptedInstants)")
     }
-    let cause = text.contains(UInt8(ascii: "/")) ? ", in which day and month cannot be told apart" : ""
+    let cause = text.contains(UInt8(ascii: "/")) ? ", a form in which the order of day and month varies" : ""
     throw Problem(
       line: line,
       problem: "the time is \"\(String(decoding: text.prefix(60), as: UTF8.self))\"\(cause); accepted: "

@@ -21,7 +21,9 @@ extension AutomatonService: AutomatonPorts {
     guard let present = try? await host.status(spec.id).variables.first(where: { $0.name == address.name }) else {
       throw Self.absent(address)
     }
-    return PortState(type: type, value: present.value.json, safe: variable.safe?.json)
+    var port = PortState(type: type, value: present.value.json, safe: variable.safe?.json)
+    port.notesSilence = variable.silentAfter > 0
+    return port
   }
 
   public func write(_ value: JSON, to address: PortAddress) async throws(APIError) {

@@ -153,6 +153,17 @@ extension Site {
     func isLate(_ time: TimeOfDay) -> Bool { time.anchor == .midnight ? time.offset >= 43_200 : time.anchor == .sunset }
     // From 06:00 to an earlier sunrise is no time at all, not almost a day.
     let passesMidnight = start.anchor == end.anchor ? from > to : isLate(start) && !isLate(end)
-    return passesMidnight ? !isInside(to, from) : isInside(from, to)
+    guard passesMidnight else { return isInside(from, to) }
+    let isPolar = [start, end].contains { $0.instant(on: now.date, at: self)?.happens == false }
+    guard !isPolar else { return !isInside(to, from) }
+    // A night has the start of its own evening and the end of its own morning, as the timers have.
+    for day: Int64 in -2...1 {
+      guard let low = clockSeconds(of: start, on: CivilDate(days: now.date.days + day)),
+        let high = clockSeconds(of: end, on: CivilDate(days: now.date.days + day + 1))
+      else { return nil }
+      let second = Int64(now.secondOfDay) - day * 86_400
+      if second >= low, second < high + 86_400 { return true }
+    }
+    return false
   }
 }

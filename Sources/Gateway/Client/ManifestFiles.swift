@@ -123,7 +123,14 @@ struct ManifestFiles {
   }
 
   private mutating func interpolated(_ node: YAMLNode, of entry: Entry) throws(APIError) -> YAMLNode {
-    guard entry.file.variables != nil else { return node }
+    guard entry.file.variables != nil else {
+      let text = entry.declared.isEmpty ? "" : node.value.text()
+      if let name = entry.declared.keys.sorted().first(where: { text.contains("${\($0)}") }) {
+        Output.error(
+          "\(entry.file.path): ${\(name)} stays as it is, since this file does not begin with \"variables:\"")
+      }
+      return node
+    }
     var names: Set<String> = []
     let result = try node.interpolated(in: entry.file.path) { [variables] name in
       names.insert(name)

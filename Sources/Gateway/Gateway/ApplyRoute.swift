@@ -60,7 +60,9 @@ extension Gateway {
     for resource in resources {
       let (kind, previous) = (try kinds.require(resource.kind), try await present(resource.key))
       var effect: JSONObject = [:]
-      if let previous, isDryRun || kind.nests, let notice = kind.consequence(resource, previous) {
+      if let previous, isDryRun || kind.nests,
+        let notice = kind.consequence(resource, isDryRun ? await controller.withLiveStatus([previous])[0] : previous)
+      {
         if isDryRun { effect["notice"] = .string(notice) }
         effect["restarts"] = named(try await active(inside: resource.key))
       }
@@ -120,7 +122,8 @@ extension Gateway {
 extension Resource {
   /// Whether it has work on the node that a change elsewhere can disturb.
   fileprivate var isActive: Bool {
-    !isDeleting && ["Running", "Idle", "Starting", "Paused", "Degraded", "BackOff", "Unready", "Progressing"].contains(phase)
+    !isDeleting
+      && ["Running", "Idle", "Starting", "Paused", "Degraded", "BackOff", "Unready", "Progressing"].contains(phase)
   }
 }
 

@@ -58,7 +58,7 @@ public struct ResourceSet: Sendable {
 struct Pruning: Sendable {
   /// By kind, then by name.
   var removed: [Resource] = []
-  /// Their deletion would take others with them.
+  /// Their deletion would take others with them, or something from others.
   var kept: [(key: ResourceKey, reason: String)] = []
 }
 
@@ -78,6 +78,10 @@ extension Gateway {
     }
     let (leaving, uids) = (Set(members.map(\.key)), Set(members.map(\.metadata.uid)))
     var pruning = Pruning()
+    var users: [ResourceKey: ResourceKey] = [:]
+    if members.contains(where: { kinds[$0.kind]?.isOnlyStored == true }) {
+      users = try await usersOfValues(among: resources, without: leaving, owner: caller.user)
+    }
     for member in members {
       let key = member.key
       var other = resources.map(\.key).first { isInside($0, key) }
@@ -86,7 +90,8 @@ extension Gateway {
         let annotations = try await present(inner)?.metadata.annotations
         if annotations?.values.contains(where: uids.contains) == false { other = inner }
       }
-      guard let other else {
+      let isUsed = other == nil && users[key] != nil
+      guard let other = other ?? users[key] else {
         try authorize(.delete, kind: key.kind, name: key.name, by: caller)
         pruning.removed.append(member)
         continue
@@ -94,9 +99,30 @@ extension Gateway {
       let what =
         allows(.get, kind: other.kind, name: other.name, by: caller)
         ? "\(other.kind.lowercased()) \(other.name)" : "a resource"
-      pruning.kept.append((key, "\(what) is inside it, and is not pruned"))
+      pruning.kept.append((key, "\(what) \(isUsed ? "uses it" : "is inside it"), and is not pruned"))
     }
     return pruning
+  }
+
+  /// For each secret or config that is read after the apply, one resource that reads it.
+  private func usersOfValues(among declared: [Resource], without leaving: Set<ResourceKey>, owner: String) async throws
+    -> [ResourceKey: ResourceKey]
+  {
+    var all = declared
+    let replaced = leaving.union(declared.map(\.key))
+    for kind in kinds.kinds where !kind.isOnlyStored {
+      all += try await store.all(kind: kind.kind, owner: owner).filter {
+        !replaced.contains($0.key) && !$0.isDeleting && $0.metadata.annotations[Gateway.madeBy] == nil
+      }
+    }
+    var users: [ResourceKey: ResourceKey] = [:]
+    for resource in all {
+      for access in services.flatMap({ type(of: $0).accesses(of: resource, previous: nil) })
+      where kinds[access.kind]?.isOnlyStored == true {
+        users[ResourceKey(owner: owner, kind: access.kind, name: access.name)] = resource.key
+      }
+    }
+    return users
   }
 
   /// Each deletion passes the approval gate; one that is held back or fails does not stop the others.

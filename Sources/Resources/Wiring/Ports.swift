@@ -9,6 +9,8 @@ public struct PortState: Sendable, Equatable {
   public var value: JSON
   /// What an output becomes when its automaton cannot go on; `nil` if it declares nothing.
   public var safe: JSON?
+  /// The input falls silent without readings, so an old one must not pass for a new one.
+  public var notesSilence = false
 
   public init(type: ValueType, value: JSON, safe: JSON?) {
     self.type = type

@@ -14,12 +14,14 @@ struct MQTTPeer: Peer {
   private let topic: MQTTTopic
   private let wire: Wire
   private let connection: MQTTConnection
+  private let takesRetained: Bool
   /// On a connection of its own, since a connection has only one will.
   private var entity: (discovery: Discovery, connection: MQTTConnection)?
 
   init(_ topic: MQTTTopic, _ attempt: Attempt) async throws {
     self.topic = topic
     wire = attempt.wire
+    takesRetained = !attempt.port.notesSilence
     var options = try await Self.options(topic.broker, attempt)
     // With the same id the broker ends an earlier connection, so that its will cannot come after the new values.
     let id = "aether" + Fingerprint(.string(wire.id)).text
@@ -66,7 +68,9 @@ struct MQTTPeer: Peer {
   func receive(into wire: Wire) async throws {
     try connection.client.subscribe(topic.topic, quality: topic.quality)
     wire.noteConnected()
-    for await message in connection.messages { try await wire.take(message: message) }
+    for await message in connection.messages where takesRetained || !message.isRetained {
+      try await wire.take(message: message.payload)
+    }
     try await connection.watch()
   }
 
@@ -103,18 +107,21 @@ private final class MQTTConnection: Sendable {
   }
 
   let client: MosquittoClient
-  let messages: AsyncStream<[UInt8]>
+  let messages: AsyncStream<MosquittoClient.Message>
   private let events = Events()
   private let name: String
 
   init(_ options: MosquittoClient.Options, name: String) async throws {
-    let (messages, queue) = AsyncStream.makeStream(of: [UInt8].self, bufferingPolicy: .bufferingNewest(Wire.queueMax))
+    let (messages, queue) = AsyncStream.makeStream(
+      of: MosquittoClient.Message.self, bufferingPolicy: .bufferingNewest(Wire.queueMax))
     self.messages = messages
     self.name = "broker \(name)"
     client = try MosquittoClient(options) { [events] event in
       switch event {
       case .connected: events.connected.open()
-      case .message(let message): queue.yield(Array(message.payload.prefix(Conversion.messageBytesMax + 1)))
+      case .message(var message):
+        message.payload = Array(message.payload.prefix(Conversion.messageBytesMax + 1))
+        queue.yield(message)
       case .delivered: events.delivered.withLock { $0 }.open()
       case .failed(let reason):
         events.reason.withLock { $0 = reason }

@@ -30,6 +30,8 @@ final class Wire: Sendable {
     var hasSafeValue = false
     /// The wire is being deleted.
     var isDeleted = false
+    /// Another wire has sent its safe value to the same place.
+    var isOverwritten = false
     /// The peer has the last value.
     var isDone = false
   }
@@ -98,7 +100,7 @@ final class Wire: Sendable {
   private func attempt(_ number: Int) async throws {
     let port = try await surroundings.ports.port(address)
     try spec.conversion.check(port.type)
-    state.withLock { ($0.type, $0.hasSafeValue) = (port.type, port.safe != nil) }
+    state.withLock { ($0.type, $0.hasSafeValue, $0.isDone) = (port.type, port.safe != nil, false) }
     var declared: Resource?
     var secret: [String: Secret] = [:]
     if let name = spec.secret {
@@ -137,7 +139,7 @@ final class Wire: Sendable {
   /// - Throws: if it is gone, or no longer what the peer was opened for.
   private func current(_ port: PortState) async throws -> PortState {
     let now = try await surroundings.ports.port(address)
-    guard now.type == port.type, now.safe == port.safe else {
+    guard now.type == port.type, now.safe == port.safe, now.notesSilence == port.notesSilence else {
       throw APIError(.unavailable, "the declaration of \(spec.port) has changed")
     }
     return now
@@ -233,10 +235,12 @@ final class Wire: Sendable {
           if exchange(&isQuiet, with: true) { value = now }
         } catch let error as APIError where error.code == .notFound {
           if let safe = port.safe { try await send(safe, of: port, to: peer) }
+          state.withLock { $0.isDone = true }
           throw error
         }
       }
-      if value != sent { try await send(value, of: port, to: peer) }
+      let isOverwritten = state.withLock { exchange(&$0.isOverwritten, with: false) }
+      if value != sent || isOverwritten { try await send(value, of: port, to: peer) }
       sent = value
       guard case .ended = event else { continue }
       // When the daemon ends, the changes end a moment before the wires are told.

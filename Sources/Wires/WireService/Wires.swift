@@ -66,9 +66,15 @@ final class Wires: Driver {
       return [mqtt.broker.authority, discovery.topic, spec.automaton, spec.port]
     }
     wire.withdraws.store(entity(wire.spec) != entity(successor), ordering: .releasing)
-    if successor == nil, wire.state.withLock({ $0.hasSafeValue }) {
-      wire.state.withLock { $0.isDeleted = true }
+    // A wire that was renamed has left its device to another one.
+    func heirs() -> [Wire] {
+      all.filter { $0 !== wire && $0.key.owner.isExactly(wire.key.owner) && $0.spec.ends.to == wire.spec.ends.to }
+    }
+    if successor?.ends.to != wire.spec.ends.to, wire.state.withLock({ $0.hasSafeValue }) {
+      let isInherited = heirs().contains { $0.spec.peer == wire.spec.peer }
+      wire.state.withLock { $0.isDeleted = !isInherited }
       await deliverLastValues([entry])
+      for heir in heirs() where !isInherited { heir.state.withLock { $0.isOverwritten = true } }
     }
     entry.task.cancel()
     await entry.task.value

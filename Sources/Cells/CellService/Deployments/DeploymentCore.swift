@@ -10,6 +10,8 @@ import NodeAPI
 /// `Degraded` (replicas are not ready, or the last revision was rolled back), `Failed` (a rollout is overdue, and goes on),
 /// `Stopped`, `Terminating`.
 struct DeploymentCore: WorkloadCore {
+  private static let valuesCause = "changed a secret, config or approval"
+
   private var declared: Declared<DeploymentSpec>
   private var revisions: Revisions
   private var restartCount: Int64
@@ -105,7 +107,7 @@ struct DeploymentCore: WorkloadCore {
       if let latest = revisions.latest {
         latest.template != spec.template
           ? "changed " + spec.template.differences(from: latest.template)
-          : isRestartWanted ? "restart" : "changed a secret, config or approval"
+          : isRestartWanted ? "restart" : Self.valuesCause
       } else { "created" }
     revisions.add(version, spec.template, cause: cause, at: view.now)
     return nil
@@ -196,9 +198,12 @@ struct DeploymentCore: WorkloadCore {
           isUpdated: false)
     }
     if latest.outcome == .rolledBack {
+      let advice =
+        latest.cause == Self.valuesCause ? "; restore its secrets and configs, which keep the new values" : ""
       return Progress(
         phase: "Degraded", reason: "RolledBack",
-        message: "revision \(latest.number) was rolled back to \(target.number): \(latest.message)", isUpdated: false)
+        message: "revision \(latest.number) was rolled back to \(target.number): \(latest.message)" + advice,
+        isUpdated: false)
     }
     let new = replicas.filter { $0.version == target.version && !$0.isDeleting }
     let ready = new.count { $0.readySince != nil }
