@@ -91,6 +91,16 @@ import Testing
     #expect(engine.value(0) == .bool(expected) && engine.errorCount == 0)
   }
 
+  @Test func aNightThatBeginsAfterMidnightBeginsWithItsTimer() throws {
+    let automaton = try compile(
+      """
+      states: {A: {}}, transitions: {t: {from: A, to: A, type: timed,
+        timed: {at: sunset+3h, condition: "between('sunset+3h', '05:00')"}}}
+      """, config: "time_zone: Europe/Berlin, place: {latitude: 52.52, longitude: 13.4}")
+    // From the first of June, when each sunset is later than the one before.
+    #expect(try minutes(automaton, days: 20, epoch: 1_811_800_800_000).count == 20)
+  }
+
   @Test func olderAutomataKeepTheirGlobals() throws {
     let automaton = try compile(
       "states: {A: {on_enter: 'x = daylight == nil and silent == nil'}}", variables: "x: {type: bool}", config: "")

@@ -171,6 +171,13 @@ def pruning(node):
     run("diff --set s --prune", [keep])
 
 
+def what_is_used_stays(node):
+    user = {"kind": "Cell", "metadata": {"name": "user"}, "spec": {"mounts": [{"secret": "used", "target": "/tmp/a"}]}}
+    node.sh("aether apply --set u -f -", json.dumps([secret("used"), user]))
+    assert "cell user uses it" in node.sh("aether apply --set u --prune -f - 2>&1", json.dumps([user]))
+    node.sh("aether delete cell/user secret/used")
+
+
 def pruning_needs_approval(node):
     found(node)
     command, keep = "aether apply --set s --prune -f -", secret("keep")
@@ -186,7 +193,7 @@ def pruning_needs_approval(node):
 @scenario
 def applying(node):
     node.start(agents={"spares": 0})
-    for part in [pruning_needs_approval, shop, values_stay_text, failures_end_the_wait, pruning]:
+    for part in [pruning_needs_approval, what_is_used_stays, shop, values_stay_text, failures_end_the_wait, pruning]:
         part(node)
 
 

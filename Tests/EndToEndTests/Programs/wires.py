@@ -39,6 +39,7 @@ def automaton(node, name="a"):
     inputs = {"on": "bool", "door": "bool", "temp": "double", "count": "int", "note": "string"}
     variables = {name: {"type": kind, "direction": "input"} for name, kind in inputs.items()}
     variables["heater"] = {"type": "bool", "direction": "output", "safe": False}
+    variables["fresh"] = {"type": "int", "direction": "input", "silent_after": "1h"}
     variables["power"] = {"type": "double", "direction": "output"}
     code = 'setOutput("heater", getInput("on"))\nsetOutput("power", temp)'
     states = {"run": {"inputs": list(inputs), "outputs": ["heater", "power"], "code": code}, "never": {}}
@@ -192,6 +193,17 @@ def mqtt(node):
     messages.until(lambda line: line.startswith("homeassistant/number"))
     node.sh("aether delete wire count")
     messages.until(lambda line: line == "homeassistant/number/count/config (null)\n")
+
+    # What the broker has kept is no news of a sensor.
+    node.sh(f"mosquitto_pub {client} -q 1 -r -t fresh -m 1")
+    apply(node, local("fresh", at("fresh"), "a/fresh"))
+    until(lambda: node.sh(f"mosquitto_pub {client} -t fresh -m 2; aether automaton trace a").count('"fresh","value":2'))
+    assert '"fresh","value":1' not in node.sh("aether automaton trace a")
+
+    # A wire that takes the place of another one keeps the device on.
+    apply(node, *(local(name, "a/heater", at("valve", retain=True), words=words) for name in ["old", "new"]))
+    node.sh("aether delete wire old")
+    same(retained("valve"), "ON")
 
     stop(node)
     same((retained(available), retained("heater")), ("offline", "OFF"))
