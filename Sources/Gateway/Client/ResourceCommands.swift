@@ -113,7 +113,9 @@ public enum ResourceCommands {
           aether wait cell hello --for deleted
         """,
       options: [
-        .value("for", nil, "WHAT", "ready (default with -f), phase=PHASE (default: Running), condition=TYPE or deleted"),
+        .value(
+          "for", nil, "WHAT",
+          "phase=PHASE, ready, condition=TYPE or deleted; by default phase=Running, with -f ready"),
         .value("timeout", nil, "TIME", "How long to wait", default: "60s"), fileOption,
       ] + Variables.options, operands: targetOperands
     ) { arguments in
