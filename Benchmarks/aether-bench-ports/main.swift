@@ -4,10 +4,10 @@ import Glibc
 
 // A published port against HAProxy with one thread in TCP mode, both in front of nginx. Needs nginx, haproxy and wrk.
 
-private func nginx(port: Int, folder: String) -> String {
-  let temporary = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map { "\($0)_temp_path /tmp;" }.joined()
+private func nginx(port: Int, folder: String, scratch: String) -> String {
+  let temporary = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map { "\($0)_temp_path \(scratch);" }.joined()
   return """
-    daemon off; master_process off; pid /dev/null; user root root; events {}
+    daemon off; master_process off; pid \(scratch)/nginx.pid; user root root; events {}
     http { access_log off; keepalive_requests 100000000; \(temporary)
       server { listen 127.0.0.1:\(port) backlog=4096; location / { return 200 hello; } location /large { root \(folder); } } }
     """
@@ -34,8 +34,8 @@ private func measure(in folder: String) async throws -> BenchReport {
   let site = folder + "/site"
   mkdir(site, 0o755)
   try write(String(repeating: "x", count: 1 << 20), to: site + "/large")
-  try write(nginx(port: 80, folder: "/mnt"), to: site + "/cell.conf")
-  try write(nginx(port: upstream, folder: site), to: folder + "/node.conf")
+  try write(nginx(port: 80, folder: "/mnt", scratch: "/tmp"), to: site + "/cell.conf")
+  try write(nginx(port: upstream, folder: site, scratch: folder), to: folder + "/node.conf")
   try write(
     """
     global
