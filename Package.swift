@@ -117,7 +117,7 @@ let platform: [Module] = [
   library("WebSocket", in: "Sources/Platform", ["COpenSSL", "COpenSSLShim", "CWslay", "HTTP", "HTTPServer", "Net"]),
   tests("WebSocket", ["HTTP", "HTTPServer", "Net", "PythonPeer"]),
   // Protobuf: runtime, and the plugin that generates what a target's protobuf.conf names
-  library("Protobuf", in: "Sources/Platform", ["Bytes", "JSON"]),
+  library("Protobuf", in: "Sources/Platform", ["Bytes", "Calendar", "JSON"]),
   tests("Protobuf", ["Bytes", "JSON", "PythonPeer"], plugins: ["ProtobufGenerator"]),
   executable("protoc-gen-aether", in: "Plugins", ["Bytes", "Protobuf"]),
   Module(
@@ -160,7 +160,7 @@ let resources: [Module] = [
       "Bytes", "Crypto", "Gateway", "JSON", "Model", "PythonPeer", "SecretCommands", "SecretService", "Store",
       "Telemetry",
     ]),
-  library("Node", in: "Sources/Resources", ["CLinux", "JSON", "KernelEvents", "Linux", "Net", "System"]),
+  library("Node", in: "Sources/Resources", ["CLinux", "Calendar", "JSON", "KernelEvents", "Linux", "Net", "System"]),
   tests("Node", ["CLinux", "JSON", "Linux", "Net", "System"]),
   library(
     "NodeAPI", in: "Sources/Resources",
@@ -179,7 +179,7 @@ let resources: [Module] = [
 // MARK: Fleet: the resource model, the desired-state loop, who is who
 
 let fleet: [Module] = [
-  library("Model", in: "Sources/Fleet", ["JSON", "System"]), tests("Model", ["JSON"]),
+  library("Model", in: "Sources/Fleet", ["Calendar", "JSON", "System"]), tests("Model", ["JSON"]),
   library("Store", in: "Sources/Fleet", ["Bytes", "JSON", "Model", "RocksDB", "System"]),
   tests("Store", ["JSON", "Model", "RocksDB", "aether-store-torture"]),
   executable("aether-store-torture", in: "Tests/Programs", ["JSON", "Model", "Store"]),

@@ -1,3 +1,4 @@
+import Calendar
 import System
 
 #if canImport(Glibc)
@@ -25,12 +26,12 @@ public struct Timestamp: Sendable, Hashable, Comparable, CustomStringConvertible
   public var description: String {
     let days = Int64((Double(milliseconds) / 86_400_000).rounded(.down))
     let time = milliseconds - days * 86_400_000
-    let (year, month, day) = Timestamp.civil(days: days)
-    func pad(_ value: Int64, _ width: Int) -> String {
+    let date = CivilDate(days: days)
+    func pad(_ value: some BinaryInteger, _ width: Int) -> String {
       let digits = String(value)
       return String(repeating: "0", count: max(0, width - digits.count)) + digits
     }
-    return pad(year, 4) + "-" + pad(month, 2) + "-" + pad(day, 2) + "T" + pad(time / 3_600_000, 2) + ":"
+    return "\(pad(date.year, 4))-\(pad(date.month, 2))-\(pad(date.day, 2))T" + pad(time / 3_600_000, 2) + ":"
       + pad(time / 60_000 % 60, 2) + ":" + pad(time / 1000 % 60, 2) + "." + pad(time % 1000, 3) + "Z"
   }
 
@@ -71,29 +72,8 @@ public struct Timestamp: Sendable, Hashable, Comparable, CustomStringConvertible
       guard number(20..<bytes.count - 1) != nil, let value = number(20..<20 + digits) else { return nil }
       fraction = value * [1, 100, 10, 1][digits]
     }
-    let days = Timestamp.days(year: year, month: month, day: day)
-    guard Timestamp.civil(days: days) == (year, month, day) else { return nil }
-    milliseconds = days * 86_400_000 + ((hour * 60 + minute) * 60 + second) * 1000 + fraction
-  }
-
-  /// The proleptic Gregorian date of a day number (days since the Unix epoch), computed in eras of 400 years that start
-  /// in March.
-  private static func civil(days: Int64) -> (year: Int64, month: Int64, day: Int64) {
-    let shifted = days + 719_468
-    let era = (shifted >= 0 ? shifted : shifted - 146_096) / 146_097
-    let dayOfEra = shifted - era * 146_097
-    let yearOfEra = (dayOfEra - dayOfEra / 1460 + dayOfEra / 36_524 - dayOfEra / 146_096) / 365
-    let dayOfYear = dayOfEra - (365 * yearOfEra + yearOfEra / 4 - yearOfEra / 100)
-    let monthFromMarch = (5 * dayOfYear + 2) / 153
-    let month = monthFromMarch < 10 ? monthFromMarch + 3 : monthFromMarch - 9
-    return (yearOfEra + era * 400 + (month <= 2 ? 1 : 0), month, dayOfYear - (153 * monthFromMarch + 2) / 5 + 1)
-  }
-
-  private static func days(year: Int64, month: Int64, day: Int64) -> Int64 {
-    let year = month <= 2 ? year - 1 : year
-    let era = (year >= 0 ? year : year - 399) / 400
-    let yearOfEra = year - era * 400
-    let dayOfYear = (153 * (month > 2 ? month - 3 : month + 9) + 2) / 5 + day - 1
-    return era * 146_097 + yearOfEra * 365 + yearOfEra / 4 - yearOfEra / 100 + dayOfYear - 719_468
+    let date = CivilDate(year: Int(year), month: Int(month), day: Int(day))
+    guard date.isValid else { return nil }
+    milliseconds = date.days * 86_400_000 + ((hour * 60 + minute) * 60 + second) * 1000 + fraction
   }
 }

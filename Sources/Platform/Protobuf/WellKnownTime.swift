@@ -1,3 +1,4 @@
+import Calendar
 import JSON
 
 extension WellKnown {
@@ -65,8 +66,8 @@ extension WellKnown {
         second += 86_400
         days -= 1
       }
-      let date = CivilDate(daysSince1970: days)
-      let day = "\(padded(date.year, 4))-\(padded(date.month, 2))-\(padded(date.day, 2))"
+      let date = CivilDate(days: days)
+      let day = "\(padded(Int64(date.year), 4))-\(padded(Int64(date.month), 2))-\(padded(Int64(date.day), 2))"
       let time = "\(padded(second / 3600, 2)):\(padded(second / 60 % 60, 2)):\(padded(second % 60, 2))"
       return "\(day)T\(time)\(decimals(nanos))Z"
     }
@@ -88,9 +89,9 @@ extension WellKnown {
         offset = (hours * 3600 + minutes * 60) * (west ? -1 : 1)
       }
       guard scanner.isAtEnd, hour < 24, minute < 60, second < 60, year >= 1,
-        let date = CivilDate(year: year, month: month, day: day)
+        case let date = CivilDate(year: Int(year), month: Int(month), day: Int(day)), date.isValid
       else { return nil }
-      seconds = date.daysSince1970 * 86_400 + hour * 3600 + minute * 60 + second - offset
+      seconds = date.days * 86_400 + hour * 3600 + minute * 60 + second - offset
       self.nanos = nanos
       guard Timestamp.secondsRange.contains(seconds) else { return nil }
     }
@@ -195,44 +196,6 @@ private func decimals(_ nanos: Int32) -> String {
   if nanos % 1_000_000 == 0 { return "." + padded(Int64(nanos) / 1_000_000, 3) }
   if nanos % 1000 == 0 { return "." + padded(Int64(nanos) / 1000, 6) }
   return "." + padded(Int64(nanos), 9)
-}
-
-/// A Gregorian date, converted with Howard Hinnant's `civil_from_days` and `days_from_civil`
-/// (howardhinnant.github.io/date_algorithms.html).
-private struct CivilDate {
-  var year: Int64
-  var month: Int64
-  var day: Int64
-
-  init(daysSince1970 days: Int64) {
-    let shifted = days + 719_468
-    let era = (shifted >= 0 ? shifted : shifted - 146_096) / 146_097
-    let dayOfEra = shifted - era * 146_097
-    let yearOfEra = (dayOfEra - dayOfEra / 1460 + dayOfEra / 36_524 - dayOfEra / 146_096) / 365
-    let dayOfYear = dayOfEra - (365 * yearOfEra + yearOfEra / 4 - yearOfEra / 100)
-    let shiftedMonth = (5 * dayOfYear + 2) / 153
-    day = dayOfYear - (153 * shiftedMonth + 2) / 5 + 1
-    month = shiftedMonth < 10 ? shiftedMonth + 3 : shiftedMonth - 9
-    year = yearOfEra + era * 400 + (month <= 2 ? 1 : 0)
-  }
-
-  /// `nil` for a date that does not exist.
-  init?(year: Int64, month: Int64, day: Int64) {
-    self.year = year
-    self.month = month
-    self.day = day
-    guard (1...12).contains(month), (1...31).contains(day) else { return nil }
-    let back = CivilDate(daysSince1970: daysSince1970)
-    guard back.month == month, back.day == day else { return nil }
-  }
-
-  var daysSince1970: Int64 {
-    let shiftedYear = month <= 2 ? year - 1 : year
-    let era = (shiftedYear >= 0 ? shiftedYear : shiftedYear - 399) / 400
-    let yearOfEra = shiftedYear - era * 400
-    let dayOfYear = (153 * (month > 2 ? month - 3 : month + 9) + 2) / 5 + day - 1
-    return era * 146_097 + yearOfEra * 365 + yearOfEra / 4 - yearOfEra / 100 + dayOfYear - 719_468
-  }
 }
 
 /// Parses numbers with a fixed number of digits.

@@ -1,3 +1,4 @@
+import Calendar
 import System
 import Glibc
 import Net
@@ -60,10 +61,7 @@ public struct LogEntry: Sendable, Equatable {
       (1970...2500).contains(year), (1...12).contains(month), (1...31).contains(day), hour < 24, minute < 60,
       second <= 60, text[start + 29] == UInt8(ascii: "Z")
     else { return nil }
-    // Days since the Unix epoch in the proleptic Gregorian calendar, with years that begin in March.
-    let shifted = month > 2 ? year : year - 1
-    let monthIndex = (month + 9) % 12
-    let days = 365 * shifted + shifted / 4 - shifted / 100 + shifted / 400 + (monthIndex * 153 + 2) / 5 + day - 719_469
+    let days = Int(CivilDate(year: year, month: month, day: day).days)
     let seconds = ((days * 24 + hour) * 60 + minute) * 60 + second
     return UInt64(max(0, seconds)) * 1_000_000_000 + UInt64(nanosecond)
   }

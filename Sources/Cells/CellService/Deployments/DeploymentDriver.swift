@@ -32,7 +32,7 @@ final class DeploymentDriver: Driver {
         // The control loop deletes their processes.
         for replica in replicas {
           do throws(StoreError) { _ = try await store.delete(replica.key, uid: replica.uid) } catch {
-            if try await present(replica.key)?.metadata.uid == replica.uid { throw error }
+            if try await store.find(replica.key)?.metadata.uid == replica.uid { throw error }
           }
         }
       }
@@ -85,21 +85,14 @@ final class DeploymentDriver: Driver {
   /// - Returns: `nil` if there is no such deployment.
   func observe(_ key: ResourceKey) async throws(StoreError) -> DeploymentObservation? {
     let revision = store.revision
-    guard ResourceName.isValid(key.name), let deployment = try await present(key) else { return nil }
+    guard ResourceName.isValid(key.name), let deployment = try await store.find(key) else { return nil }
     var replicas: [Replica] = []
     for name in try await store.keys(of: "Cell", inside: key) where ResourceName.parent(name.name) == key.name {
-      guard let cell = try await present(name), cell.metadata.labels[Replica.deploymentLabel] == key.name else {
+      guard let cell = try await store.find(name), cell.metadata.labels[Replica.deploymentLabel] == key.name else {
         continue
       }
-      replicas.append(Replica(cell: cell, process: try await present(Replica.process(of: name))))
+      replicas.append(Replica(cell: cell, process: try await store.find(Replica.process(of: name))))
     }
     return DeploymentObservation(workload: deployment.metadata.uid, key: key, revision: revision, replicas: replicas)
-  }
-
-  private func present(_ key: ResourceKey) async throws(StoreError) -> Resource? {
-    do { return try await store.get(key) } catch {
-      guard case .notFound = error else { throw error }
-      return nil
-    }
   }
 }

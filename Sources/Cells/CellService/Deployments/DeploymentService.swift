@@ -50,7 +50,9 @@ extension ResourceStore {
   /// Replicas would run inside a cell that has the name of their deployment, and end with it.
   func refuse(_ resource: Resource, ifNamedLike kind: String) async throws(APIError) {
     let (owner, name) = (resource.metadata.owner, resource.metadata.name)
-    guard (try? await get(ResourceKey(owner: owner, kind: kind, name: name)))?.isDeleting == false else { return }
+    let other: Resource?
+    do { other = try await find(ResourceKey(owner: owner, kind: kind, name: name)) } catch { throw error.apiError }
+    guard other?.isDeleting == false else { return }
     throw .invalid(
       "metadata.name", "is the name of a \(kind.lowercased())",
       accepted: "another name, or this one after `aether delete \(kind.lowercased()) \(name)`")
