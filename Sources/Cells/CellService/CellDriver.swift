@@ -72,7 +72,7 @@ public struct CellDriver: Driver {
         try await node.replaceFiles(cell: id, files, labels: labels)
         return .success(observation(try await node.status(cell: id)))
       case .removeCell(let id):
-        for process in (try? await node.status(cell: id).processes) ?? [] { prober.forget(process.configuration.id) }
+        prober.forget { _, cell in cell == id }
         try await node.removeCell(id)
         supplies.release(id)
         return .success(nil)
@@ -88,7 +88,14 @@ public struct CellDriver: Driver {
         return .success(observation(try await node.startProcess(cell: cell, process), cell))
       case .probeProcess(let id, let key, let cell, let spec, let health):
         var process = try configuration(id, key, spec)
-        process.secrets = (try? await supplies.variables(spec.secrets, owner: key.owner)) ?? [:]
+        // Without its variables a command would fail, and have a healthy process restarted.
+        if health?.probes.runCommands == true {
+          do throws(NodeFailure) {
+            process.secrets = try await supplies.variables(spec.secrets, owner: key.owner)
+          } catch {
+            return .failure(error)
+          }
+        }
         prober.watch(process, try await node.status(cell: cell, process: id).state, in: cell, health)
         return .success(await present(id, cell))
       case .signalProcess(let id, let cell, let signal):
@@ -101,7 +108,7 @@ public struct CellDriver: Driver {
           cell: cell, process: id, signal: ofImage ?? PosixSignal(rawValue: rule.signal), grace: rule.gracePeriod)
         return .success(await present(id, cell))
       case .removeProcess(let id, let cell):
-        prober.forget(id)
+        prober.forget { process, _ in process == id }
         try await node.removeProcess(cell: cell, process: id)
         return .success(nil)
       }
@@ -186,7 +193,7 @@ public struct CellDriver: Driver {
       continuation.onTermination = { _ in
         task.cancel()
         for watch in watches { watch.cancel() }
-        prober.stop()
+        prober.forget { _, _ in true }
       }
     }
   }

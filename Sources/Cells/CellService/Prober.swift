@@ -18,6 +18,8 @@ final class Prober: Sendable {
     var watches: [WorkloadID: Watch] = [:]
     /// Failed checks of the processes that have probes.
     var failures: [WorkloadID: [Probes.Role: Int]] = [:]
+    /// The cell of each of those.
+    var cells: [WorkloadID: WorkloadID] = [:]
     var changeCount = 0
   }
 
@@ -44,6 +46,7 @@ final class Prober: Sendable {
       state.watches.removeValue(forKey: process.id)?.task?.cancel()
       state.changeCount += 1
       guard let health else { return }
+      state.cells[process.id] = cell
       state.failures[process.id] = health.probes.all.mapValues { _ in 0 }
         .merging(state.failures[process.id] ?? [:]) { $1 }
       let task = Task { [self] in
@@ -63,14 +66,15 @@ final class Prober: Sendable {
     }
   }
 
-  func forget(_ process: WorkloadID) {
+  /// For processes that are gone, also with a cell of which nothing can be asked any more.
+  func forget(where isGone: (_ process: WorkloadID, _ cell: WorkloadID) -> Bool) {
     state.withLock { state in
-      state.watches.removeValue(forKey: process)?.task?.cancel()
-      state.failures[process] = nil
+      for (process, cell) in state.cells where isGone(process, cell) {
+        state.watches.removeValue(forKey: process)?.task?.cancel()
+        (state.failures[process], state.cells[process]) = (nil, nil)
+      }
     }
   }
-
-  func stop() { for process in failures.keys { forget(process) } }
 
   private func keepChecking(
     _ role: Probes.Role, _ probes: Probes, _ process: ProcessConfiguration, _ run: ProcessState, _ cell: WorkloadID

@@ -104,6 +104,9 @@ struct ProcessCore: WorkloadCore {
       return Progress(phase: "Unready", reason: "Starting", message: "its probes have not passed yet")
     }
     var message = isOutdated ? "a secret or config has changed; its variables change when it restarts" : ""
+    if let failure = view.failure, case .probeProcess? = plan.command as? CellCommand {
+      message = "it is not probed: \(failure.failure.message)"
+    }
     if running.droppedOutputBytes > 0 {
       message = "\(running.droppedOutputBytes) bytes of output were lost because the log could not be written"
     }

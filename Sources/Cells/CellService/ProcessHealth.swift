@@ -12,6 +12,8 @@ public struct Probes: Sendable, Equatable {
   /// Whether they decide when the process is ready.
   var tellReadiness: Bool { all[.startup] != nil || all[.readiness] != nil }
 
+  var runCommands: Bool { all.values.contains { if case .exec = $0.method { true } else { false } } }
+
   /// `nil` if there are none.
   init?(_ json: JSON?) throws(APIError) {
     for role in Role.allCases {

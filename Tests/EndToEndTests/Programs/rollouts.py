@@ -22,6 +22,7 @@ from node import (
     until,
     write,
 )
+from voting import approve, found, number_in
 
 NGINX = """
 daemon off; pid /tmp/nginx.pid; error_log stderr; user root root; master_process off;
@@ -285,6 +286,47 @@ def failed_rollouts_end(node):
     sleep = {"command": ["/bin/sleep", "600"]}
     node.apply("Deployment", "many", wait="Failed", replicas=9, process=sleep, rollout={"timeout": "1100ms"})
     assert 0 < status(node, "deployment many")["replicas"]["ready"] < 9
+
+
+@scenario
+def probes_do_not_kill_the_healthy(node):
+    node.start()
+    node.sh("aether secret create db password=sesame")
+    node.apply("Cell", "db")
+    liveness = {"exec": ["/bin/sh", "-c", 'test "$PASSWORD" = sesame']} | QUICK
+    process = {"command": ["/bin/sleep", "600"], "stop": {"gracePeriod": "100ms"}}
+    environment = {"PASSWORD": {"secret": "db", "key": "password"}}
+    node.apply("Process", "db/main", environment=environment, probes={"liveness": liveness}, **process)
+    pid = status(node, "process db/main")["pid"]
+    node.sh("aether delete secret db")
+    node.kill()
+    node.start()
+    until(lambda: "it is not probed: secret db" in status(node, "process db/main").get("message", ""))
+
+    # One that never starts is given up after the time of its startup probe.
+    probes, restart = {"startup": {"tcp": 80} | QUICK}, {"policy": "never"}
+    node.apply("Process", "db/never", wait="Failed", probes=probes, restart=restart, **process)
+    same(status(node, "process db/never")["reason"], "Unhealthy")
+    same(status(node, "process db/main")["pid"], pid)
+
+
+@scenario
+def rollouts_wait_for_approval(node):
+    node.start(agents={"spares": 0})
+    found(node)
+
+    def declare(seconds):
+        spec = {"process": {"command": ["/bin/sleep", seconds]}, "rollout": {"minReady": "0s"}}
+        document = {"kind": "Deployment", "metadata": {"name": "web", "approval": "swarm/s"}, "spec": spec}
+        return node.result("aether apply -f -", json.dumps(document))
+
+    for seconds in ["600", "601"]:
+        approve(node, number_in(declare(seconds).stderr))
+        node.sh("aether rollout status web")
+    for command in ["rollout undo web", "restart web", "stop web", "exec web/v2-1 -- true", "delete cell web/v2-1"]:
+        node.sh("aether " + command, status=8)
+    node.sh("aether apply -f -", "{kind: Cell, metadata: {name: web/thief}, spec: {replica: true}}", status=8)
+    same(status(node, "deployment web")["replicas"]["cells"], ["web/v2-1"])
 
 
 @scenario

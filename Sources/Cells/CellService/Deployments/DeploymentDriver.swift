@@ -1,5 +1,6 @@
 import Control
 import Gateway
+import Logging
 import Model
 import Store
 import Synchronization
@@ -75,7 +76,11 @@ final class DeploymentDriver: Driver {
           last = try await observe(key)
           if let last { reports.yield(.observed(last)) }
         }
-      } catch {}
+      } catch .closed {
+        return
+      } catch {
+        Logger("deployments").warning("watching failed; listing replicas again", ["error": .init(error)])
+      }
       guard (try? await Task.sleep(for: .seconds(1))) != nil else { return }
       revision = store.revision
       reports.yield(.stale)
