@@ -106,7 +106,11 @@ public final class TestRun {
         try advance(to: tick)
       case .send(let stimuli):
         simulation.deliver()
-        for stimulus in stimuli { try? simulation.run.apply(stimulus.command, to: stimulus.part) }
+        for stimulus in stimuli {
+          do { try simulation.run.apply(stimulus.command, to: stimulus.part) } catch {
+            throw failure(nil, "a set or raise was refused: \(error)")
+          }
+        }
         try advance(to: now + 1)
       case .expect(let conditions, let span): try expect(conditions, span)
       }
