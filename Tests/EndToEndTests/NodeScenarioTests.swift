@@ -17,10 +17,8 @@ import Testing
   @Test func auraesClients() throws { try run("aurae_clients.py") }
   @Test func images() throws { try run("images.py") }
   @Test func eventsServicesAndTenants() throws { try run("cells.py") }
-  @Test func wires() throws { try run("wires.py") }
-  @Test func filesAndTeams() throws { #expect(try PythonPeer.failing(scenarios: ["files.py", "teams.py"]) == []) }
 
-  @Test func rolloutsAndTheGuideForCompose() throws {
-    #expect(try PythonPeer.failing(scenarios: ["rollouts.py", "compose_guide.py"]) == [])
-  }
+  /// Side by side, since each of them mostly waits.
+  @Test(arguments: [["rollouts.py", "compose_guide.py"], ["wires.py", "files.py", "teams.py"]])
+  func dailyUse(_ files: [String]) throws { #expect(try PythonPeer.failing(scenarios: files) == []) }
 }
