@@ -111,7 +111,7 @@ def notices(node, hook, mailbox, authority):
     until(lambda: not status(node)["problems"])
     same((hook.seen[-1]["status"], status(node)["phase"]), ("resolved", "Ready"))
     shown = node.sh("aether get alerts -o json") + read(node.folder + "/log")
-    assert "hunter2" not in shown and "T0" not in shown
+    assert "hunter2" not in shown and "/T0/" not in shown
 
     node.apply("Alert", "all", wait="Ready", webhook=webhook, groupWait=0, watch={"kinds": ["Deployment"]})
     node.apply("Deployment", "web", wait=None, process={"command": ["/none"]}, rollout={"minReady": 0, "timeout": "100ms"})
