@@ -1,0 +1,73 @@
+import type { Connection } from "./connection.js";
+import { ApiError, type ErrorBody, errorOf } from "./errors.js";
+import type { Resource } from "./resource.js";
+import { Inbox, sleep } from "./streams.js";
+
+/** "reset": forget all resources; those that exist follow as "created", then "synced". */
+export type WatchEvent<R = Resource> =
+  | { type: "created" | "updated" | "deleted"; resource: R; revision: number }
+  | { type: "reset" }
+  | { type: "synced"; revision: number };
+
+export interface WatchOptions<Plural extends string = string> {
+  /** Plural names; all kinds by default. */
+  kinds?: readonly Plural[];
+  selector?: string;
+  /** Begin after this revision instead of with a listing. */
+  since?: number;
+  /** Ends the loop, without an error. */
+  signal?: AbortSignal;
+  /** Called when the connection is made or lost. Without it, a failure of the first attempt is thrown. */
+  onState?: (connected: boolean) => void;
+}
+
+type Message<R> = Exclude<WatchEvent<R>, { type: "reset" }> | { type: "error"; error: ErrorBody };
+
+const pauseMinMilliseconds = 100;
+const pauseMaxMilliseconds = 3000;
+
+export async function* watch<R>(connection: Connection, options: WatchOptions): AsyncGenerator<WatchEvent<R>, void> {
+  const { kinds, selector, signal, onState } = options;
+  let since = options.since;
+  let pause = pauseMinMilliseconds;
+  let connected: boolean | undefined;
+  const report = (state: boolean) => {
+    if (state !== connected) onState?.(state);
+    connected = state;
+  };
+  while (!signal?.aborted) {
+    const began = Date.now();
+    try {
+      const query = { kinds: kinds?.join(",") || undefined, selector, since };
+      const inbox = new Inbox(await connection.socket("/v1/watch", { query, signal }), signal);
+      try {
+        report(true);
+        if (since === undefined) yield { type: "reset" };
+        for await (const text of inbox) {
+          const event = JSON.parse(text as string) as Message<R>;
+          if (event.type === "error") throw errorOf(event.error);
+          // A listing is not in the order of revisions, so there is none to resume from until it is complete.
+          if (since !== undefined || event.type === "synced") since = event.revision;
+          yield event;
+        }
+      } finally {
+        inbox.close();
+      }
+    } catch (error) {
+      if (signal?.aborted) return;
+      if (!(error instanceof ApiError)) throw error;
+      // A daemon whose store was restored from a backup does not know the revision yet.
+      if (since !== undefined && (error.code === "COMPACTED" || error.field === "since")) {
+        since = undefined;
+        continue;
+      }
+      const passes = [0, 408, 410, 429].includes(error.status) || (error.status >= 500 && error.status !== 501);
+      if (!passes || (connected === undefined && !onState)) throw error;
+    }
+    if (signal?.aborted) return;
+    report(false);
+    if (Date.now() - began > pauseMaxMilliseconds) pause = pauseMinMilliseconds;
+    await sleep(pause, signal);
+    pause = Math.min(pause * 2, pauseMaxMilliseconds);
+  }
+}
