@@ -18,10 +18,10 @@ export interface Metadata {
 
 export interface Condition {
   type: string;
-  status: boolean;
-  since?: string;
-  reason?: string;
-  message?: string;
+  status: "True" | "False";
+  since: string;
+  reason: string;
+  message: string;
 }
 
 /** What was observed. Each kind adds members of its own. */
@@ -75,5 +75,8 @@ export interface LogEntry {
   time: string;
   /** Apps have none. */
   stream?: "stdout" | "stderr";
+  /** Only of apps. */
+  level?: string;
+  number?: number;
   line: string;
 }
