@@ -35,6 +35,7 @@ final class ScriptRunner {
   func rest() {}
   func allow(_ instructions: Int64) {}
   func loadFiles(_ engine: Engine) {}
+  func global(_ name: Name) -> AutomatonValue? { nil }
 
   func run(_ program: Int32, _ engine: Engine) -> Bool {
     if hardware?.run(name(program, engine), engine) == true { return true }

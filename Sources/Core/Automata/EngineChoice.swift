@@ -193,14 +193,14 @@ extension Engine {
     offered.removeAll()
   }
 
-  private func condition(_ transition: CompiledTransition) -> Bool {
+  func condition(_ transition: CompiledTransition) -> Bool {
     guard transition.condition >= 0, let scripts else { return true }
     return scripts.condition(transition.condition, self)
   }
 
   // MARK: Events
 
-  private func hasTriggered(_ index: Int, _ transition: CompiledTransition) -> Bool {
+  func hasTriggered(_ index: Int, _ transition: CompiledTransition) -> Bool {
     guard transition.debounce > 0, isStrict else { return isTriggered(index, transition) }
     // A change restarts the debounce time; when it has elapsed, the signals must still satisfy the trigger.
     if transition.debouncesSeveral && !transition.requiresAll && !signalTimes.isEmpty {

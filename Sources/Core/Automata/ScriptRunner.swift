@@ -286,6 +286,17 @@ final class ScriptRunner {
     }
   }
 
+  /// The value of a global of the scripts, if it is a boolean, a number or a text.
+  func global(_ name: Name) -> AutomatonValue? {
+    do throws(ScriptFault) {
+      var slot = try machine.globalSlot(name)
+      defer { machine.release(slot) }
+      return automatonValue(machine.global(&slot))
+    } catch {
+      return nil
+    }
+  }
+
   // MARK: Snapshots
 
   /// The script state in a snapshot.
