@@ -1,0 +1,71 @@
+import type { Resource } from "aether";
+import { client } from "./client";
+import { useFetch } from "./fetch";
+
+export type Verb = "get" | "apply" | "delete" | "logs" | "exec" | "control" | "send";
+
+export interface KindColumn {
+  title: string;
+  path: string;
+  format: string;
+  wide: boolean;
+}
+
+/** An item of `GET /v1/kinds`. */
+export interface Kind {
+  kind: string;
+  plural: string;
+  singular: string;
+  summary: string;
+  parentKind: string | null;
+  columns: KindColumn[];
+  /** Of its resources in the API. */
+  path: string;
+  schema: unknown;
+}
+
+type Rights = Partial<Record<string, Verb[]>>;
+
+/** Who is signed in, and what the daemon has; loaded before any page is shown. */
+export const session = {
+  name: "",
+  owner: "",
+  isAdministrator: false,
+  kinds: [] as Kind[],
+  /** What the caller may do with at least some resources of each kind. */
+  rights: {} as Rights,
+};
+
+export async function loadSession(): Promise<void> {
+  const [caller, kinds] = await Promise.all([
+    client.request<{ name: string; owner: string; roles: string[] }>("GET", "/v1/caller"),
+    client.request<{ items: Kind[] }>("GET", "/v1/kinds"),
+  ]);
+  session.name = caller.name;
+  session.owner = caller.owner;
+  session.isAdministrator = caller.roles.includes("admin");
+  session.kinds = kinds.items;
+  if (!session.isAdministrator) session.rights = await client.request<Rights>("GET", "/v1/caller/rights");
+}
+
+/** By name or plural. */
+export function kindOf(name: string): Kind | undefined {
+  return session.kinds.find((kind) => kind.kind === name || kind.plural === name);
+}
+
+/** The path of a resource in the API. */
+export function resourcePath(resource: Resource): string {
+  return `${kindOf(resource.kind)?.path}/${encodeURIComponent(resource.metadata.name)}`;
+}
+
+/** Whether the caller may do that with at least some resources of the kind. */
+export function can(verb: Verb, kind: string): boolean {
+  return session.isAdministrator || (session.rights[kind]?.includes(verb) ?? false);
+}
+
+/** The same for one resource; everything is refused until the daemon has answered. */
+export function useCan(resource: Resource): (verb: Verb) => boolean {
+  const name = resource.metadata.name;
+  const { data } = useFetch<Rights>(session.isAdministrator ? undefined : "/v1/caller/rights", { query: { name } });
+  return (verb) => session.isAdministrator || (data?.[resource.kind]?.includes(verb) ?? false);
+}

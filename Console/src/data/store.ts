@@ -1,0 +1,146 @@
+// Every resource that the caller may read, kept current by one watch.
+import { ApiError, type Resource } from "aether";
+import { client } from "./client";
+import { can, session } from "./session";
+import { Signal, useSignal } from "./signal";
+
+/** Pages are drawn at most this often, however many changes arrive. */
+const publishMilliseconds = 100;
+const pollMilliseconds = 2000;
+
+/** The resources of one kind, sorted by name. */
+class Shelf {
+  readonly published = new Signal<readonly Resource[]>([]);
+  items: Resource[] = [];
+  isChanged = false;
+
+  /** Where the name is, or belongs. */
+  private position(name: string): number {
+    let [low, high] = [0, this.items.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if (this.items[middle].metadata.name < name) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
+  find(name: string): Resource | undefined {
+    const found: Resource | undefined = this.items[this.position(name)];
+    return found?.metadata.name === name ? found : undefined;
+  }
+
+  set(name: string, resource: Resource | undefined): void {
+    const at = this.position(name);
+    this.items.splice(at, this.items[at]?.metadata.name === name ? 1 : 0, ...resource ? [resource] : []);
+    this.isChanged = true;
+  }
+}
+
+const shelves = new Map<string, Shelf>();
+function shelf(kind: string): Shelf {
+  const found = shelves.get(kind) ?? new Shelf();
+  shelves.set(kind, found);
+  return found;
+}
+
+/** `loading` until the first complete listing. */
+export const connection = new Signal<"loading" | "live" | "lost" | "signedOut">("loading");
+/** Counts the publications. */
+export const changes = new Signal(0);
+
+let timer: number | undefined;
+function publish(): void {
+  clearTimeout(timer);
+  timer = undefined;
+  for (const each of shelves.values()) {
+    if (each.isChanged) each.published.set(each.items.slice());
+    each.isChanged = false;
+  }
+  changes.set(changes.get() + 1);
+}
+
+function change(kind: string, name: string, resource: Resource | undefined): void {
+  shelf(kind).set(name, resource);
+  timer ??= setTimeout(publish, publishMilliseconds);
+}
+
+function replaceAll(resources: Resource[]): void {
+  for (const each of shelves.values()) [each.items, each.isChanged] = [[], true];
+  for (const resource of resources) shelf(resource.kind).set(resource.metadata.name, resource);
+  publish();
+  connection.set("live");
+}
+
+/** Takes a status with current figures, unless the watch has brought something newer. */
+export function takeLive(resource: Resource): void {
+  const known = shelf(resource.kind).find(resource.metadata.name);
+  if (known?.metadata.revision === resource.metadata.revision) change(resource.kind, resource.metadata.name, resource);
+}
+
+async function watch(): Promise<void> {
+  let listing: Map<string, Resource> | undefined = new Map();
+  const onState = (isConnected: boolean) => {
+    if (!isConnected || !listing) connection.set(isConnected ? "live" : "lost");
+  };
+  for await (const event of client.watch({ onState })) {
+    if ("resource" in event) {
+      const { kind, metadata: { name } } = event.resource;
+      const resource = event.type === "deleted" ? undefined : event.resource;
+      if (!listing) change(kind, name, resource);
+      else if (resource) listing.set(`${kind}/${name}`, resource);
+      else listing.delete(`${kind}/${name}`);
+    } else if (event.type === "reset") {
+      listing = new Map();
+    } else if (listing) {
+      replaceAll([...listing.values()]);
+      listing = undefined;
+    }
+  }
+}
+
+/** A watch needs the right to read every name; who lacks it gets lists. */
+async function poll(): Promise<void> {
+  const kinds = session.kinds.filter((kind) => can("get", kind.kind));
+  replaceAll((await Promise.all(kinds.map((kind) => client.list(kind.plural)))).flat());
+}
+
+/** Runs as long as the page. */
+export async function follow(): Promise<void> {
+  let mayWatch = true;
+  while (true) {
+    try {
+      if (mayWatch) await watch();
+      else if (!document.hidden || connection.get() === "loading") await poll();
+    } catch (error) {
+      const status = error instanceof ApiError ? error.status : 0;
+      if (status === 401) return connection.set("signedOut");
+      if (status === 403 && mayWatch) {
+        mayWatch = false;
+        continue;
+      }
+      connection.set("lost");
+    }
+    await new Promise((resume) => setTimeout(resume, pollMilliseconds));
+  }
+}
+
+export function resourcesOf(kind: string): readonly Resource[] {
+  return shelf(kind).published.get();
+}
+
+/** The resources of a kind, such as `Cell`, sorted by name. */
+export function useResources(kind: string): readonly Resource[] {
+  return useSignal(shelf(kind).published);
+}
+
+export function useResource(kind: string, name: string): Resource | undefined {
+  useResources(kind);
+  return shelf(kind).find(name);
+}
+
+/** Until the first complete listing. */
+export function useLoading(): boolean {
+  const state = useSignal(connection);
+  return state === "loading";
+}

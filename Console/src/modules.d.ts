@@ -1,0 +1,20 @@
+// What the bundler makes of files that are not TypeScript; see scripts/build-console.
+declare module "*.svg" {
+  const base64: string;
+  export default base64;
+}
+declare module "*.wasm" {
+  const url: string;
+  export default url;
+}
+declare module "*.yaml" {
+  const text: string;
+  export default text;
+}
+
+// React's types need this package, which Debian does not have.
+declare module "csstype" {
+  export interface Properties<Length> {
+    [property: string]: Length | undefined;
+  }
+}

@@ -1,0 +1,79 @@
+import type { ComponentType } from "react";
+import type { Resource } from "aether";
+import type { Verb } from "@/data/session";
+
+export const sections = ["Home", "Run", "Automate", "Operate", "Administer"] as const;
+export type Section = typeof sections[number];
+
+/** What one system adds to the console. Components may be `lazy`, so that they load when they are first shown. */
+export interface System {
+  pages?: Page[];
+  /** By kind, such as `Cell`. A kind without an entry still has its list and its page. */
+  kinds?: Record<string, KindView>;
+  /** For every kind, after its own. */
+  tabs?: Tab[];
+}
+
+/** Shown at `#/PATH/…`. */
+export interface Page {
+  path: string;
+  title: string;
+  icon: string;
+  /** Without one it is not in the navigation. */
+  section?: Section;
+  forAdministrators?: boolean;
+  component: ComponentType<{ rest: string[] }>;
+}
+
+export interface KindView {
+  icon: string;
+  section: Section;
+  /** In the plural; default: from the kind's name. */
+  title?: string;
+  /** Whether it runs, and so belongs in the overview. */
+  isWorkload?: boolean;
+  /** The command that an empty list suggests. */
+  example?: string[];
+  /** Sections at the top of the tab "Status". */
+  summary?: ComponentType<ResourceProps>;
+  tabs?: Tab[];
+  actions?: Action[];
+  /** The dialog behind "New"; default: the page `#/apply/PLURAL`. */
+  create?: ComponentType<{ onClose: () => void }>;
+}
+
+export interface ResourceProps {
+  resource: Resource;
+}
+
+/** Shown at `#/PLURAL/NAME/PATH/…`; it fills the rest of the page. */
+export interface Tab {
+  path: string;
+  title: string;
+  needs?: Verb;
+  when?: (resource: Resource) => boolean;
+  component: ComponentType<ResourceProps & { rest: string[] }>;
+}
+
+/** A button in the head of a resource's page. */
+export type Action =
+  & { title: string; icon?: string; needs: Verb; when?: (resource: Resource) => boolean }
+  & (
+    | {
+      command: (resource: Resource) => string[];
+      run: (resource: Resource) => Promise<unknown>;
+      /** Asks first, with this sentence. */
+      confirm?: string;
+    }
+    | { dialog: ComponentType<ResourceProps & { onClose: () => void }> }
+  );
+
+export const registry: Required<System> = { pages: [], kinds: {}, tabs: [] };
+
+export function register(systems: System[]): void {
+  for (const system of systems) {
+    registry.pages.push(...system.pages ?? []);
+    registry.tabs.push(...system.tabs ?? []);
+    Object.assign(registry.kinds, system.kinds);
+  }
+}

@@ -1,0 +1,3 @@
+import type { System } from "@/shell/registry";
+
+export const admin: System = {};

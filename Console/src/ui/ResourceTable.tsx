@@ -1,0 +1,62 @@
+import { type ReactNode, useMemo, useState } from "react";
+import type { Resource } from "aether";
+import { useLive } from "@/data/live";
+import { hrefOf } from "@/data/route";
+import { type KindColumn, kindOf } from "@/data/session";
+import { valueAt } from "@/data/status";
+import { Age, Phase } from "./basics";
+import { bytes, cpu, label, number } from "./format";
+import { type Column, Table } from "./Table";
+
+function Value({ value, format }: { value: unknown; format: string }) {
+  if (value == null) return null;
+  if (format === "age") return <Age of={String(value)} />;
+  if (typeof value === "number" && format !== "text") {
+    return <>{format === "bytes" ? bytes(value) : format === "cpu" ? cpu(value) : number(value)}</>;
+  }
+  const text = Array.isArray(value) ? value.join(" ") : typeof value === "object" ? JSON.stringify(value) : `${value}`;
+  return <span title={text}>{text}</span>;
+}
+
+/** A column of `aether get`. */
+export function columnOf({ title, path, format, wide }: KindColumn): Column<Resource> {
+  if (path === "metadata.name") {
+    return { title: "Name", cell: (row) => <a href={hrefOf(row)} title={row.metadata.name}>{row.metadata.name}</a> };
+  }
+  if (path === "status.phase") return { title: "Phase", width: 120, cell: (row) => <Phase resource={row} /> };
+  const isFigure = ["age", "bytes", "cpu", "integer"].includes(format);
+  return {
+    title: label(title),
+    width: isFigure ? Math.max(84, title.length * 8 + 16) : format === "list" || title === "MESSAGE" ? undefined : 120,
+    align: isFigure ? "right" : undefined,
+    from: wide ? 1000 : 640,
+    cell: (row) => <Value value={valueAt(row, path)} format={title === "PID" ? "text" : format} />,
+  };
+}
+
+interface ResourceTableProps {
+  label: string;
+  rows: readonly Resource[];
+  /** A kind, such as `Process`, stands for the columns of `aether get`. */
+  columns: string | readonly Column<Resource>[];
+  empty?: ReactNode;
+  rowsMax?: number;
+}
+
+/** Resources with links to their pages, and with current figures in the rows in view. */
+export function ResourceTable({ columns, ...table }: ResourceTableProps) {
+  const resolved = useMemo(
+    () => typeof columns === "string" ? kindOf(columns)?.columns.map(columnOf) ?? [] : columns,
+    [columns],
+  );
+  const [shown, setShown] = useState<readonly Resource[]>([]);
+  useLive(shown);
+  const onShown = (rows: readonly Resource[]) => {
+    if (rows.map(keyOf).join() !== shown.map(keyOf).join()) setShown(rows);
+  };
+  return <Table {...table} columns={resolved} rowKey={keyOf} onShown={onShown} />;
+}
+
+function keyOf(resource: Resource): string {
+  return `${resource.kind}/${resource.metadata.name}`;
+}

@@ -1,0 +1,46 @@
+export function bytes(count: number): string {
+  const power = Math.min(4, Math.floor(Math.log2(Math.max(1, count)) / 10));
+  const value = count / 1024 ** power;
+  return `${value.toFixed(power > 0 && value < 10 ? 1 : 0)} ${["B", "KiB", "MiB", "GiB", "TiB"][power]}`;
+}
+
+/** From thousandths of a core. */
+export function cpu(thousandths: number): string {
+  return `${(thousandths / 10).toFixed(thousandths < 100 ? 1 : 0)} %`;
+}
+
+export function duration(milliseconds: number): string {
+  const units = [[86_400_000, "d"], [3_600_000, "h"], [60_000, "min"]] as const;
+  for (const [size, unit] of units) if (milliseconds >= 2 * size) return `${Math.floor(milliseconds / size)} ${unit}`;
+  return milliseconds < 1000 ? `${Math.round(milliseconds)} ms` : `${Math.floor(milliseconds / 1000)} s`;
+}
+
+const numbers = new Intl.NumberFormat("en", { maximumFractionDigits: 3 });
+export function number(value: number): string {
+  return numbers.format(value);
+}
+
+/** Such as "1 process" and "2 processes". */
+export function counted(count: number, singular: string, plural = singular + "s"): string {
+  return `${number(count)} ${count === 1 ? singular : plural}`;
+}
+
+/** In the browser's time zone: 2026-03-01 14:05:09. */
+export function time(moment: string | number): string {
+  const date = new Date(moment);
+  if (isNaN(date.getTime())) return String(moment);
+  return new Date(date.getTime() - date.getTimezoneOffset() * 60_000).toISOString().slice(0, 19).replace("T", " ");
+}
+
+/** `nextRetryAt` and `LAST-RUN` as "Next retry at" and "Last run". */
+export function label(name: string): string {
+  const words = name.replace(/([a-z])([A-Z])/g, "$1 $2").replaceAll("-", " ").toLowerCase();
+  return /^(cpu|pid)$/.test(words) ? words.toUpperCase() : words.charAt(0).toUpperCase() + words.slice(1);
+}
+
+export function errorText(error: unknown): string {
+  if (error instanceof TypeError && /fetch|network|load failed/i.test(error.message)) {
+    return "The daemon does not answer.";
+  }
+  return error instanceof Error ? error.message : String(error);
+}
