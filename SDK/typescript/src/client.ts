@@ -1,7 +1,11 @@
-import { Connection, path } from "./connection.js";
+import { AgentHandle } from "./agent.js";
+import { type Body, Connection, path, type RequestOptions, segment } from "./connection.js";
+import type { AgentSpec, App, Operations, Schemas } from "./contract.js";
+import { invalid } from "./errors.js";
 import { Exec, type ExecOptions, execProtocol, Output, type RunResult } from "./exec.js";
-import type { ApplyResults, LogEntry, Manifest, Resource } from "./resource.js";
-import { watch, type WatchEvent, type WatchOptions } from "./watch.js";
+import type { ApplyResults, LogEntry, ManifestOf, Plural, ResourceOf } from "./resource.js";
+import { upload, type UploadOptions } from "./upload.js";
+import { wait, type WaitOptions, watch, type WatchEvent, type WatchOptions } from "./watch.js";
 
 export interface Cancellable {
   signal?: AbortSignal;
@@ -30,45 +34,70 @@ export interface LogOptions extends Cancellable {
 export type RunOptions = Pick<ExecOptions, "user" | "directory" | "env" | "signal"> & { input?: string | Uint8Array };
 export type Sandboxes = "cells" | "machines" | "agents";
 
+type Parts<Key extends keyof Operations> = Omit<Operations[Key], "answer"> & Pick<RequestOptions, "headers" | "signal">;
+/** The parts may be left out if none of them is required. */
+type CallOptions<Key extends keyof Operations> = Record<never, never> extends Parts<Key> ? [parts?: Parts<Key>] : [parts: Parts<Key>];
+type Declared<Kind extends string> = ManifestOf<Kind> & { kind: Kind };
+
 export class Client extends Connection {
+  /** An operation of the OpenAPI contract, with its types: `call("DELETE /v1/users/{name}", { params: { name } })`. */
+  async call<Key extends keyof Operations>(operation: Key, ...[parts]: CallOptions<Key>): Promise<Operations[Key]["answer"]> {
+    const { params, ...options } = (parts ?? {}) as RequestOptions & { params?: Record<string, string | number> };
+    const [method = "", template = ""] = operation.split(" ");
+    const filled = template.replace(/\{(\w+)\}/g, (_, name: string) => {
+      const value = params?.[name];
+      if (value === undefined) throw invalid(`params.${name}`, "is missing", `a value for {${name}} in ${template}`);
+      return segment(value);
+    });
+    return this.request(method, filled, options);
+  }
+
   /** All resources of a kind, from all pages. */
-  async list(plural: string, { selector, signal }: Cancellable & { selector?: string } = {}): Promise<Resource[]> {
-    const items: Resource[] = [];
-    let next: string | undefined;
+  async list<P extends Plural>(plural: P, options: Cancellable & { selector?: string } = {}): Promise<ResourceOf<P>[]> {
+    const items: ResourceOf<P>[] = [];
+    let page: { items: ResourceOf<P>[]; continue?: string } | undefined;
     do {
-      const query = { selector, limit: 1000, continue: next };
-      const page: { items: Resource[]; continue?: string } = await this.request("GET", path`/v1/resources/${plural}`, {
-        query,
-        signal,
-      });
-      items.push(...page.items);
-      next = page.continue;
-    } while (next);
+      const query = { selector: options.selector, limit: 1000, continue: page?.continue };
+      page = await this.request("GET", path`/v1/resources/${plural}`, { query, signal: options.signal });
+      items.push(...page?.items ?? []);
+    } while (page?.continue);
     return items;
   }
 
-  async get(plural: string, name: string, { signal }: Cancellable = {}): Promise<Resource> {
+  async get<P extends Plural>(plural: P, name: string, { signal }: Cancellable = {}): Promise<ResourceOf<P>> {
     return this.request("GET", path`/v1/resources/${plural}/${name}`, { signal });
   }
 
   /** Creates or updates resources, all or none. Text is YAML or JSON. */
-  apply(documents: Manifest | readonly Manifest[] | string, options: ApplyOptions = {}): Promise<ApplyResults> {
-    const { dryRun, set, prune, signal } = options;
+  apply<Kind extends string>(
+    documents: Declared<Kind> | readonly Declared<Kind>[] | string,
+    { dryRun, set, prune, signal }: ApplyOptions = {},
+  ): Promise<ApplyResults> {
     const content = typeof documents === "string"
       ? { body: documents, headers: { "content-type": "application/yaml" } }
-      : { json: [documents].flat() };
+      : { json: Array.isArray(documents) ? documents : [documents] };
     return this.request("POST", "/v1/apply", { query: { dryRun, set, prune }, signal, ...content });
   }
 
   /** Deletes a resource and what is inside it; with `revision` only if it is unchanged. It may still be stopping. */
-  async delete(plural: string, name: string, options: Cancellable & { revision?: number } = {}): Promise<Resource> {
+  async delete<P extends Plural>(plural: P, name: string, options: Cancellable & { revision?: number } = {}): Promise<ResourceOf<P>> {
     const headers = options.revision === undefined ? undefined : { "if-match": `"${options.revision}"` };
     return this.request("DELETE", path`/v1/resources/${plural}/${name}`, { headers, signal: options.signal });
   }
 
   /** What there is, then every change. Connects again when the connection is lost, and misses nothing. */
-  watch(options: WatchOptions = {}): AsyncGenerator<WatchEvent, void> {
+  watch<P extends Plural = string>(options: WatchOptions<P> = {}): AsyncGenerator<WatchEvent<ResourceOf<P>>, void> {
     return watch(this, options);
+  }
+
+  /** Waits until a resource is in a phase with its current specification, or until a condition holds. */
+  wait<P extends Plural>(
+    plural: P,
+    name: string,
+    until: string | ((resource: ResourceOf<P>) => boolean),
+    options: WaitOptions = {},
+  ): Promise<ResourceOf<P>> {
+    return wait(this, plural, name, until, options);
   }
 
   /** The output of a process, a machine or an app. */
@@ -100,5 +129,33 @@ export class Client extends Connection {
       exec.end();
     }
     return { ...await exec.exit, stdout: stdout.text(), stderr: stderr.text() };
+  }
+
+  /** Uploads a WebAssembly module or a package. The result's `artifact` is for `spec.source` of an app. */
+  uploadApp(content: Blob | Uint8Array, options: UploadOptions = {}): Promise<Schemas["AppArtifact"]> {
+    return upload(this, content, undefined, options);
+  }
+
+  /** Uploads an app and installs it, or replaces its code. Without `name` it gets the one in its manifest. */
+  async installApp(content: Blob | Uint8Array, options: UploadOptions & { name?: string } = {}): Promise<App> {
+    return (await upload<{ resource: App }>(this, content, options.name ?? "", options)).resource;
+  }
+
+  /** Uploads what `docker save` writes, or an archive of an OCI layout or of a root file system. */
+  loadImage(archive: Body, { name, signal }: Cancellable & { name?: string } = {}): Promise<Schemas["Image"]> {
+    return this.call("POST /v1/images", { query: { name }, body: archive, signal });
+  }
+
+  /** An agent that exists, by its name. */
+  agent(name: string): AgentHandle {
+    return new AgentHandle(this, name);
+  }
+
+  /** Creates an agent and waits until it is ready. */
+  async createAgent(name: string, spec: AgentSpec = {}, { signal }: Cancellable = {}): Promise<AgentHandle> {
+    await this.request("POST", "/v1/resources/agents", { json: { kind: "Agent", metadata: { name }, spec }, signal });
+    const agent = this.agent(name);
+    await agent.settle({ signal });
+    return agent;
   }
 }

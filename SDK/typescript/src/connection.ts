@@ -4,7 +4,8 @@ import { bytesOf, linesOf, sleep } from "./streams.js";
 type Scalar = string | number | boolean;
 /** A list repeats the parameter; `undefined` leaves it out. */
 export type Query = Record<string, Scalar | readonly Scalar[] | undefined>;
-export type Body = string | Blob | ArrayBuffer | Uint8Array;
+/** An iterable, such as a stream of a file, needs the transport of "aether/node". */
+export type Body = string | Blob | ArrayBuffer | Uint8Array | AsyncIterable<Uint8Array>;
 
 export interface RequestOptions {
   query?: Query;
@@ -49,6 +50,17 @@ export interface ClientOptions {
 const attemptsMax = 5;
 const retryAfterMaxSeconds = 30;
 
+export function isStream(body: Body | undefined): body is AsyncIterable<Uint8Array> {
+  return typeof body === "object" && Symbol.asyncIterator in body;
+}
+
+const browser: Transport = {
+  fetch(url, { body, ...init }) {
+    if (isStream(body)) throw invalid("body", "is a stream", 'text, bytes or a Blob; streams with "aether/node"');
+    return fetch(url, { ...init, body });
+  },
+};
+
 /** A template tag that encodes its parts: path`/v1/cells/${"shop/web"}` is "/v1/cells/shop%2Fweb". */
 export function path(texts: TemplateStringsArray, ...parts: (string | number)[]): string {
   return texts.reduce((result, text, index) => result + segment(parts[index - 1] ?? "") + text);
@@ -76,7 +88,8 @@ export class Connection {
 
   /** Sends a request and reads the answer as JSON; an empty answer is `undefined`. */
   async request<T>(method: string, path: string, options: RequestOptions = {}): Promise<T> {
-    const text = await (await this.fetch(method, path, options)).text();
+    const response = await this.fetch(method, path, options);
+    const text = await this.reach(options.signal, () => response.text());
     return (text === "" ? undefined : JSON.parse(text)) as T;
   }
 
@@ -89,12 +102,15 @@ export class Connection {
     for (const [name, value] of Object.entries(options.headers ?? {})) headers[name.toLowerCase()] = value;
     const init = { method, headers, body: json === undefined ? options.body : JSON.stringify(json), signal };
     const url = this.address(path, options.query);
+    const transport = this.options.transport ?? browser;
+    // A stream can be sent only once.
+    const attempts = isStream(init.body) ? 1 : attemptsMax;
     for (let attempt = 1;; attempt++) {
-      const response = await this.reach(signal, () => this.options.transport?.fetch(url, init) ?? fetch(url, init));
+      const response = await this.reach(signal, () => transport.fetch(url, init));
       if (response.status < 400) return response;
       const error = await refusal(response);
       const seconds = Number(response.headers.get("retry-after") ?? NaN);
-      if (response.status !== 429 || attempt === attemptsMax || !(seconds <= retryAfterMaxSeconds)) throw error;
+      if (response.status !== 429 || attempt === attempts || !(seconds <= retryAfterMaxSeconds)) throw error;
       // At random, so that requests that were refused together do not come back together.
       await sleep(seconds * 1000 + Math.random() * 250 * attempt, signal);
     }

@@ -44,7 +44,7 @@ export class Exec {
   constructor(private readonly socket: WebSocket, options: ExecOptions = {}, waitsForReady = false) {
     if (waitsForReady) this.held = [];
     this.inbox = new Inbox(socket, options.signal);
-    this.exit = this.read(options);
+    this.exit = this.read(options).finally(this.inbox.close);
     // Whoever closes a terminal need not wait for its exit.
     this.exit.catch(() => undefined);
   }

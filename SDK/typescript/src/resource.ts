@@ -1,3 +1,5 @@
+import type { Kinds, Schemas, Specs } from "./contract.js";
+
 export type Fields = Record<string, unknown>;
 
 export interface Metadata {
@@ -50,26 +52,16 @@ export interface Manifest<Spec = unknown> {
   spec?: Spec;
 }
 
-export interface Reference {
-  kind: string;
-  name: string;
-}
+/** A manifest whose `spec` is checked if its kind is known to the compiler. */
+export type ManifestOf<Kind extends string> = Kind extends keyof Specs ? Manifest<Specs[Kind]> & { kind: Kind } : Manifest;
 
-export interface ApplyResult {
-  resource: Resource;
-  /** With `dryRun` always "unchanged"; see `planned`. */
-  action: "created" | "updated" | "unchanged";
-  planned?: "created" | "updated" | "unchanged";
-  changes?: { path: string; type: "added" | "changed" | "removed"; old?: unknown; new?: unknown }[];
-  notice?: string;
-  restarts?: Reference[];
-  usedBy?: Reference[];
-}
+/** The plural name of a kind. A newer daemon may have more than `Kinds`. */
+export type Plural = keyof Kinds | (string & Record<never, never>);
+export type ResourceOf<P extends Plural> = P extends keyof Kinds ? Kinds[P] : Resource;
 
-export interface ApplyResults {
-  results: ApplyResult[];
-  pruned?: (Reference & { action: "pruned" | "kept"; notice?: string; error?: Fields })[];
-}
+export type Reference = Schemas["Reference"];
+export type ApplyResults = Schemas["ApplyResults"];
+export type ApplyResult = ApplyResults["results"][number];
 
 export interface LogEntry {
   time: string;

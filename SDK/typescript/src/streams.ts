@@ -49,7 +49,7 @@ export async function* linesOf(response: Response, signal?: AbortSignal): AsyncG
   }
 }
 
-/** The messages of a WebSocket, kept from now on until they are read. Leaving the loop closes the socket. */
+/** The messages of a WebSocket, kept from now on until they are read. Its owner must close it. */
 export class Inbox implements AsyncIterable<string | Uint8Array> {
   /** Set once the socket has closed. */
   closed?: { code: number; reason: string };
@@ -82,20 +82,16 @@ export class Inbox implements AsyncIterable<string | Uint8Array> {
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<string | Uint8Array, void> {
-    try {
-      while (this.waiting.length > 0 || !this.closed) {
-        if (this.waiting.length === 0) await new Promise<void>((resolve) => (this.wake = resolve));
-        const batch = this.waiting;
-        this.waiting = [];
-        this.backlog = 0;
-        this.socket.resume?.();
-        for (const message of batch) {
-          if (this.signal?.aborted) return;
-          yield message;
-        }
+    while (this.waiting.length > 0 || !this.closed) {
+      if (this.waiting.length === 0) await new Promise<void>((resolve) => (this.wake = resolve));
+      const batch = this.waiting;
+      this.waiting = [];
+      this.backlog = 0;
+      this.socket.resume?.();
+      for (const message of batch) {
+        if (this.signal?.aborted) return;
+        yield message;
       }
-    } finally {
-      this.close();
     }
   }
 }

@@ -1,6 +1,6 @@
 import type { Connection } from "./connection.js";
-import { ApiError, type ErrorBody, errorOf } from "./errors.js";
-import type { Resource } from "./resource.js";
+import { ApiError, type ErrorBody, errorOf, invalid } from "./errors.js";
+import type { Plural, Resource } from "./resource.js";
 import { Inbox, sleep } from "./streams.js";
 
 /** "reset": forget all resources; those that exist follow as "created", then "synced". */
@@ -9,9 +9,9 @@ export type WatchEvent<R = Resource> =
   | { type: "reset" }
   | { type: "synced"; revision: number };
 
-export interface WatchOptions<Plural extends string = string> {
+export interface WatchOptions<P extends Plural = string> {
   /** Plural names; all kinds by default. */
-  kinds?: readonly Plural[];
+  kinds?: readonly P[];
   selector?: string;
   /** Begin after this revision instead of with a listing. */
   since?: number;
@@ -56,8 +56,7 @@ export async function* watch<R>(connection: Connection, options: WatchOptions): 
     } catch (error) {
       if (signal?.aborted) return;
       if (!(error instanceof ApiError)) throw error;
-      // A daemon whose store was restored from a backup does not know the revision yet.
-      if (since !== undefined && (error.code === "COMPACTED" || error.field === "since")) {
+      if (since !== undefined && error.code === "COMPACTED") {
         since = undefined;
         continue;
       }
@@ -70,4 +69,48 @@ export async function* watch<R>(connection: Connection, options: WatchOptions): 
     await sleep(pause, signal);
     pause = Math.min(pause * 2, pauseMaxMilliseconds);
   }
+}
+
+export interface WaitOptions {
+  /** 60 by default. */
+  timeoutSeconds?: number;
+  signal?: AbortSignal;
+}
+
+export async function wait<R extends Resource<unknown>>(
+  connection: Connection,
+  plural: string,
+  name: string,
+  until: string | ((resource: R) => boolean),
+  { timeoutSeconds = 60, signal }: WaitOptions,
+): Promise<R> {
+  if (!(timeoutSeconds > 0 && timeoutSeconds <= 604_800)) {
+    throw invalid("timeoutSeconds", `is ${timeoutSeconds}`, "more than 0, up to 604800");
+  }
+  const holds = typeof until === "function"
+    ? until
+    : ({ metadata, status }: R) => status.phase === until && (status.observedGeneration ?? 0) >= metadata.generation;
+  const end = new AbortController();
+  void sleep(timeoutSeconds * 1000, end.signal).then(() => end.abort());
+  const abort = () => end.abort();
+  signal?.addEventListener("abort", abort);
+  if (signal?.aborted) abort();
+  let last: R | undefined;
+  try {
+    for await (const event of watch<R>(connection, { kinds: [plural], signal: end.signal })) {
+      if (event.type === "reset") last = undefined;
+      else if (event.type !== "synced") {
+        if (event.resource.metadata.name !== name) continue;
+        last = event.type === "deleted" ? undefined : event.resource;
+        if (last && holds(last)) return last;
+      }
+      if (!last && event.type !== "reset") throw new ApiError(404, "NOT_FOUND", `${plural}/${name} does not exist`);
+    }
+  } finally {
+    signal?.removeEventListener("abort", abort);
+    abort();
+  }
+  if (signal?.aborted) throw signal.reason;
+  const state = [last?.status.phase ?? "Pending", last?.status.message].filter(Boolean).join(": ");
+  throw new ApiError(408, "REQUEST_TIMEOUT", `after ${timeoutSeconds} s ${plural}/${name} is ${state}`);
 }

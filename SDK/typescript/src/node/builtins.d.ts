@@ -1,0 +1,67 @@
+// As much of Node's modules as this folder uses. No type of them may appear in what the package exports.
+
+declare module "node:net" {
+  export interface Socket {
+    readonly writableLength: number;
+    write(bytes: Uint8Array): void;
+    end(): void;
+    destroy(): void;
+    pause(): void;
+    resume(): void;
+    setNoDelay(on: boolean): void;
+    setTimeout(milliseconds: number): void;
+    setKeepAlive(on: boolean, delayMilliseconds: number): void;
+    on(event: "data", listener: (bytes: Uint8Array) => void): void;
+    on(event: "end" | "close" | "error", listener: () => void): void;
+  }
+}
+
+declare module "node:http" {
+  import type { Socket } from "node:net";
+  export class Agent {
+    constructor(options: { keepAlive: boolean; timeout: number });
+  }
+  export interface IncomingMessage extends AsyncIterable<Uint8Array> {
+    statusCode: number;
+    headers: Record<string, string>;
+    destroy(): void;
+  }
+  export interface ClientRequest {
+    readonly reusedSocket: boolean;
+    end(body?: Uint8Array): void;
+    destroy(error?: unknown): void;
+    on(event: "response", listener: (message: IncomingMessage) => void): void;
+    on(event: "upgrade", listener: (message: IncomingMessage, socket: Socket, head: Uint8Array) => void): void;
+    on(event: "error", listener: (error: Error & { code?: string }) => void): void;
+  }
+  export function request(url: string, options: object): ClientRequest;
+}
+
+declare module "node:https" {
+  export { Agent, request } from "node:http";
+}
+
+declare module "node:stream" {
+  export const Readable: {
+    from(source: unknown): { pipe(target: unknown): void; on(event: "error", listener: (error: Error) => void): void };
+  };
+}
+
+declare module "node:crypto" {
+  export function randomBytes(count: number): Uint8Array & { toString(encoding: "base64"): string };
+  export function createHash(name: "sha1"): { update(text: string): { digest(encoding: "base64"): string } };
+}
+
+declare module "node:buffer" {
+  export const Buffer: { concat(parts: Uint8Array[]): Uint8Array };
+}
+
+declare module "node:fs" {
+  export function existsSync(path: string): boolean;
+  export function readFileSync(path: URL): Uint8Array;
+}
+
+declare module "node:process" {
+  export const env: Record<string, string | undefined>;
+  export const geteuid: (() => number) | undefined;
+}

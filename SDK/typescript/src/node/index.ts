@@ -1,0 +1,61 @@
+// "aether/node": what needs Node's modules, and so is not in the entry that pages import.
+import { existsSync, readFileSync } from "node:fs";
+import * as process from "node:process";
+import { Client } from "../client.js";
+import { Engine } from "../engine/index.js";
+import { invalid } from "../errors.js";
+import { transport } from "./transport.js";
+
+export interface ConnectOptions {
+  /** `https://HOST:PORT` or `unix:///PATH`. By default AETHER_SERVER, or else the daemon of this machine. */
+  url?: string;
+  /** By default AETHER_TOKEN. */
+  token?: string;
+  /** Act for this owner; for administrators. */
+  owner?: string;
+  /** The daemon's certificate authority as PEM. By default the one in the token, or else those of Node. */
+  ca?: string;
+  /** A client certificate and its key as PEM, in place of a token. */
+  cert?: string;
+  key?: string;
+}
+
+/** A client for Node. It connects with its first request. */
+export function connect(options: ConnectOptions = {}): Client {
+  const { owner, cert, key } = options;
+  const token = options.token ?? (process.env.AETHER_TOKEN || undefined);
+  const url = options.url ?? (process.env.AETHER_SERVER || localDaemon(token));
+  if (url.startsWith("unix:///")) {
+    return new Client({ url: "http://localhost", token, owner, transport: transport({ socketPath: url.slice(7) }) });
+  }
+  if (!url.startsWith("https://")) throw invalid("url", `is "${url}"`, "https://HOST:PORT or unix:///PATH");
+  if (options.ca !== undefined && !String(options.ca).includes("-----BEGIN ")) {
+    throw invalid("ca", "is not PEM", "the text of the authority's certificate, not the path of its file");
+  }
+  return new Client({ url, token, owner, transport: transport({ ca: options.ca ?? authorityOf(token), cert, key }) });
+}
+
+/** The engine, from the module in this package. */
+export function loadEngine(): Promise<Engine> {
+  return Engine.load(readFileSync(new URL("../../toolchain.wasm", import.meta.url)));
+}
+
+function localDaemon(token?: string): string {
+  // On its socket the caller would be an administrator, and not who the token says.
+  if (token) throw invalid("url", "is missing, and there is a token", "the option url, or AETHER_SERVER");
+  const own = `${process.env.HOME}/.local/share/aether/run/aetherd.sock`;
+  return `unix://${process.geteuid?.() !== 0 && existsSync(own) ? own : "/run/aether/aetherd.sock"}`;
+}
+
+/** The authority in a token of the daemon. It is trusted like the source of the token. */
+function authorityOf(token = ""): string | undefined {
+  try {
+    const claims = atob((token.split(".")[1] ?? "").replace(/-/g, "+").replace(/_/g, "/"));
+    const { ca } = JSON.parse(claims) as { ca?: unknown };
+    if (typeof ca !== "string" || ca === "") return undefined;
+    return `-----BEGIN CERTIFICATE-----\n${ca.replace(/.{1,64}/g, "$&\n")}-----END CERTIFICATE-----\n`;
+  } catch {
+    // The daemon says what is wrong with the token.
+    return undefined;
+  }
+}
