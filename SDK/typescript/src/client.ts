@@ -36,12 +36,16 @@ export type Sandboxes = "cells" | "machines" | "agents";
 
 type Parts<Key extends keyof Operations> = Omit<Operations[Key], "answer"> & Pick<RequestOptions, "headers" | "signal">;
 /** The parts may be left out if none of them is required. */
-type CallOptions<Key extends keyof Operations> = Record<never, never> extends Parts<Key> ? [parts?: Parts<Key>] : [parts: Parts<Key>];
+type CallOptions<Key extends keyof Operations> = Record<never, never> extends Parts<Key> ? [parts?: Parts<Key>]
+  : [parts: Parts<Key>];
 type Declared<Kind extends string> = ManifestOf<Kind> & { kind: Kind };
 
 export class Client extends Connection {
   /** An operation of the OpenAPI contract, with its types: `call("DELETE /v1/users/{name}", { params: { name } })`. */
-  async call<Key extends keyof Operations>(operation: Key, ...[parts]: CallOptions<Key>): Promise<Operations[Key]["answer"]> {
+  async call<Key extends keyof Operations>(
+    operation: Key,
+    ...[parts]: CallOptions<Key>
+  ): Promise<Operations[Key]["answer"]> {
     const { params, ...options } = (parts ?? {}) as RequestOptions & { params?: Record<string, string | number> };
     const [method = "", template = ""] = operation.split(" ");
     const filled = template.replace(/\{(\w+)\}/g, (_, name: string) => {
@@ -80,7 +84,11 @@ export class Client extends Connection {
   }
 
   /** Deletes a resource and what is inside it; with `revision` only if it is unchanged. It may still be stopping. */
-  async delete<P extends Plural>(plural: P, name: string, options: Cancellable & { revision?: number } = {}): Promise<ResourceOf<P>> {
+  async delete<P extends Plural>(
+    plural: P,
+    name: string,
+    options: Cancellable & { revision?: number } = {},
+  ): Promise<ResourceOf<P>> {
     const headers = options.revision === undefined ? undefined : { "if-match": `"${options.revision}"` };
     return this.request("DELETE", path`/v1/resources/${plural}/${name}`, { headers, signal: options.signal });
   }

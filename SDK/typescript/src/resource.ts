@@ -53,7 +53,8 @@ export interface Manifest<Spec = unknown> {
 }
 
 /** A manifest whose `spec` is checked if its kind is known to the compiler. */
-export type ManifestOf<Kind extends string> = Kind extends keyof Specs ? Manifest<Specs[Kind]> & { kind: Kind } : Manifest;
+export type ManifestOf<Kind extends string> = Kind extends keyof Specs ? Manifest<Specs[Kind]> & { kind: Kind }
+  : Manifest;
 
 /** The plural name of a kind. A newer daemon may have more than `Kinds`. */
 export type Plural = keyof Kinds | (string & Record<never, never>);

@@ -66,7 +66,9 @@ export function transport(route: Route): Transport {
             socket.destroy();
             return reject(new Error("the answer is not that of a WebSocket"));
           }
-          resolve(new NodeSocket(socket, head, message.headers["sec-websocket-protocol"] ?? "") as unknown as WebSocket);
+          resolve(
+            new NodeSocket(socket, head, message.headers["sec-websocket-protocol"] ?? "") as unknown as WebSocket,
+          );
         });
         sent.end();
       }),

@@ -1,0 +1,977 @@
+// Written by scripts/generate-sdk from schemas/; do not edit.
+// deno-fmt-ignore-file
+import type { Body } from "./connection.js";
+import type { Manifest, Resource } from "./resource.js";
+
+/** A long-lived agent in a sandbox, asleep when it is idle. */
+export type AgentSpec = {
+  /** A machine keeps its processes in sleep and forks; a cell only its files. auto: a machine if the node can run one. */ isolation?: "auto" | "machine" | "cell";
+  /** Its root file system. Absent: BusyBox in a machine, the node's root, read-only, in a cell. */ image?: string;
+  /** What it is a fork of. That gives the fields that are not set; later such fields keep their values, so egress: [] empties that list. */ from?: {
+    /** Its name. */ agent: string;
+    /** Absent: the agent as it is. */ checkpoint?: string;
+  };
+  /** 128Mi to 8Gi. A change restarts it. */ memory?: string | number;
+  /** 100m to 4. A change restarts it. */ cpu?: string | number;
+  /** Room for what it writes: 256Mi to 100Gi. */ disk?: string | number;
+  /** Idleness sets it to hibernated, and any request to the agent sets that back. */ state?: "running" | "hibernated" | "stopped";
+  /** It hibernates when it has not been busy for this long; 0s: never. */ sleepAfter?: string | number;
+  /** Another value restarts it. */ restartedAt?: string;
+  /** Absent: agents.model of the daemon's configuration, or else the scripted one. */ model?: {
+    /** The kind of API; openai is any with chat completions. */ provider: "scripted" | "openai" | "anthropic";
+    /** As the provider calls the model. */ name?: string;
+    /** The base URL, as for the provider's SDK. Absent: the provider's own. */ url?: string;
+    /** The system prompt. */ instructions?: string;
+    /** Of one answer. Absent: 8192 for anthropic, otherwise the provider's default. */ maxTokens?: number;
+    /** How much of the record's earlier turns the model is sent, up to 8Mi. Absent: 256Ki. */ context?: string | number;
+    /** Further members of each request, such as temperature; null removes one. */ options?: Record<string, unknown>;
+    /** As in egress. */ private?: boolean;
+    /** The Secret with the API key, which the egress proxy adds. */ secret?: string;
+    /** As in egress. */ key?: string;
+    /** Absent: authorization, or x-api-key for anthropic. */ header?: string;
+  };
+  /** What the model can have done. */ tools?: {
+    /** Absent: all of them. */ enabled?: Array<"fs.ls" | "fs.read" | "fs.write" | "fs.edit" | "search.code" | "workspace.snapshot" | "workspace.restore" | "cmd.run" | "http.request">;
+    /** The only programs that cmd.run starts, and without a shell. */ commands?: Array<string>;
+    /** Of one call: 1s to 24h. Absent: 60s. */ timeout?: string | number;
+    /** In one turn. Absent: 100. */ maxCalls?: number;
+    /** Those of its owner whose state it may read and whose inputs it may set. */ automata?: Array<string>;
+    /** Those of its owner to which it may send commands. */ apps?: Array<string>;
+  };
+  /** The hosts that it may reach with HTTP or TLS, besides that of its model. */ egress?: Array<{
+    /** NAME or *.NAME, for ports 80 and 443; or with :PORT. */ host: string;
+    /** It may be the node, in a private network, or an address. Needs the right to the node's network. */ private?: boolean;
+    /** A Secret whose value the proxy adds to each request; only https works then. */ secret?: string;
+    /** Which of its values. Absent: its only one. */ key?: string;
+    /** Absent: authorization. */ header?: string;
+    /** The value is this user's password in Basic authentication, as git needs it. */ user?: string;
+    /** Text before the value. Absent: "Basic " with user, otherwise "Bearer " in authorization. */ prefix?: string;
+  }>;
+  /** A program answers instead of a model. text: one run for each prompt; json: lines of the stream protocol; websocket: Aura Swarm's runtime contract. */ speaks?: "text" | "json" | "websocket";
+  /** That program. Absent: the image's. */ command?: Array<string>;
+  /** Variables of its programs. Keys belong into egress. */ environment?: Record<string, string>;
+  /** Its name in Aura Swarm's API. Absent: metadata.name. */ displayName?: string;
+  /** The runtime_version that it was created with in Aura Swarm's API. */ runtimeVersion?: string;
+};
+export type Agent = Resource<AgentSpec>;
+
+/** Tells a webhook or a mailbox when something is wrong with resources of its owner, and when that is over. */
+export type AlertSpec = {
+  /** Which resources; they must match every field. Absent: all of the owner's. */ watch?: {
+    /** Such as Process or Job. */ kinds?: Array<string>;
+    /** Names, or beginnings of names followed by *, such as shop/*. */ names?: Array<string>;
+    /** Labels, such as tier=web,env!=test. */ selector?: string;
+  };
+  /** What counts as a problem: only the rules that are named. */ when?: {
+    /** It should be ready, and has not been for this long. */ notReady?: string | number;
+    /** Its phase is Failed or Error, or it is a job whose last run failed without a further attempt. */ failed?: boolean;
+    /** It restarts often. */ restarts?: {
+      /** This many restarts or more. */ count?: number;
+      /** Within this time. It is over after as long without a restart. */ within?: string | number;
+    };
+    /** It was killed for lack of memory in the last 10 minutes. */ outOfMemory?: boolean;
+    /** A new version did not work, and the previous one runs again. */ rolledBack?: boolean;
+    /** It stays in certain phases. */ phase?: {
+      /** Such as Stopped or Running. */ in: Array<string>;
+      /** For this long. */ for?: string | number;
+    };
+  };
+  /** How long a notice waits for further changes, and the least time between two notices. */ groupWait?: string | number;
+  /** Time after which a notice is repeated while something fires; at least 1m. Absent: never. */ repeat?: string | number;
+  /** Sends notices as JSON with POST. */ webhook?: {
+    /** An https or http URL, or a value of a secret that holds one. */ url: string | {
+      /** Name of a secret. */ secret: string;
+      /** Which of its values. */ key: string;
+    };
+    /** Sent as Authorization: Bearer. */ token?: {
+      /** Name of a secret. */ secret: string;
+      /** Which of its values. */ key: string;
+    };
+    /** alertmanager: the body of Prometheus Alertmanager's webhook, with the member text. text: only that member. */ format?: "alertmanager" | "text";
+    /** Certificates in PEM that are trusted instead of the node's. */ authority?: string;
+    /** The server may be this node or in a private network. Needs the right to the node's network. */ private?: boolean;
+  };
+  /** Sends notices by SMTP. */ mail?: {
+    /** HOST or HOST:PORT. The port is 587, or by tls 465 or 25. */ server: string;
+    /** Address of the sender. */ from: string;
+    /** One address, or several. */ to: string | Array<string>;
+    /** starttls: required after the greeting. implicit: from the first byte. none: no encryption, and no login. */ tls?: "starttls" | "implicit" | "none";
+    /** For the login. Absent: the address in from. */ username?: string;
+    /** For the login. Absent: no login. */ password?: {
+      /** Name of a secret. */ secret: string;
+      /** Which of its values. */ key: string;
+    };
+    /** Certificates in PEM that are trusted instead of the node's. */ authority?: string;
+    /** The server may be this node or in a private network. Needs the right to the node's network. */ private?: boolean;
+  };
+};
+export type Alert = Resource<AlertSpec>;
+
+/** A WebAssembly app that runs on a node, in a sandbox with the capabilities that it was granted. */
+export type AppSpec = {
+  /** The app: a module (.wasm) or a package (.akpkg). A change updates the app in place; if the new version does not start, the previous one is restored. */ source: {
+    /** SHA-256 of an uploaded artifact (aether app install, POST /v1/app-artifacts): 64 hexadecimal digits, optionally after sha256:. */ artifact?: string;
+    /** The app itself in Base64, up to 256 KiB of decoded data. */ data?: string;
+    /** A file next to the resource's manifest, which aether apply uploads. The daemon itself reads no local files. */ file?: string;
+  };
+  /** Manifest for a module without an embedded one; ignored for other modules and for packages. */ manifest?: Record<string, unknown>;
+  /** The node to run on: local is the node of this daemon. */ node?: "local";
+  /** Upper limit of the app's capabilities: names, PREFIX.* or *. The app gets those that its manifest requests. Absent: everything that its manifest requests except privileged capabilities. A change takes effect immediately. */ capabilities?: Array<string>;
+  /** Resource limits. Absent: the node's limits, lowered by the manifest. A change restarts the app. */ quotas?: {
+    /** Linear memory, and memory that the host holds for the app, including handles: 64Ki to 4Gi. */ memory?: string | number;
+    /** Total size of its files, up to 64Gi. */ storage?: string | number;
+    /** Share of one processor core, from 10m to 1. */ cpu?: string | number;
+    /** Open files, sockets, timers and similar handles at a time. */ handles?: number;
+    /** Processor time between two waits, from 10ms to 10m. */ executionTimeout?: string | number;
+    /** Log lines per second. */ logLines?: number;
+    /** Network traffic in bytes per second, both directions together. */ network?: string | number;
+    /** Approximate number of instructions for one run; every start gets the full amount. The app then runs on an engine that counts instructions, about a third slower, and stops at the same instruction in every run and on every processor. When the fuel is used up, the app fails with "fuel exhausted", and restart determines what follows. */ fuel?: number;
+  };
+  /** What happens after the app traps or exits with a code other than 0. Absent: as its manifest says. */ restart?: {
+    /** never: it stays stopped. onFailure: it is restarted. */ policy?: "never" | "onFailure";
+    /** Consecutive failures after which it stays stopped. */ maxRetries?: number;
+    /** Delay before the first restart, up to 24h; doubles with each further one. */ delay?: string | number;
+  };
+  /** Start the app after its installation and when the node boots. Otherwise use aether app start. */ autostart?: boolean;
+  /** Apps with a higher priority start first when the node boots. */ priority?: number;
+  /** Arguments after the app's name. A change restarts the app. */ arguments?: Array<string>;
+  /** Environment variables, and defaults for settings_get. A change restarts the app. */ environment?: Record<string, string>;
+  /** Addresses that the app may connect to, within the hosts and ports that its manifest allows. */ network?: {
+    /** Also allow loopback, link-local and cloud metadata addresses. Private networks are always allowed. A change restarts the app. */ allowLocal?: boolean;
+  };
+  /** Requirements for the app's signature. */ trust?: {
+    /** allow: accept an unsigned app if the node accepts unsigned apps. refuse: one of the node's trusted keys must have signed it. */ unsigned?: "allow" | "refuse";
+  };
+};
+export type App = Resource<AppSpec>;
+
+/** A state machine that runs on a node. */
+export type AutomatonSpec = {
+  /** The automaton: the text of its document, the document itself, or an object with text or artifact (the output of aether automaton compile, in Base64), and file, the file name for error messages. With file alone, aether apply sends the contents of that file, relative to the manifest. onChange says what an edit keeps. */ source: string | Record<string, unknown>;
+  /** What the running automaton keeps when an edit changes its behaviour. keep: states, timers and variables, where they still exist. restart: variables; it starts again in its initial state. reset: only its inputs. */ onChange?: "keep" | "restart" | "reset";
+  /** Ticks together with other automata in lockstep that have the same tick, and every connection to it takes exactly one tick. Set for the automata of a system. */ lockstep?: boolean;
+  /** Initial values of inputs, by name. */ inputs?: Record<string, boolean | number | string>;
+  /** Execution semantics. Default: those of the document, or strict. */ semantics?: "strict" | "compat";
+  /** Time between two ticks, from 1ms to 1h. */ tick?: string | number;
+  /** Seed of all random numbers. */ seed?: number;
+  /** Where it runs: local is the node of this daemon. */ node?: "local";
+  /** Pauses the automaton and stops its clock. */ suspended?: boolean;
+  /** Limits of its scripts; exceeding one is a script error. */ budget?: {
+    /** Instructions in one run of a script. */ instructions?: number;
+    /** Memory of all its scripts. */ memory?: string | number;
+  };
+  /** What happens after a script error. Overrides the policy of the document. */ errorPolicy?: {
+    /** continue: the error is only counted. faultState: the automaton enters the given state. stop: the automaton stops. */ action: "continue" | "faultState" | "stop";
+    /** For faultState: the state to enter. */ state?: string;
+  };
+  /** What happens after a script error has stopped the automaton (errorPolicy stop). */ restart?: {
+    /** never: it stays stopped. onFailure: it restarts in its initial state and keeps the values of its variables. */ policy?: "never" | "onFailure";
+    /** Delay before the first restart. */ backoffMin?: string | number;
+    /** Maximum delay; the delay doubles with every restart up to this. */ backoffMax?: string | number;
+    /** Running this long without an error resets the delay. */ resetAfter?: string | number;
+    /** Maximum number of restarts, after which the automaton stays failed. Default: no limit. */ limit?: number;
+  };
+  /** Retention of its trace on disk. */ trace?: {
+    /** If false, only the latest 16 KiB are kept, in memory. */ enabled?: boolean;
+    /** Maximum size of one trace file, from 16Ki to 1Gi. */ maxSize?: string | number;
+    /** Maximum number of trace files, including the current one and those of earlier runs. */ maxFiles?: number;
+  };
+  /** Connections from outputs of other automata to inputs of this one. */ connections?: Array<{
+    /** AUTOMATON/OUTPUT */ from: string;
+    /** An input of this automaton. */ to: string;
+    /** Conversion of the value. */ transform?: "none" | "negate" | "invert" | "double" | "half" | "to_string" | "scale" | "offset";
+    /** For scale the factor, for offset the summand. */ amount?: number;
+    /** Values arrive one tick later; every cycle of connections needs at least one delayed connection. */ delayed?: boolean;
+  }>;
+};
+export type Automaton = Resource<AutomatonSpec>;
+
+/** An isolated environment on a node: namespaces, a root file system and limits that its processes share. */
+export type CellSpec = {
+  /** Limits for all processes of the cell together. Absent: no limits. */ limits?: {
+    /** CPU time in cores, such as 0.5 or 500m. */ cpu?: string | number;
+    /** CPU time in microseconds per cpuPeriod, as in cpu.max; instead of cpu. */ cpuQuota?: number;
+    /** Length of a period in microseconds. Absent: 100000. */ cpuPeriod?: number;
+    /** Relative share of CPU time when the cores are busy. */ cpuWeight?: number;
+    /** The cores that it may use, such as 0-3,6. Absent: all. */ cpus?: string;
+    /** The memory nodes (NUMA) that it may use, such as 0. Absent: all. */ memoryNodes?: string;
+    /** Maximum memory. Above it the kernel kills a process (OOM). */ memory?: string | number;
+    /** Above it processes are slowed down and their memory is reclaimed. */ memoryHigh?: string | number;
+    /** Memory that is reclaimed only when others have none left to give. */ memoryLow?: string | number;
+    /** Memory that is never reclaimed. */ memoryMin?: string | number;
+    /** Swap in addition to limits.memory, which must be set. Absent: none. */ swap?: string | number;
+    /** Memory in huge pages, by page size: {2Mi: 64Mi}. Absent: no limit. */ hugePages?: Record<string, string | number>;
+    /** Relative share of disk time when disks are busy. */ ioWeight?: number;
+    /** Limits for single disks. */ io?: Array<{
+      /** Its numbers, such as 8:0 (lsblk). */ device: string;
+      /** Per second. */ readBytes?: string | number;
+      /** Per second. */ writeBytes?: string | number;
+      /** Operations per second. */ reads?: number;
+      /** Operations per second. */ writes?: number;
+    }>;
+    /** Maximum number of processes and threads. */ processes?: number;
+  };
+  /** Which kernel namespaces the cell has of its own. False: it shares the node's. */ namespaces?: {
+    /** File system mounts. */ mount?: boolean;
+    /** Process ids. */ pid?: boolean;
+    /** Network interfaces, addresses and ports. */ network?: boolean;
+    /** System V IPC and message queues. */ ipc?: boolean;
+    /** Hostname. */ uts?: boolean;
+    /** View of control groups. */ cgroup?: boolean;
+    /** User and group ids: user 0 inside owns nothing outside. False: user 0 is the node's root. */ user?: boolean;
+  };
+  /** The root file system. */ root?: {
+    /** Directory on the node. Absent: /, unless there is an image. */ path?: string;
+    /** Container image, such as debian:12, ghcr.io/owner/name@sha256:… or one that was loaded. */ image?: string;
+    /** When to fetch the image from its registry. */ pull?: "missing" | "always" | "never";
+    /** readOnly: nobody can write. overlay: writes go to a layer that lives as long as the cell. readWrite: writes change the directory of the node. Absent: overlay for images, else readOnly. */ mode?: "readOnly" | "overlay" | "readWrite";
+  };
+  /** Directories and files mounted into the root, in this order. */ mounts?: Array<{
+    /** Directory or file on the node. */ source: string;
+    /** Mount point inside the cell. */ target: string;
+    mode?: "readOnly" | "readWrite";
+    /** User N of the cell owns what user N of the node owns. False: the cell accesses it like an unprivileged account of the node. Absent: true with readWrite. */ keepOwners?: boolean;
+  } | {
+    /** Name of a secret, whose values become files in memory. */ secret: string;
+    /** Directory inside the cell. */ target: string;
+  } | {
+    /** Name of a config, whose values become files in memory. */ config: string;
+    /** Directory inside the cell. */ target: string;
+  } | {
+    /** Size of an in-memory file system, empty at the start. */ tmpfs: string | number;
+    /** Mount point inside the cell. */ target: string;
+  }>;
+  /** Hostname inside the cell. Absent: the last component of the name. */ hostname?: string;
+  /** NIS domain name inside the cell. Absent: that of the node. */ domainname?: string;
+  /** Give the cell an identity and the programs of Aether: a process without a command is then an aetherd of its own, on port 7443. */ daemon?: boolean;
+  /** It is one of several cells NAME/..., which share their ports and are found in their network as NAME while they are ready. Deployments set this. */ replica?: boolean;
+  /** Delete the cell when all its processes have ended and will not be restarted. */ autoRemove?: boolean;
+  /** Services that the cell announces. While one is healthy, cells of the same network find it as NAME.service. */ services?: Array<{
+    /** Several cells may announce the same name. */ name: string;
+    /** Port inside the cell. */ port: number;
+    protocol?: "tcp" | "udp";
+    /** The health check. Without http, grpc and exec, a TCP port must accept a connection. */ check?: {
+      /** GET of this path must have a status from 200 to 399. */ http?: string;
+      /** grpc.health.v1 must report this service as serving; empty: the whole server. */ grpc?: string;
+      /** This command must exit with 0. */ exec?: Array<string>;
+      /** The TCP port to check. Absent: that of the service. */ port?: number;
+      /** Time between two checks. */ interval?: string | number;
+      /** A check that takes longer has failed. */ timeout?: string | number;
+      /** Failed checks in a row that make a healthy service unhealthy. */ failures?: number;
+    };
+  }>;
+  /** Ports of the cell that are published on the node. */ ports?: Array<{
+    /** http: TCP with HTTP/1, whose clients are asked to reconnect before a process is stopped. */ protocol?: "tcp" | "udp" | "http";
+    /** keep: connections come from the client's address. proxyProtocol: they begin with a line of the PROXY protocol. Absent, hidden: they come from 127.0.0.1. */ clientAddress?: "hidden" | "keep" | "proxyProtocol";
+    /** Port inside the cell. */ port: number;
+    /** Port on the node. */ hostPort: number;
+    /** Address on the node. */ hostAddress?: string;
+  }>;
+  /** Network access beyond the cell's loopback. Absent: none. */ network?: {
+    /** A private network of the owner. Its cells reach each other by name; cells of other owners cannot join it. */ name?: string;
+    /** Outside destinations that processes may connect to: all, none, or a list. */ egress?: "none" | "all" | Array<{
+      /** A hostname (*.example.org: all its subdomains), an address, or a network such as 10.1.0.0/16. */ to: string;
+      /** Ports such as 443 or 8000-8100. Absent: all. */ ports?: Array<number | string>;
+      /** Absent: TCP and UDP. */ protocol?: "tcp" | "udp";
+    }>;
+  };
+  /** namespaces (the default) shares the node's kernel; machine runs the cell in a virtual machine of its own. */ isolation?: "namespaces" | "machine";
+  /** Freeze every process of the cell. */ paused?: boolean;
+};
+export type Cell = Resource<CellSpec>;
+
+/** Settings and configuration files, which processes get as variables or files. Whoever may get it reads the values. */
+export type ConfigSpec = {
+  /** Values by name, as text. All values together have up to 512 KiB. */ data?: Record<string, string>;
+  /** Values by name that are not text, in Base64. */ binary?: Record<string, string>;
+};
+export type Config = Resource<ConfigSpec>;
+
+/** Replicas of a program behind the same ports, each in a cell of its own. A change replaces them one by one. */
+export type DeploymentSpec = {
+  /** How many run. */ replicas?: number;
+  /** None runs. The commands stop and start set this. */ stopped?: boolean;
+  /** The specification of each replica's cell. */ cell?: Record<string, unknown>;
+  /** The specification of the process in it. */ process?: Record<string, unknown>;
+  /** How a new revision replaces the one before. */ rollout?: {
+    /** How many more than replicas may exist meanwhile. 0: an old one ends before a new one starts. */ surge?: number;
+    /** How long a new replica must stay ready before it replaces an old one. */ minReady?: string | number;
+    /** How long a new replica may take to get ready. */ timeout?: string | number;
+    /** rollback: return to the last revision that was complete. wait: keep trying. */ onFailure?: "rollback" | "wait";
+  };
+};
+export type Deployment = Resource<DeploymentSpec>;
+
+/** What a swarm decides. */
+export type InitiativeSpec = {
+  /** One line. */ title: string;
+  /** For validators and voters. */ description?: string;
+  /** Such as climate. */ category?: string;
+  /** What it costs, in the swarm's own unit. */ amount?: number;
+  /** Anything else that validators and voters should see. */ data?: Record<string, unknown>;
+  /** Carried out side by side once it is approved. */ tasks?: Array<{
+    /** Its name. */ name: string;
+    /** Resources to create or update, together, on one member's node. */ apply?: Array<Record<string, unknown>>;
+    /** Resources to delete there. */ delete?: Array<{
+      /** Such as Cell. */ kind: string;
+      /** Its name. */ name: string;
+    }>;
+    /** The task fails if one of these resources is in another version, by KIND/NAME: UID, UID/GENERATION, or none. */ expect?: Record<string, string>;
+    /** Only this member may carry it out. */ member?: string;
+    /** stored: it is done when the node has accepted the change. ready: when the resources run. completed: when its processes and apps have ended well. */ until?: "stored" | "ready" | "completed";
+    /** Per attempt. */ timeout?: string | number;
+  }>;
+  /** Carried out if a task has failed for good. */ onFailure?: Array<{
+    /** Its name. */ name: string;
+    /** Resources to create or update, together, on one member's node. */ apply?: Array<Record<string, unknown>>;
+    /** Resources to delete there. */ delete?: Array<{
+      /** Such as Cell. */ kind: string;
+      /** Its name. */ name: string;
+    }>;
+    /** The task fails if one of these resources is in another version, by KIND/NAME: UID, UID/GENERATION, or none. */ expect?: Record<string, string>;
+    /** Only this member may carry it out. */ member?: string;
+    /** stored: it is done when the node has accepted the change. ready: when the resources run. completed: when its processes and apps have ended well. */ until?: "stored" | "ready" | "completed";
+    /** Per attempt. */ timeout?: string | number;
+  }>;
+  /** A change of the members. */ member?: {
+    /** Which. */ name: string;
+    /** What to do. */ action: "add" | "remove" | "change" | "rotate";
+    /** For add and change. */ stake?: number;
+    /** For add and change. */ capacity?: number;
+    /** For add and change: HOST:PORT. */ address?: string;
+    /** For add: the public key of its token. */ invitation?: string;
+    /** Although it moves more than a third of the stake, or gives a member a third. */ forced?: boolean;
+  };
+  /** Voters to add, change or remove. */ voters?: Array<{
+    /** Which. */ name: string;
+    /** 0 removes the voter. */ stake?: number;
+    /** Its Ed25519 public key in hex, as aether swarm key prints it. */ key?: string;
+  }>;
+  /** Validators to add or replace; one with only its name is removed. */ validators?: Array<{
+    /** Its name. */ name: string;
+    /** Its Ed25519 public key in hex, as aether swarm key prints it. */ key?: string;
+    /** An automaton that validates instead of a person. */ automaton?: string;
+    /** An app that does. */ app?: string;
+    /** An agent that does. */ agent?: string;
+    /** What the agent is to look for. */ instructions?: string;
+    /** The member on whose node the automaton, app or agent runs; default: the first. */ member?: string;
+  }>;
+  /** Fields of validation, voting, execution and stake to change, as in a Swarm. */ rules?: Record<string, unknown>;
+  /** Lets an account run commands inside a resource, and control it, for 15 minutes. */ access?: {
+    /** Who. */ account: string;
+    /** Such as Cell. */ kind: string;
+    /** Its name. */ name: string;
+    /** Not a later resource of the same name. */ uid?: string;
+    /** On whose node. */ member: string;
+  };
+};
+
+/** A program that runs to its end in a cell, once or on a schedule. The cell is the name without its last component. */
+export type JobSpec = {
+  /** When it runs: the five fields of cron, such as 30 2 * * mon-fri; @hourly, @daily, @weekly, @monthly, @yearly; or @every 90s. Absent: once, and again when the fields of its process change. */ schedule?: string;
+  /** Time zone of the schedule, such as Europe/Berlin. */ timeZone?: string;
+  /** After due times were missed, such as while the node was off. true: one run for the latest. false: none. A duration: one run if the latest is no older than that. */ catchUp?: boolean | string | number;
+  /** When it is due and the previous run has not ended. skip: leave this time out. queue: run when that has ended. replace: stop that, then run. */ overlap?: "skip" | "queue" | "replace";
+  /** Start it only with aether job run. A run in progress continues. */ suspend?: boolean;
+  /** Further attempts after a failure. */ retries?: number;
+  /** Delay before the first retry. */ backoffMin?: string | number;
+  /** Maximum delay; the delay doubles with each retry up to this value, or stays at backoffMin if that is greater. */ backoffMax?: string | number;
+  /** Time after which one attempt is stopped and has failed. Absent: no limit. */ timeout?: string | number;
+  /** Time for all attempts together, with the delays between them. Absent: no limit. */ deadline?: string | number;
+  /** Number of runs that are kept with their logs. The latest failed run is kept in addition. */ history?: number;
+  command?: Array<string>;
+  args?: Array<string>;
+  environment?: Record<string, string | {
+    /** Name of a secret. */ secret: string;
+    /** Which of its values. */ key: string;
+  } | {
+    /** Name of a config. */ config: string;
+    /** Which of its values. */ key: string;
+  }>;
+  directory?: string;
+  user?: number | string;
+  group?: number;
+  supplementaryGroups?: Array<number>;
+  stdin?: string;
+  tty?: boolean;
+  limits?: {
+    /** CPU time in cores, such as 0.5 or 500m. */ cpu?: string | number;
+    /** Relative share of CPU time when the cores are busy. */ cpuWeight?: number;
+    /** Maximum memory. Above it the kernel kills the process (OOM). */ memory?: string | number;
+    /** Swap in addition to limits.memory, which must be set. Absent: none. */ swap?: string | number;
+    /** Maximum number of processes and threads. */ processes?: number;
+    /** Maximum number of open file descriptors (RLIMIT_NOFILE). */ openFiles?: number;
+    /** Maximum size of a written file (RLIMIT_FSIZE). */ fileSize?: string | number;
+    /** Maximum size of a core dump (RLIMIT_CORE). */ coreSize?: string | number;
+  };
+  capabilities?: Array<string>;
+  seccomp?: "default" | "unconfined";
+  stop?: {
+    /** Signal that is sent first. */ signal?: string;
+    /** Time between the signal and SIGKILL. */ gracePeriod?: string | number;
+    /** With a startup or readiness probe: how long open connections of the cell's ports may take to end before the signal. */ drainPeriod?: string | number;
+  };
+  log?: {
+    /** Size of one log file. */ maxSize?: string | number;
+    /** Number of log files, including the current one. */ maxFiles?: number;
+  };
+};
+export type Job = Resource<JobSpec>;
+
+/** Memory and disk of a machine at one moment, from which clones start. */
+export type MachineSnapshotSpec = {
+  /** The machine of which it is taken, once. */ machine: string;
+};
+export type MachineSnapshot = Resource<MachineSnapshotSpec>;
+
+/** A microVM: a kernel of its own around an image, with a disk that lasts until it is deleted. */
+export type MachineSpec = {
+  /** Its root file system. Absent, like from and kernel: the guest's own, with BusyBox. */ image?: string;
+  /** Whether creating the machine fetches the image. Absent: missing. */ pull?: "missing" | "always" | "never";
+  /** A MachineSnapshot of which it is a clone. That gives memory, cpus and process unless they are set. */ from?: string;
+  /** Boots this instead of Aether's guest, with disks as its only disks. */ kernel?: {
+    /** A kernel on the node: ELF with a PVH entry, or bzImage. */ path: string;
+    /** An initial RAM disk on the node. */ initrd?: string;
+    /** Words of its command line. */ args?: Array<string>;
+  };
+  /** From 128Mi. Absent: 512Mi. More than it booted with needs a reboot. */ memory?: string | number;
+  /** Virtual processors. Absent: 1. More than it booted with need a reboot. */ cpus?: number;
+  /** Room for what it writes, 256Mi to 4Ti; only what is written takes space on the node. Absent: 16Gi. */ disk?: string | number;
+  /** The hypervisor. Absent: machines.driver of the daemon. */ driver?: "qemu" | "firecracker" | "cloud-hypervisor";
+  /** What it should be. */ state?: "running" | "paused" | "hibernated" | "stopped";
+  /** A program that is started at each boot; {} for that of the image. */ process?: {
+    /** Program and arguments. A program without a slash is looked up in PATH. Absent: the entry point of the machine's image. */ command?: Array<string>;
+    /** Further arguments. Without command they replace the default arguments of the image. */ args?: Array<string>;
+    /** Environment variables, in addition to those of the image. PATH, HOME and TERM have defaults. */ environment?: Record<string, string>;
+    /** Working directory. Absent: that of the image, or /. */ directory?: string;
+    /** User id; or USER or USER:GROUP with names of the machine's /etc/passwd and /etc/group. Absent: that of the image, or 0. */ user?: number | string;
+    /** Gives it a terminal. */ tty?: boolean;
+  };
+  /** How the machine is stopped. A change applies from its next boot. */ stop?: {
+    /** Time for the guest to power off before it is killed, up to 1h. Absent: 30s, with a process 40s. */ gracePeriod?: string | number;
+  };
+  /** Delete the machine when its process has ended. */ autoRemove?: boolean;
+  /** Directories and files of the node, shared by virtio-fs, and file systems in memory. */ mounts?: Array<{
+    /** Directory or file on the node. */ source: string;
+    /** Mount point inside the machine. */ target: string;
+    mode?: "readOnly" | "readWrite";
+    /** User N of the machine owns what user N of the node owns. False: the machine accesses it like an unprivileged account of the node. Absent: true with readWrite. */ keepOwners?: boolean;
+  } | {
+    /** Size of an in-memory file system, empty at the start. */ tmpfs: string | number;
+    /** Mount point inside the machine. */ target: string;
+  }>;
+  /** Raw disk files of the node as block devices. */ disks?: Array<{
+    /** A file on the node. */ source: string;
+    /** Where its file system is mounted; / makes it the root. Absent: nowhere. */ target?: string;
+    /** Its file system. Absent: whichever fits. */ format?: "ext4" | "xfs" | "vfat";
+    mode?: "readOnly" | "readWrite";
+  }>;
+  /** Ports of the machine that are published on the node. */ ports?: Array<{
+    protocol?: "tcp" | "udp";
+    /** Port inside the machine. */ port: number;
+    /** Port on the node. */ hostPort: number;
+    /** Address on the node. */ hostAddress?: string;
+  }>;
+  /** Network access beyond the machine's loopback. Absent: none. */ network?: {
+    /** A private network of the owner. Its cells and machines reach each other by name; cells of other owners cannot join it. */ name?: string;
+    /** Outside destinations that processes may connect to: all, none, or a list. */ egress?: "none" | "all" | Array<{
+      /** A hostname (*.example.org: all its subdomains), an address, or a network such as 10.1.0.0/16. */ to: string;
+      /** Ports such as 443 or 8000-8100. Absent: all. */ ports?: Array<number | string>;
+      /** Absent: TCP and UDP. */ protocol?: "tcp" | "udp";
+    }>;
+  };
+};
+export type Machine = Resource<MachineSpec>;
+
+/** A program that runs in a cell. The cell is the name without its last component. */
+export type ProcessSpec = {
+  /** Program and arguments. A program without a slash is looked up in PATH. Absent: the entry point of the cell's image. */ command?: Array<string>;
+  /** Further arguments. Without command they replace the default arguments of the image. */ args?: Array<string>;
+  /** Environment variables, in addition to those of the image. PATH, HOME and TERM have defaults. */ environment?: Record<string, string | {
+    /** Name of a secret. */ secret: string;
+    /** Which of its values. */ key: string;
+  } | {
+    /** Name of a config. */ config: string;
+    /** Which of its values. */ key: string;
+  }>;
+  /** Working directory. Absent: that of the image, or /. */ directory?: string;
+  /** User id; or USER or USER:GROUP with names of the cell's /etc/passwd and /etc/group. Absent: that of the image, or 0. */ user?: number | string;
+  /** Group id. Absent: the user's group in the cell's /etc/passwd, or the same number as the user id. */ group?: number;
+  /** Supplementary group ids. */ supplementaryGroups?: Array<number>;
+  /** Text passed on standard input, followed by end of file. Absent: empty input. */ stdin?: string;
+  /** Allocate a terminal. */ tty?: boolean;
+  /** What it leaves in the background runs until the process is deleted or restarted. Absent: it is killed when the process ends. */ keepDescendants?: boolean;
+  /** Limits for this process and its children, within those of the cell. */ limits?: {
+    /** CPU time in cores, such as 0.5 or 500m. */ cpu?: string | number;
+    /** Relative share of CPU time when the cores are busy. */ cpuWeight?: number;
+    /** Maximum memory. Above it the kernel kills the process (OOM). */ memory?: string | number;
+    /** Swap in addition to limits.memory, which must be set. Absent: none. */ swap?: string | number;
+    /** Maximum number of processes and threads. */ processes?: number;
+    /** Maximum number of open file descriptors (RLIMIT_NOFILE). */ openFiles?: number;
+    /** Maximum size of a written file (RLIMIT_FSIZE). */ fileSize?: string | number;
+    /** Maximum size of a core dump (RLIMIT_CORE). */ coreSize?: string | number;
+  };
+  /** Linux capabilities that the process keeps, such as NET_BIND_SERVICE. All others are dropped. */ capabilities?: Array<string>;
+  /** Seccomp filter. default: allows the system calls that ordinary programs need. unconfined: no filter. */ seccomp?: "default" | "unconfined";
+  /** What happens when the process ends. */ restart?: {
+    /** always: restart it. onFailure: restart it only after a failure. never: do not restart it. */ policy?: "always" | "onFailure" | "never";
+    /** Delay before the first restart. */ backoffMin?: string | number;
+    /** Maximum delay; the delay doubles with each restart up to this value. */ backoffMax?: string | number;
+    /** After running this long, the delay starts again at backoffMin. */ resetAfter?: string | number;
+    /** Restarts before the process is given up as failed. Absent: no limit. */ limit?: number;
+  };
+  /** How the process is stopped. */ stop?: {
+    /** Signal that is sent first. */ signal?: string;
+    /** Time between the signal and SIGKILL. */ gracePeriod?: string | number;
+    /** With a startup or readiness probe: how long open connections of the cell's ports may take to end before the signal. */ drainPeriod?: string | number;
+  };
+  /** It does not run. The commands stop and start set this. */ stopped?: boolean;
+  /** How the process is told to read its configuration again. */ reload?: {
+    /** Sent to the process itself, not to its children. */ signal?: string;
+  };
+  /** What happens when a secret or config changes that it has as a variable, or its cell as files. reload restarts it for variables. Absent: ignore; in a deployment restart. */ onChange?: "ignore" | "reload" | "restart";
+  /** Checks of its health, each with one of http, tcp, grpc and exec. */ probes?: {
+    /** Must pass once before the others begin. The process is restarted if it has not within failures times interval. */ startup?: {
+      /** GET of this path at port must have a status from 200 to 399. */ http?: string;
+      /** This port must accept a connection. */ tcp?: number;
+      /** grpc.health.v1 at port must report this service as serving; empty: the whole server. */ grpc?: string;
+      /** This command must exit with 0. It runs with the user and environment of the process. */ exec?: Array<string>;
+      /** The port of http and grpc, on the loopback of the cell. */ port?: number;
+      /** Time between two checks. */ interval?: string | number;
+      /** A check that takes longer has failed. */ timeout?: string | number;
+      /** How many checks in a row must fail. */ failures?: number;
+    };
+    /** While it fails, the ports of the cell take no new clients. */ readiness?: {
+      /** GET of this path at port must have a status from 200 to 399. */ http?: string;
+      /** This port must accept a connection. */ tcp?: number;
+      /** grpc.health.v1 at port must report this service as serving; empty: the whole server. */ grpc?: string;
+      /** This command must exit with 0. It runs with the user and environment of the process. */ exec?: Array<string>;
+      /** The port of http and grpc, on the loopback of the cell. */ port?: number;
+      /** Time between two checks. */ interval?: string | number;
+      /** A check that takes longer has failed. */ timeout?: string | number;
+      /** How many checks in a row must fail. */ failures?: number;
+    };
+    /** When it fails, the process is restarted. */ liveness?: {
+      /** GET of this path at port must have a status from 200 to 399. */ http?: string;
+      /** This port must accept a connection. */ tcp?: number;
+      /** grpc.health.v1 at port must report this service as serving; empty: the whole server. */ grpc?: string;
+      /** This command must exit with 0. It runs with the user and environment of the process. */ exec?: Array<string>;
+      /** The port of http and grpc, on the loopback of the cell. */ port?: number;
+      /** Time between two checks. */ interval?: string | number;
+      /** A check that takes longer has failed. */ timeout?: string | number;
+      /** How many checks in a row must fail. */ failures?: number;
+    };
+  };
+  /** How much of its output is kept. */ log?: {
+    /** Size of one log file. */ maxSize?: string | number;
+    /** Number of log files, including the current one. */ maxFiles?: number;
+  };
+};
+export type Process = Resource<ProcessSpec>;
+
+/** Passwords, keys and other confidential values. They are encrypted before they are stored, and shown only in that form. */
+export type SecretSpec = {
+  /** Values by name, as text. All values together have up to 512 KiB. */ data?: Record<string, string>;
+  /** Values by name that are not text, in Base64. */ binary?: Record<string, string>;
+  /** Host of a container registry, such as ghcr.io, whose credentials are data.username and data.password. */ registry?: string;
+};
+export type Secret = Resource<SecretSpec>;
+
+/** Members that agree though some of them lie, and the voters who decide through them. This is how it is founded: afterwards only initiatives change it, except for its sources. */
+export type SwarmSpec = {
+  /** The founders, which run on this node. */ members?: Array<{
+    /** Its name. */ name: string;
+    /** Its weight among the members. */ stake?: number;
+    /** Tasks that it carries out at a time. */ capacity?: number;
+    /** ADDRESS:PORT; default: a free port of 127.0.0.1. */ listen?: string;
+    /** HOST:PORT at which other members reach it; default: listen. */ address?: string;
+  }>;
+  /** Who decides initiatives. */ voters?: Array<{
+    /** The voter's name. */ name: string;
+    /** The weight of the vote. */ stake?: number;
+    /** Its Ed25519 public key in hex, as aether swarm key prints it. */ key: string;
+  }>;
+  /** Who checks feasibility and impact before the vote. */ validators?: Array<{
+    /** Its name. */ name: string;
+    /** Its Ed25519 public key in hex, as aether swarm key prints it. */ key?: string;
+    /** An automaton that validates instead of a person. */ automaton?: string;
+    /** An app that does. */ app?: string;
+    /** An agent that does. */ agent?: string;
+    /** What the agent is to look for. */ instructions?: string;
+    /** The member on whose node the automaton, app or agent runs; default: the first. */ member?: string;
+  }>;
+  /** Without validators, initiatives go straight to the vote. */ validation?: {
+    /** Validators per initiative, as far as there are so many. */ assigned?: number;
+    /** Of these, how many must approve. */ needed?: number;
+    /** How long they have. */ period?: string | number;
+  };
+  /** How votes are counted. */ voting?: {
+    /** pbft counts heads, stake_weighted stakes; hybrid needs both. */ tally?: "pbft" | "stake_weighted" | "hybrid";
+    /** The share that must approve: 0.7, or "2/3". */ threshold?: number | string;
+    /** The share of all stake that must have voted for an approval. */ participation?: number | string;
+    /** A vote weighs the square root of its stake. */ quadratic?: boolean;
+    /** legacy counts as Aether Swarm does: repeated votes count again, and the threshold is rounded. */ mode?: "exact" | "legacy";
+    /** How long voters have. */ period?: string | number;
+  };
+  /** How tasks are carried out. */ execution?: {
+    /** How long a member may be silent before its task goes to another. */ lease?: string | number;
+    /** Per task. */ attempts?: number;
+  };
+  /** What misconduct costs. */ stake?: {
+    /** Locked from the proposer's stake while an initiative is open, and lost if validators reject it. */ deposit?: number;
+    /** Percent of its stake that a convicted member loses. */ penalty?: number;
+    /** A member may have a third of the stake or more, so that the swarm depends on it. */ allowDominant?: boolean;
+  };
+  /** Chooses the timeouts: a primary is suspected after 0.5 s or 4 s. */ network?: "lan" | "wan";
+  /** JSON feeds that this node scouts for public goods. */ sources?: Array<{
+    /** Its name. */ name: string;
+    /** http or https. */ url: string;
+    /** For all that it finds; default: by keywords. */ category?: string;
+    /** How often it is read. */ every?: string | number;
+    /** Discoveries with at least this score become initiatives. */ proposeFrom?: number;
+  }>;
+  /** Set by aether swarm join: the fingerprint of a swarm that was founded elsewhere. */ joined?: string;
+};
+export type Swarm = Resource<SwarmSpec>;
+
+/** Carries values between a port of an automaton and MQTT, HTTP, Modbus TCP, an app or a process. */
+export type WireSpec = {
+  /** Where values come from: exactly one member. One of from and to is an automaton. */ from: {
+    /** AUTOMATON/OUTPUT */ automaton?: string;
+    /** Subscribes to a topic. */ mqtt?: {
+      /** mqtt://HOST[:PORT], or mqtts:// for TLS. */ broker: string;
+      /** The topic; may have + and #. */ topic: string;
+      /** A secret with username and password, and with ca for a private certificate authority. */ secret?: string;
+      /** Quality of service. Default: 1. */ qos?: number;
+      /** Only with homeAssistant: the broker keeps what is set there. Default: true. */ retain?: boolean;
+      /** Announces the port to Home Assistant by MQTT discovery, with its availability. */ homeAssistant?: {
+        /** Name of the entity. Default: that of the port. */ name?: string;
+        /** Unique id of the entity. Default: from the names of owner and wire. */ id?: string;
+        /** Home Assistant's discovery prefix. Default: homeassistant. */ prefix?: string;
+        /** Such as temperature. */ deviceClass?: string;
+        /** Unit of a number, such as °C. */ unit?: string;
+        /** Lowest number that can be set. Default: 0. */ min?: number;
+        /** Highest number that can be set. Default: 100. */ max?: number;
+        /** Step of a number. Default: 1 for whole numbers, else 0.1. */ step?: number;
+      };
+    };
+    /** Polls a URL. */ http?: {
+      /** http:// or https://. */ url: string;
+      /** Default: GET. */ method?: "GET" | "POST";
+      /** Further headers. */ headers?: Record<string, string>;
+      /** A secret with token (Bearer), or username and password (Basic), or header and value; and with ca for a private certificate authority. */ secret?: string;
+    };
+    /** Polls a Modbus TCP device. */ modbus?: {
+      /** Name or address. */ host: string;
+      /** Default: 502. */ port?: number;
+      /** Unit identifier. Default: 1. */ unit?: number;
+      /** The table of the device. */ table: "coil" | "discreteInput" | "holdingRegister" | "inputRegister";
+      /** From 0: register 40001 of a manual is holdingRegister 0. */ address: number;
+      /** Of registers; 32 bits take two. Default: uint16. */ type?: "uint16" | "int16" | "uint32" | "int32" | "float32";
+      /** Of two registers. Default: highFirst. */ wordOrder?: "highFirst" | "lowFirst";
+    };
+    /** An app of the same owner, with topic or command. */ app?: {
+      /** The app. */ name: string;
+      /** What the app publishes there. */ topic?: string;
+      /** Polled; the answer is the value. */ command?: string;
+    };
+    /** Lines of the standard output of a process. */ process?: {
+      /** CELL/PROCESS */ name: string;
+      /** Only lines that start with this, without it. */ prefix?: string;
+    };
+    /** Takes values by POST /v1/wires/NAME/values. */ webhook?: {
+      /** A secret whose token, of at least 16 bytes, is accepted as a bearer token for this wire alone. */ secret?: string;
+    };
+  };
+  /** Where values go: exactly one member. One of from and to is an automaton. */ to: {
+    /** AUTOMATON/INPUT */ automaton?: string;
+    /** Publishes on a topic. */ mqtt?: {
+      /** mqtt://HOST[:PORT], or mqtts:// for TLS. */ broker: string;
+      /** The topic. */ topic: string;
+      /** A secret with username and password, and with ca for a private certificate authority. */ secret?: string;
+      /** Quality of service. Default: 1. */ qos?: number;
+      /** The broker keeps the last value. Default: only with homeAssistant. */ retain?: boolean;
+      /** Announces the port to Home Assistant by MQTT discovery, with its availability. */ homeAssistant?: {
+        /** Name of the entity. Default: that of the port. */ name?: string;
+        /** Unique id of the entity. Default: from the names of owner and wire. */ id?: string;
+        /** Home Assistant's discovery prefix. Default: homeassistant. */ prefix?: string;
+        /** Such as temperature. */ deviceClass?: string;
+        /** Unit of a number, such as °C. */ unit?: string;
+        /** For the statistics of a number. Default: measurement. */ stateClass?: "measurement" | "total" | "total_increasing";
+      };
+    };
+    /** Calls a URL with each value. */ http?: {
+      /** http:// or https://; {value} in path or query stands for the value. */ url: string;
+      /** Default: POST. The value is the body, except with GET. */ method?: "GET" | "POST" | "PUT" | "PATCH";
+      /** Further headers. */ headers?: Record<string, string>;
+      /** A secret with token (Bearer), or username and password (Basic), or header and value; and with ca for a private certificate authority. */ secret?: string;
+    };
+    /** Writes to a Modbus TCP device. */ modbus?: {
+      /** Name or address. */ host: string;
+      /** Default: 502. */ port?: number;
+      /** Unit identifier. Default: 1. */ unit?: number;
+      /** The table of the device. */ table: "coil" | "holdingRegister";
+      /** From 0: register 40001 of a manual is holdingRegister 0. */ address: number;
+      /** Of registers; 32 bits take two. Default: uint16. */ type?: "uint16" | "int16" | "uint32" | "int32" | "float32";
+      /** Of two registers. Default: highFirst. */ wordOrder?: "highFirst" | "lowFirst";
+    };
+    /** An app of the same owner, with topic or command. */ app?: {
+      /** The app. */ name: string;
+      /** The app receives each value there. */ topic?: string;
+      /** Sent with each value as its argument. */ command?: string;
+    };
+    /** Runs a command in a cell for each value. */ process?: {
+      /** The cell. */ name: string;
+      /** Program and arguments. The value is a line on standard input, and the variable VALUE. */ command: Array<string>;
+    };
+  };
+  /** Messages are JSON, and the value is at this path, such as air.temperature. */ field?: string;
+  /** Numbers are multiplied by this on their way. Default: 1. */ scale?: number;
+  /** Added after scale. Default: 0. */ offset?: number;
+  /** How the other end spells true and false. */ words?: {
+    /** For true. */ on: string;
+    /** For false. */ off: string;
+  };
+  /** Time between polls (default: 10s), or after which an unchanged output is sent again (default: never). At least 100ms. */ every?: string | number;
+  /** Also allow the node's own addresses and those of its cells. For administrators, and users whose policy has namespaces: [network]. */ allowLocal?: boolean;
+};
+export type Wire = Resource<WireSpec>;
+
+export interface Kinds {
+  agents: Agent;
+  alerts: Alert;
+  apps: App;
+  automata: Automaton;
+  cells: Cell;
+  configs: Config;
+  deployments: Deployment;
+  jobs: Job;
+  machinesnapshots: MachineSnapshot;
+  machines: Machine;
+  processes: Process;
+  secrets: Secret;
+  swarms: Swarm;
+  wires: Wire;
+}
+
+export interface Specs {
+  Agent: AgentSpec;
+  Alert: AlertSpec;
+  App: AppSpec;
+  Automaton: AutomatonSpec;
+  Cell: CellSpec;
+  Config: ConfigSpec;
+  Deployment: DeploymentSpec;
+  Job: JobSpec;
+  MachineSnapshot: MachineSnapshotSpec;
+  Machine: MachineSpec;
+  Process: ProcessSpec;
+  Secret: SecretSpec;
+  Swarm: SwarmSpec;
+  Wire: WireSpec;
+}
+
+export interface Schemas {
+  AgentState: "provisioning" | "running" | "idle" | "hibernating" | "stopping" | "stopped" | "error";
+  AgentSize: { cpu_millicores: number; memory_mb: number; runtime_version: string; isolation?: "container" | "micro_v_m" | "microvm" | null } | null;
+  AgentView: { agent_id: string; name: string; status: Schemas["AgentState"]; spec: Schemas["AgentSize"]; created_at: string; updated_at: string; last_heartbeat_at?: string; error_message?: string };
+  SessionView: { session_id?: string; agent_id?: string; status?: "active" | "closed"; created_at?: string; closed_at?: string };
+  AgentProgress: { phase: string; settled: boolean; message: string; isolation?: string };
+  Checkpoints: { items: Array<{ name?: string; takenAt?: string }> };
+  AlertTest: { items: Array<{ receiver: "webhook" | "mail"; error?: string }> };
+  AppState: { name: string; version?: string; state: string; sha256: string; size?: number; signed?: boolean; starts?: number; crashes?: number; capabilities: Record<string, unknown>; statistics?: Schemas["AppStatistics"] };
+  AppStatistics: { executionMicroseconds: number; calls: number; memoryBytes: number; fuelUsed?: number };
+  AppCrashList: { items: Array<Record<string, unknown>> };
+  AppAuditList: { items: Array<Record<string, unknown>> };
+  AppControl: { action: "start" | "stop" | "restart" | "rollback" };
+  AppCommand: { command: string; arguments?: unknown | null; timeoutSeconds?: number | null };
+  AppAnswer: { answer?: unknown; answerBase64?: string };
+  AppRights: { grant?: Array<string> | null; revoke?: Array<string> | null };
+  AppArtifact: { artifact: string; size: number };
+  AppArtifactList: { items: Array<Schemas["AppArtifact"]> };
+  AppUploadRequest: { size: number; sha256?: string | null };
+  AppUpload: { id: string; received: number; size?: number; sha256?: string };
+  DeviceInfo: { name: string; fw_version: string; chip: string };
+  DeviceStatus: { storage_free: number; storage_total: number; uptime_s: number };
+  OlderDeviceStatus: { ip: string; uptime: number; mem: number };
+  DeviceTelemetry: { battery_pct: number | null; battery_mv: number | null; current_ma: number | null; charging: boolean | null; load: Array<number>; memory_total: number; memory_available: number; uptime_s: number; temperature_c: number | null; temperatures: Array<{ sensor: string; celsius: number }> };
+  DeviceSettings: { display_brightness?: number | null; display_timeout_en?: boolean | null; display_timeout_s?: number | null; power_dispoff_s?: number | null; power_sleep_s?: number | null; devmode_enabled?: boolean | null };
+  DeviceSettingsChange: { status: "ok"; updated: number };
+  DevicePower: { action: "reboot" | "sleep" | "poweroff" };
+  DeviceAppList: Array<{ id: number; name: string; version: string; state: "new" | "installed" | "running" | "stopped" | "error" | "failed"; size: number; crashes: number }>;
+  OlderDeviceAppList: { apps: Array<{ name: string; state: string }> };
+  DeviceResult: { status: "ok"; name: string };
+  DeviceInstalled: { status: "ok"; name: string; size: number };
+  DeviceLogs: { logs: Array<string> };
+  DeviceError: { error: unknown };
+  AutomatonState: { name: string; execution: "loaded" | "running" | "paused" | "stopped" | "error"; state: string; states: Array<string>; inputs: Record<string, unknown>; outputs: Record<string, unknown>; variables: Record<string, unknown>; ticks: number; transitions: number; errors: number; skippedTicks?: number; latenessMaxMilliseconds?: number; startedAt?: string; clockMilliseconds?: number; resting?: boolean; lastError?: string; safe?: "asked" | "stopped" | "error" | "silence"; silent?: Array<string>; connectionProblems?: Array<string> };
+  TraceRunList: { items: Array<Schemas["TraceRun"]> };
+  TraceRun: { run: number; current: boolean; whole: boolean; files: number; bytes: number; writtenAt: string };
+  AutomatonValues: Record<string, unknown>;
+  AutomatonControl: { action: "pause" | "resume" | "step" | "stop" | "start" | "reset" | "force" | "raise"; count?: number; state?: string; event?: string };
+  FirmwareStatus: { state: "idle"; percent: number; running_version: string };
+  HostUpdateRequest: { url: string };
+  HostUpdate: { state: "idle" | "receiving" | "validating" | "installing" | "ready" | "onTrial" | "confirmed" | "rolledBack" | "failed"; running: string; release?: string; previous?: string; percent?: number; reason?: string; enabled: boolean };
+  Image: { name: string; names: Array<string>; digest: string; owner: string; size: number; layers: number; createdAt: string; configuration: { entrypoint?: Array<string>; command?: Array<string>; environment?: Array<string>; user?: string; directory?: string; ports?: Array<string>; volumes?: Array<string>; labels?: Record<string, string>; architecture?: string; os?: string } };
+  ImagePrune: { images: number; layers: number; bytes: number };
+  Labels: Record<string, string>;
+  Roles: Array<string>;
+  NewUser: { name: string; roles?: Schemas["Roles"]; team?: Schemas["Team"] };
+  Team: string;
+  UserTeam: { team?: Schemas["Team"] };
+  AccessRule: { actions?: Array<"get" | "apply" | "delete" | "logs" | "exec" | "control" | "send">; kinds?: Array<string>; names?: Array<string>; owners?: Array<string> };
+  AccessRules: Array<Schemas["AccessRule"]>;
+  UserAccess: { access: Schemas["AccessRules"] };
+  Caller: { name: string; owner: string; team?: Schemas["Team"]; roles: Array<string>; access: Schemas["AccessRules"] };
+  QuotaChanges: Record<string, unknown>;
+  UserRoles: { roles?: Schemas["Roles"] };
+  User: { name: string; roles: Schemas["Roles"]; team?: Schemas["Team"]; access?: Schemas["AccessRules"]; createdAt: string; tokens: Array<{ id: string; createdAt: string; expiresAt: string }> };
+  UserList: { items: Array<Schemas["User"]> };
+  RemovedUser: { name: string };
+  UserTokenRequest: { lifetimeSeconds?: number };
+  IssuedToken: { token: string; id: string; expiresAt: string };
+  RevokedTokens: { revoked: number };
+  CertificateList: { items: Array<{ name: string; serial: string; createdAt: string; expiresAt: string }> };
+  CertificateRequest: { name: string; kind?: "client" | "node"; form?: "aether" | "aurae"; hosts?: Array<string>; lifetimeSeconds?: number; request: string };
+  IssuedCertificate: { id: string; name: string; serial: string; expiresAt: string; certificate: string; authority: string };
+  CertificateStatus: { serial: string; revoked: boolean; revokedAt?: string };
+  DaemonCertificates: { trustDomain: string; certificate: string; authority: string; renewalAt: string };
+  Rotation: { authority?: boolean };
+  Manifests: Array<Manifest>;
+  ResourceList: { items: Array<Resource>; revision: number; continue?: string };
+  ApplyResults: { results: Array<{ action: "created" | "updated" | "unchanged"; notice?: string; planned?: "created" | "updated" | "unchanged"; changes?: Array<{ path: string; type: "added" | "changed" | "removed"; old?: unknown; new?: unknown }>; restarts?: Array<Schemas["Reference"]>; usedBy?: Array<Schemas["Reference"]>; resource: Resource }>; pruned?: Array<{ kind: string; name: string; uid?: string; action: "pruned" | "kept"; notice?: string; error?: Record<string, unknown> }> };
+  Reference: { kind: string; name: string };
+  WatchEvent: { type: "created" | "updated" | "deleted" | "synced" | "error"; revision?: number; resource?: Resource; error?: Record<string, unknown> };
+  KindList: { items: Array<Record<string, unknown>> };
+  StatsList: { items: Array<{ kind: string; name: string; cpuMillicores?: number; cpuNanoseconds?: number; memoryBytes?: number; memoryLimitBytes?: number; processes?: number }> };
+  Quota: { used?: number; limit?: number };
+  Quotas: { owner: string; quotas: Record<string, Schemas["Quota"]> };
+  EventList: { items: Array<{ time: string; warning: boolean; reason: string; message: string }> };
+  LogEntry: { time: string; stream: "stdout" | "stderr"; line: string };
+  Version: { version: string; features: Array<Record<string, unknown>> };
+  TokenRequest: { user: string; roles?: Array<"admin"> | null; lifetimeSeconds?: number | null };
+  Token: { token: string; expiresAt: string };
+  Error: { error: { code: string; message: string; field?: string; accepted?: string; retryAfterSeconds?: number; requestId?: string } };
+  SecretRotation: { sealed: number; unreadable: number };
+  SwarmState: { name: string; id: string; fingerprint: string; epoch: number; view: number; primary: string; height: number; logHash: string; quorum: boolean; members: Array<Record<string, unknown>>; voters: Array<Record<string, unknown>>; validators: Array<Record<string, unknown>>; evidence: Array<Record<string, unknown>>; problems?: Array<string> };
+  SwarmList: { items: Array<Record<string, unknown>>; height: number };
+  Initiative: { id: number; title: string; phase: "validating" | "voting" | "approved" | "executing" | "executed" | "failed" | "rejected" | "expired" | "withdrawn"; proposer: string; proposal: string; swarm: string; tally?: Record<string, unknown>; votes: Array<Schemas["Ballot"]>; attestations: Array<Schemas["Ballot"]>; tasks: Array<Record<string, unknown>> };
+  Ballot: { text: string; signature: string };
+  Receipt: { format: string; fingerprint: string; initiative: Record<string, unknown>; proposal: string; certificate: string };
+  WireValue: { value: unknown };
+}
+
+export interface Operations {
+  "GET /v1/agents": { answer: { agents: Array<Schemas["AgentView"]> } };
+  "POST /v1/agents": { json: { name: string; spec?: Schemas["AgentSize"] }; answer: Schemas["AgentView"] };
+  "GET /v1/agents/{name}": { params: { name: string }; answer: Schemas["AgentView"] };
+  "DELETE /v1/agents/{name}": { params: { name: string }; query?: { force?: boolean }; answer: undefined };
+  "POST /v1/agents/{name}/start": { params: { name: string }; answer: { agent_id?: string; status?: Schemas["AgentState"] } };
+  "POST /v1/agents/{name}/stop": { params: { name: string }; answer: { agent_id?: string; status?: Schemas["AgentState"] } };
+  "POST /v1/agents/{name}/restart": { params: { name: string }; answer: { agent_id?: string; status?: Schemas["AgentState"] } };
+  "POST /v1/agents/{name}/hibernate": { params: { name: string }; answer: { agent_id?: string; status?: Schemas["AgentState"] } };
+  "POST /v1/agents/{name}/wake": { params: { name: string }; answer: { agent_id?: string; status?: Schemas["AgentState"] } };
+  "GET /v1/agents/{name}/logs": { params: { name: string }; query?: { tail?: number; since?: string; source?: "node" | "runtime" | "egress"; after?: number }; answer: { logs?: Array<{ seq?: number; timestamp?: string; level?: string; source?: string; message?: string }> } };
+  "GET /v1/agents/{name}/status": { params: { name: string }; answer: { status?: Schemas["AgentState"]; uptime_seconds?: number; active_sessions?: number; last_heartbeat_at?: string; resource_usage?: { cpu_percent?: number; memory_mb?: number } } };
+  "POST /v1/agents/{name}/sessions": { params: { name: string }; answer: { session_id?: string; agent_id?: string; ws_url?: string; created_at?: string } };
+  "GET /v1/agents/{name}/sessions": { params: { name: string }; answer: { sessions?: Array<Schemas["SessionView"]> } };
+  "GET /v1/sessions/{session}": { params: { session: string }; answer: Schemas["SessionView"] };
+  "DELETE /v1/sessions/{session}": { params: { session: string }; answer: undefined };
+  "POST /v1/agents/{name}/control": { params: { name: string }; json: { action: "start" | "stop" | "restart" | "hibernate" | "wake" }; answer: Schemas["AgentProgress"] };
+  "GET /v1/agents/{name}/state": { params: { name: string }; answer: Schemas["AgentProgress"] };
+  "GET /v1/agents/{name}/usage": { params: { name: string }; answer: { turns?: number; toolCalls?: number; inputTokens?: number; outputTokens?: number; awakeSeconds?: number; starts?: number; memoryBytes?: number; recordSeq?: number; recordHash?: string } };
+  "GET /v1/agents/{name}/checkpoints": { params: { name: string }; answer: Schemas["Checkpoints"] };
+  "PUT /v1/agents/{name}/checkpoints/{checkpoint}": { params: { name: string; checkpoint: string }; answer: Schemas["Checkpoints"] };
+  "DELETE /v1/agents/{name}/checkpoints/{checkpoint}": { params: { name: string; checkpoint: string }; answer: Schemas["Checkpoints"] };
+  "POST /v1/agents/{name}/prompts": { params: { name: string }; json: { prompt: string }; answer: { answer?: string } };
+  "POST /v1/agents/{name}/rollback": { params: { name: string }; json: { checkpoint?: string | null }; answer: { checkpoint?: string } };
+  "GET /v1/agents/{name}/files": { params: { name: string }; query?: { path?: string; workspace?: string }; answer: { items?: Array<{ name?: string; type?: string; size?: number; modified?: number }> } };
+  "PUT /v1/agents/{name}/file": { params: { name: string }; query?: { path?: string; workspace?: string }; body?: Body; answer: Record<string, unknown> };
+  "DELETE /v1/agents/{name}/file": { params: { name: string }; query?: { path?: string; workspace?: string }; answer: Record<string, unknown> };
+  "PUT /v1/agents/{name}/task": { params: { name: string }; query?: { name?: string; seconds?: number }; answer: Record<string, unknown> };
+  "GET /v1/agents/{name}/ports": { params: { name: string }; answer: { items?: Array<number> } };
+  "POST /v1/agents/{name}/ports": { params: { name: string }; json: { port: number; seconds?: number | null }; answer: { url?: string; expiresAt?: string } };
+  "DELETE /v1/agents/{name}/ports": { params: { name: string }; answer: Record<string, unknown> };
+  "POST /v1/alerts/{name}/control": { params: { name: string }; json: { action: "test" }; answer: Schemas["AlertTest"] };
+  "GET /v1/apps/{name}/state": { params: { name: string }; answer: Schemas["AppState"] };
+  "GET /v1/apps/{name}/stats": { params: { name: string }; answer: Schemas["AppStatistics"] };
+  "GET /v1/apps/{name}/crashes": { params: { name: string }; answer: Schemas["AppCrashList"] };
+  "GET /v1/apps/{name}/audit": { params: { name: string }; answer: Schemas["AppAuditList"] };
+  "POST /v1/apps/{name}/control": { params: { name: string }; json: Schemas["AppControl"]; answer: Schemas["AppState"] };
+  "POST /v1/apps/{name}/commands": { params: { name: string }; json: Schemas["AppCommand"]; answer: Schemas["AppAnswer"] };
+  "POST /v1/apps/{name}/capabilities": { params: { name: string }; json: Schemas["AppRights"]; answer: Resource };
+  "GET /v1/app-artifacts": { answer: Schemas["AppArtifactList"] };
+  "POST /v1/app-artifacts": { query?: { sha256?: string }; body?: Body; answer: Schemas["AppArtifact"] };
+  "POST /v1/app-uploads": { json: Schemas["AppUploadRequest"]; answer: Schemas["AppUpload"] };
+  "GET /v1/app-uploads/{id}": { params: { id: string }; answer: Schemas["AppUpload"] };
+  "PUT /v1/app-uploads/{id}": { params: { id: string }; query: { offset: number }; body?: Body; answer: Schemas["AppUpload"] };
+  "DELETE /v1/app-uploads/{id}": { params: { id: string }; answer: Record<string, unknown> };
+  "POST /v1/app-uploads/{id}/commit": { params: { id: string }; query?: { install?: string }; answer: Record<string, unknown> };
+  "GET /v1/automata/{name}/state": { params: { name: string }; answer: Schemas["AutomatonState"] };
+  "GET /v1/automata/{name}/traces": { params: { name: string }; answer: Schemas["TraceRunList"] };
+  "GET /v1/automata/{name}/events": { params: { name: string }; query?: { kinds?: string }; answer: Schemas["EventList"] };
+  "POST /v1/automata/{name}/inputs": { params: { name: string }; json: Schemas["AutomatonValues"]; answer: Schemas["AutomatonState"] };
+  "POST /v1/automata/{name}/variables": { params: { name: string }; json: Schemas["AutomatonValues"]; answer: Schemas["AutomatonState"] };
+  "POST /v1/automata/{name}/control": { params: { name: string }; json: Schemas["AutomatonControl"]; answer: Schemas["AutomatonState"] };
+  "POST /v1/processes/{name}/control": { params: { name: string }; json: { action: "start" | "stop" | "restart" | "reload" }; answer: Record<string, unknown> };
+  "POST /v1/deployments/{name}/control": { params: { name: string }; json: { action: "start" | "stop" | "restart" | "reload" }; answer: Record<string, unknown> };
+  "GET /v1/services": { query?: { name?: string }; answer: { items: Array<{ name: string; cell: string; network?: string; port: number; protocol: "tcp" | "udp"; addresses: Array<string>; published: Array<string>; healthy: boolean; since: string; message?: string }> } };
+  "GET /v1/host/update": { answer: Schemas["HostUpdate"] };
+  "POST /v1/host/update": { json: Schemas["HostUpdateRequest"]; answer: Schemas["HostUpdate"] };
+  "POST /v1/host/update/confirm": { answer: Schemas["HostUpdate"] };
+  "POST /v1/host/update/rollback": { answer: Schemas["HostUpdate"] };
+  "GET /v1/images": { answer: { items: Array<Schemas["Image"]> } };
+  "POST /v1/images": { query?: { name?: string; file?: string; path?: string }; body?: Body; answer: Schemas["Image"] };
+  "GET /v1/images/{name}": { params: { name: string }; answer: Schemas["Image"] };
+  "DELETE /v1/images/{name}": { params: { name: string }; answer: Schemas["Image"] };
+  "POST /v1/image-prunes": { answer: Schemas["ImagePrune"] };
+  "POST /v1/jobs/{name}/control": { params: { name: string }; json: { action: "run" }; answer: Resource };
+  "POST /v1/machines/{name}/control": { params: { name: string }; json: { action: "start" | "stop" | "pause" | "resume" | "hibernate" | "wake" }; answer: Resource };
+  "GET /v1/machines/{name}/state": { params: { name: string }; answer: Resource };
+  "GET /v1/machinesnapshots/{name}/state": { params: { name: string }; answer: Resource };
+  "GET /v1/version": { answer: Schemas["Version"] };
+  "GET /v1/users": { answer: Schemas["UserList"] };
+  "POST /v1/users": { json: Schemas["NewUser"]; answer: Schemas["User"] };
+  "PUT /v1/users/{name}": { params: { name: string }; json: Schemas["UserRoles"]; answer: Schemas["User"] };
+  "DELETE /v1/users/{name}": { params: { name: string }; answer: Schemas["RemovedUser"] };
+  "PUT /v1/users/{name}/team": { params: { name: string }; json: Schemas["UserTeam"]; answer: Schemas["User"] };
+  "POST /v1/users/{name}/access": { params: { name: string }; json: Schemas["AccessRule"]; answer: Schemas["User"] };
+  "PUT /v1/users/{name}/access": { params: { name: string }; json: Schemas["UserAccess"]; answer: Schemas["User"] };
+  "GET /v1/caller": { answer: Schemas["Caller"] };
+  "POST /v1/users/{name}/tokens": { params: { name: string }; json: Schemas["UserTokenRequest"]; answer: Schemas["IssuedToken"] };
+  "DELETE /v1/users/{name}/tokens": { params: { name: string }; answer: Schemas["RevokedTokens"] };
+  "DELETE /v1/users/{name}/tokens/{id}": { params: { name: string; id: string }; answer: Schemas["RevokedTokens"] };
+  "GET /v1/identities/certificates": { answer: Schemas["CertificateList"] };
+  "POST /v1/identities/certificates": { json: Schemas["CertificateRequest"]; answer: Schemas["IssuedCertificate"] };
+  "GET /v1/identities/certificates/{name}": { params: { name: string }; answer: Schemas["CertificateStatus"] };
+  "DELETE /v1/identities/certificates/{name}": { params: { name: string }; answer: Schemas["RevokedTokens"] };
+  "GET /v1/identities/daemon": { answer: Schemas["DaemonCertificates"] };
+  "POST /v1/identities/daemon": { json: Schemas["Rotation"]; answer: Schemas["DaemonCertificates"] };
+  "GET /v1/kinds": { answer: Schemas["KindList"] };
+  "POST /v1/apply": { query?: { set?: string; prune?: boolean; dryRun?: boolean }; json?: Schemas["Manifests"]; body?: Body; answer: Schemas["ApplyResults"] };
+  "GET /v1/stats": { answer: Schemas["StatsList"] };
+  "GET /v1/quota": { answer: Schemas["Quotas"] };
+  "PUT /v1/quota": { json: Schemas["QuotaChanges"]; answer: Schemas["Quotas"] };
+  "GET /v1/{kinds}": { params: { kinds: string }; query?: { selector?: string; limit?: number; continue?: string }; answer: Schemas["ResourceList"] };
+  "POST /v1/{kinds}": { params: { kinds: string }; query?: { dryRun?: boolean }; json?: Manifest; body?: Body; answer: Resource };
+  "GET /v1/{kinds}/{name}": { params: { kinds: string; name: string }; answer: Resource };
+  "PUT /v1/{kinds}/{name}": { params: { kinds: string; name: string }; query?: { dryRun?: boolean }; json?: Manifest; body?: Body; answer: Resource };
+  "DELETE /v1/{kinds}/{name}": { params: { kinds: string; name: string }; answer: Resource };
+  "GET /v1/{kinds}/{name}/events": { params: { kinds: string; name: string }; answer: Schemas["EventList"] };
+  "POST /v1/dev/token": { json: Schemas["TokenRequest"]; answer: Schemas["Token"] };
+  "POST /v1/secret-keys": { answer: Schemas["SecretRotation"] };
+  "GET /v1/swarms/{name}/state": { params: { name: string }; query?: { genesis?: boolean }; answer: Schemas["SwarmState"] };
+  "GET /v1/swarms/{name}/initiatives": { params: { name: string }; answer: Schemas["SwarmList"] };
+  "POST /v1/swarms/{name}/initiatives": { params: { name: string }; json: { initiative: unknown; ballot?: Schemas["Ballot"] }; answer: Schemas["Initiative"] };
+  "GET /v1/swarms/{name}/initiatives/{id}": { params: { name: string; id: number }; answer: Schemas["Initiative"] };
+  "DELETE /v1/swarms/{name}/initiatives/{id}": { params: { name: string; id: number }; answer: Schemas["Initiative"] };
+  "POST /v1/swarms/{name}/initiatives/{id}/ballots": { params: { name: string; id: number }; json: Schemas["Ballot"]; answer: Schemas["Initiative"] };
+  "GET /v1/swarms/{name}/initiatives/{id}/receipt": { params: { name: string; id: number }; answer: Schemas["Receipt"] };
+  "GET /v1/swarms/{name}/tasks": { params: { name: string }; answer: Schemas["SwarmList"] };
+  "GET /v1/swarms/{name}/audit": { params: { name: string }; query?: { after?: number }; answer: Schemas["SwarmList"] };
+  "POST /v1/swarms/{name}/join": { params: { name: string }; json: { token: string; listen?: string }; answer: Resource };
+  "POST /v1/swarms/{name}/control": { params: { name: string }; json: { action: "suspect" | "rejoin"; member?: string }; answer: Schemas["SwarmState"] };
+  "GET /v1/swarms/{name}/discoveries": { params: { name: string }; query?: { limit?: number }; answer: Schemas["SwarmList"] };
+  "POST /v1/swarms/{name}/discoveries": { params: { name: string }; answer: Schemas["SwarmList"] };
+  "POST /v1/wires/{name}/values": { params: { name: string }; json?: unknown; body?: Body; answer: Schemas["WireValue"] };
+}
