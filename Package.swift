@@ -201,9 +201,8 @@ let gateway: [Module] = [
   library(
     "Gateway", in: "Sources/Gateway",
     [
-      "Arguments", "Control", "Crypto", "HTTP", "HTTPClient", "HTTPServer", "Identity", "JSON", "Logging", "Model",
-      "Net",
-      "Store", "Telemetry", "WebSocket", "YAML",
+      "Arguments", "Bytes", "Control", "Crypto", "HTTP", "HTTPClient", "HTTPServer", "Identity", "JSON", "Logging",
+      "Model", "Net", "Store", "Telemetry", "WebSocket", "YAML",
     ],
     resources: [.embedInCode("Contract")]),
   tests(
@@ -532,6 +531,19 @@ let wires: [Module] = [
     ], resources: [.embedInCode("Contract")]),
 ]
 
+// MARK: Console: the pages in the browser, and their sessions
+
+let console: [Module] = [
+  c("CConsoleSite", in: "Sources/Console"),
+  library(
+    "ConsoleService", in: "Sources/Console",
+    [
+      "Bytes", "CConsoleSite", "Compression", "Crypto", "Gateway", "HTTP", "HTTPClient", "HTTPServer", "Identity",
+      "JSON", "Logging", "Model", "Net", "System",
+    ], resources: [.embedInCode("Contract")]),
+  library("ConsoleCommands", in: "Sources/Console", ["Arguments", "Client", "JSON", "Model"]),
+]
+
 // MARK: Programs
 
 let programs: [Module] = [
@@ -542,14 +554,14 @@ let programs: [Module] = [
       "Discovery",
       "Gateway", "Guest", "HTTPServer", "HostService", "Identity", "ImageService", "JSON", "Linux", "Logging",
       "MachineService", "Model", "Net", "SecretService", "Store", "SwarmService", "System",
-      "Telemetry", "Version", "YAML", "AlertService", "JobService", "WireService",
+      "Telemetry", "Version", "YAML", "AlertService", "JobService", "WireService", "ConsoleService",
     ]),
   executable(
     "aether", in: "Sources",
     ["Arguments", "Client", "HTTPClient", "JSON", "Model", "Version"]
       + [
         "AgentCommands", "AppCommands", "AutomatonCommands", "CellCommands", "HostCommands", "ImageCommands",
-        "MachineCommands", "SecretCommands", "SwarmCommands", "AlertCommands", "JobCommands",
+        "MachineCommands", "SecretCommands", "SwarmCommands", "AlertCommands", "JobCommands", "ConsoleCommands",
       ]),
   tests(
     "aether",
@@ -596,7 +608,7 @@ let tools: [Module] = [
 let modules =
   core + base + platform + resources + fleet + gateway + cells + machines + agents + swarm + automata + apps + host
   + images
-  + secrets + jobs + alerts + wires
+  + secrets + jobs + alerts + wires + console
   + programs
   + tools
 

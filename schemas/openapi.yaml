@@ -225,6 +225,46 @@ paths:
           description: "The caller"
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/Caller"}}}
+  /v1/caller/rights:
+    get:
+      operationId: listRights
+      tags: [users]
+      summary: "What the caller may do with each kind"
+      parameters:
+        - {name: name, in: query, description: "Name of a resource; absent - with some resource", schema: {type: string, maxLength: 2048}}
+      responses:
+        "200":
+          description: "The allowed actions by kind"
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/Rights"}}}
+  /v1/audit:
+    get:
+      operationId: searchAudit
+      tags: [service]
+      summary: "Entries of the audit log, newest first"
+      description: "For the role `admin`. A page ends after 4 MiB have been searched, so it may be empty and have `continue`."
+      parameters:
+        - {name: limit, in: query, description: Maximum number of entries, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
+        - {name: before, in: query, description: "`continue` from the previous page", schema: {type: string}}
+        - {name: user, in: query, description: Only entries of this user, schema: {type: string, maxLength: 512}}
+        - {name: contains, in: query, description: "Only entries with this text, in upper or lower case", schema: {type: string, maxLength: 256}}
+        - {name: strangers, in: query, description: Requests without valid credentials instead, schema: {type: boolean, default: false}}
+      responses:
+        "200":
+          description: "A page of entries"
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/AuditPage"}}}
+  /v1/settings:
+    get:
+      operationId: settings
+      tags: [service]
+      summary: "The configuration in effect, without secrets"
+      description: "For the role `admin`."
+      responses:
+        "200":
+          description: "In the form of the configuration file, with `paths` and the `options` of systems"
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
+          content: {application/json: {schema: {type: object}}}
   /v1/users/{name}/tokens:
     post:
       operationId: issueToken
@@ -624,6 +664,34 @@ components:
         team: {$ref: "#/components/schemas/Team"}
         roles: {type: array, items: {type: string}}
         access: {$ref: "#/components/schemas/AccessRules"}
+    Rights:
+      type: object
+      additionalProperties: {type: array, items: {type: string, enum: [get, apply, delete, logs, exec, control, send]}}
+    AuditPage:
+      type: object
+      required: [items]
+      properties:
+        items:
+          type: array
+          items:
+            type: object
+            description: "A request, an event of a workload, or the number of `lost` entries"
+            required: [time]
+            properties:
+              time: {type: string}
+              user: {type: string, nullable: true}
+              owner: {type: string}
+              requestId: {type: string}
+              remote: {type: string}
+              method: {type: string}
+              path: {type: string}
+              status: {type: integer}
+              micros: {type: integer}
+              refusal: {type: string}
+              event: {type: string}
+              detail: {type: string}
+              lost: {type: integer}
+        continue: {type: string, description: "Absent: there is nothing older"}
     QuotaChanges:
       type: object
       description: "By the name of the quota: an amount, `unlimited`, or null for that of the configuration"

@@ -5,6 +5,7 @@ import AppCommands
 import AutomatonCommands
 import CellCommands
 import Client
+import ConsoleCommands
 import HostCommands
 import ImageCommands
 import JobCommands
@@ -14,5 +15,5 @@ import SwarmCommands
 /// The systems that this command line supports.
 let systems: [CommandSet] = [
   CellCommands.all, MachineCommands.all, AgentCommands.all, AutomatonCommands.all, AppCommands.all, ImageCommands.all,
-  SwarmCommands.all, SecretCommands.all, HostCommands.all, JobCommands.all, AlertCommands.all,
+  SwarmCommands.all, SecretCommands.all, HostCommands.all, JobCommands.all, AlertCommands.all, ConsoleCommands.all,
 ]

@@ -34,6 +34,9 @@ struct Configuration: Sendable {
   var policy = NodePolicy()
   /// Number of changes kept, so that watchers can resume.
   var changesKept = 100_000
+  /// What the settings were read from.
+  let arguments: ParsedArguments
+  private(set) var file: JSON = [:]
 
   struct Rate: Sendable {
     var requestsPerSecond = 200.0
@@ -103,6 +106,7 @@ extension Configuration {
 
   /// - Throws: ``UsageError`` for an invalid option, ``APIError`` for an invalid configuration file.
   init(_ arguments: ParsedArguments) throws {
+    self.arguments = arguments
     paths = Paths.standard(root: try arguments.value("root").map(Configuration.absolute))
     let file = arguments.value("config")
     if let file { paths.configuration = file }
@@ -164,6 +168,7 @@ extension Configuration {
 
   private mutating func apply(_ json: JSON) throws(APIError) {
     var reader = try FieldReader(json, path: "")
+    file = json
     if let listen = try reader.optionalString("listen") {
       self.listen = listen
       _ = try listenAddress()

@@ -168,6 +168,7 @@ enum Daemon {
     gateway.burst = configuration.rate.burst
     gateway.quotas = configuration.quotas
     gateway.policy = configuration.policy
+    gateway.settings = configuration.json
     return gateway
   }
 }

@@ -6,6 +6,7 @@ import AppService
 import AuraeAPI
 import AutomatonService
 import CellService
+import ConsoleService
 import Discovery
 import Gateway
 import HostService
@@ -21,7 +22,7 @@ let systems: [any ServicePlan] = [
   Planned<DeploymentService>(), Planned<MachineService>(), Planned<DiscoveryService>(), Planned<AuraeService>(),
   Planned<GuestService>(),
   Planned<AutomatonService>(), Planned<AppService>(), Planned<AgentService>(), Planned<SwarmService>(),
-  Planned<JobService<CellService>>(), Planned<AlertService>(),
+  Planned<JobService<CellService>>(), Planned<AlertService>(), Planned<ConsoleService>(),
   // Last, and so stopped first: wires deliver safe values to apps and cells that still run.
   Planned<WireService>(),
 ]

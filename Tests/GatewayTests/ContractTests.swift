@@ -17,6 +17,7 @@ import YAML
     ("Secrets/SecretService", "secrets"), ("Cells/Discovery", "discovery"), ("Machines/MachineService", "machines"),
     ("Agents/AgentService", "agents"), ("Swarm/SwarmService", "swarms"),
     ("Jobs/JobService", "jobs"), ("Alerts/AlertService", "alerts"), ("Wires/WireService", "wires"),
+    ("Console/ConsoleService", "console"),
   ])
   func routesAndContractAgree(_ module: String, _ part: String) throws {
     let folder = ContractTests.root.appendingPathComponent("Sources/\(module)").path

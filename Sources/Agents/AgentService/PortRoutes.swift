@@ -75,8 +75,8 @@ extension AgentAPI {
     let (agent, expiry) = (try await find(request, context, for: .exec), Timestamp.now() + .seconds(seconds))
     try await agent.save { @Sendable in if $0.portKey.isEmpty { $0.portKey = SecureRandom.bytes(32) } }
     let ticket = PortTicket.sign("\(agent.id)-\(port)-\(expiry.milliseconds)", key: await agent.record.portKey)
-    let origin =
-      context.peer.address.isUnix ? gateway.configuration.origin : "\(request.head.scheme)://\(request.head.authority)"
+    // The console's listener without TLS serves nothing of workloads.
+    let origin = context.peer.isSecure ? "https://\(request.head.authority)" : gateway.configuration.origin
     return .json(
       ["url": .string(origin + PortTicket.prefix + ticket + "/"), "expiresAt": .string(expiry.description)],
       status: .created)

@@ -50,9 +50,10 @@ public struct Access: Sendable {
   private let verifier: TokenVerifier
   private let namesAreAccounts: Bool
   private let zidIssuer: String?
+  let configuredIssuer: String?
 
   /// Connections from this machine do not expire.
-  private static let localLifetime = Duration.seconds(10 * 365 * 86_400)
+  static let localLifetime = Duration.seconds(10 * 365 * 86_400)
 
   /// - Throws: ``APIError`` that names an invalid setting.
   public init(
@@ -65,6 +66,7 @@ public struct Access: Sendable {
     if let identity { users.use(try identity.authority()) }
     self.development = development
     namesAreAccounts = settings.namesAreAccounts
+    configuredIssuer = settings.issuer
     zidIssuer = settings.isZID ? settings.issuer : nil
     verifier = TokenVerifier(
       [try users.trusted()] + (try settings.trusted().map { [$0] } ?? [])
@@ -86,27 +88,39 @@ public struct Access: Sendable {
   /// - Throws: ``APIError`` `unauthenticated` that describes the problem with the token, but never contains the token;
   ///   `unavailable` when the keys to verify it cannot be fetched.
   func authenticate(token: String) async throws(APIError) -> Caller {
-    let principal: Principal
+    let principal = try await verify(token)
     let roles: Set<String>
+    // Roles of the daemon's own users are looked up now, so that changes apply to existing tokens.
+    do { roles = principal.issuer == UserIssuer.issuerName ? try users.roles(of: principal) : principal.roles } catch {
+      throw Access.failure(error)
+    }
+    return try caller(principal.owner, roles, of: principal.issuer, expiresAt: Timestamp(principal.expiresAt))
+  }
+
+  /// Checks signature and claims, but not whether the token has been revoked.
+  func verify(_ token: String) async throws(APIError) -> Principal {
     do throws(IdentityError) {
       let verified = try await verifier.verify(token)
-      principal = verified.issuer == zidIssuer ? try ZIDProfile.check(verified, token: token) : verified
-      // Roles of the daemon's own users are looked up now, so that changes apply to existing tokens.
-      roles = principal.issuer == UserIssuer.issuerName ? try users.roles(of: principal) : principal.roles
-    } catch {
-      throw APIError(
-        error.isRefusal ? .unauthenticated : .unavailable, error.description,
-        field: error.isRefusal ? nil : "Authorization")
-    }
-    let isOwn = [UserIssuer.issuerName, DevelopmentIssuer.issuerName].contains(principal.issuer)
+      return verified.issuer == zidIssuer ? try ZIDProfile.check(verified, token: token) : verified
+    } catch { throw Access.failure(error) }
+  }
+
+  private static func failure(_ error: IdentityError) -> APIError {
+    APIError(
+      error.isRefusal ? .unauthenticated : .unavailable, error.description,
+      field: error.isRefusal ? nil : "Authorization")
+  }
+
+  /// The holder of a valid token.
+  func caller(_ name: String, _ roles: Set<String>, of issuer: String, expiresAt: Timestamp) throws(APIError) -> Caller {
+    let isOwn = [UserIssuer.issuerName, DevelopmentIssuer.issuerName].contains(issuer)
     if !isOwn, !namesAreAccounts {
       try checkName(
-        principal.owner, roles, "token",
+        name, roles, "token",
         remedy: "if both are the same person, set tokens: {namesAreAccounts: true} in the daemon's configuration")
     }
-    let id = isOwn ? try? WorkloadIdentity.client(principal.owner).spiffeID(in: certificates.trustDomain) : nil
-    return Caller(
-      user: principal.owner, expiresAt: Timestamp(principal.expiresAt), roles: roles, spiffeID: id?.description)
+    let id = isOwn ? try? WorkloadIdentity.client(name).spiffeID(in: certificates.trustDomain) : nil
+    return Caller(user: name, expiresAt: expiresAt, roles: roles, spiffeID: id?.description)
   }
 
   /// Identifies the holder of a client certificate, as for every protocol: signatures, validity, trust domain and
@@ -115,8 +129,12 @@ public struct Access: Sendable {
   /// - Throws: ``APIError`` `unauthenticated` that describes the problem with the certificate; `forbidden` for the name
   ///   of a local administrator without that role.
   public func authenticate(certificate: PeerCertificate) throws(APIError) -> Caller {
+    try authenticate(certificate: certificate.der)
+  }
+
+  func authenticate(certificate der: [UInt8]) throws(APIError) -> Caller {
     let holder: CertificateHolder
-    do { holder = try certificates.holder(der: certificate.der) } catch {
+    do { holder = try certificates.holder(der: der) } catch {
       throw APIError(error.isRefusal ? .unauthenticated : .unavailable, error.description)
     }
     // As for tokens, roles of the daemon's own users are looked up now.
@@ -130,7 +148,7 @@ public struct Access: Sendable {
   }
 
   /// Anyone who can choose their name elsewhere could otherwise take over the resources of a local administrator.
-  private func checkName(
+  public func checkName(
     _ name: String, _ roles: Set<String>, _ credential: String, remedy: String
   ) throws(APIError) {
     guard !roles.contains(Caller.administrator), accounts.isAdministrator(named: name) else { return }

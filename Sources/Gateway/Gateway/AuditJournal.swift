@@ -20,12 +20,15 @@ final class AuditJournal: Sendable {
   private let pending = Mutex(Pending())
   private let writing = DispatchQueue(label: "aether.audit")
   private let output: Output
+  /// The newest file first.
+  let paths: [String]
 
   init(path: String, sizeMax: Int, fileCountMax: Int) throws(APIError) {
     guard let output = Output(path: path, sizeMax: sizeMax, fileCountMax: fileCountMax) else {
       throw APIError(.unavailable, "audit file \(path): \(String(cString: strerror(errno)))")
     }
     self.output = output
+    paths = (0..<max(1, fileCountMax)).map { $0 == 0 ? path : "\(path).\($0)" }
   }
 
   /// - Parameter line: created on the writing queue.

@@ -98,6 +98,13 @@ public final class AuditLog: Sendable {
   /// Counts a request without a valid token that is not logged because there are too many from its address.
   func leaveOutStranger() { strangers.leaveOut() }
 
+  /// Includes the lines that are still queued. Blocks.
+  func page(_ search: AuditSearch, ofStrangers: Bool) throws(APIError) -> (items: [JSON], next: AuditSearch.Position?) {
+    let journal = ofStrangers ? strangers : users
+    journal.flush()
+    return try search.page(of: journal.paths)
+  }
+
   /// Writes all queued lines. Blocks until that is done.
   public func flush() {
     users.flush()

@@ -22,11 +22,12 @@ extension Gateway {
   ///   - authorization: the metadata `authorization`; a token takes precedence over the peer's certificate.
   ///   - owner: the metadata `aether-owner`, percent-encoded.
   ///   - ownerForAdministrators: for whom they act without `owner`; `nil`: for themselves.
+  ///   - admission: that of the request whose connection carries the call.
   ///   - isStream: whether it may take long: it then ends when the caller is no longer authenticated.
   /// - Throws: ``APIError``, whose code gives the status (`grpcStatus`).
   public func call<Value: Sendable>(
     _ name: String, from peer: HTTPPeer, authorization: String? = nil, owner: String? = nil,
-    ownerForAdministrators: String? = nil, isStream: Bool = false,
+    ownerForAdministrators: String? = nil, admission: Admission? = nil, isStream: Bool = false,
     _ body: @escaping @Sendable (Caller) async throws -> Value
   ) async throws(APIError) -> Value {
     var headers = HTTPHeaders()
@@ -34,6 +35,7 @@ extension Gateway {
     if let owner { headers.add("aether-owner", owner) }
     var context = HTTPContext(peer: peer)
     context[CallKey.self] = CallKey(ownerForAdministrators: ownerForAdministrators)
+    context[Admission.self] = admission
     let outcome = CallOutcome<Value>()
     let handler = HTTPHandler { _, context in
       let caller = try context.caller()

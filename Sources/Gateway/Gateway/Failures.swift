@@ -49,6 +49,9 @@ enum Failures {
 }
 
 extension APIError {
+  /// For a ``Service/adapter``, whose errors the gateway does not see.
+  public var response: HTTPResponse { Failures.response(for: self, requestID: RequestID.make()) }
+
   /// Converts any error to one for users. Errors that are not meant for users become `internal` without their text.
   public init(wrapping error: any Error) {
     switch error {

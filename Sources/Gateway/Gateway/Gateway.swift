@@ -25,6 +25,8 @@ public final class Gateway: Sendable {
     public var quotas = Quotas()
     /// The rights of users who are not administrators, to resources and to the node.
     public var policy = NodePolicy()
+    /// The daemon's configuration, for `GET /v1/settings`.
+    public var settings: JSON = [:]
 
     public init() {}
   }
@@ -80,15 +82,15 @@ public final class Gateway: Sendable {
   /// - Parameter local: additional routes, only for the Unix socket.
   public func router(local: [Route] = []) -> Router {
     let routes =
-      serviceRoutes + userRoutes + teamRoutes + identityRoutes + services.flatMap { $0.routes(self) } + [watchRoute]
-      + resourceRoutes + local
+      serviceRoutes + userRoutes + teamRoutes + identityRoutes + inspectionRoutes
+      + services.flatMap { $0.routes(self) } + [watchRoute] + resourceRoutes + local
     // Every kind is below /v1/resources as well.
     let aliases = resourceRoutes.filter { $0.pattern.hasPrefix("/v1/{kinds}") }.map(limited).map {
       Route($0.method, "/v1/resources" + $0.pattern.dropFirst(3), $0.handler)
     }
     return Router(
       routes.map(guarded).map(limited) + aliases,
-      middleware: services.compactMap(\.adapter) + [observe, authenticate, share])
+      middleware: [Subprotocols.adapt] + services.compactMap(\.adapter) + [observe, authenticate, share])
   }
 
   /// Limits and error responses for the server that uses the router.

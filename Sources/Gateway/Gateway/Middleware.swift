@@ -14,6 +14,10 @@ public enum Admission: HTTPContextKey, Sendable {
   case open
   /// A workload of this owner, which is limited and audited like the owner.
   case workload(owner: String)
+  /// The route needs no caller, and its rate is limited by address, as for all requests without a token.
+  case stranger
+  /// A person whom the service identifies: asked for the request, and again while its response lasts.
+  case session(@Sendable () throws(APIError) -> Caller)
 }
 
 enum RequestIDKey: HTTPContextKey { typealias Value = String }
@@ -25,10 +29,25 @@ extension HTTPContext {
     return caller
   }
 
+  /// Names the user in the audit entry of a request that has no caller, such as one that signs in.
+  public func audit(as user: String) { self[UserBoxKey.self]?.name = user }
+
   /// Whether the caller is identified by a client certificate: a token on the same connection takes precedence.
-  fileprivate func usesCertificate(_ request: HTTPRequest) -> Bool {
-    peer.certificate != nil && request.headers["authorization"] == nil
+  func usesCertificate(_ request: HTTPRequest) -> Bool {
+    peer.certificate != nil && request.headers["authorization"] == nil && self[Admission.self] == nil
   }
+
+  /// The process at the other end of the Unix socket, if it identifies the caller.
+  func localAccount(_ request: HTTPRequest) -> PeerCredentials? {
+    !peer.isSecure && request.headers["authorization"] == nil ? peer.credentials : nil
+  }
+
+  fileprivate func hasCredentials(_ request: HTTPRequest) -> Bool {
+    if case .stranger = self[Admission.self] { return false }
+    return request.headers["authorization"] != nil || peer.certificate != nil || self[Admission.self] != nil
+  }
+
+  fileprivate var isWorkload: Bool { if case .workload = self[Admission.self] { true } else { false } }
 }
 
 extension APIError {
@@ -81,8 +100,7 @@ extension Gateway {
     context[RequestIDKey.self] = requestID
     context[UserBoxKey.self] = user
     var response: HTTPResponse
-    let hasCredentials =
-      request.headers["authorization"] != nil || context.peer.certificate != nil || context[Admission.self] != nil
+    let hasCredentials = context.hasCredentials(request)
     var isNoted = true
     do {
       // Only few requests make sense without credentials, so their rate is limited by address.
@@ -133,7 +151,10 @@ extension Gateway {
     _ request: HTTPRequest, _ context: HTTPContext, _ next: HTTPHandler
   ) async throws -> HTTPResponse {
     var context = context
-    if case .open = context[Admission.self] { return try await next(request, context) }
+    switch context[Admission.self] {
+    case .open, .stranger: return try await next(request, context)
+    case .workload, .session, nil: break
+    }
     let isOpen = Gateway.openPaths.contains(request.path)
     let usesCertificate = context.usesCertificate(request)
     let isAnonymous =
@@ -142,7 +163,7 @@ extension Gateway {
       var caller = try await caller(of: request, context)
       context[UserBoxKey.self]?.name = usesCertificate ? caller.spiffeID ?? caller.account : caller.account
       if !caller.isAdministrator || context[CallKey.self] == nil { try limitRate(of: caller.account) }
-      if context[Admission.self] == nil, let team = access.users.user(named: caller.account)?.team {
+      if !context.isWorkload, let team = access.users.user(named: caller.account)?.team {
         caller.user = team
       }
       if caller.isAdministrator, let owner = context[CallKey.self]?.ownerForAdministrators { caller.user = owner }
@@ -161,9 +182,8 @@ extension Gateway {
     if case .workload(let owner) = context[Admission.self] {
       return Caller(user: owner, expiresAt: .now() + .seconds(3600))
     }
-    if let peer = context.peer.credentials, !context.peer.isSecure, request.headers["authorization"] == nil {
-      return try access.authenticate(local: peer)
-    }
+    if case .session(let identify) = context[Admission.self] { return try identify() }
+    if let peer = context.localAccount(request) { return try access.authenticate(local: peer) }
     if context.usesCertificate(request), let certificate = context.peer.certificate {
       try requireOwnOrigin(request)
       return try access.authenticate(certificate: certificate)
@@ -205,7 +225,7 @@ extension Gateway {
     caller = try self.caller(caller, actingFor: owner)
   }
 
-  private func bearerToken(_ request: HTTPRequest) throws(APIError) -> String {
+  func bearerToken(_ request: HTTPRequest) throws(APIError) -> String {
     guard let header = request.headers["authorization"] else { throw .noCredentials }
     let parts = header.split(separator: " ", maxSplits: 1)
     guard parts.count == 2, parts[0].lowercased() == "bearer", !parts[1].isEmpty else {

@@ -26,7 +26,8 @@ enum RouteAccess: Sendable, Equatable {
   private static let table: [String: RouteAccess] = [
     "GET /healthz": .free, "GET /readyz": .free, "GET /metrics": .free, "GET /.well-known/jwks.json": .free,
     "GET /v1/openapi.yaml": .free, "POST /v1/dev/token": .free, "GET /v1/version": .free, "GET /v1/kinds": .free,
-    "GET /v1/caller": .free,
+    "GET /v1/caller": .free, "GET /v1/caller/rights": .free, "POST /v1/console/tickets": .free,
+    "GET /v1/console/sessions": .free, "DELETE /v1/console/sessions/{id}": .free,
     "GET /v1/quota": .free, "GET /v1/identities/daemon": .free, "GET /v1/identities/certificates/{name}": .free,
     "GET /v1/images": .free, "POST /v1/images": .free, "GET /v1/images/{name}": .free,
     "DELETE /v1/images/{name}": .free,

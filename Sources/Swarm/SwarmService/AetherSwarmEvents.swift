@@ -30,7 +30,7 @@ extension SwarmRoutes {
               // Each message is rate-limited and audited as a request is.
               frames = try await gateway.call(
                 request.path, from: context.peer, authorization: headers["authorization"],
-                owner: headers["aether-owner"]
+                owner: headers["aether-owner"], admission: context[Admission.self]
               ) { caller in try await answer(message, follower, caller) }
             } catch { frames = [.frame("error", APIError(wrapping: error).json()["error"] ?? .null)] }
             for frame in frames { try await socket.send(frame.text()) }

@@ -1,0 +1,5 @@
+#pragma once
+#include <stddef.h>
+
+/// The console's files as scripts/pack-console has packed them; empty if that was not done before this build.
+const unsigned char *_Nonnull console_site(size_t *_Nonnull size);

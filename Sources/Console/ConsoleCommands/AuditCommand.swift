@@ -1,0 +1,49 @@
+import Arguments
+import Client
+import JSON
+
+/// `aether audit`.
+enum AuditCommand {
+  private static let limits = 1...100_000
+
+  static let audit = Command(
+    "audit", "Show the audit log, newest first; for administrators",
+    options: [
+      .value("user", nil, "NAME", "Only entries of this user"),
+      .value("contains", nil, "TEXT", "Only entries with this text, in upper or lower case"),
+      .value("limit", nil, "COUNT", "Number of entries", default: "100"),
+      .flag("strangers", nil, "Requests without valid credentials instead"), ConsoleCommands.output,
+    ]
+  ) { arguments in
+    guard let limit = Int(arguments.value("limit") ?? ""), limits.contains(limit) else {
+      throw UsageError(
+        "--limit is \"\(arguments.value("limit") ?? "")\"; accepted: 1 to \(limits.upperBound)", path: arguments.path)
+    }
+    let filters = ["user", "contains"].compactMap { name in arguments.value(name).map { "&\(name)=\(APIClient.segment($0))" } }
+    let path = "/v1/audit?strangers=\(arguments.flag("strangers"))" + filters.joined()
+    let client = try APIClient(arguments)
+    var (items, before) = ([JSON](), String?.none)
+    repeat {
+      let position = before.map { "&before=\(APIClient.segment($0))" } ?? ""
+      let page = try await client.call("GET", "\(path)&limit=\(min(1000, limit - items.count))\(position)")
+      items += page["items"].items
+      before = page["continue"]?.stringValue
+    } while before != nil && items.count < limit
+    let json: JSON = ["items": .array(items)]
+    try Output.write(arguments.value("output") == "json" ? json.text(.pretty) + "\n" : table(items))
+    return 0
+  }
+
+  private static func table(_ entries: [JSON]) -> String {
+    var table = Table(["TIME", "USER", "FROM", "STATUS", "WHAT"])
+    for entry in entries {
+      let what =
+        entry["lost"].map { "\($0.text()) entries were not written" }
+        ?? ["method", "path", "app", "event", "detail", "refusal"].compactMap { entry[$0]?.stringValue }
+        .joined(separator: " ")
+      let user = entry["user"].text + (entry["owner"]?.stringValue.map { " for \($0)" } ?? "")
+      table.add([entry["time"].text, user, entry["remote"].text, entry["status"]?.text() ?? "", what].map(Readable.whole))
+    }
+    return table.text
+  }
+}

@@ -1,0 +1,81 @@
+import Arguments
+import Client
+import Glibc
+import JSON
+import Model
+
+/// `aether console` and `aether audit`.
+public enum ConsoleCommands {
+  public static let all = CommandSet([console, AuditCommand.audit])
+
+  static let output = Option.value("output", "o", "FORMAT", "Output format", default: "table", choices: ["table", "json"])
+
+  private static let console = Command(
+    "console", "Open the console in a browser, signed in",
+    discussion: """
+      Prints an address that works once, for a minute. For a daemon on this machine it is one without TLS on loopback;
+      to reach that from elsewhere: ssh -L 7480:127.0.0.1:7480 HOST, and run this command there.
+      """,
+    options: [
+      .flag("no-open", nil, "Only print the address"),
+      .flag("tls", nil, "Use the daemon's address with TLS, also on its own machine"),
+    ], subcommands: [sessions, end]
+  ) { arguments in
+    guard !arguments.isGiven("owner") else {
+      throw UsageError("--owner is not for this command: a session is your own", path: arguments.path)
+    }
+    let client = try APIClient(arguments)
+    let isLocal =
+      client.context.socketPath != nil
+      || ["https://127.", "https://localhost:", "https://[::1]:"].contains(where: client.context.server.hasPrefix)
+    let answer = try await client.call(
+      "POST", "/v1/console/tickets", body: ["loopback": .bool(isLocal && !arguments.flag("tls"))])
+    if let notice = answer["notice"]?.stringValue { Output.error("\(notice); this address has TLS instead") }
+    let url = answer["url"].text
+    try Output.write(url + "\n")
+    if !arguments.flag("no-open"), !Browser.open(url), isatty(STDERR_FILENO) == 1 {
+      var advice = "open this address in a browser; it works once, for a minute"
+      if getenv("SSH_CONNECTION") != nil, url.hasPrefix("http://"), let place = url.split(separator: "/").dropFirst().first,
+        let port = place.split(separator: ":").last
+      {
+        advice += ". From your own machine, first: ssh -N -L \(port):\(place) HOST"
+      }
+      Output.error(advice)
+    }
+    return 0
+  }
+
+  private static let sessions = Command(
+    "sessions", "List the browsers that are signed in: yours, or as administrator all", options: [output]
+  ) { arguments in
+    let answer = try await APIClient(arguments).call("GET", "/v1/console/sessions")
+    var table = Table(["ID", "USER", "METHOD", "FROM", "AGE", "IDLE", "ENDS IN"])
+    for session in answer["items"].items {
+      let now = Timestamp.now()
+      func time(_ name: String) -> Timestamp { Timestamp(session[name].text) ?? now }
+      table.add(
+        ["id", "user", "method", "remote"].map { Readable.line(session[$0].text) }
+          + [now - time("createdAt"), now - time("usedAt"), time("expiresAt") - now].map { Readable.age(max($0, .zero)) })
+    }
+    try Output.write(arguments.value("output") == "json" ? answer.text(.pretty) + "\n" : table.text)
+    return 0
+  }
+
+  private static let end = Command(
+    "end", "End sessions, with their streams and terminals",
+    operands: [Operand("ID", "from aether console sessions", .atLeastOne)]
+  ) { arguments in
+    let client = try APIClient(arguments)
+    var status: Int32 = 0
+    for id in arguments.allOperands("ID") {
+      do {
+        _ = try await client.call("DELETE", "/v1/console/sessions/\(APIClient.segment(id))")
+        try Output.write("session \(id) ended\n")
+      } catch let error as APIError where error.code == .notFound {
+        Output.error(error.message)
+        status = error.code.exitStatus
+      }
+    }
+    return status
+  }
+}

@@ -1,0 +1,97 @@
+import Gateway
+import HTTP
+import HTTPServer
+import Model
+import Net
+
+/// The id of the request's session.
+enum CurrentSession: HTTPContextKey { typealias Value = String }
+
+/// Tells the gateway who is behind a request with a session, and ends long responses with their session.
+struct Admitter: Sendable {
+  /// How often a long response looks at its session, which also counts as a use.
+  private static let checkInterval = Duration.seconds(1)
+  private static let signInPaths: Set<String> = ["/v1/console/sign-in", "/v1/console/sign-in/provider"]
+
+  let service: ConsoleService
+  let access: Access
+
+  func admit(_ request: HTTPRequest, _ context: HTTPContext, _ next: HTTPHandler) async throws -> HTTPResponse {
+    var (request, context) = (request, context)
+    if Self.signInPaths.contains(request.path) {
+      context[Admission.self] = .stranger
+      return Self.guarded(try await next(request, context))
+    }
+    let hasOnlyProof =
+      request.headers.contains(BrowserRequest.proofHeader) && !request.headers.contains("authorization")
+    guard hasOnlyProof || context[LoopbackListener.Mark.self] == true else { return try await next(request, context) }
+
+    let browser = BrowserRequest(request, context)
+    for name in [BrowserRequest.proofHeader, "cookie", "authorization"] { request.head.headers.remove(name) }
+    let keys = browser.keys
+    let found = service.store.table.withLock { table in
+      keys.compactMap { key in table.sessions[key].map { (key: key, session: $0) } }.first
+    }
+    let key = found?.session.origin == browser.origin ? found?.key : nil
+    // The gateway asks, so that it limits and audits a refusal like any other.
+    let identify: @Sendable () throws(APIError) -> Caller = { () throws(APIError) in
+      try browser.requireOwnOrigin()
+      return try caller(of: key)
+    }
+    context[Admission.self] = .session(identify)
+    context[CurrentSession.self] = found?.session.id
+    var response = Self.guarded(try await next(request, context))
+    switch response.body {
+    case .stream(nil, let produce):
+      let roles = try? identify().roles
+      response.body = .stream(length: nil) { writer in
+        try await withThrowingTaskGroup(of: Void.self) { group in
+          group.addTask { try await produce(writer) }
+          group.addTask {
+            repeat { try await Task.sleep(for: Self.checkInterval) } while lasts(key, with: roles)
+            throw APIError(.unauthenticated, "the session has ended")
+          }
+          defer { group.cancelAll() }
+          try await group.next()
+        }
+      }
+    case .upgrade(let makeHandler):
+      let roles = try? identify().roles
+      response.body = .upgrade { connection in
+        // Whatever the route does with the connection: terminals, too, end with their session.
+        Task {
+          repeat { try await Task.sleep(for: Self.checkInterval) } while await connection.loop.run({
+            connection.isOpen
+          }) && lasts(key, with: roles)
+          await connection.loop.run { if connection.isOpen { connection.abort() } }
+        }
+        return makeHandler(connection)
+      }
+    case .none, .bytes, .file, .stream: break
+    }
+    return response
+  }
+
+  private func caller(of key: String?) throws(APIError) -> Caller {
+    guard let session = key.flatMap(service.store.use) else {
+      throw APIError(.unauthenticated, "not signed in, or the session has ended; `aether console` signs in")
+    }
+    var caller = try service.caller(named: session.user, session.basis, access)
+    caller.expiresAt = min(caller.expiresAt, session.expiresAt)
+    return caller
+  }
+
+  /// With other roles the page has to ask anew.
+  private func lasts(_ key: String?, with roles: Set<String>?) -> Bool {
+    roles != nil && (try? caller(of: key))?.roles == roles
+  }
+
+  /// What workloads have written is never a page of the console's origin, nor kept on the browser's disk.
+  private static func guarded(_ response: HTTPResponse) -> HTTPResponse {
+    var response = response
+    response.headers.set("cache-control", "no-store")
+    response.headers.set("x-content-type-options", "nosniff")
+    response.headers.add("content-security-policy", "sandbox; default-src 'none'")
+    return response
+  }
+}

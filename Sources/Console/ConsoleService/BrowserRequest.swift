@@ -1,0 +1,49 @@
+import HTTP
+import HTTPServer
+import Model
+
+/// What a browser's request says about its page and its session.
+///
+/// Browsers send a cookie to every port of its host, and so to workloads. The other half of a session's secret, the
+/// proof, is in the storage of the page's origin, and only that page's scripts add it to a request.
+struct BrowserRequest: Sendable {
+  static let proofHeader = "aether-proof"
+
+  private let head: HTTPRequestHead
+  private let isSecure: Bool
+
+  init(_ request: HTTPRequest, _ context: HTTPContext) { (head, isSecure) = (request.head, context.peer.isSecure) }
+
+  /// To which the request was sent.
+  var origin: String { "\(isSecure ? "https" : "http")://\(head.authority.lowercased().prefix(260))" }
+
+  /// With the port, so that the daemons of one host do not replace each other's cookies.
+  private var cookieName: String {
+    let port = head.authority.split(separator: ":").last.flatMap { UInt16($0) } ?? (isSecure ? 443 : 80)
+    return "\(isSecure ? "__Host-" : "")aether-session-\(port)"
+  }
+
+  static func key(cookie: String, proof: String) -> String { SessionSecret.hash("\(cookie) \(proof)") }
+
+  /// Of the session, if there is one. Other ports of the host can add cookies of the same name.
+  var keys: [String] {
+    guard let proof = head.headers[Self.proofHeader] else { return [] }
+    let start = cookieName + "="
+    return head.headers.values(of: "cookie").flatMap { $0.split { $0 == ";" || $0 == " " } }
+      .filter { $0.hasPrefix(start) }.suffix(8)
+      .map { Self.key(cookie: String($0.dropFirst(start.count)), proof: proof) }
+  }
+
+  /// The value of `Set-Cookie`.
+  func cookie(_ value: String, for lifetime: Duration) -> String {
+    "\(cookieName)=\(value); Path=/; Max-Age=\(lifetime.components.seconds); HttpOnly; SameSite=Strict"
+      + (isSecure ? "; Secure" : "")
+  }
+
+  /// Other ports of a host are the same site, so SameSite does not keep their pages out.
+  func requireOwnOrigin() throws(APIError) {
+    guard head.headers["origin"]?.lowercased() ?? origin == origin,
+      head.headers["sec-fetch-site"] ?? "same-origin" == "same-origin"
+    else { throw APIError(.forbidden, "only the console's own pages can use its sessions", field: "Origin") }
+  }
+}

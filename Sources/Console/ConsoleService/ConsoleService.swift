@@ -1,0 +1,88 @@
+import Gateway
+import HTTP
+import HTTPServer
+import Logging
+import Model
+import Net
+import Synchronization
+
+/// Serves the console, and signs browsers in. Described in `docs/reference/console.md`.
+public final class ConsoleService: Service {
+  public static var contract: [UInt8] { PackageResources.console_yaml }
+
+  let settings: ConsoleSettings
+  let store: SessionStore
+  let provider: Provider?
+  private let site: Site
+  /// While the API accepts requests.
+  private let serving = Mutex<(access: Access, listener: LoopbackListener)?>(nil)
+
+  public init(_ settings: ConsoleSettings, _ context: ServiceContext) throws {
+    self.settings = settings
+    store = SessionStore(folder: context.folders.state + "/console", settings)
+    provider = settings.isEnabled ? try settings.provider.map { try Provider($0) } : nil
+    site = Site(folder: settings.folder)
+  }
+
+  public var adapter: HTTPMiddleware? {
+    guard settings.isEnabled else { return nil }
+    return { [self] request, context, next in
+      // Files are the same for everybody, and so neither limited nor audited.
+      if let response = site.response(to: request.head) { return response }
+      guard let access = serving.withLock({ $0?.access }) else { return try await next(request, context) }
+      return try await Admitter(service: self, access: access).admit(request, context, next)
+    }
+  }
+
+  public func routes(_ gateway: Gateway) -> [Route] {
+    SessionRoutes(service: self, gateway: gateway).all.map { route in
+      settings.isEnabled
+        ? route
+        : Route(route.method, route.pattern) { _, _ in
+          throw APIError(.notFound, "the console is turned off: console.enabled in the daemon's configuration")
+        }
+    }
+  }
+
+  public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
+    guard settings.isEnabled else { return {} }
+    let listener = LoopbackListener(settings.listen, store, gateway, group)
+    serving.withLock { $0 = (gateway.access, listener) }
+    // Once browsers know a port, it is held from the start, so that nothing else answers them there.
+    if settings.listen != .automatic || store.port.withLock({ $0 }) != nil {
+      do { _ = try await openListener() } catch { Logger("console").warning("\(error.message)") }
+    }
+    return { await listener.close() }
+  }
+
+  /// - Returns: the origin of the listener without TLS; `nil` if there is none.
+  func openListener() async throws(APIError) -> String? {
+    guard let listener = serving.withLock({ $0?.listener }) else { return nil }
+    let earlier = store.port.withLock { $0 }
+    let result = Result { () throws(APIError) in try listener.open() }
+    if (try? result.get()) == nil || earlier != store.port.withLock({ $0 }) { await store.save() }
+    return try result.get()
+  }
+
+  public func stop(endsWork: Bool) async {
+    serving.withLock { $0 = nil }
+    if settings.isEnabled { await store.save() }
+  }
+
+  /// The person behind a session, with the roles of this moment.
+  func caller(named user: String, _ basis: Session.Basis, _ access: Access) throws(APIError) -> Caller {
+    switch basis {
+    case .credential(let credential): return try access.authenticate(credential)
+    case .provider(let issuer, let roles):
+      guard let provider = provider?.settings, provider.issuer == issuer else {
+        throw APIError(.unauthenticated, "the provider of this session is no longer configured")
+      }
+      if !provider.namesAreAccounts {
+        try access.checkName(
+          user, roles, "provider's ID token",
+          remedy: "if both are the same person, set console.oidc.namesAreAccounts in the daemon's configuration")
+      }
+      return Caller(user: user, expiresAt: .now() + settings.lifetime, roles: roles)
+    }
+  }
+}

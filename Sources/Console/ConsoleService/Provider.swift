@@ -1,0 +1,203 @@
+import Bytes
+import Crypto
+import HTTP
+import HTTPClient
+import Identity
+import JSON
+import Model
+import Synchronization
+
+/// Signs in with an OpenID Connect provider: the authorization code flow with PKCE (RFC 7636).
+///
+/// Nothing is stored for a sign-in under way, so that nobody can push out those of others. The page keeps an
+/// `attempt`, from which state, nonce and code verifier are derived with a key of this process.
+final class Provider: Sendable {
+  private static let attemptLifetime = Duration.seconds(600)
+  private static let discoveryLifetime = Duration.seconds(600)
+
+  private struct Endpoints: Sendable {
+    var authorization: String
+    var token: String
+    var takesBasic: Bool
+    var verifier: TokenVerifier
+    var client: HTTPClient
+    var until: Timestamp
+  }
+
+  let settings: ProviderSettings
+  private let key = Secret.random(32)
+  /// One request at a time, whose result all share.
+  private let discovery = Mutex<Task<Result<Endpoints, APIError>, Never>?>(nil)
+
+  /// - Throws: if the file with the client secret cannot be read.
+  init(_ settings: ProviderSettings) throws(APIError) {
+    self.settings = settings
+    _ = try clientSecret()
+  }
+
+  /// - Returns: where the browser goes, and what it brings back together with the provider's answer.
+  func begin(origin: String) async throws(APIError) -> (url: String, attempt: String) {
+    let address = try await endpoints().authorization
+    let attempt = "\((Timestamp.now() + Self.attemptLifetime).milliseconds).\(SessionSecret.make())"
+    let query = Self.form([
+      ("response_type", "code"), ("client_id", settings.clientID), ("redirect_uri", origin + Site.prefix),
+      ("scope", settings.scopes.joined(separator: " ")), ("state", derive("state", attempt, origin)),
+      ("nonce", derive("nonce", attempt, origin)), ("code_challenge_method", "S256"),
+      ("code_challenge", Base64.encode(Digest.sha256(derive("verifier", attempt, origin).utf8), .url)),
+    ])
+    return (address + (address.contains("?") ? "&" : "?") + query, attempt)
+  }
+
+  func finish(
+    code: String, state: String, attempt: String, origin: String
+  ) async throws(APIError) -> (user: String, roles: Set<String>) {
+    guard constantTimeEqual(state.utf8, derive("state", attempt, origin).utf8),
+      Int64(attempt.prefix { $0 != "." }) ?? 0 > Timestamp.now().milliseconds
+    else { throw APIError(.unauthenticated, "this sign-in has expired, or has begun in another browser tab") }
+    let endpoints = try await endpoints()
+    var fields = [
+      ("grant_type", "authorization_code"), ("code", code), ("redirect_uri", origin + Site.prefix),
+      ("code_verifier", derive("verifier", attempt, origin)),
+    ]
+    var headers: HTTPClient.Headers = ["content-type": "application/x-www-form-urlencoded"]
+    let secret = try clientSecret()
+    if let secret, endpoints.takesBasic {
+      // RFC 6749 section 2.3.1.
+      let pair = PercentCoding.encode(settings.clientID) + ":" + PercentCoding.encode(secret)
+      headers.add("authorization", "Basic " + Base64.encode(pair.utf8))
+    } else {
+      fields += [("client_id", settings.clientID)] + (secret.map { [("client_secret", $0)] } ?? [])
+    }
+    let request = HTTPClient.Request("POST", endpoints.token, headers: headers, body: .bytes(Array(Self.form(fields).utf8)))
+    let answer = try await Self.document(request, endpoints.client)
+    guard let token = answer["id_token"]?.stringValue else {
+      let reason = [answer["error"].text, answer["error_description"].text].filter { !$0.isEmpty }
+      throw APIError(
+        .unauthenticated, "the provider gave no ID token: \(reason.joined(separator: ": ").prefix(200))")
+    }
+    let claims: JSONObject
+    do { claims = try await endpoints.verifier.verify(token).claims } catch {
+      throw APIError(error.isRefusal ? .unauthenticated : .unavailable, "the provider's ID token: \(error)")
+    }
+    guard claims["nonce"] == .string(derive("nonce", attempt, origin)),
+      claims["azp"] ?? .string(settings.clientID) == .string(settings.clientID)
+    else { throw APIError(.unauthenticated, "the provider's ID token is for another sign-in") }
+    return try settings.identity(of: claims)
+  }
+
+  private func derive(_ purpose: String, _ attempt: String, _ origin: String) -> String {
+    Base64.encode(hmacSHA256("\(purpose) \(origin) \(attempt)".utf8, key: key), .url)
+  }
+
+  private static func form(_ fields: [(String, String)]) -> String {
+    fields.map { "\($0.0)=\(PercentCoding.encode($0.1))" }.joined(separator: "&")
+  }
+
+  /// Read for each use, so that it can be replaced while the daemon runs.
+  private func clientSecret() throws(APIError) -> String? {
+    guard let path = settings.secretFile else { return nil }
+    let (field, content): (String, Secret?)
+    field = "console.oidc.clientSecretFile"
+    do { content = try ProtectedFile.read(path, sizeMax: 4096, ownerOnly: true) } catch {
+      throw .invalid(field, "cannot be read: \(error)")
+    }
+    guard let bytes = content?.exposed() else { throw .invalid(field, "is \(path), which does not exist") }
+    let lines = bytes.trimmingPrefix([0xEF, 0xBB, 0xBF]).split { $0 == 0x0A || $0 == 0x0D }
+    guard lines.count == 1, lines[0].allSatisfy({ (0x20..<0x7F).contains($0) }) else {
+      throw .invalid(field, "is \(path), which has no usable secret", accepted: "one line of ASCII")
+    }
+    return String(decoding: lines[0], as: UTF8.self)
+  }
+
+  // MARK: Discovery
+
+  private func endpoints() async throws(APIError) -> Endpoints {
+    func start() -> Task<Result<Endpoints, APIError>, Never> {
+      Task { [settings] in
+        do throws(APIError) { return .success(try await Self.discover(settings)) } catch { return .failure(error) }
+      }
+    }
+    let known = discovery.withLock { $0 }
+    if case .success(let endpoints)? = await known?.value, .now() < endpoints.until { return endpoints }
+    let task = discovery.withLock { current in
+      let task = current.flatMap { $0 == known ? nil : $0 } ?? start()
+      current = task
+      return task
+    }
+    return try await task.value.get()
+  }
+
+  /// OpenID Connect Discovery 1.0, section 4.
+  private static func discover(_ settings: ProviderSettings) async throws(APIError) -> Endpoints {
+    let client: HTTPClient
+    do {
+      let tls = HTTPClient.TLS(authority: settings.authorityFile.map(HTTPClient.PEM.file))
+      client = try HTTPClient(options: HTTPClient.Options(tls: tls, totalTimeout: .seconds(10)))
+    } catch { throw APIError(.unavailable, error.message) }
+    let base = settings.issuer.hasSuffix("/") ? String(settings.issuer.dropLast()) : settings.issuer
+    let address = base + "/.well-known/openid-configuration"
+    let found = try await document(HTTPClient.Request("GET", address), client)
+    guard found["issuer"] == .string(settings.issuer) else {
+      throw APIError(
+        .unavailable, "\(address) names the issuer \"\(found["issuer"].text.prefix(200))\", not console.oidc.issuer")
+    }
+    func url(_ name: String) throws(APIError) -> String {
+      let url = found[name].text
+      guard url.hasPrefix("https://") || (base.hasPrefix("http://") && ProviderSettings.isProtected(url)) else {
+        throw APIError(.unavailable, "\(address) has no https:// URL as \(name)")
+      }
+      return url
+    }
+    let keys = try url("jwks_uri")
+    let issuer = TokenVerifier.TrustedIssuer(
+      policy: ClaimsPolicy(issuer: settings.issuer, audience: settings.clientID),
+      keys: KeySetSource { try await document(HTTPClient.Request("GET", keys), client).bytes() })
+    let methods = found["token_endpoint_auth_methods_supported"].words
+    return Endpoints(
+      authorization: try url("authorization_endpoint"), token: try url("token_endpoint"),
+      takesBasic: methods.contains("client_secret_basic") || !methods.contains("client_secret_post"),
+      verifier: TokenVerifier([issuer], options: TokenVerifier.Options(rememberedMax: 0)), client: client,
+      until: .now() + discoveryLifetime)
+  }
+
+  /// The JSON of a success, or of an error as OAuth describes it.
+  private static func document(_ request: HTTPClient.Request, _ client: HTTPClient) async throws(APIError) -> JSON {
+    let response: HTTPClient.CompleteResponse
+    do { response = try await client.fetch(request, bodyMax: KeySet.sizeMax) } catch {
+      throw APIError(.unavailable, "the provider cannot be reached: \(error.message)")
+    }
+    guard let json = try? JSON.parse(response.body), response.isSuccess || request.method == "POST" else {
+      throw APIError(.unavailable, "\(request.url) answers with status \(response.status) and no usable JSON")
+    }
+    return json
+  }
+}
+
+extension ProviderSettings {
+  static let rolesMax = 64
+
+  /// Name and roles of the person whom a verified ID token describes.
+  func identity(of claims: JSONObject) throws(APIError) -> (user: String, roles: Set<String>) {
+    func isName(_ text: String, bytesMax: Int) -> Bool {
+      (1...bytesMax).contains(text.utf8.count) && text.unicodeScalars.allSatisfy { $0.value > 31 && $0.value != 127 }
+    }
+    guard let user = claims[userClaim]?.stringValue, isName(user, bytesMax: 255), user != "*" else {
+      throw APIError(
+        .unauthenticated, "the provider's ID token has no name in the claim \(userClaim) (console.oidc.userClaim)")
+    }
+    guard userClaim != "email" || claims["email_verified"] == true else {
+      throw APIError(.forbidden, "the provider has not verified the address \(user)")
+    }
+    // A name such as https://example.com/roles is a claim; realm_access.roles is a path.
+    let claim =
+      claims[rolesClaim] ?? rolesClaim.split(separator: ".").reduce(JSON?.some(.object(claims))) { $0?[String($1)] }
+    let values = claim?.stringValue.map { [$0] } ?? claim.words
+    let found = Set(roles.map { roles in values.compactMap { roles[$0] } } ?? values.filter { isName($0, bytesMax: 63) })
+    // Leaving some out could leave out one that limits.
+    guard found.count <= Self.rolesMax else {
+      throw APIError(
+        .forbidden, "the provider gives \(user) more than \(Self.rolesMax) roles; choose some with console.oidc.roles")
+    }
+    return (user, found)
+  }
+}

@@ -1,0 +1,80 @@
+import System
+import Dispatch
+import Glibc
+import JSON
+import Logging
+import Model
+import Synchronization
+
+/// The sessions, in memory and in the file `sessions.json`, from which they are read after a restart.
+final class SessionStore: Sendable {
+  private static let format: Int64 = 1
+  /// After a crash, the last use of a session is known this exactly.
+  private static let savingInterval = Duration.seconds(60)
+
+  let table: Mutex<SessionTable>
+  /// The port that the listener without TLS had last: browsers keep drafts and proofs by origin.
+  let port = Mutex<UInt16?>(nil)
+  private let folder: String
+  private let savedAt = Mutex(Timestamp.now())
+  private let writing = DispatchQueue(label: "aether.console")
+  private let logger = Logger("console")
+
+  /// A file that cannot be read only means that everybody signs in again.
+  init(folder: String, _ settings: ConsoleSettings) {
+    self.folder = folder
+    table = Mutex(SessionTable(idleTimeout: settings.idleTimeout, lifetime: settings.lifetime))
+    do {
+      let json = try JSON.parse(Files.read(path, limit: 16 << 20))
+      guard json["format"] == .integer(Self.format) else { throw APIError(.invalid, "its format is not known") }
+      port.withLock { $0 = json["port"]?.integerValue.flatMap { UInt16(exactly: $0) } }
+      for member in json["sessions"]?.objectValue?.members ?? [] {
+        if let session = Session(stored: member.value) { table.withLock { $0.restore(session, key: member.name) } }
+      }
+    } catch {
+      guard (error as? SystemError)?.errno != ENOENT else { return }
+      logger.warning("all sessions have ended: cannot read their file", ["file": .string(path), "error": .init(error)])
+    }
+  }
+
+  private var path: String { folder + "/sessions.json" }
+
+  /// Notes a use.
+  ///
+  /// - Returns: `nil` if it has ended.
+  func use(_ key: String) -> Session? {
+    let now = Timestamp.now()
+    guard let session = table.withLock({ $0.use(key, now: now) }) else { return nil }
+    let isDue = savedAt.withLock { savedAt in
+      guard now - savedAt > Self.savingInterval else { return false }
+      savedAt = now
+      return true
+    }
+    if isDue { writing.async { _ = self.write() } }
+    return session
+  }
+
+  /// - Returns: whether the present state is on disk; if not, the log says why.
+  @discardableResult func save() async -> Bool {
+    await withCheckedContinuation { continuation in writing.async { continuation.resume(returning: self.write()) } }
+  }
+
+  private func write() -> Bool {
+    let sessions = table.withLock { $0.live(now: .now()) }.map { JSONObject.Member($0.key, $0.value.stored) }
+    let port = port.withLock { $0 }
+    guard !sessions.isEmpty || port != nil || Files.exists(path) else { return true }
+    let json: JSON = [
+      "format": .integer(Self.format), "port": port.map { .integer(Int64($0)) } ?? .null,
+      "sessions": .object(JSONObject(uniqueMembers: sessions)),
+    ]
+    do {
+      try Files.makeDirectories(folder, mode: 0o700)
+      try Files.replace(path, with: json.bytes(), mode: 0o600, durable: true)
+      return true
+    } catch {
+      logger.error("cannot store the sessions", ["error": .init(error)])
+      // Better that all sign in again after a restart than that an ended session returns.
+      return unlink(path) == 0 || errno == ENOENT
+    }
+  }
+}

@@ -1,0 +1,82 @@
+import Gateway
+import Model
+
+/// Sessions and tickets, by the hashes of their secrets. A value without I/O: the time is a parameter.
+struct SessionTable: Sendable {
+  static let sessionsMax = 2048
+  static let ticketsMax = 1024
+  /// Of sessions, and of tickets.
+  static let perUserMax = 32
+  static let ticketLifetime = Duration.seconds(60)
+
+  struct Ticket: Sendable {
+    var user: String
+    var credential: Credential
+    var expiresAt: Timestamp
+  }
+
+  let idleTimeout: Duration
+  /// Also limits the sessions that began while it was longer.
+  let lifetime: Duration
+  private(set) var sessions: [String: Session] = [:]
+  private var tickets: [String: Ticket] = [:]
+
+  init(idleTimeout: Duration, lifetime: Duration) { (self.idleTimeout, self.lifetime) = (idleTimeout, lifetime) }
+
+  private func isLive(_ session: Session, now: Timestamp) -> Bool {
+    now < session.expiresAt && now < session.usedAt + idleTimeout
+  }
+
+  func live(now: Timestamp) -> [String: Session] { sessions.filter { isLive($0.value, now: now) } }
+
+  /// Beyond the limits the session that was not used for the longest time ends.
+  mutating func add(_ session: Session, key: String, now: Timestamp) {
+    sessions = live(now: now)
+    Self.makeRoom(in: &sessions, max: Self.sessionsMax, age: \.usedAt) { $0.user.isExactly(session.user) }
+    restore(session, key: key)
+  }
+
+  mutating func restore(_ session: Session, key: String) {
+    var session = session
+    session.expiresAt = min(session.expiresAt, session.createdAt + lifetime)
+    sessions[key] = session
+  }
+
+  /// Notes a use.
+  ///
+  /// - Returns: `nil` if it has ended.
+  mutating func use(_ key: String, now: Timestamp) -> Session? {
+    guard let session = sessions[key], isLive(session, now: now) else {
+      sessions[key] = nil
+      return nil
+    }
+    sessions[key]?.usedAt = now
+    return sessions[key]
+  }
+
+  /// - Returns: how many have ended.
+  @discardableResult mutating func end(where matches: (Session) -> Bool) -> Int {
+    let count = sessions.count
+    sessions = sessions.filter { !matches($0.value) }
+    return count - sessions.count
+  }
+
+  mutating func add(_ ticket: Ticket, key: String, now: Timestamp) {
+    tickets = tickets.filter { now < $0.value.expiresAt }
+    Self.makeRoom(in: &tickets, max: Self.ticketsMax, age: \.expiresAt) { $0.user.isExactly(ticket.user) }
+    tickets[key] = ticket
+  }
+
+  /// Succeeds once for each ticket.
+  mutating func redeem(_ key: String, now: Timestamp) -> Credential? {
+    tickets.removeValue(forKey: key).flatMap { now < $0.expiresAt ? $0.credential : nil }
+  }
+
+  private static func makeRoom<Entry>(
+    in entries: inout [String: Entry], max: Int, age: (Entry) -> Timestamp, isOwn: (Entry) -> Bool
+  ) {
+    let own = entries.filter { isOwn($0.value) }
+    let candidates = own.count >= perUserMax ? own : entries.count >= max ? entries : [:]
+    if let oldest = candidates.min(by: { age($0.value) < age($1.value) }) { entries[oldest.key] = nil }
+  }
+}
