@@ -127,6 +127,25 @@ paths:
           content: {application/json: {schema: {$ref: "#/components/schemas/AppAnswer"}}}
         "409": {$ref: "#/components/responses/Conflict"}
         "422": {$ref: "#/components/responses/FailedPrecondition"}
+  /v1/apps/{name}/buttons:
+    post:
+      operationId: holdAppButtons
+      tags: [apps]
+      summary: "Hold buttons down, and release all others"
+      description: "422 - the app does not have the screen."
+      parameters:
+        - {$ref: "#/components/parameters/Name"}
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/AppButtons"}}
+      responses:
+        "200":
+          description: "The buttons that are held"
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/AppButtons"}}}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/FailedPrecondition"}
   /v1/apps/{name}/capabilities:
     post:
       operationId: changeAppCapabilities
@@ -625,6 +644,11 @@ components:
       properties:
         answer: {description: "A string, or the JSON value that the app sent"}
         answerBase64: {type: string, description: "Any other answer, in Base64"}
+    AppButtons:
+      type: object
+      additionalProperties: false
+      properties:
+        held: {type: array, nullable: true, items: {type: string, enum: [home, up, down, left, right, a, b, x, y]}}
     AppRights:
       type: object
       additionalProperties: false

@@ -10,7 +10,7 @@ import Model
 enum AppOnlineCommands {
   static let all =
     [install, start, stop, restart, rollback, uninstall, list, info, logs, stats, grant, revoke, send, crashes, audit]
-    + [events, screen]
+    + [events, screen, press]
 
   static let nameOperand = Operand("NAME", "name of the app", completion: .dynamic("apps"))
   static let outputOption = Option.value(
@@ -191,6 +191,21 @@ enum AppOnlineCommands {
     let reply = try await APIClient(arguments).call("POST", path(arguments, "commands"), body: .object(body))
     let answer = reply["answer"] ?? reply["answerBase64"] ?? .null
     try Output.write(Readable.whole(answer.stringValue ?? answer.text()) + "\n")
+    return 0
+  }
+
+  static let press = Command(
+    "press", "Press buttons of the app on the screen, one after the other",
+    operands: [nameOperand, Operand("BUTTON", "up, down, left, right, a, b, x, y or home", .atLeastOne)]
+  ) { arguments in
+    let (client, route) = (try APIClient(arguments), path(arguments, "buttons"))
+    for button in arguments.allOperands("BUTTON") {
+      for held in [[JSON.string(button)], []] {
+        _ = try await client.call("POST", route, body: ["held": .array(held)])
+        // Long enough for an app that looks at the buttons once a frame.
+        try await Task.sleep(for: .milliseconds(100))
+      }
+    }
     return 0
   }
 

@@ -28,6 +28,7 @@ struct AppRoutes: Sendable {
       Route(.get, "/v1/apps/{name}/screen", appScreen),
       Route(.post, "/v1/apps/{name}/control", controlApp),
       Route(.post, "/v1/apps/{name}/commands", commandApp),
+      Route(.post, "/v1/apps/{name}/buttons", holdButtons),
       Route(.post, "/v1/apps/{name}/capabilities", changeCapabilities),
       Route(.get, "/v1/app-events", appEvents),
     ]
@@ -155,6 +156,24 @@ struct AppRoutes: Sendable {
     if let json = try? JSON.parse(answer) { return .json(["answer": json]) }
     if let text = String(validating: answer, as: UTF8.self) { return .json(["answer": .string(text)]) }
     return .json(["answerBase64": .string(Base64.encode(answer))])
+  }
+
+  @Sendable private func holdButtons(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    try plain(request)
+    var reader = try FieldReader(try await request.document(), path: "")
+    let names = try reader.stringArray("held")
+    try reader.refuseUnknown()
+    var held: [AppButton] = []
+    for (index, name) in names.enumerated() {
+      guard let button = AppButton.allCases.first(where: { $0.name == name }) else {
+        throw APIError.invalid(
+          "held[\(index)]", "is \"\(name.prefix(80))\"",
+          accepted: AppButton.allCases.map(\.name).joined(separator: ", "))
+      }
+      held.append(button)
+    }
+    try await apps.hold(held, for: try await app(context))
+    return .json(["held": .array(names.map { JSON.string($0) })])
   }
 
   /// Changes `spec.capabilities`, which the node applies immediately.

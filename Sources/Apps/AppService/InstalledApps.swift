@@ -131,6 +131,16 @@ struct InstalledApps: Sendable {
     return try await state(of: app)
   }
 
+  /// An owner's apps share the buttons, so only the app on the screen may have them pressed.
+  func hold(_ buttons: [AppButton], for app: Resource) async throws {
+    let (tenant, name) = try await find(app)
+    let devices = runtimes[tenant.owner]?.services.devices
+    guard buttons.isEmpty || devices?.screen.owner?.app == name else {
+      throw APIError(.failedPrecondition, "app \(name) does not have the screen, to which the buttons belong")
+    }
+    try devices?.input.hold(buttons)
+  }
+
   func send(_ command: [UInt8], timeout: Duration, to app: Resource) async throws(APIError) -> [UInt8] {
     let (tenant, name) = try await find(app)
     let reply = try await told { () async throws(AppError) in

@@ -46,6 +46,7 @@ enum RouteAccess: Sendable, Equatable {
     "GET /v1/{kinds}/{name}/console": .resource(.exec), "GET /v1/{kinds}/{name}/api": .resource(.exec),
     "POST /v1/{kinds}/{name}/control": .resource(.control),
     "POST /v1/{kinds}/{name}/commands": .resource(.send), "POST /v1/{kinds}/{name}/inputs": .resource(.send),
+    "POST /v1/{kinds}/{name}/buttons": .resource(.send),
     "POST /v1/{kinds}/{name}/variables": .resource(.send), "POST /v1/{kinds}/{name}/values": .resource(.send),
     "POST /v1/{kinds}/{name}/capabilities": .resource(.apply), "POST /v1/{kinds}/{name}/join": .resource(.apply),
     "GET /v1/{kinds}/{name}/initiatives": .resource(.get), "POST /v1/{kinds}/{name}/initiatives": .resource(.send),
