@@ -19,7 +19,9 @@ enum AuditCommand {
       throw UsageError(
         "--limit is \"\(arguments.value("limit") ?? "")\"; accepted: 1 to \(limits.upperBound)", path: arguments.path)
     }
-    let filters = ["user", "contains"].compactMap { name in arguments.value(name).map { "&\(name)=\(APIClient.segment($0))" } }
+    let filters = ["user", "contains"].compactMap { name in
+      arguments.value(name).map { "&\(name)=\(APIClient.segment($0))" }
+    }
     let path = "/v1/audit?strangers=\(arguments.flag("strangers"))" + filters.joined()
     let client = try APIClient(arguments)
     var (items, before) = ([JSON](), String?.none)
@@ -42,7 +44,8 @@ enum AuditCommand {
         ?? ["method", "path", "app", "event", "detail", "refusal"].compactMap { entry[$0]?.stringValue }
         .joined(separator: " ")
       let user = entry["user"].text + (entry["owner"]?.stringValue.map { " for \($0)" } ?? "")
-      table.add([entry["time"].text, user, entry["remote"].text, entry["status"]?.text() ?? "", what].map(Readable.whole))
+      table.add(
+        [entry["time"].text, user, entry["remote"].text, entry["status"]?.text() ?? "", what].map(Readable.whole))
     }
     return table.text
   }

@@ -6,7 +6,9 @@ enum Browser {
   ///
   /// - Returns: whether one was started.
   static func open(_ url: String) -> Bool {
-    func variable(_ name: String) -> String? { getenv(name).map { String(cString: $0) }.flatMap { $0.isEmpty ? nil : $0 } }
+    func variable(_ name: String) -> String? {
+      getenv(name).map { String(cString: $0) }.flatMap { $0.isEmpty ? nil : $0 }
+    }
     let hasDesktop = variable("DISPLAY") != nil || variable("WAYLAND_DISPLAY") != nil
     // The address comes from the daemon, and must not be an option or a file for the program.
     guard let program = variable("BROWSER") ?? (hasDesktop ? "xdg-open" : nil),

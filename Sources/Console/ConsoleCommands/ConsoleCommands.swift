@@ -8,7 +8,8 @@ import Model
 public enum ConsoleCommands {
   public static let all = CommandSet([console, AuditCommand.audit])
 
-  static let output = Option.value("output", "o", "FORMAT", "Output format", default: "table", choices: ["table", "json"])
+  static let output = Option.value(
+    "output", "o", "FORMAT", "Output format", default: "table", choices: ["table", "json"])
 
   private static let console = Command(
     "console", "Open the console in a browser, signed in",
@@ -35,7 +36,8 @@ public enum ConsoleCommands {
     try Output.write(url + "\n")
     if !arguments.flag("no-open"), !Browser.open(url), isatty(STDERR_FILENO) == 1 {
       var advice = "open this address in a browser; it works once, for a minute"
-      if getenv("SSH_CONNECTION") != nil, url.hasPrefix("http://"), let place = url.split(separator: "/").dropFirst().first,
+      if getenv("SSH_CONNECTION") != nil, url.hasPrefix("http://"),
+        let place = url.split(separator: "/").dropFirst().first,
         let port = place.split(separator: ":").last
       {
         advice += ". From your own machine, first: ssh -N -L \(port):\(place) HOST"
@@ -55,7 +57,9 @@ public enum ConsoleCommands {
       func time(_ name: String) -> Timestamp { Timestamp(session[name].text) ?? now }
       table.add(
         ["id", "user", "method", "remote"].map { Readable.line(session[$0].text) }
-          + [now - time("createdAt"), now - time("usedAt"), time("expiresAt") - now].map { Readable.age(max($0, .zero)) })
+          + [now - time("createdAt"), now - time("usedAt"), time("expiresAt") - now].map {
+            Readable.age(max($0, .zero))
+          })
     }
     try Output.write(arguments.value("output") == "json" ? answer.text(.pretty) + "\n" : table.text)
     return 0

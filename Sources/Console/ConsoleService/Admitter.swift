@@ -60,7 +60,9 @@ struct Admitter: Sendable {
       response.body = .upgrade { connection in
         // Whatever the route does with the connection: terminals, too, end with their session.
         Task {
-          repeat { try await Task.sleep(for: Self.checkInterval) } while await connection.loop.run({
+          repeat {
+            try await Task.sleep(for: Self.checkInterval)
+          } while await connection.loop.run({
             connection.isOpen
           }) && lasts(key, with: roles)
           await connection.loop.run { if connection.isOpen { connection.abort() } }

@@ -31,7 +31,8 @@ public struct ConsoleSettings: ServiceSettings {
     if let text = try reader.optionalString("listen") {
       if text == "none" {
         listen = .never
-      } else if let address = try? SocketAddress(parsing: text), !address.isUnix, address.isLoopback, address.port != 0 {
+      } else if let address = try? SocketAddress(parsing: text), !address.isUnix, address.isLoopback, address.port != 0
+      {
         listen = .address(address)
       } else {
         throw .invalid(
@@ -105,7 +106,8 @@ extension FieldReader {
   fileprivate mutating func duration(_ name: String) throws(APIError) -> Duration? {
     guard let value = optional(name) else { return nil }
     guard let milliseconds = Quantity.parse(value, .duration), milliseconds >= 5000 else {
-      throw .invalid(path(name), "is \(value.text().prefix(80))", accepted: "a time from 5s to 365d, such as 30m or 12h")
+      throw .invalid(
+        path(name), "is \(value.text().prefix(80))", accepted: "a time from 5s to 365d, such as 30m or 12h")
     }
     return .milliseconds(milliseconds)
   }

@@ -68,7 +68,8 @@ final class Provider: Sendable {
     } else {
       fields += [("client_id", settings.clientID)] + (secret.map { [("client_secret", $0)] } ?? [])
     }
-    let request = HTTPClient.Request("POST", endpoints.token, headers: headers, body: .bytes(Array(Self.form(fields).utf8)))
+    let request = HTTPClient.Request(
+      "POST", endpoints.token, headers: headers, body: .bytes(Array(Self.form(fields).utf8)))
     let answer = try await Self.document(request, endpoints.client)
     guard let token = answer["id_token"]?.stringValue else {
       let reason = [answer["error"].text, answer["error_description"].text].filter { !$0.isEmpty }
@@ -192,7 +193,8 @@ extension ProviderSettings {
     let claim =
       claims[rolesClaim] ?? rolesClaim.split(separator: ".").reduce(JSON?.some(.object(claims))) { $0?[String($1)] }
     let values = claim?.stringValue.map { [$0] } ?? claim.words
-    let found = Set(roles.map { roles in values.compactMap { roles[$0] } } ?? values.filter { isName($0, bytesMax: 63) })
+    let found = Set(
+      roles.map { roles in values.compactMap { roles[$0] } } ?? values.filter { isName($0, bytesMax: 63) })
     // Leaving some out could leave out one that limits.
     guard found.count <= Self.rolesMax else {
       throw APIError(

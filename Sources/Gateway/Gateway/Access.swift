@@ -112,7 +112,8 @@ public struct Access: Sendable {
   }
 
   /// The holder of a valid token.
-  func caller(_ name: String, _ roles: Set<String>, of issuer: String, expiresAt: Timestamp) throws(APIError) -> Caller {
+  func caller(_ name: String, _ roles: Set<String>, of issuer: String, expiresAt: Timestamp) throws(APIError) -> Caller
+  {
     let isOwn = [UserIssuer.issuerName, DevelopmentIssuer.issuerName].contains(issuer)
     if !isOwn, !namesAreAccounts {
       try checkName(
