@@ -1,0 +1,75 @@
+import { ApiError, ApplyResult, Client, Manifest, path, Resource } from "aether";
+
+/** Resources, or YAML with one or more. */
+export type Documents = Manifest | readonly Manifest[] | string;
+
+/** What the user declares of a resource, without what the daemon adds. */
+export function manifestOf({ apiVersion, kind, metadata, spec }: Resource): Manifest {
+  const filled = (map?: Record<string, string>) => map && Object.keys(map).length > 0 ? map : undefined;
+  const { name, labels, annotations, approval } = metadata;
+  return {
+    apiVersion,
+    kind,
+    metadata: { name, labels: filled(labels), annotations: filled(annotations), approval },
+    spec,
+  };
+}
+
+/** Whether somebody has changed or replaced it. The revision cannot tell, since each new status raises it too. */
+export function hasChanged(base: Resource, current: Resource): boolean {
+  const declared = ({ metadata: { uid, generation, labels, annotations, approval } }: Resource) =>
+    JSON.stringify([uid, generation, labels ?? {}, annotations ?? {}, approval]);
+  return declared(base) !== declared(current);
+}
+
+/** The resource is no longer the one that was edited. */
+export class Stale extends Error {
+  constructor(readonly base: Resource, readonly current: Resource) {
+    super(`${base.kind} ${base.metadata.name} was changed by somebody else, so nothing was applied.`);
+  }
+}
+
+/** The resource that an edit began with, and the plural of its kind. */
+export interface Base {
+  resource: Resource;
+  plural: string;
+}
+
+async function unchanged(client: Client, base: Base): Promise<Resource> {
+  const current = await client.get(base.plural, base.resource.metadata.name);
+  if (hasChanged(base.resource, current)) throw new Stale(base.resource, current);
+  return current;
+}
+
+/** What an apply would do. */
+export async function plan(client: Client, documents: Documents, base?: Base): Promise<ApplyResult[]> {
+  if (base) await unchanged(client, base);
+  const { results } = await client.apply(documents, { dryRun: true });
+  if (!base) return results;
+  const { kind, metadata: { name } } = base.resource;
+  const only = results.length === 1 ? results[0]?.resource : undefined;
+  if (only?.kind === kind && only.metadata.name === name) return results;
+  const field = only ? only.kind === kind ? "metadata.name" : "kind" : "[1]";
+  throw new ApiError(400, "INVALID", `only ${kind} ${name} can be declared here; use Create for others`, { field });
+}
+
+export const isSamePlan = (a: ApplyResult[], b: ApplyResult[]) => {
+  const effects = (results: ApplyResult[]) => JSON.stringify(results.map(({ planned, changes }) => [planned, changes]));
+  return effects(a) === effects(b);
+};
+
+/** Writes one resource, only if it is still the one that was edited. */
+export async function replace(client: Client, documents: Documents, base: Base): Promise<Resource> {
+  const content = typeof documents === "string" ? { body: documents } : { json: [documents].flat()[0] };
+  const type = typeof documents === "string" ? "application/yaml" : "application/json";
+  for (let attempt = 1;; attempt++) {
+    const { name, revision } = (await unchanged(client, base)).metadata;
+    const headers = { "content-type": type, "if-match": `"${revision}"` };
+    try {
+      return await client.request("PUT", path`/v1/resources/${base.plural}/${name}`, { ...content, headers });
+    } catch (error) {
+      // A new status may have come in between.
+      if (attempt === 5 || !(error instanceof ApiError && error.code === "CONFLICT")) throw error;
+    }
+  }
+}

@@ -1,0 +1,49 @@
+import { useEffect, useState } from "react";
+import { LogBuffer } from "./buffer";
+import { Feed, FeedState, keepFeeding, Sink } from "./feeds";
+
+/** Browsers allow six plain HTTP connections to a server for all their tabs together. */
+const hiddenMilliseconds = 30_000;
+
+/** Fills a buffer from a feed, and renders at most once per frame. */
+export function useLog(makeFeed: () => Feed): { buffer: LogBuffer; state: FeedState } {
+  const [{ buffer, feed }] = useState(() => ({ buffer: new LogBuffer(), feed: makeFeed() }));
+  const [state, setState] = useState<FeedState>({ phase: "loading" });
+  const [, setEnd] = useState(0);
+
+  useEffect(() => {
+    let frame = 0;
+    let timer = 0;
+    let running: AbortController | undefined;
+    const sink: Sink = {
+      add(lines) {
+        buffer.add(lines);
+        frame ||= requestAnimationFrame(() => {
+          frame = 0;
+          setEnd(buffer.end);
+        });
+      },
+      tell: (next) => setState((old) => old.phase === next.phase && old.message === next.message ? old : next),
+    };
+    function stop() {
+      running?.abort();
+      running = undefined;
+      sink.tell({ phase: "paused" });
+    }
+    function followVisibility() {
+      clearTimeout(timer);
+      if (document.hidden) timer = window.setTimeout(stop, hiddenMilliseconds);
+      else if (!running) keepFeeding(feed, sink, (running = new AbortController()).signal);
+    }
+    followVisibility();
+    document.addEventListener("visibilitychange", followVisibility);
+    return () => {
+      document.removeEventListener("visibilitychange", followVisibility);
+      clearTimeout(timer);
+      cancelAnimationFrame(frame);
+      running?.abort();
+    };
+  }, [buffer, feed]);
+
+  return { buffer, state };
+}
