@@ -1,47 +1,43 @@
-// Use of CPU and memory, and the state of an automaton, change too often to be stored. The daemon sends them each second
+// Use of CPU and memory, and the state of an automaton, change too often to be stored. They are asked for each second,
 // for the resources that are on the screen.
 import { useEffect } from "react";
 import type { Resource } from "aether";
 import { client } from "./client";
-import { connection, takeLive } from "./store";
+import { connection, type LiveStatus, takeLive } from "./store";
 
 const resourcesMax = 256;
 const shown = new Set<string[]>();
-let socket: WebSocket | "opening" | undefined;
-let timer: number | undefined;
+let socket: WebSocket | undefined;
+let isWaiting = false;
 
-async function send(): Promise<void> {
-  if (socket === "opening" || connection.get() !== "live") return;
+async function ask(): Promise<void> {
+  if (isWaiting || shown.size === 0 || document.hidden || connection.get() !== "live") return;
+  isWaiting = true;
+  socket ??= await client.socket("/v1/live").catch(() => undefined);
   if (!socket) {
-    socket = "opening";
-    socket = await client.socket("/v1/live").catch(() => undefined);
-    if (!socket) return;
-    socket.onmessage = (message) => (JSON.parse(message.data).items as Resource[]).forEach(takeLive);
-    socket.onclose = () => {
-      socket = undefined;
-      sendIn(2000);
-    };
+    isWaiting = false;
+    return;
   }
-  socket.send(JSON.stringify(document.hidden ? [] : [...new Set([...shown].flat())].slice(0, resourcesMax)));
+  socket.onmessage = (message) => {
+    isWaiting = false;
+    (JSON.parse(message.data).items as LiveStatus[]).forEach(takeLive);
+  };
+  socket.onclose = () => [socket, isWaiting] = [undefined, false];
+  socket.send(JSON.stringify([...new Set([...shown].flat())].slice(0, resourcesMax)));
 }
 
-function sendIn(milliseconds = 50): void {
-  clearTimeout(timer);
-  timer = setTimeout(send, milliseconds);
-}
-
-connection.subscribe(sendIn);
-document.addEventListener("visibilitychange", () => sendIn());
+setInterval(ask, 1000);
 
 /** Keeps the figures of these resources current in the store. */
 export function useLive(resources: readonly Resource[]): void {
   const names = resources.map((resource) => `${resource.kind}/${resource.metadata.name}`);
   useEffect(() => {
+    if (names.length === 0) return;
     shown.add(names);
-    sendIn();
+    const timer = setTimeout(ask, 50);
     return () => {
+      clearTimeout(timer);
       shown.delete(names);
-      sendIn();
     };
   }, [names.join()]);
 }

@@ -72,10 +72,25 @@ function replaceAll(resources: Resource[]): void {
   connection.set("live");
 }
 
-/** Takes a status with current figures, unless the watch has brought something newer. */
-export function takeLive(resource: Resource): void {
-  const known = shelf(resource.kind).find(resource.metadata.name);
-  if (known?.metadata.revision === resource.metadata.revision) change(resource.kind, resource.metadata.name, resource);
+/** An item of `/v1/live`. */
+export interface LiveStatus {
+  kind: string;
+  name: string;
+  revision: number;
+  status: Resource["status"];
+}
+
+/** Takes a status with current figures, if it belongs to the revision that the watch has brought. */
+export function takeLive({ kind, name, revision, status }: LiveStatus): void {
+  const known = shelf(kind).find(name);
+  if (known?.metadata.revision === revision) change(kind, name, { ...known, status });
+}
+
+/** The watch brings no use of CPU and memory; the last figures stay until the next ones come. */
+function withUsage(resource: Resource): Resource {
+  const known = shelf(resource.kind).find(resource.metadata.name)?.status;
+  const isRunning = known?.usage && known.phase === resource.status?.phase;
+  return isRunning ? { ...resource, status: { ...resource.status, usage: known.usage } } : resource;
 }
 
 async function watch(): Promise<void> {
@@ -86,7 +101,7 @@ async function watch(): Promise<void> {
   for await (const event of client.watch({ onState })) {
     if ("resource" in event) {
       const { kind, metadata: { name } } = event.resource;
-      const resource = event.type === "deleted" ? undefined : event.resource;
+      const resource = event.type === "deleted" ? undefined : withUsage(event.resource);
       if (!listing) change(kind, name, resource);
       else if (resource) listing.set(`${kind}/${name}`, resource);
       else listing.delete(`${kind}/${name}`);
