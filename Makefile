@@ -6,6 +6,8 @@ CONFIGURATION ?= release
 ROOT ?=
 # Modules or systems that `make test` is limited to, such as "Apps" or "Store Net"; empty: everything.
 MODULES ?=
+# Further flags for the build of all tests.
+TEST_BUILD_FLAGS ?=
 # Installation prefix of `make install`, and the staging directory in front of it (for packages).
 PREFIX ?= /usr/local
 DESTDIR ?=
@@ -64,9 +66,8 @@ comma := ,
 
 test: setup-test helper ## Run every test; MODULES=Apps: only those of one system or module
 ifeq ($(MODULES),)
-	$(SWIFT) build --build-tests
-	scripts/test
-	scripts/test-server
+	$(SWIFT) build --build-tests $(TEST_BUILD_FLAGS)
+	scripts/test --server
 else
 	AETHER_ONLY=$(subst $(empty) $(empty),$(comma),$(strip $(SELECTED))) $(SWIFT) build --build-tests
 	scripts/test $(SELECTED)
@@ -108,9 +109,10 @@ bench: setup-test helper ## Run all benchmarks; prints tables and writes results
 bench-%: setup-test helper ## Run one benchmark: bench-agents, bench-machines, bench-net, bench-start, bench-store
 	scripts/bench $*
 
-fmt: ## Format all Swift sources
+fmt: ## Format all Swift and TypeScript sources
 	$(SWIFT) format format --in-place --parallel --recursive Package.swift Sources Tests Benchmarks Firmware Web \
 		SDK/apps/AppSDK.swift SDK/apps/swift/Guest.swift Examples/apps
+	.build/venv/bin/deno fmt --quiet --config Console/deno.json Console/src SDK/typescript/src
 
 clean: ## Remove all build products
 	rm -rf .build

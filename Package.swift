@@ -572,6 +572,9 @@ let programs: [Module] = [
   Module(
     name: "EndToEndTests", path: "Tests/EndToEndTests", kind: .test,
     dependencies: ["AppFormat", "HTTPClient", "JSON", "PythonPeer", "TestAuthority", "aether", "aetherd"]),
+  Module(
+    name: "ConsoleTests", path: "Tests/ConsoleTests", kind: .test, dependencies: ["PythonPeer", "aether", "aetherd"],
+    runs: ["aether-agent"]),
 ]
 
 // MARK: Benchmarks, and what several tests share
