@@ -1,0 +1,186 @@
+import contextlib
+import json
+import time
+import uuid
+from collections.abc import Generator, Sequence
+from typing import TYPE_CHECKING, Any, Literal, TypeAlias
+
+from typing_extensions import TypedDict, Unpack
+from websockets.exceptions import ConnectionClosed
+from websockets.sync.client import ClientConnection
+
+from .command import Exec, ExecOptions, RunOptions, RunResult
+from .connection import Body, path, reaching
+from .errors import ApiError, invalid, unavailable
+
+if TYPE_CHECKING:
+    from .client import Client
+
+PROMPT_BYTES_MAX = 1 << 20
+ATTEMPTS_MAX = 60
+# Close codes after which the turn goes on: the connection broke, or the agent or the daemon restarts.
+INTERRUPTIONS = (1006, 4012)
+
+
+class TurnMark(TypedDict):
+    type: Literal["turn_start", "cancelled"]
+
+
+class StepStart(TypedDict):
+    """With a number that was there before, the text of this step starts over."""
+
+    type: Literal["step_start"]
+    step: int
+
+
+class TextDelta(TypedDict):
+    type: Literal["text_delta"]
+    text: str
+
+
+class ThinkingDelta(TypedDict):
+    type: Literal["thinking_delta"]
+    thinking: str
+
+
+class ToolStart(TypedDict):
+    type: Literal["tool_start"]
+    tool_id: str
+    tool_name: str
+    args: Any
+
+
+class ToolComplete(TypedDict):
+    type: Literal["tool_complete"]
+    tool_id: str
+    result: Any
+    is_error: bool
+
+
+class TurnComplete(TypedDict):
+    type: Literal["turn_complete"]
+    steps: int
+    input_tokens: int
+    output_tokens: int
+
+
+ChatEvent: TypeAlias = TurnMark | StepStart | TextDelta | ThinkingDelta | ToolStart | ToolComplete | TurnComplete
+
+
+class FileEntry(TypedDict):
+    name: str
+    type: str
+    size: int
+    modified: int
+
+
+class AgentHandle:
+    """An agent. Every request wakes it if it is hibernated."""
+
+    def __init__(self, client: "Client", name: str) -> None:
+        self.client, self.name = client, name
+        self._path = path("/v1/agents/{}", name)
+
+    def chat(self, prompt: str, *, workspace: str | None = None) -> Generator[ChatEvent, None, None]:
+        """One turn, event by event; a turn that fails raises ApiError. Closing the generator cancels the turn.
+
+        After a lost connection it goes on, and neither runs the prompt twice nor repeats an event.
+        """
+        key = str(uuid.uuid4())
+        fields = {"type": "prompt", "request_id": key, "key": key, "prompt": prompt, "workspace": workspace}
+        message = json.dumps(fields, ensure_ascii=False)
+        if len(message.encode()) > PROMPT_BYTES_MAX:
+            raise invalid("prompt", "is too long", "1 MiB as JSON")
+        seq = failures = 0
+        while failures < ATTEMPTS_MAX:
+            if socket := self._open(again=failures > 0):
+                has_ended = False
+                try:
+                    socket.send(message)
+                    while not has_ended:
+                        event = json.loads(socket.recv())
+                        if 0 < event.get("seq", 0) <= seq:
+                            continue
+                        seq, failures = event.get("seq", seq), 0
+                        has_ended = event["type"] in ("turn_complete", "cancelled", "error")
+                        if event["type"] == "error":
+                            raise ApiError(422, event.get("code", "TURN_ERROR"), event["error"])
+                        yield event
+                    return
+                except ConnectionClosed as error:
+                    if (end := error.rcvd) and end.code not in INTERRUPTIONS:
+                        raise ApiError(409, "CONFLICT", end.reason or f"the chat ended with {end.code}") from None
+                finally:
+                    with socket, contextlib.suppress(ConnectionClosed):
+                        if not has_ended:
+                            socket.send(json.dumps({"type": "cancel", "request_id": key}))
+            failures += 1
+            time.sleep(min(failures / 10, 2))
+        raise unavailable("the connection to the agent keeps breaking")
+
+    def _open(self, *, again: bool) -> ClientConnection | None:
+        try:
+            # An image's own runtime knows no keys, and would run the prompt again.
+            if again and self.client.get("agents", self.name)["spec"].get("speaks") == "websocket":
+                raise ApiError(409, "CONFLICT", "the connection broke, and this agent's runtime cannot resume a turn")
+            return self.client.socket(self._path + "/chat")
+        except ApiError as error:
+            if again and error.code == "UNAVAILABLE":
+                return None
+            raise
+
+    def ask(self, prompt: str, *, workspace: str | None = None) -> str:
+        """One turn; the result is the text of its last step."""
+        parts: list[str] = []
+        for event in self.chat(prompt, workspace=workspace):
+            if event["type"] == "step_start":
+                parts = []
+            elif event["type"] == "text_delta":
+                parts.append(event["text"])
+            elif event["type"] == "cancelled":
+                raise ApiError(409, "CONFLICT", "the turn was cancelled")
+        return "".join(parts)
+
+    def run(
+        self, command: Sequence[str], *, input: str | bytes | None = None, **options: Unpack[RunOptions]
+    ) -> RunResult:
+        """Runs a command in the default workspace to its end."""
+        return self.client.run("agents", self.name, command, input=input, **options)
+
+    def exec(self, command: Sequence[str], **options: Unpack[ExecOptions]) -> Exec:
+        return self.client.exec("agents", self.name, command, **options)
+
+    def list_files(self, folder: str | None = None, *, workspace: str | None = None) -> list[FileEntry]:
+        answer = self.client.request("GET", self._path + "/files", query={"path": folder, "workspace": workspace})
+        return list(answer["items"])
+
+    def read_file(self, file: str, *, workspace: str | None = None) -> bytes:
+        query = {"path": file, "workspace": workspace}
+        with self.client.fetch("GET", self._path + "/file", query=query) as response, reaching():
+            return response.read()
+
+    def write_file(self, file: str, content: Body, *, workspace: str | None = None) -> None:
+        self.client.request("PUT", self._path + "/file", query={"path": file, "workspace": workspace}, body=content)
+
+    def delete_file(self, file: str, *, workspace: str | None = None) -> None:
+        """Deletes a file or a folder."""
+        self.client.request("DELETE", self._path + "/file", query={"path": file, "workspace": workspace})
+
+    def control(self, action: Literal["start", "stop", "restart", "hibernate", "wake"]) -> None:
+        """Returns when the action is in effect."""
+        self.client.call("POST /v1/agents/{name}/control", name=self.name, json={"action": action})
+        self.settle()
+
+    def settle(self) -> None:
+        """Waits until the agent is in the state that it should have, and raises ApiError if it fails to get there."""
+        while True:
+            # The daemon holds this request for up to a second.
+            state = self.client.call("GET /v1/agents/{name}/state", name=self.name)
+            if state["phase"] == "Error":
+                raise ApiError(422, "FAILED_PRECONDITION", state["message"])
+            if state["settled"]:
+                return
+
+    def delete(self) -> None:
+        """Deletes the agent with its files and its record."""
+        self.client.delete("agents", self.name)

@@ -1,0 +1,197 @@
+import contextlib
+import json
+import time
+from collections.abc import Callable, Generator, Sequence
+from datetime import datetime, timezone
+from typing import Any, Literal, TypeAlias, cast
+
+from typing_extensions import NotRequired, TypedDict, Unpack
+
+from . import contract
+from .agent import AgentHandle
+from .command import PROTOCOL, Exec, ExecOptions, RunOptions, RunResult
+from .connection import Body, path
+from .errors import ApiError, invalid
+from .resource import Resource
+from .watch import WatchEvent, watch
+
+Sandboxes: TypeAlias = Literal["cells", "machines", "agents"]
+Progress: TypeAlias = Callable[[int, int], object]
+PART_BYTES = 1 << 20
+PART_ATTEMPTS_MAX = 20
+
+
+class LogEntry(TypedDict):
+    time: str
+    line: str
+    # Apps have a level and a number instead of a stream.
+    stream: NotRequired[Literal["stdout", "stderr"]]
+    level: NotRequired[str]
+    number: NotRequired[int]
+
+
+class Client(contract.Typed):
+    """A client of a daemon. `get`, `list` and `call` have the types of the kind or operation that they are given."""
+
+    def apply(
+        self,
+        documents: contract.Manifest | Resource | Sequence[contract.Manifest | Resource] | str | bytes,
+        *,
+        dry_run: bool = False,
+        set: str | None = None,
+        prune: bool = False,
+    ) -> contract.ApplyResults:
+        """Creates or updates resources, all or none. Text is YAML or JSON. `prune` deletes the other members of `set`."""
+        query = {"dryRun": dry_run or None, "set": set, "prune": prune or None}
+        if isinstance(documents, str | bytes):
+            content: dict[str, Any] = {"body": documents, "headers": {"content-type": "application/yaml"}}
+        else:
+            content = {"json": list(documents) if isinstance(documents, Sequence) else [documents]}
+        return cast(contract.ApplyResults, self.request("POST", "/v1/apply", query=query, **content))
+
+    def delete(self, plural: str, name: str, *, revision: int | None = None) -> Resource:
+        """Deletes a resource and what is inside it; with `revision` only if it is unchanged. It may still be stopping."""
+        headers = {} if revision is None else {"if-match": f'"{revision}"'}
+        return cast(Resource, self.request("DELETE", path("/v1/resources/{}/{}", plural, name), headers=headers))
+
+    def watch(
+        self,
+        kinds: Sequence[str] = (),
+        *,
+        selector: str | None = None,
+        since: int | None = None,
+        seconds: float | None = None,
+        on_state: Callable[[bool], object] | None = None,
+    ) -> Generator[WatchEvent, None, None]:
+        """What there is, then every change, for `seconds` or without end. Connects again, and misses nothing.
+
+        since: begin after this revision instead of with a listing.
+        on_state: called when the connection is made or lost. Without it, a failure of the first attempt is raised.
+        """
+        return watch(self, [kinds] if isinstance(kinds, str) else kinds, selector, since, seconds, on_state)
+
+    def wait(
+        self, plural: str, name: str, until: str | Callable[[Resource], object], *, timeout: float = 60
+    ) -> Resource:
+        """Waits until a resource is in a phase with its current specification, or until a condition holds."""
+        if not timeout > 0:
+            raise invalid("timeout", f"is {timeout}", "more than 0 seconds")
+
+        def holds(resource: Resource) -> object:
+            if callable(until):
+                return until(resource)
+            status = resource["status"]
+            return (
+                status.get("phase") == until
+                and status.get("observedGeneration", 0) >= resource["metadata"]["generation"]
+            )
+
+        last: Resource | None = None
+        with contextlib.closing(self.watch([plural], seconds=timeout)) as events:
+            for event in events:
+                if event["type"] == "reset":
+                    last = None
+                    continue
+                if event["type"] != "synced":
+                    if event["resource"]["metadata"]["name"] != name:
+                        continue
+                    last = None if event["type"] == "deleted" else event["resource"]
+                    if last and holds(last):
+                        return last
+                if not last:
+                    raise ApiError(404, "NOT_FOUND", f"{plural}/{name} does not exist")
+        status = last["status"] if last else {}
+        state = ": ".join(filter(None, [status.get("phase", "Pending"), status.get("message")]))
+        raise ApiError(408, "REQUEST_TIMEOUT", f"after {timeout} s {plural}/{name} is {state}")
+
+    def logs(
+        self,
+        plural: str,
+        name: str,
+        *,
+        follow: bool = False,
+        tail: int | None = None,
+        since: datetime | str | None = None,
+        stream: Literal["stdout", "stderr", "all"] | None = None,
+        console: bool = False,
+    ) -> Generator[LogEntry, None, None]:
+        """The output of a process, a machine or an app. `since` and `stream` are not for apps; `console` is for machines."""
+        if isinstance(since, datetime):
+            since = since.astimezone(timezone.utc).strftime("%Y-%m-%dT%H:%M:%S.%fZ")
+        query = {"follow": follow, "tail": tail, "since": since, "stream": stream, "console": console or None}
+        lines = self.lines(
+            path("/v1/{}/{}/logs", plural, name), query=query, headers={"accept": "application/x-ndjson"}
+        )
+        with contextlib.closing(lines):
+            yield from (json.loads(line) for line in lines if line)
+
+    def exec(self, plural: Sandboxes, name: str, command: Sequence[str], **options: Unpack[ExecOptions]) -> Exec:
+        """Starts a command in a cell, a machine or an agent."""
+        if isinstance(command, str):
+            raise invalid("command", "is one string", 'a list of words, such as ["sh", "-c", "ls /"]')
+        variables = [f"{key}={value}" for key, value in options.get("env", {}).items()]
+        query = {**options, "command": list(command), "env": variables}
+        socket = self.socket(path("/v1/{}/{}/exec", plural, name), query=query, protocols=[PROTOCOL])
+        return Exec(socket, waits_for_ready=plural == "machines")
+
+    def run(
+        self,
+        plural: Sandboxes,
+        name: str,
+        command: Sequence[str],
+        *,
+        input: str | bytes | None = None,
+        **options: Unpack[RunOptions],
+    ) -> RunResult:
+        """Runs a command to its end, and returns its output as text. An exit code other than 0 is no error."""
+        with self.exec(plural, name, command, stdin=input is not None, **options) as running:
+            return running.communicate(input)
+
+    def upload_app(self, content: bytes, *, on_progress: Progress | None = None) -> contract.AppArtifact:
+        """Uploads a WebAssembly module or a package. The result's `artifact` is for `spec.source` of an app."""
+        return cast(contract.AppArtifact, self._upload(content, None, on_progress))
+
+    def install_app(self, content: bytes, *, name: str = "", on_progress: Progress | None = None) -> contract.App:
+        """Uploads an app and installs it, or replaces its code. Without `name` it gets the one in its manifest."""
+        return cast(contract.App, self._upload(content, name, on_progress)["resource"])
+
+    def _upload(self, content: bytes, install: str | None, on_progress: Progress | None) -> Any:
+        """In parts; one that does not arrive is sent again, also after a restart of the daemon."""
+        address = path("/v1/app-uploads/{}", self.call("POST /v1/app-uploads", json={"size": len(content)})["id"])
+        try:
+            for offset in range(0, len(content), PART_BYTES):
+                for attempt in range(1, PART_ATTEMPTS_MAX + 1):
+                    try:
+                        self.request(
+                            "PUT", address, query={"offset": offset}, body=content[offset : offset + PART_BYTES]
+                        )
+                        break
+                    except ApiError as error:
+                        if error.code != "UNAVAILABLE" or attempt == PART_ATTEMPTS_MAX:
+                            raise
+                        time.sleep(attempt / 10)
+                if on_progress:
+                    on_progress(min(offset + PART_BYTES, len(content)), len(content))
+            return self.request("POST", address + "/commit", query={"install": install})
+        except BaseException:
+            # An owner can have only a few open uploads. The daemon deletes this one by itself if the request fails.
+            with contextlib.suppress(ApiError):
+                self.request("DELETE", address)
+            raise
+
+    def load_image(self, archive: Body, *, name: str | None = None) -> contract.Image:
+        """Uploads what `docker save` writes, or an archive of an OCI layout or of a root file system."""
+        return self.call("POST /v1/images", query={"name": name} if name else {}, body=archive)
+
+    def agent(self, name: str) -> AgentHandle:
+        """An agent that exists, by its name."""
+        return AgentHandle(self, name)
+
+    def create_agent(self, name: str, spec: contract.AgentSpec | None = None) -> AgentHandle:
+        """Creates an agent and waits until it is ready."""
+        self.request(
+            "POST", "/v1/resources/agents", json={"kind": "Agent", "metadata": {"name": name}, "spec": spec or {}}
+        )
+        agent = self.agent(name)
+        agent.settle()
+        return agent

@@ -1,0 +1,160 @@
+import collections
+import contextlib
+import json
+import selectors
+import threading
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from enum import IntEnum
+from typing import Literal
+
+from typing_extensions import Self, TypedDict
+from websockets.exceptions import ConnectionClosed
+from websockets.sync.client import ClientConnection
+
+from .errors import ApiError, error_of, invalid, unavailable
+
+PROTOCOL = "aether.exec.v1"
+MESSAGE_BYTES_MAX = 8 << 10
+KEPT_BYTES_MAX = 64 << 20
+
+
+class Channel(IntEnum):
+    STDIN = 0
+    STDOUT = 1
+    STDERR = 2
+    END_OF_INPUT = 3
+    SIZE = 4
+    EXIT = 5
+    SIGNAL = 6
+    READY = 7
+
+
+class RunOptions(TypedDict, total=False):
+    user: str
+    directory: str
+    env: Mapping[str, str]
+
+
+class ExecOptions(RunOptions, total=False):
+    # Whether input will be sent with `write`.
+    stdin: bool
+    tty: bool
+    columns: int
+    rows: int
+
+
+@dataclass(frozen=True)
+class Exit:
+    """Has `code` or `signal`."""
+
+    code: int | None
+    signal: int | None
+    message: str | None
+
+
+@dataclass(frozen=True)
+class RunResult(Exit):
+    stdout: str
+    stderr: str
+
+
+def whole(field: str, value: int, maximum: int) -> int:
+    if not 1 <= value <= maximum:
+        raise invalid(field, f"is {value}", f"1 to {maximum}")
+    return value
+
+
+class Exec:
+    """A command that runs. Iterating gives its output; leaving the `with` ends it. One thread may write while another reads."""
+
+    def __init__(self, socket: ClientConnection, *, waits_for_ready: bool = False) -> None:
+        self._socket = socket
+        self._exit: Exit | None = None
+        # What a machine says while it starts.
+        self._early: collections.deque[bytes] = collections.deque(maxlen=1024)
+        while waits_for_ready and (message := self._receive())[0] != Channel.READY:
+            self._early.append(message)
+            waits_for_ready = message[0] != Channel.EXIT
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+    def __iter__(self) -> Iterator[tuple[Literal["stdout", "stderr"], bytes]]:
+        while self._exit is None:
+            message = self._early.popleft() if self._early else self._receive()
+            if message[0] in (Channel.STDOUT, Channel.STDERR):
+                yield "stdout" if message[0] == Channel.STDOUT else "stderr", message[1:]
+            elif message[0] == Channel.EXIT:
+                self.close()
+                end = json.loads(message[1:])
+                if "error" in end:
+                    raise error_of(end["error"])
+                self._exit = Exit(end.get("code"), end.get("signal"), end.get("message"))
+
+    def wait(self) -> Exit:
+        """Returns when the command has ended; output that has not been read is dropped."""
+        while self._exit is None:
+            collections.deque(self, maxlen=0)
+        return self._exit
+
+    def write(self, content: str | bytes) -> None:
+        """Blocks while the command does not read. Input after its end is dropped."""
+        content = content.encode() if isinstance(content, str) else content
+        for start in range(0, len(content), MESSAGE_BYTES_MAX):
+            self._send(Channel.STDIN, content[start : start + MESSAGE_BYTES_MAX])
+
+    def end(self) -> None:
+        """Ends standard input."""
+        self._send(Channel.END_OF_INPUT, b"")
+
+    def resize(self, columns: int, rows: int) -> None:
+        size = whole("columns", columns, 65535) << 16 | whole("rows", rows, 65535)
+        self._send(Channel.SIZE, size.to_bytes(4, "big"))
+
+    def signal(self, number: int) -> None:
+        self._send(Channel.SIGNAL, bytes([whole("signal", number, 64)]))
+
+    def close(self) -> None:
+        """Closes the connection; the daemon then ends the command."""
+        self._socket.close()
+
+    def communicate(self, input: str | bytes | None = None) -> RunResult:
+        """Sends all input, and returns the output as text when the command has ended."""
+
+        def feed(content: str | bytes) -> None:
+            self.write(content)
+            self.end()
+
+        if input is not None:
+            threading.Thread(target=feed, args=[input], daemon=True).start()
+        output = {"stdout": bytearray(), "stderr": bytearray()}
+        for stream, piece in self:
+            output[stream] += piece
+            if len(output[stream]) > KEPT_BYTES_MAX:
+                raise ApiError(
+                    413, "TOO_LARGE", "the command wrote more than 64 MiB; use exec, which streams its output"
+                )
+        end = self.wait()
+        return RunResult(
+            end.code, end.signal, end.message, *(text.decode(errors="replace") for text in output.values())
+        )
+
+    def _receive(self) -> bytes:
+        try:
+            return self._socket.recv(decode=False)
+        except ConnectionClosed as error:
+            reason = error.rcvd.reason if error.rcvd else ""
+            raise unavailable(f"the connection ended before the command did: {reason or 'it was lost'}") from None
+
+    def _send(self, channel: Channel, content: bytes) -> None:
+        # The reader reports a lost connection.
+        with contextlib.suppress(ConnectionClosed, OSError, ValueError), selectors.DefaultSelector() as selector:
+            # A send that blocks keeps the library from receiving, and a command whose output waits stops reading.
+            selector.register(self._socket.socket, selectors.EVENT_WRITE)
+            while not selector.select(1) and self._socket.socket.fileno() >= 0:
+                pass
+            self._socket.send(bytes([channel]) + content)

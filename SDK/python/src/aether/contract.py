@@ -1,0 +1,578 @@
+"""Types of the API. Written by scripts/generate-sdk from schemas/; do not edit."""
+
+# fmt: off
+# ruff: noqa
+# mypy: disable-error-code=overload-overlap
+import builtins
+from typing import Any, Literal, TypeAlias, overload
+
+from typing_extensions import Required, TypedDict
+
+from .connection import Body, Headers
+from .resource import DeclaredMetadata, Resource, ResourceOf, Untyped
+
+AgentSpecFrom = TypedDict("AgentSpecFrom", {"agent": Required[str], "checkpoint": str}, total=False)
+AgentSpecModel = TypedDict("AgentSpecModel", {"provider": Required[Literal["scripted", "openai", "anthropic"]], "name": str, "url": str, "instructions": str, "maxTokens": int, "context": str | int, "options": dict[str, Any], "private": bool, "secret": str, "key": str, "header": str}, total=False)
+AgentSpecTools = TypedDict("AgentSpecTools", {"enabled": list[Literal["fs.ls", "fs.read", "fs.write", "fs.edit", "search.code", "workspace.snapshot", "workspace.restore", "cmd.run", "http.request"]], "commands": list[str], "timeout": str | float, "maxCalls": int, "automata": list[str], "apps": list[str]}, total=False)
+AgentSpecEgressItem = TypedDict("AgentSpecEgressItem", {"host": Required[str], "private": bool, "secret": str, "key": str, "header": str, "user": str, "prefix": str}, total=False)
+AgentSpec = TypedDict("AgentSpec", {"isolation": Literal["auto", "machine", "cell"], "image": str, "from": AgentSpecFrom, "memory": str | int, "cpu": str | float, "disk": str | int, "state": Literal["running", "hibernated", "stopped"], "sleepAfter": str | float, "restartedAt": str, "model": AgentSpecModel, "tools": AgentSpecTools, "egress": list[AgentSpecEgressItem], "speaks": Literal["text", "json", "websocket"], "command": list[str], "environment": dict[str, str], "displayName": str, "runtimeVersion": str}, total=False)
+AlertSpecWatch = TypedDict("AlertSpecWatch", {"kinds": list[str], "names": list[str], "selector": str}, total=False)
+AlertSpecWhenRestarts = TypedDict("AlertSpecWhenRestarts", {"count": int, "within": str | float}, total=False)
+AlertSpecWhenPhase = TypedDict("AlertSpecWhenPhase", {"in": Required[list[str]], "for": str | float}, total=False)
+AlertSpecWhen = TypedDict("AlertSpecWhen", {"notReady": str | float, "failed": bool, "restarts": AlertSpecWhenRestarts, "outOfMemory": bool, "rolledBack": bool, "phase": AlertSpecWhenPhase}, total=False)
+AlertSpecWebhookUrl = TypedDict("AlertSpecWebhookUrl", {"secret": Required[str], "key": Required[str]}, total=False)
+AlertSpecWebhook = TypedDict("AlertSpecWebhook", {"url": Required[str | AlertSpecWebhookUrl], "token": AlertSpecWebhookUrl, "format": Literal["alertmanager", "text"], "authority": str, "private": bool}, total=False)
+AlertSpecMail = TypedDict("AlertSpecMail", {"server": Required[str], "from": Required[str], "to": Required[str | list[str]], "tls": Literal["starttls", "implicit", "none"], "username": str, "password": AlertSpecWebhookUrl, "authority": str, "private": bool}, total=False)
+AlertSpec = TypedDict("AlertSpec", {"watch": AlertSpecWatch, "when": AlertSpecWhen, "groupWait": str | float, "repeat": str | float, "webhook": AlertSpecWebhook, "mail": AlertSpecMail}, total=False)
+AppSpecSource = TypedDict("AppSpecSource", {"artifact": str, "data": str, "file": str}, total=False)
+AppSpecQuotas = TypedDict("AppSpecQuotas", {"memory": str | int, "storage": str | int, "cpu": str | float, "handles": int, "executionTimeout": str | float, "logLines": int, "network": str | int, "fuel": int}, total=False)
+AppSpecRestart = TypedDict("AppSpecRestart", {"policy": Literal["never", "onFailure"], "maxRetries": int, "delay": str | float}, total=False)
+AppSpecNetwork = TypedDict("AppSpecNetwork", {"allowLocal": bool}, total=False)
+AppSpecTrust = TypedDict("AppSpecTrust", {"unsigned": Literal["allow", "refuse"]}, total=False)
+AppSpec = TypedDict("AppSpec", {"source": Required[AppSpecSource], "manifest": dict[str, Any], "node": Literal["local"], "capabilities": list[str], "quotas": AppSpecQuotas, "restart": AppSpecRestart, "autostart": bool, "priority": int, "arguments": list[str], "environment": dict[str, str], "network": AppSpecNetwork, "trust": AppSpecTrust}, total=False)
+AutomatonSpecBudget = TypedDict("AutomatonSpecBudget", {"instructions": int, "memory": str | int}, total=False)
+AutomatonSpecErrorPolicy = TypedDict("AutomatonSpecErrorPolicy", {"action": Required[Literal["continue", "faultState", "stop"]], "state": str}, total=False)
+AutomatonSpecRestart = TypedDict("AutomatonSpecRestart", {"policy": Literal["never", "onFailure"], "backoffMin": str | float, "backoffMax": str | float, "resetAfter": str | float, "limit": int}, total=False)
+AutomatonSpecTrace = TypedDict("AutomatonSpecTrace", {"enabled": bool, "maxSize": str | int, "maxFiles": int}, total=False)
+AutomatonSpecConnectionsItem = TypedDict("AutomatonSpecConnectionsItem", {"from": Required[str], "to": Required[str], "transform": Literal["none", "negate", "invert", "double", "half", "to_string", "scale", "offset"], "amount": float, "delayed": bool}, total=False)
+AutomatonSpec = TypedDict("AutomatonSpec", {"source": Required[str | dict[str, Any]], "onChange": Literal["keep", "restart", "reset"], "lockstep": bool, "inputs": dict[str, bool | float | str], "semantics": Literal["strict", "compat"], "tick": str | float, "seed": int, "node": Literal["local"], "suspended": bool, "budget": AutomatonSpecBudget, "errorPolicy": AutomatonSpecErrorPolicy, "restart": AutomatonSpecRestart, "trace": AutomatonSpecTrace, "connections": list[AutomatonSpecConnectionsItem]}, total=False)
+CellSpecLimitsIoItem = TypedDict("CellSpecLimitsIoItem", {"device": Required[str], "readBytes": str | int, "writeBytes": str | int, "reads": int, "writes": int}, total=False)
+CellSpecLimits = TypedDict("CellSpecLimits", {"cpu": str | float, "cpuQuota": int, "cpuPeriod": int, "cpuWeight": int, "cpus": str, "memoryNodes": str, "memory": str | int, "memoryHigh": str | int, "memoryLow": str | int, "memoryMin": str | int, "swap": str | int, "hugePages": dict[str, str | int], "ioWeight": int, "io": list[CellSpecLimitsIoItem], "processes": int}, total=False)
+CellSpecNamespaces = TypedDict("CellSpecNamespaces", {"mount": bool, "pid": bool, "network": bool, "ipc": bool, "uts": bool, "cgroup": bool, "user": bool}, total=False)
+CellSpecRoot = TypedDict("CellSpecRoot", {"path": str, "image": str, "pull": Literal["missing", "always", "never"], "mode": Literal["readOnly", "overlay", "readWrite"]}, total=False)
+CellSpecMountsItem = TypedDict("CellSpecMountsItem", {"source": Required[str], "target": Required[str], "mode": Literal["readOnly", "readWrite"], "keepOwners": bool}, total=False)
+CellSpecMountsItemFields = TypedDict("CellSpecMountsItemFields", {"secret": Required[str], "target": Required[str]}, total=False)
+CellSpecMountsItemFieldsFields = TypedDict("CellSpecMountsItemFieldsFields", {"config": Required[str], "target": Required[str]}, total=False)
+CellSpecMountsItemFieldsFieldsFields = TypedDict("CellSpecMountsItemFieldsFieldsFields", {"tmpfs": Required[str | int], "target": Required[str]}, total=False)
+CellSpecServicesItemCheck = TypedDict("CellSpecServicesItemCheck", {"http": str, "grpc": str, "exec": list[str], "port": int, "interval": str | float, "timeout": str | float, "failures": int}, total=False)
+CellSpecServicesItem = TypedDict("CellSpecServicesItem", {"name": Required[str], "port": Required[int], "protocol": Literal["tcp", "udp"], "check": CellSpecServicesItemCheck}, total=False)
+CellSpecPortsItem = TypedDict("CellSpecPortsItem", {"protocol": Literal["tcp", "udp", "http"], "clientAddress": Literal["hidden", "keep", "proxyProtocol"], "port": Required[int], "hostPort": Required[int], "hostAddress": str}, total=False)
+CellSpecNetworkEgressItem = TypedDict("CellSpecNetworkEgressItem", {"to": Required[str], "ports": list[int | str], "protocol": Literal["tcp", "udp"]}, total=False)
+CellSpecNetwork = TypedDict("CellSpecNetwork", {"name": str, "egress": Literal["none", "all"] | list[CellSpecNetworkEgressItem]}, total=False)
+CellSpec = TypedDict("CellSpec", {"limits": CellSpecLimits, "namespaces": CellSpecNamespaces, "root": CellSpecRoot, "mounts": list[CellSpecMountsItem | CellSpecMountsItemFields | CellSpecMountsItemFieldsFields | CellSpecMountsItemFieldsFieldsFields], "hostname": str, "domainname": str, "daemon": bool, "replica": bool, "autoRemove": bool, "services": list[CellSpecServicesItem], "ports": list[CellSpecPortsItem], "network": CellSpecNetwork, "isolation": Literal["namespaces", "machine"], "paused": bool}, total=False)
+ConfigSpec = TypedDict("ConfigSpec", {"data": dict[str, str], "binary": dict[str, str]}, total=False)
+DeploymentSpecRollout = TypedDict("DeploymentSpecRollout", {"surge": int, "minReady": str | float, "timeout": str | float, "onFailure": Literal["rollback", "wait"]}, total=False)
+DeploymentSpec = TypedDict("DeploymentSpec", {"replicas": int, "stopped": bool, "cell": dict[str, Any], "process": dict[str, Any], "rollout": DeploymentSpecRollout}, total=False)
+InitiativeSpecTasksItemDeleteItem = TypedDict("InitiativeSpecTasksItemDeleteItem", {"kind": Required[str], "name": Required[str]}, total=False)
+InitiativeSpecTasksItem = TypedDict("InitiativeSpecTasksItem", {"name": Required[str], "apply": list[dict[str, Any]], "delete": list[InitiativeSpecTasksItemDeleteItem], "expect": dict[str, str], "member": str, "until": Literal["stored", "ready", "completed"], "timeout": str | float}, total=False)
+InitiativeSpecMember = TypedDict("InitiativeSpecMember", {"name": Required[str], "action": Required[Literal["add", "remove", "change", "rotate"]], "stake": int, "capacity": int, "address": str, "invitation": str, "forced": bool}, total=False)
+InitiativeSpecVotersItem = TypedDict("InitiativeSpecVotersItem", {"name": Required[str], "stake": int, "key": str}, total=False)
+InitiativeSpecValidatorsItem = TypedDict("InitiativeSpecValidatorsItem", {"name": Required[str], "key": str, "automaton": str, "app": str, "agent": str, "instructions": str, "member": str}, total=False)
+InitiativeSpecAccess = TypedDict("InitiativeSpecAccess", {"account": Required[str], "kind": Required[str], "name": Required[str], "uid": str, "member": Required[str]}, total=False)
+InitiativeSpec = TypedDict("InitiativeSpec", {"title": Required[str], "description": str, "category": str, "amount": int, "data": dict[str, Any], "tasks": list[InitiativeSpecTasksItem], "onFailure": list[InitiativeSpecTasksItem], "member": InitiativeSpecMember, "voters": list[InitiativeSpecVotersItem], "validators": list[InitiativeSpecValidatorsItem], "rules": dict[str, Any], "access": InitiativeSpecAccess}, total=False)
+JobSpecEnvironmentValue = TypedDict("JobSpecEnvironmentValue", {"config": Required[str], "key": Required[str]}, total=False)
+JobSpecLimits = TypedDict("JobSpecLimits", {"cpu": str | float, "cpuWeight": int, "memory": str | int, "swap": str | int, "processes": int, "openFiles": int, "fileSize": str | int, "coreSize": str | int}, total=False)
+JobSpecStop = TypedDict("JobSpecStop", {"signal": str, "gracePeriod": str | float, "drainPeriod": str | float}, total=False)
+JobSpecLog = TypedDict("JobSpecLog", {"maxSize": str | int, "maxFiles": int}, total=False)
+JobSpec = TypedDict("JobSpec", {"schedule": str, "timeZone": str, "catchUp": bool | str | float, "overlap": Literal["skip", "queue", "replace"], "suspend": bool, "retries": int, "backoffMin": str | float, "backoffMax": str | float, "timeout": str | float, "deadline": str | float, "history": int, "command": list[str], "args": list[str], "environment": dict[str, str | AlertSpecWebhookUrl | JobSpecEnvironmentValue], "directory": str, "user": int | str, "group": int, "supplementaryGroups": list[int], "stdin": str, "tty": bool, "limits": JobSpecLimits, "capabilities": list[str], "seccomp": Literal["default", "unconfined"], "stop": JobSpecStop, "log": JobSpecLog}, total=False)
+MachineSnapshotSpec = TypedDict("MachineSnapshotSpec", {"machine": Required[str]}, total=False)
+MachineSpecKernel = TypedDict("MachineSpecKernel", {"path": Required[str], "initrd": str, "args": list[str]}, total=False)
+MachineSpecProcess = TypedDict("MachineSpecProcess", {"command": list[str], "args": list[str], "environment": dict[str, str], "directory": str, "user": int | str, "tty": bool}, total=False)
+MachineSpecStop = TypedDict("MachineSpecStop", {"gracePeriod": str | float}, total=False)
+MachineSpecDisksItem = TypedDict("MachineSpecDisksItem", {"source": Required[str], "target": str, "format": Literal["ext4", "xfs", "vfat"], "mode": Literal["readOnly", "readWrite"]}, total=False)
+MachineSpecPortsItem = TypedDict("MachineSpecPortsItem", {"protocol": Literal["tcp", "udp"], "port": Required[int], "hostPort": Required[int], "hostAddress": str}, total=False)
+MachineSpec = TypedDict("MachineSpec", {"image": str, "pull": Literal["missing", "always", "never"], "from": str, "kernel": MachineSpecKernel, "memory": str | int, "cpus": int, "disk": str | int, "driver": Literal["qemu", "firecracker", "cloud-hypervisor"], "state": Literal["running", "paused", "hibernated", "stopped"], "process": MachineSpecProcess, "stop": MachineSpecStop, "autoRemove": bool, "mounts": list[CellSpecMountsItem | CellSpecMountsItemFieldsFieldsFields], "disks": list[MachineSpecDisksItem], "ports": list[MachineSpecPortsItem], "network": CellSpecNetwork}, total=False)
+ProcessSpecRestart = TypedDict("ProcessSpecRestart", {"policy": Literal["always", "onFailure", "never"], "backoffMin": str | float, "backoffMax": str | float, "resetAfter": str | float, "limit": int}, total=False)
+ProcessSpecReload = TypedDict("ProcessSpecReload", {"signal": str}, total=False)
+ProcessSpecProbesStartup = TypedDict("ProcessSpecProbesStartup", {"http": str, "tcp": int, "grpc": str, "exec": list[str], "port": int, "interval": str | float, "timeout": str | float, "failures": int}, total=False)
+ProcessSpecProbes = TypedDict("ProcessSpecProbes", {"startup": ProcessSpecProbesStartup, "readiness": ProcessSpecProbesStartup, "liveness": ProcessSpecProbesStartup}, total=False)
+ProcessSpec = TypedDict("ProcessSpec", {"command": list[str], "args": list[str], "environment": dict[str, str | AlertSpecWebhookUrl | JobSpecEnvironmentValue], "directory": str, "user": int | str, "group": int, "supplementaryGroups": list[int], "stdin": str, "tty": bool, "keepDescendants": bool, "limits": JobSpecLimits, "capabilities": list[str], "seccomp": Literal["default", "unconfined"], "restart": ProcessSpecRestart, "stop": JobSpecStop, "stopped": bool, "reload": ProcessSpecReload, "onChange": Literal["ignore", "reload", "restart"], "probes": ProcessSpecProbes, "log": JobSpecLog}, total=False)
+SecretSpec = TypedDict("SecretSpec", {"data": dict[str, str], "binary": dict[str, str], "registry": str}, total=False)
+SwarmSpecMembersItem = TypedDict("SwarmSpecMembersItem", {"name": Required[str], "stake": int, "capacity": int, "listen": str, "address": str}, total=False)
+SwarmSpecVotersItem = TypedDict("SwarmSpecVotersItem", {"name": Required[str], "stake": int, "key": Required[str]}, total=False)
+SwarmSpecValidation = TypedDict("SwarmSpecValidation", {"assigned": int, "needed": int, "period": str | float}, total=False)
+SwarmSpecVoting = TypedDict("SwarmSpecVoting", {"tally": Literal["pbft", "stake_weighted", "hybrid"], "threshold": float | str, "participation": float | str, "quadratic": bool, "mode": Literal["exact", "legacy"], "period": str | float}, total=False)
+SwarmSpecExecution = TypedDict("SwarmSpecExecution", {"lease": str | float, "attempts": int}, total=False)
+SwarmSpecStake = TypedDict("SwarmSpecStake", {"deposit": int, "penalty": int, "allowDominant": bool}, total=False)
+SwarmSpecSourcesItem = TypedDict("SwarmSpecSourcesItem", {"name": Required[str], "url": Required[str], "category": str, "every": str | float, "proposeFrom": int}, total=False)
+SwarmSpec = TypedDict("SwarmSpec", {"members": list[SwarmSpecMembersItem], "voters": list[SwarmSpecVotersItem], "validators": list[InitiativeSpecValidatorsItem], "validation": SwarmSpecValidation, "voting": SwarmSpecVoting, "execution": SwarmSpecExecution, "stake": SwarmSpecStake, "network": Literal["lan", "wan"], "sources": list[SwarmSpecSourcesItem], "joined": str}, total=False)
+WireSpecFromMqttHomeAssistant = TypedDict("WireSpecFromMqttHomeAssistant", {"name": str, "id": str, "prefix": str, "deviceClass": str, "unit": str, "min": float, "max": float, "step": float}, total=False)
+WireSpecFromMqtt = TypedDict("WireSpecFromMqtt", {"broker": Required[str], "topic": Required[str], "secret": str, "qos": int, "retain": bool, "homeAssistant": WireSpecFromMqttHomeAssistant}, total=False)
+WireSpecFromHttp = TypedDict("WireSpecFromHttp", {"url": Required[str], "method": Literal["GET", "POST"], "headers": dict[str, str], "secret": str}, total=False)
+WireSpecFromModbus = TypedDict("WireSpecFromModbus", {"host": Required[str], "port": int, "unit": int, "table": Required[Literal["coil", "discreteInput", "holdingRegister", "inputRegister"]], "address": Required[int], "type": Literal["uint16", "int16", "uint32", "int32", "float32"], "wordOrder": Literal["highFirst", "lowFirst"]}, total=False)
+WireSpecFromApp = TypedDict("WireSpecFromApp", {"name": Required[str], "topic": str, "command": str}, total=False)
+WireSpecFromProcess = TypedDict("WireSpecFromProcess", {"name": Required[str], "prefix": str}, total=False)
+WireSpecFromWebhook = TypedDict("WireSpecFromWebhook", {"secret": str}, total=False)
+WireSpecFrom = TypedDict("WireSpecFrom", {"automaton": str, "mqtt": WireSpecFromMqtt, "http": WireSpecFromHttp, "modbus": WireSpecFromModbus, "app": WireSpecFromApp, "process": WireSpecFromProcess, "webhook": WireSpecFromWebhook}, total=False)
+WireSpecToMqttHomeAssistant = TypedDict("WireSpecToMqttHomeAssistant", {"name": str, "id": str, "prefix": str, "deviceClass": str, "unit": str, "stateClass": Literal["measurement", "total", "total_increasing"]}, total=False)
+WireSpecToMqtt = TypedDict("WireSpecToMqtt", {"broker": Required[str], "topic": Required[str], "secret": str, "qos": int, "retain": bool, "homeAssistant": WireSpecToMqttHomeAssistant}, total=False)
+WireSpecToHttp = TypedDict("WireSpecToHttp", {"url": Required[str], "method": Literal["GET", "POST", "PUT", "PATCH"], "headers": dict[str, str], "secret": str}, total=False)
+WireSpecToModbus = TypedDict("WireSpecToModbus", {"host": Required[str], "port": int, "unit": int, "table": Required[Literal["coil", "holdingRegister"]], "address": Required[int], "type": Literal["uint16", "int16", "uint32", "int32", "float32"], "wordOrder": Literal["highFirst", "lowFirst"]}, total=False)
+WireSpecToProcess = TypedDict("WireSpecToProcess", {"name": Required[str], "command": Required[list[str]]}, total=False)
+WireSpecTo = TypedDict("WireSpecTo", {"automaton": str, "mqtt": WireSpecToMqtt, "http": WireSpecToHttp, "modbus": WireSpecToModbus, "app": WireSpecFromApp, "process": WireSpecToProcess}, total=False)
+WireSpecWords = TypedDict("WireSpecWords", {"on": Required[str], "off": Required[str]}, total=False)
+WireSpec = TypedDict("WireSpec", {"from": Required[WireSpecFrom], "to": Required[WireSpecTo], "field": str, "scale": float, "offset": float, "words": WireSpecWords, "every": str | float, "allowLocal": bool}, total=False)
+Agent: TypeAlias = ResourceOf[AgentSpec]
+AgentManifest = TypedDict("AgentManifest", {"apiVersion": str, "kind": Required[Literal["Agent"]], "metadata": Required[DeclaredMetadata], "spec": AgentSpec}, total=False)
+Alert: TypeAlias = ResourceOf[AlertSpec]
+AlertManifest = TypedDict("AlertManifest", {"apiVersion": str, "kind": Required[Literal["Alert"]], "metadata": Required[DeclaredMetadata], "spec": AlertSpec}, total=False)
+App: TypeAlias = ResourceOf[AppSpec]
+AppManifest = TypedDict("AppManifest", {"apiVersion": str, "kind": Required[Literal["App"]], "metadata": Required[DeclaredMetadata], "spec": AppSpec}, total=False)
+Automaton: TypeAlias = ResourceOf[AutomatonSpec]
+AutomatonManifest = TypedDict("AutomatonManifest", {"apiVersion": str, "kind": Required[Literal["Automaton"]], "metadata": Required[DeclaredMetadata], "spec": AutomatonSpec}, total=False)
+Cell: TypeAlias = ResourceOf[CellSpec]
+CellManifest = TypedDict("CellManifest", {"apiVersion": str, "kind": Required[Literal["Cell"]], "metadata": Required[DeclaredMetadata], "spec": CellSpec}, total=False)
+Config: TypeAlias = ResourceOf[ConfigSpec]
+ConfigManifest = TypedDict("ConfigManifest", {"apiVersion": str, "kind": Required[Literal["Config"]], "metadata": Required[DeclaredMetadata], "spec": ConfigSpec}, total=False)
+Deployment: TypeAlias = ResourceOf[DeploymentSpec]
+DeploymentManifest = TypedDict("DeploymentManifest", {"apiVersion": str, "kind": Required[Literal["Deployment"]], "metadata": Required[DeclaredMetadata], "spec": DeploymentSpec}, total=False)
+Job: TypeAlias = ResourceOf[JobSpec]
+JobManifest = TypedDict("JobManifest", {"apiVersion": str, "kind": Required[Literal["Job"]], "metadata": Required[DeclaredMetadata], "spec": JobSpec}, total=False)
+MachineSnapshot: TypeAlias = ResourceOf[MachineSnapshotSpec]
+MachineSnapshotManifest = TypedDict("MachineSnapshotManifest", {"apiVersion": str, "kind": Required[Literal["MachineSnapshot"]], "metadata": Required[DeclaredMetadata], "spec": MachineSnapshotSpec}, total=False)
+Machine: TypeAlias = ResourceOf[MachineSpec]
+MachineManifest = TypedDict("MachineManifest", {"apiVersion": str, "kind": Required[Literal["Machine"]], "metadata": Required[DeclaredMetadata], "spec": MachineSpec}, total=False)
+Process: TypeAlias = ResourceOf[ProcessSpec]
+ProcessManifest = TypedDict("ProcessManifest", {"apiVersion": str, "kind": Required[Literal["Process"]], "metadata": Required[DeclaredMetadata], "spec": ProcessSpec}, total=False)
+Secret: TypeAlias = ResourceOf[SecretSpec]
+SecretManifest = TypedDict("SecretManifest", {"apiVersion": str, "kind": Required[Literal["Secret"]], "metadata": Required[DeclaredMetadata], "spec": SecretSpec}, total=False)
+Swarm: TypeAlias = ResourceOf[SwarmSpec]
+SwarmManifest = TypedDict("SwarmManifest", {"apiVersion": str, "kind": Required[Literal["Swarm"]], "metadata": Required[DeclaredMetadata], "spec": SwarmSpec}, total=False)
+Wire: TypeAlias = ResourceOf[WireSpec]
+WireManifest = TypedDict("WireManifest", {"apiVersion": str, "kind": Required[Literal["Wire"]], "metadata": Required[DeclaredMetadata], "spec": WireSpec}, total=False)
+Manifest: TypeAlias = AgentManifest | AlertManifest | AppManifest | AutomatonManifest | CellManifest | ConfigManifest | DeploymentManifest | JobManifest | MachineSnapshotManifest | MachineManifest | ProcessManifest | SecretManifest | SwarmManifest | WireManifest
+AgentState: TypeAlias = Literal["provisioning", "running", "idle", "hibernating", "stopping", "stopped", "error"]
+AgentSizeFields = TypedDict("AgentSizeFields", {"cpu_millicores": Required[int], "memory_mb": Required[int], "runtime_version": Required[str], "isolation": Literal["container", "micro_v_m", "microvm"] | None}, total=False)
+AgentSize: TypeAlias = AgentSizeFields | None
+AgentView = TypedDict("AgentView", {"agent_id": Required[str], "name": Required[str], "status": Required[AgentState], "spec": Required[AgentSize], "created_at": Required[str], "updated_at": Required[str], "last_heartbeat_at": str, "error_message": str}, total=False)
+SessionView = TypedDict("SessionView", {"session_id": str, "agent_id": str, "status": Literal["active", "closed"], "created_at": str, "closed_at": str}, total=False)
+AgentProgress = TypedDict("AgentProgress", {"phase": Required[str], "settled": Required[bool], "message": Required[str], "isolation": str}, total=False)
+CheckpointsItemsItem = TypedDict("CheckpointsItemsItem", {"name": str, "takenAt": str}, total=False)
+Checkpoints = TypedDict("Checkpoints", {"items": Required[list[CheckpointsItemsItem]]}, total=False)
+AlertTestItemsItem = TypedDict("AlertTestItemsItem", {"receiver": Required[Literal["webhook", "mail"]], "error": str}, total=False)
+AlertTest = TypedDict("AlertTest", {"items": Required[list[AlertTestItemsItem]]}, total=False)
+AppStatistics = TypedDict("AppStatistics", {"executionMicroseconds": Required[int], "calls": Required[int], "memoryBytes": Required[int], "fuelUsed": int}, total=False)
+AppState = TypedDict("AppState", {"name": Required[str], "version": str, "state": Required[str], "sha256": Required[str], "size": int, "signed": bool, "starts": int, "crashes": int, "capabilities": Required[dict[str, Any]], "statistics": AppStatistics}, total=False)
+AppCrashList = TypedDict("AppCrashList", {"items": Required[list[dict[str, Any]]]}, total=False)
+AppAuditList: TypeAlias = AppCrashList
+AppControl = TypedDict("AppControl", {"action": Required[Literal["start", "stop", "restart", "rollback"]]}, total=False)
+AppCommand = TypedDict("AppCommand", {"command": Required[str], "arguments": Any | None, "timeoutSeconds": int | None}, total=False)
+AppAnswer = TypedDict("AppAnswer", {"answer": Any, "answerBase64": str}, total=False)
+AppRights = TypedDict("AppRights", {"grant": list[str] | None, "revoke": list[str] | None}, total=False)
+AppArtifact = TypedDict("AppArtifact", {"artifact": Required[str], "size": Required[int]}, total=False)
+AppArtifactList = TypedDict("AppArtifactList", {"items": Required[list[AppArtifact]]}, total=False)
+AppUploadRequest = TypedDict("AppUploadRequest", {"size": Required[int], "sha256": str | None}, total=False)
+AppUpload = TypedDict("AppUpload", {"id": Required[str], "received": Required[int], "size": int, "sha256": str}, total=False)
+DeviceInfo = TypedDict("DeviceInfo", {"name": Required[str], "fw_version": Required[str], "chip": Required[str]}, total=False)
+DeviceStatus = TypedDict("DeviceStatus", {"storage_free": Required[int], "storage_total": Required[int], "uptime_s": Required[int]}, total=False)
+OlderDeviceStatus = TypedDict("OlderDeviceStatus", {"ip": Required[str], "uptime": Required[int], "mem": Required[int]}, total=False)
+DeviceTelemetryTemperaturesItem = TypedDict("DeviceTelemetryTemperaturesItem", {"sensor": Required[str], "celsius": Required[float]}, total=False)
+DeviceTelemetry = TypedDict("DeviceTelemetry", {"battery_pct": Required[int | None], "battery_mv": Required[int | None], "current_ma": Required[int | None], "charging": Required[bool | None], "load": Required[list[float]], "memory_total": Required[int], "memory_available": Required[int], "uptime_s": Required[int], "temperature_c": Required[float | None], "temperatures": Required[list[DeviceTelemetryTemperaturesItem]]}, total=False)
+DeviceSettings = TypedDict("DeviceSettings", {"display_brightness": int | None, "display_timeout_en": bool | None, "display_timeout_s": int | None, "power_dispoff_s": int | None, "power_sleep_s": int | None, "devmode_enabled": bool | None}, total=False)
+DeviceSettingsChange = TypedDict("DeviceSettingsChange", {"status": Required[Literal["ok"]], "updated": Required[int]}, total=False)
+DevicePower = TypedDict("DevicePower", {"action": Required[Literal["reboot", "sleep", "poweroff"]]}, total=False)
+DeviceAppListItem = TypedDict("DeviceAppListItem", {"id": Required[int], "name": Required[str], "version": Required[str], "state": Required[Literal["new", "installed", "running", "stopped", "error", "failed"]], "size": Required[int], "crashes": Required[int]}, total=False)
+DeviceAppList: TypeAlias = list[DeviceAppListItem]
+OlderDeviceAppListAppsItem = TypedDict("OlderDeviceAppListAppsItem", {"name": Required[str], "state": Required[str]}, total=False)
+OlderDeviceAppList = TypedDict("OlderDeviceAppList", {"apps": Required[list[OlderDeviceAppListAppsItem]]}, total=False)
+DeviceResult = TypedDict("DeviceResult", {"status": Required[Literal["ok"]], "name": Required[str]}, total=False)
+DeviceInstalled = TypedDict("DeviceInstalled", {"status": Required[Literal["ok"]], "name": Required[str], "size": Required[int]}, total=False)
+DeviceLogs = TypedDict("DeviceLogs", {"logs": Required[list[str]]}, total=False)
+DeviceError = TypedDict("DeviceError", {"error": Required[Any]}, total=False)
+AutomatonState = TypedDict("AutomatonState", {"name": Required[str], "execution": Required[Literal["loaded", "running", "paused", "stopped", "error"]], "state": Required[str], "states": Required[list[str]], "inputs": Required[dict[str, Any]], "outputs": Required[dict[str, Any]], "variables": Required[dict[str, Any]], "ticks": Required[int], "transitions": Required[int], "errors": Required[int], "skippedTicks": int, "latenessMaxMilliseconds": int, "startedAt": str, "clockMilliseconds": int, "resting": bool, "lastError": str, "safe": Literal["asked", "stopped", "error", "silence"], "silent": list[str], "connectionProblems": list[str]}, total=False)
+TraceRun = TypedDict("TraceRun", {"run": Required[int], "current": Required[bool], "whole": Required[bool], "files": Required[int], "bytes": Required[int], "writtenAt": Required[str]}, total=False)
+TraceRunList = TypedDict("TraceRunList", {"items": Required[list[TraceRun]]}, total=False)
+AutomatonValues: TypeAlias = dict[str, Any]
+AutomatonControl = TypedDict("AutomatonControl", {"action": Required[Literal["pause", "resume", "step", "stop", "start", "reset", "force", "raise"]], "count": int, "state": str, "event": str}, total=False)
+FirmwareStatus = TypedDict("FirmwareStatus", {"state": Required[Literal["idle"]], "percent": Required[int], "running_version": Required[str]}, total=False)
+HostUpdateRequest = TypedDict("HostUpdateRequest", {"url": Required[str]}, total=False)
+HostUpdate = TypedDict("HostUpdate", {"state": Required[Literal["idle", "receiving", "validating", "installing", "ready", "onTrial", "confirmed", "rolledBack", "failed"]], "running": Required[str], "release": str, "previous": str, "percent": int, "reason": str, "enabled": Required[bool]}, total=False)
+ImageConfiguration = TypedDict("ImageConfiguration", {"entrypoint": list[str], "command": list[str], "environment": list[str], "user": str, "directory": str, "ports": list[str], "volumes": list[str], "labels": dict[str, str], "architecture": str, "os": str}, total=False)
+Image = TypedDict("Image", {"name": Required[str], "names": Required[list[str]], "digest": Required[str], "owner": Required[str], "size": Required[int], "layers": Required[int], "createdAt": Required[str], "configuration": Required[ImageConfiguration]}, total=False)
+ImagePrune = TypedDict("ImagePrune", {"images": Required[int], "layers": Required[int], "bytes": Required[int]}, total=False)
+Labels: TypeAlias = dict[str, str]
+Roles: TypeAlias = list[str]
+Team: TypeAlias = str
+NewUser = TypedDict("NewUser", {"name": Required[str], "roles": Roles, "team": Team}, total=False)
+UserTeam = TypedDict("UserTeam", {"team": Team}, total=False)
+AccessRule = TypedDict("AccessRule", {"actions": list[Literal["get", "apply", "delete", "logs", "exec", "control", "send"]], "kinds": list[str], "names": list[str], "owners": list[str]}, total=False)
+AccessRules: TypeAlias = list[AccessRule]
+UserAccess = TypedDict("UserAccess", {"access": Required[AccessRules]}, total=False)
+Caller = TypedDict("Caller", {"name": Required[str], "owner": Required[str], "team": Team, "roles": Required[list[str]], "access": Required[AccessRules]}, total=False)
+QuotaChanges: TypeAlias = dict[str, Any]
+UserRoles = TypedDict("UserRoles", {"roles": Roles}, total=False)
+UserTokensItem = TypedDict("UserTokensItem", {"id": Required[str], "createdAt": Required[str], "expiresAt": Required[str]}, total=False)
+User = TypedDict("User", {"name": Required[str], "roles": Required[Roles], "team": Team, "access": AccessRules, "createdAt": Required[str], "tokens": Required[list[UserTokensItem]]}, total=False)
+UserList = TypedDict("UserList", {"items": Required[list[User]]}, total=False)
+RemovedUser = TypedDict("RemovedUser", {"name": Required[str]}, total=False)
+UserTokenRequest = TypedDict("UserTokenRequest", {"lifetimeSeconds": int}, total=False)
+IssuedToken = TypedDict("IssuedToken", {"token": Required[str], "id": Required[str], "expiresAt": Required[str]}, total=False)
+RevokedTokens = TypedDict("RevokedTokens", {"revoked": Required[int]}, total=False)
+CertificateListItemsItem = TypedDict("CertificateListItemsItem", {"name": Required[str], "serial": Required[str], "createdAt": Required[str], "expiresAt": Required[str]}, total=False)
+CertificateList = TypedDict("CertificateList", {"items": Required[list[CertificateListItemsItem]]}, total=False)
+CertificateRequest = TypedDict("CertificateRequest", {"name": Required[str], "kind": Literal["client", "node"], "form": Literal["aether", "aurae"], "hosts": list[str], "lifetimeSeconds": int, "request": Required[str]}, total=False)
+IssuedCertificate = TypedDict("IssuedCertificate", {"id": Required[str], "name": Required[str], "serial": Required[str], "expiresAt": Required[str], "certificate": Required[str], "authority": Required[str]}, total=False)
+CertificateStatus = TypedDict("CertificateStatus", {"serial": Required[str], "revoked": Required[bool], "revokedAt": str}, total=False)
+DaemonCertificates = TypedDict("DaemonCertificates", {"trustDomain": Required[str], "certificate": Required[str], "authority": Required[str], "renewalAt": Required[str]}, total=False)
+Rotation = TypedDict("Rotation", {"authority": bool}, total=False)
+Manifests: TypeAlias = list[Manifest]
+ResourceList = TypedDict("ResourceList", {"items": Required[list[Resource]], "revision": Required[int], "continue": str}, total=False)
+ApplyResultsResultsItemChangesItem = TypedDict("ApplyResultsResultsItemChangesItem", {"path": Required[str], "type": Required[Literal["added", "changed", "removed"]], "old": Any, "new": Any}, total=False)
+Reference: TypeAlias = InitiativeSpecTasksItemDeleteItem
+ApplyResultsResultsItem = TypedDict("ApplyResultsResultsItem", {"action": Required[Literal["created", "updated", "unchanged"]], "notice": str, "planned": Literal["created", "updated", "unchanged"], "changes": list[ApplyResultsResultsItemChangesItem], "restarts": list[Reference], "usedBy": list[Reference], "resource": Required[Resource]}, total=False)
+ApplyResultsPrunedItem = TypedDict("ApplyResultsPrunedItem", {"kind": Required[str], "name": Required[str], "uid": str, "action": Required[Literal["pruned", "kept"]], "notice": str, "error": dict[str, Any]}, total=False)
+ApplyResults = TypedDict("ApplyResults", {"results": Required[list[ApplyResultsResultsItem]], "pruned": list[ApplyResultsPrunedItem]}, total=False)
+WatchEvent = TypedDict("WatchEvent", {"type": Required[Literal["created", "updated", "deleted", "synced", "error"]], "revision": int, "resource": Resource, "error": dict[str, Any]}, total=False)
+KindList: TypeAlias = AppCrashList
+StatsListItemsItem = TypedDict("StatsListItemsItem", {"kind": Required[str], "name": Required[str], "cpuMillicores": int, "cpuNanoseconds": int, "memoryBytes": int, "memoryLimitBytes": int, "processes": int}, total=False)
+StatsList = TypedDict("StatsList", {"items": Required[list[StatsListItemsItem]]}, total=False)
+Quota = TypedDict("Quota", {"used": int, "limit": int}, total=False)
+Quotas = TypedDict("Quotas", {"owner": Required[str], "quotas": Required[dict[str, Quota]]}, total=False)
+EventListItemsItem = TypedDict("EventListItemsItem", {"time": Required[str], "warning": Required[bool], "reason": Required[str], "message": Required[str]}, total=False)
+EventList = TypedDict("EventList", {"items": Required[list[EventListItemsItem]]}, total=False)
+LogEntry = TypedDict("LogEntry", {"time": Required[str], "stream": Required[Literal["stdout", "stderr"]], "line": Required[str]}, total=False)
+Version = TypedDict("Version", {"version": Required[str], "features": Required[list[dict[str, Any]]]}, total=False)
+TokenRequest = TypedDict("TokenRequest", {"user": Required[str], "roles": list[Literal["admin"]] | None, "lifetimeSeconds": int | None}, total=False)
+Token = TypedDict("Token", {"token": Required[str], "expiresAt": Required[str]}, total=False)
+ErrorError = TypedDict("ErrorError", {"code": Required[str], "message": Required[str], "field": str, "accepted": str, "retryAfterSeconds": int, "requestId": str}, total=False)
+Error = TypedDict("Error", {"error": Required[ErrorError]}, total=False)
+SecretRotation = TypedDict("SecretRotation", {"sealed": Required[int], "unreadable": Required[int]}, total=False)
+SwarmState = TypedDict("SwarmState", {"name": Required[str], "id": Required[str], "fingerprint": Required[str], "epoch": Required[int], "view": Required[int], "primary": Required[str], "height": Required[int], "logHash": Required[str], "quorum": Required[bool], "members": Required[list[dict[str, Any]]], "voters": Required[list[dict[str, Any]]], "validators": Required[list[dict[str, Any]]], "evidence": Required[list[dict[str, Any]]], "problems": list[str]}, total=False)
+SwarmList = TypedDict("SwarmList", {"items": Required[list[dict[str, Any]]], "height": Required[int]}, total=False)
+Ballot = TypedDict("Ballot", {"text": Required[str], "signature": Required[str]}, total=False)
+Initiative = TypedDict("Initiative", {"id": Required[int], "title": Required[str], "phase": Required[Literal["validating", "voting", "approved", "executing", "executed", "failed", "rejected", "expired", "withdrawn"]], "proposer": Required[str], "proposal": Required[str], "swarm": Required[str], "tally": dict[str, Any], "votes": Required[list[Ballot]], "attestations": Required[list[Ballot]], "tasks": Required[list[dict[str, Any]]]}, total=False)
+Receipt = TypedDict("Receipt", {"format": Required[str], "fingerprint": Required[str], "initiative": Required[dict[str, Any]], "proposal": Required[str], "certificate": Required[str]}, total=False)
+WireValue = TypedDict("WireValue", {"value": Required[Any]}, total=False)
+ListAgentsAnswer = TypedDict("ListAgentsAnswer", {"agents": Required[list[AgentView]]}, total=False)
+CreateAgentJson = TypedDict("CreateAgentJson", {"name": Required[str], "spec": AgentSize}, total=False)
+DeleteAgentQuery = TypedDict("DeleteAgentQuery", {"force": bool}, total=False)
+StartAgentAnswer = TypedDict("StartAgentAnswer", {"agent_id": str, "status": AgentState}, total=False)
+AgentLogsQuery = TypedDict("AgentLogsQuery", {"tail": int, "since": str, "source": Literal["node", "runtime", "egress"], "after": int}, total=False)
+AgentLogsAnswerLogsItem = TypedDict("AgentLogsAnswerLogsItem", {"seq": int, "timestamp": str, "level": str, "source": str, "message": str}, total=False)
+AgentLogsAnswer = TypedDict("AgentLogsAnswer", {"logs": list[AgentLogsAnswerLogsItem]}, total=False)
+AgentStatusAnswerResourceUsage = TypedDict("AgentStatusAnswerResourceUsage", {"cpu_percent": float, "memory_mb": int}, total=False)
+AgentStatusAnswer = TypedDict("AgentStatusAnswer", {"status": AgentState, "uptime_seconds": int, "active_sessions": int, "last_heartbeat_at": str, "resource_usage": AgentStatusAnswerResourceUsage}, total=False)
+CreateSessionAnswer = TypedDict("CreateSessionAnswer", {"session_id": str, "agent_id": str, "ws_url": str, "created_at": str}, total=False)
+ListSessionsAnswer = TypedDict("ListSessionsAnswer", {"sessions": list[SessionView]}, total=False)
+ControlAgentJson = TypedDict("ControlAgentJson", {"action": Required[Literal["start", "stop", "restart", "hibernate", "wake"]]}, total=False)
+AgentUsageAnswer = TypedDict("AgentUsageAnswer", {"turns": int, "toolCalls": int, "inputTokens": int, "outputTokens": int, "awakeSeconds": int, "starts": int, "memoryBytes": int, "recordSeq": int, "recordHash": str}, total=False)
+PromptAgentJson = TypedDict("PromptAgentJson", {"prompt": Required[str]}, total=False)
+PromptAgentAnswer = TypedDict("PromptAgentAnswer", {"answer": str}, total=False)
+RollBackAgentJson = TypedDict("RollBackAgentJson", {"checkpoint": str | None}, total=False)
+RollBackAgentAnswer = TypedDict("RollBackAgentAnswer", {"checkpoint": str}, total=False)
+ListAgentFilesQuery = TypedDict("ListAgentFilesQuery", {"path": str, "workspace": str}, total=False)
+ListAgentFilesAnswerItemsItem = TypedDict("ListAgentFilesAnswerItemsItem", {"name": str, "type": str, "size": int, "modified": int}, total=False)
+ListAgentFilesAnswer = TypedDict("ListAgentFilesAnswer", {"items": list[ListAgentFilesAnswerItemsItem]}, total=False)
+DeclareTaskQuery = TypedDict("DeclareTaskQuery", {"name": str, "seconds": int}, total=False)
+ListAgentPortsAnswer = TypedDict("ListAgentPortsAnswer", {"items": list[int]}, total=False)
+OpenAgentPortJson = TypedDict("OpenAgentPortJson", {"port": Required[int], "seconds": int | None}, total=False)
+OpenAgentPortAnswer = TypedDict("OpenAgentPortAnswer", {"url": str, "expiresAt": str}, total=False)
+ControlAlertJson = TypedDict("ControlAlertJson", {"action": Required[Literal["test"]]}, total=False)
+UploadArtifactQuery = TypedDict("UploadArtifactQuery", {"sha256": str}, total=False)
+ContinueUploadQuery = TypedDict("ContinueUploadQuery", {"offset": Required[int]}, total=False)
+CommitUploadQuery = TypedDict("CommitUploadQuery", {"install": str}, total=False)
+AutomatonEventsQuery = TypedDict("AutomatonEventsQuery", {"kinds": str}, total=False)
+ControlProcessJson = TypedDict("ControlProcessJson", {"action": Required[Literal["start", "stop", "restart", "reload"]]}, total=False)
+ServicesQuery = TypedDict("ServicesQuery", {"name": str}, total=False)
+ServicesAnswerItemsItem = TypedDict("ServicesAnswerItemsItem", {"name": Required[str], "cell": Required[str], "network": str, "port": Required[int], "protocol": Required[Literal["tcp", "udp"]], "addresses": Required[list[str]], "published": Required[list[str]], "healthy": Required[bool], "since": Required[str], "message": str}, total=False)
+ServicesAnswer = TypedDict("ServicesAnswer", {"items": Required[list[ServicesAnswerItemsItem]]}, total=False)
+ListImagesAnswer = TypedDict("ListImagesAnswer", {"items": Required[list[Image]]}, total=False)
+LoadImageQuery = TypedDict("LoadImageQuery", {"name": str, "file": str, "path": str}, total=False)
+ControlJobJson = TypedDict("ControlJobJson", {"action": Required[Literal["run"]]}, total=False)
+ControlMachineJson = TypedDict("ControlMachineJson", {"action": Required[Literal["start", "stop", "pause", "resume", "hibernate", "wake"]]}, total=False)
+ApplyQuery = TypedDict("ApplyQuery", {"set": str, "prune": bool, "dryRun": bool}, total=False)
+ListQuery = TypedDict("ListQuery", {"selector": str, "limit": int, "continue": str}, total=False)
+CreateQuery = TypedDict("CreateQuery", {"dryRun": bool}, total=False)
+SwarmStateQuery = TypedDict("SwarmStateQuery", {"genesis": bool}, total=False)
+ProposeJson = TypedDict("ProposeJson", {"initiative": Required[Any], "ballot": Ballot}, total=False)
+SwarmAuditQuery = TypedDict("SwarmAuditQuery", {"after": int}, total=False)
+JoinSwarmJson = TypedDict("JoinSwarmJson", {"token": Required[str], "listen": str}, total=False)
+ControlSwarmJson = TypedDict("ControlSwarmJson", {"action": Required[Literal["suspect", "rejoin"]], "member": str}, total=False)
+ListDiscoveriesQuery = TypedDict("ListDiscoveriesQuery", {"limit": int}, total=False)
+
+
+class Typed(Untyped):
+    """The methods of `Untyped`, with the types that each operation and kind has."""
+
+    @overload
+    def call(self, operation: Literal["GET /v1/agents"], /, *, headers: Headers = ...) -> ListAgentsAnswer: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/agents"], /, *, json: CreateAgentJson, headers: Headers = ...) -> AgentView: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/agents/{name}"], /, *, name: str | int, headers: Headers = ...) -> AgentView: ...
+    @overload
+    def call(self, operation: Literal["DELETE /v1/agents/{name}"], /, *, name: str | int, query: DeleteAgentQuery = ..., headers: Headers = ...) -> None: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/agents/{name}/start"], /, *, name: str | int, headers: Headers = ...) -> StartAgentAnswer: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/agents/{name}/stop"], /, *, name: str | int, headers: Headers = ...) -> StartAgentAnswer: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/agents/{name}/restart"], /, *, name: str | int, headers: Headers = ...) -> StartAgentAnswer: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/agents/{name}/hibernate"], /, *, name: str | int, headers: Headers = ...) -> StartAgentAnswer: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/agents/{name}/wake"], /, *, name: str | int, headers: Headers = ...) -> StartAgentAnswer: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/agents/{name}/logs"], /, *, name: str | int, query: AgentLogsQuery = ..., headers: Headers = ...) -> AgentLogsAnswer: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/agents/{name}/status"], /, *, name: str | int, headers: Headers = ...) -> AgentStatusAnswer: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/agents/{name}/sessions"], /, *, name: str | int, headers: Headers = ...) -> CreateSessionAnswer: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/agents/{name}/sessions"], /, *, name: str | int, headers: Headers = ...) -> ListSessionsAnswer: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/sessions/{session}"], /, *, session: str | int, headers: Headers = ...) -> SessionView: ...
+    @overload
+    def call(self, operation: Literal["DELETE /v1/sessions/{session}"], /, *, session: str | int, headers: Headers = ...) -> None: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/agents/{name}/control"], /, *, name: str | int, json: ControlAgentJson, headers: Headers = ...) -> AgentProgress: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/agents/{name}/state"], /, *, name: str | int, headers: Headers = ...) -> AgentProgress: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/agents/{name}/usage"], /, *, name: str | int, headers: Headers = ...) -> AgentUsageAnswer: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/agents/{name}/checkpoints"], /, *, name: str | int, headers: Headers = ...) -> Checkpoints: ...
+    @overload
+    def call(self, operation: Literal["PUT /v1/agents/{name}/checkpoints/{checkpoint}"], /, *, name: str | int, checkpoint: str | int, headers: Headers = ...) -> Checkpoints: ...
+    @overload
+    def call(self, operation: Literal["DELETE /v1/agents/{name}/checkpoints/{checkpoint}"], /, *, name: str | int, checkpoint: str | int, headers: Headers = ...) -> Checkpoints: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/agents/{name}/prompts"], /, *, name: str | int, json: PromptAgentJson, headers: Headers = ...) -> PromptAgentAnswer: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/agents/{name}/rollback"], /, *, name: str | int, json: RollBackAgentJson, headers: Headers = ...) -> RollBackAgentAnswer: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/agents/{name}/files"], /, *, name: str | int, query: ListAgentFilesQuery = ..., headers: Headers = ...) -> ListAgentFilesAnswer: ...
+    @overload
+    def call(self, operation: Literal["PUT /v1/agents/{name}/file"], /, *, name: str | int, query: ListAgentFilesQuery = ..., body: Body = ..., headers: Headers = ...) -> dict[str, Any]: ...
+    @overload
+    def call(self, operation: Literal["DELETE /v1/agents/{name}/file"], /, *, name: str | int, query: ListAgentFilesQuery = ..., headers: Headers = ...) -> dict[str, Any]: ...
+    @overload
+    def call(self, operation: Literal["PUT /v1/agents/{name}/task"], /, *, name: str | int, query: DeclareTaskQuery = ..., headers: Headers = ...) -> dict[str, Any]: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/agents/{name}/ports"], /, *, name: str | int, headers: Headers = ...) -> ListAgentPortsAnswer: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/agents/{name}/ports"], /, *, name: str | int, json: OpenAgentPortJson, headers: Headers = ...) -> OpenAgentPortAnswer: ...
+    @overload
+    def call(self, operation: Literal["DELETE /v1/agents/{name}/ports"], /, *, name: str | int, headers: Headers = ...) -> dict[str, Any]: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/alerts/{name}/control"], /, *, name: str | int, json: ControlAlertJson, headers: Headers = ...) -> AlertTest: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/apps/{name}/state"], /, *, name: str | int, headers: Headers = ...) -> AppState: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/apps/{name}/stats"], /, *, name: str | int, headers: Headers = ...) -> AppStatistics: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/apps/{name}/crashes"], /, *, name: str | int, headers: Headers = ...) -> AppCrashList: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/apps/{name}/audit"], /, *, name: str | int, headers: Headers = ...) -> AppAuditList: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/apps/{name}/control"], /, *, name: str | int, json: AppControl, headers: Headers = ...) -> AppState: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/apps/{name}/commands"], /, *, name: str | int, json: AppCommand, headers: Headers = ...) -> AppAnswer: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/apps/{name}/capabilities"], /, *, name: str | int, json: AppRights, headers: Headers = ...) -> Resource: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/app-artifacts"], /, *, headers: Headers = ...) -> AppArtifactList: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/app-artifacts"], /, *, query: UploadArtifactQuery = ..., body: Body = ..., headers: Headers = ...) -> AppArtifact: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/app-uploads"], /, *, json: AppUploadRequest, headers: Headers = ...) -> AppUpload: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/app-uploads/{id}"], /, *, id: str | int, headers: Headers = ...) -> AppUpload: ...
+    @overload
+    def call(self, operation: Literal["PUT /v1/app-uploads/{id}"], /, *, id: str | int, query: ContinueUploadQuery, body: Body = ..., headers: Headers = ...) -> AppUpload: ...
+    @overload
+    def call(self, operation: Literal["DELETE /v1/app-uploads/{id}"], /, *, id: str | int, headers: Headers = ...) -> dict[str, Any]: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/app-uploads/{id}/commit"], /, *, id: str | int, query: CommitUploadQuery = ..., headers: Headers = ...) -> dict[str, Any]: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/automata/{name}/state"], /, *, name: str | int, headers: Headers = ...) -> AutomatonState: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/automata/{name}/traces"], /, *, name: str | int, headers: Headers = ...) -> TraceRunList: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/automata/{name}/events"], /, *, name: str | int, query: AutomatonEventsQuery = ..., headers: Headers = ...) -> EventList: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/automata/{name}/inputs"], /, *, name: str | int, json: AutomatonValues, headers: Headers = ...) -> AutomatonState: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/automata/{name}/variables"], /, *, name: str | int, json: AutomatonValues, headers: Headers = ...) -> AutomatonState: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/automata/{name}/control"], /, *, name: str | int, json: AutomatonControl, headers: Headers = ...) -> AutomatonState: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/processes/{name}/control"], /, *, name: str | int, json: ControlProcessJson, headers: Headers = ...) -> dict[str, Any]: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/deployments/{name}/control"], /, *, name: str | int, json: ControlProcessJson, headers: Headers = ...) -> dict[str, Any]: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/services"], /, *, query: ServicesQuery = ..., headers: Headers = ...) -> ServicesAnswer: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/host/update"], /, *, headers: Headers = ...) -> HostUpdate: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/host/update"], /, *, json: HostUpdateRequest, headers: Headers = ...) -> HostUpdate: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/host/update/confirm"], /, *, headers: Headers = ...) -> HostUpdate: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/host/update/rollback"], /, *, headers: Headers = ...) -> HostUpdate: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/images"], /, *, headers: Headers = ...) -> ListImagesAnswer: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/images"], /, *, query: LoadImageQuery = ..., body: Body = ..., headers: Headers = ...) -> Image: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/images/{name}"], /, *, name: str | int, headers: Headers = ...) -> Image: ...
+    @overload
+    def call(self, operation: Literal["DELETE /v1/images/{name}"], /, *, name: str | int, headers: Headers = ...) -> Image: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/image-prunes"], /, *, headers: Headers = ...) -> ImagePrune: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/jobs/{name}/control"], /, *, name: str | int, json: ControlJobJson, headers: Headers = ...) -> Resource: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/machines/{name}/control"], /, *, name: str | int, json: ControlMachineJson, headers: Headers = ...) -> Resource: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/machines/{name}/state"], /, *, name: str | int, headers: Headers = ...) -> Resource: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/machinesnapshots/{name}/state"], /, *, name: str | int, headers: Headers = ...) -> Resource: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/version"], /, *, headers: Headers = ...) -> Version: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/users"], /, *, headers: Headers = ...) -> UserList: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/users"], /, *, json: NewUser, headers: Headers = ...) -> User: ...
+    @overload
+    def call(self, operation: Literal["PUT /v1/users/{name}"], /, *, name: str | int, json: UserRoles, headers: Headers = ...) -> User: ...
+    @overload
+    def call(self, operation: Literal["DELETE /v1/users/{name}"], /, *, name: str | int, headers: Headers = ...) -> RemovedUser: ...
+    @overload
+    def call(self, operation: Literal["PUT /v1/users/{name}/team"], /, *, name: str | int, json: UserTeam, headers: Headers = ...) -> User: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/users/{name}/access"], /, *, name: str | int, json: AccessRule, headers: Headers = ...) -> User: ...
+    @overload
+    def call(self, operation: Literal["PUT /v1/users/{name}/access"], /, *, name: str | int, json: UserAccess, headers: Headers = ...) -> User: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/caller"], /, *, headers: Headers = ...) -> Caller: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/users/{name}/tokens"], /, *, name: str | int, json: UserTokenRequest, headers: Headers = ...) -> IssuedToken: ...
+    @overload
+    def call(self, operation: Literal["DELETE /v1/users/{name}/tokens"], /, *, name: str | int, headers: Headers = ...) -> RevokedTokens: ...
+    @overload
+    def call(self, operation: Literal["DELETE /v1/users/{name}/tokens/{id}"], /, *, name: str | int, id: str | int, headers: Headers = ...) -> RevokedTokens: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/identities/certificates"], /, *, headers: Headers = ...) -> CertificateList: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/identities/certificates"], /, *, json: CertificateRequest, headers: Headers = ...) -> IssuedCertificate: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/identities/certificates/{name}"], /, *, name: str | int, headers: Headers = ...) -> CertificateStatus: ...
+    @overload
+    def call(self, operation: Literal["DELETE /v1/identities/certificates/{name}"], /, *, name: str | int, headers: Headers = ...) -> RevokedTokens: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/identities/daemon"], /, *, headers: Headers = ...) -> DaemonCertificates: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/identities/daemon"], /, *, json: Rotation, headers: Headers = ...) -> DaemonCertificates: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/kinds"], /, *, headers: Headers = ...) -> KindList: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/apply"], /, *, query: ApplyQuery = ..., json: Manifests = ..., body: Body = ..., headers: Headers = ...) -> ApplyResults: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/stats"], /, *, headers: Headers = ...) -> StatsList: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/quota"], /, *, headers: Headers = ...) -> Quotas: ...
+    @overload
+    def call(self, operation: Literal["PUT /v1/quota"], /, *, json: QuotaChanges, headers: Headers = ...) -> Quotas: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/{kinds}"], /, *, kinds: str | int, query: ListQuery = ..., headers: Headers = ...) -> ResourceList: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/{kinds}"], /, *, kinds: str | int, query: CreateQuery = ..., json: Manifest = ..., body: Body = ..., headers: Headers = ...) -> Resource: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/{kinds}/{name}"], /, *, kinds: str | int, name: str | int, headers: Headers = ...) -> Resource: ...
+    @overload
+    def call(self, operation: Literal["PUT /v1/{kinds}/{name}"], /, *, kinds: str | int, name: str | int, query: CreateQuery = ..., json: Manifest = ..., body: Body = ..., headers: Headers = ...) -> Resource: ...
+    @overload
+    def call(self, operation: Literal["DELETE /v1/{kinds}/{name}"], /, *, kinds: str | int, name: str | int, headers: Headers = ...) -> Resource: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/{kinds}/{name}/events"], /, *, kinds: str | int, name: str | int, headers: Headers = ...) -> EventList: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/dev/token"], /, *, json: TokenRequest, headers: Headers = ...) -> Token: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/secret-keys"], /, *, headers: Headers = ...) -> SecretRotation: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/swarms/{name}/state"], /, *, name: str | int, query: SwarmStateQuery = ..., headers: Headers = ...) -> SwarmState: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/swarms/{name}/initiatives"], /, *, name: str | int, headers: Headers = ...) -> SwarmList: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/swarms/{name}/initiatives"], /, *, name: str | int, json: ProposeJson, headers: Headers = ...) -> Initiative: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/swarms/{name}/initiatives/{id}"], /, *, name: str | int, id: str | int, headers: Headers = ...) -> Initiative: ...
+    @overload
+    def call(self, operation: Literal["DELETE /v1/swarms/{name}/initiatives/{id}"], /, *, name: str | int, id: str | int, headers: Headers = ...) -> Initiative: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/swarms/{name}/initiatives/{id}/ballots"], /, *, name: str | int, id: str | int, json: Ballot, headers: Headers = ...) -> Initiative: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/swarms/{name}/initiatives/{id}/receipt"], /, *, name: str | int, id: str | int, headers: Headers = ...) -> Receipt: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/swarms/{name}/tasks"], /, *, name: str | int, headers: Headers = ...) -> SwarmList: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/swarms/{name}/audit"], /, *, name: str | int, query: SwarmAuditQuery = ..., headers: Headers = ...) -> SwarmList: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/swarms/{name}/join"], /, *, name: str | int, json: JoinSwarmJson, headers: Headers = ...) -> Resource: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/swarms/{name}/control"], /, *, name: str | int, json: ControlSwarmJson, headers: Headers = ...) -> SwarmState: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/swarms/{name}/discoveries"], /, *, name: str | int, query: ListDiscoveriesQuery = ..., headers: Headers = ...) -> SwarmList: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/swarms/{name}/discoveries"], /, *, name: str | int, headers: Headers = ...) -> SwarmList: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/wires/{name}/values"], /, *, name: str | int, json: Any = ..., body: Body = ..., headers: Headers = ...) -> WireValue: ...
+    def call(self, *arguments: Any, **options: Any) -> Any:
+        return self._call(*arguments, **options)
+
+    @overload
+    def get(self, plural: Literal["agents"], name: str) -> Agent: ...
+    @overload
+    def get(self, plural: Literal["alerts"], name: str) -> Alert: ...
+    @overload
+    def get(self, plural: Literal["apps"], name: str) -> App: ...
+    @overload
+    def get(self, plural: Literal["automata"], name: str) -> Automaton: ...
+    @overload
+    def get(self, plural: Literal["cells"], name: str) -> Cell: ...
+    @overload
+    def get(self, plural: Literal["configs"], name: str) -> Config: ...
+    @overload
+    def get(self, plural: Literal["deployments"], name: str) -> Deployment: ...
+    @overload
+    def get(self, plural: Literal["jobs"], name: str) -> Job: ...
+    @overload
+    def get(self, plural: Literal["machinesnapshots"], name: str) -> MachineSnapshot: ...
+    @overload
+    def get(self, plural: Literal["machines"], name: str) -> Machine: ...
+    @overload
+    def get(self, plural: Literal["processes"], name: str) -> Process: ...
+    @overload
+    def get(self, plural: Literal["secrets"], name: str) -> Secret: ...
+    @overload
+    def get(self, plural: Literal["swarms"], name: str) -> Swarm: ...
+    @overload
+    def get(self, plural: Literal["wires"], name: str) -> Wire: ...
+    @overload
+    def get(self, plural: str, name: str) -> Resource: ...
+    def get(self, *arguments: Any, **options: Any) -> Any:
+        return self._get(*arguments, **options)
+
+    @overload
+    def list(self, plural: Literal["agents"], *, selector: str | None = None) -> builtins.list[Agent]: ...
+    @overload
+    def list(self, plural: Literal["alerts"], *, selector: str | None = None) -> builtins.list[Alert]: ...
+    @overload
+    def list(self, plural: Literal["apps"], *, selector: str | None = None) -> builtins.list[App]: ...
+    @overload
+    def list(self, plural: Literal["automata"], *, selector: str | None = None) -> builtins.list[Automaton]: ...
+    @overload
+    def list(self, plural: Literal["cells"], *, selector: str | None = None) -> builtins.list[Cell]: ...
+    @overload
+    def list(self, plural: Literal["configs"], *, selector: str | None = None) -> builtins.list[Config]: ...
+    @overload
+    def list(self, plural: Literal["deployments"], *, selector: str | None = None) -> builtins.list[Deployment]: ...
+    @overload
+    def list(self, plural: Literal["jobs"], *, selector: str | None = None) -> builtins.list[Job]: ...
+    @overload
+    def list(self, plural: Literal["machinesnapshots"], *, selector: str | None = None) -> builtins.list[MachineSnapshot]: ...
+    @overload
+    def list(self, plural: Literal["machines"], *, selector: str | None = None) -> builtins.list[Machine]: ...
+    @overload
+    def list(self, plural: Literal["processes"], *, selector: str | None = None) -> builtins.list[Process]: ...
+    @overload
+    def list(self, plural: Literal["secrets"], *, selector: str | None = None) -> builtins.list[Secret]: ...
+    @overload
+    def list(self, plural: Literal["swarms"], *, selector: str | None = None) -> builtins.list[Swarm]: ...
+    @overload
+    def list(self, plural: Literal["wires"], *, selector: str | None = None) -> builtins.list[Wire]: ...
+    @overload
+    def list(self, plural: str, *, selector: str | None = None) -> builtins.list[Resource]: ...
+    def list(self, *arguments: Any, **options: Any) -> Any:
+        return self._list(*arguments, **options)
