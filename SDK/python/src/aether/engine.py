@@ -1,0 +1,198 @@
+"""The code of `aether automaton` as WebAssembly. It needs no daemon, and does no I/O."""
+
+import base64
+import contextlib
+import json
+import os
+import threading
+from collections.abc import Mapping
+from importlib import resources
+from pathlib import Path
+from typing import Any, Literal, TypeAlias, cast
+
+from typing_extensions import NotRequired, Required, TypedDict
+
+try:
+    import wasmtime
+except ModuleNotFoundError as missing:
+    raise ModuleNotFoundError("the engine needs the package wasmtime: install this one with its extra [engine]") from missing
+
+# Text, or the bytes of a file in any encoding or binary format.
+Content: TypeAlias = str | bytes
+Value: TypeAlias = bool | int | float | str | None
+Format: TypeAlias = Literal["yaml", "folder", "project", "json", "model", "device", "device-names", "svg", "dot"]
+
+
+class Source(TypedDict, total=False):
+    """An automaton, a system, a project or an artifact, with the files that it refers to."""
+
+    text: Required[Content]
+    # Its path; problems name it, and the paths in it are relative to its folder.
+    file: str
+    # Other files by path: members of a system, scripts, readings, faults.
+    files: Mapping[str, Content]
+    # Which automaton of a project with several.
+    id: str
+
+
+class Problem(TypedDict, total=False):
+    severity: Required[Literal["error", "warning"]]
+    rule: Required[str]
+    message: Required[str]
+    file: str
+    line: int
+    column: int
+    fix: str
+    accepted: list[str]
+
+
+class Report(TypedDict):
+    file: str
+    valid: bool
+    problems: list[Problem]
+    contents: str
+
+
+# The options of `aether automaton run`; `input` has TICK:NAME=VALUE, `inputs` and `faults` name entries of `files`.
+RunOptions = TypedDict(
+    "RunOptions",
+    {
+        "seed": int | str,
+        "ticks": int,
+        "for": str,
+        "tick": str,
+        "input": list[str],
+        "inputs": list[str],
+        "map": dict[str, str],
+        "faults": str,
+        "start": str,
+        "epoch": int,
+        "semantics": Literal["strict", "compat"],
+        "instructions": int,
+        "toTheEnd": bool,
+        "trace": bool,
+    },
+    total=False,
+)
+
+
+class AutomatonSummary(TypedDict):
+    name: str
+    execution: str
+    states: list[str]
+    transitions: int
+    errors: int
+    variables: dict[str, Value]
+
+
+class Run(TypedDict):
+    ticks: int
+    automata: list[AutomatonSummary]
+    traceHash: str
+    trace: NotRequired[str]
+    notes: list[str]
+
+
+class Replay(TypedDict):
+    identical: bool
+    lines: int
+    # The first line that differs.
+    line: NotRequired[int]
+    recorded: NotRequired[str | None]
+    now: NotRequired[str | None]
+
+
+class EngineError(Exception):
+    """Refused input, or with `trapped` a failure of the module itself, after which it starts afresh."""
+
+    def __init__(self, message: str, problems: list[Problem] | None = None, trapped: bool = False) -> None:
+        super().__init__(message)
+        self.problems, self.trapped = problems or [], trapped
+
+
+def encoded(value: object) -> object:
+    if isinstance(value, bytes | bytearray):
+        return {"base64": base64.b64encode(value).decode()}
+    if isinstance(value, Mapping):
+        return dict(value)
+    raise TypeError(f"the engine takes JSON and bytes, not {type(value).__name__}")
+
+
+class Engine:
+    """Threads can share it; their calls take turns."""
+
+    def __init__(self, module: str | os.PathLike[str] | None = None, *, cache: bool = True) -> None:
+        """module: the path of toolchain.wasm, by default the one in this package. cache: keep its machine code in Wasmtime's cache."""
+        file = resources.files("aether") / "toolchain.wasm" if module is None else Path(module)
+        if not file.is_file():
+            raise EngineError(f"{file} does not exist; install a package of `make sdk`, or give the module's path")
+        configuration = wasmtime.Config()
+        if cache:
+            # An account without a home folder has no cache.
+            with contextlib.suppress(wasmtime.WasmtimeError):
+                configuration.cache = True
+        self._runtime = wasmtime.Engine(configuration)
+        self._module = wasmtime.Module(self._runtime, file.read_bytes())
+        self._lock = threading.Lock()
+        self._instance: tuple[wasmtime.Store, Any] | None = None
+        # Counts the traps. Each discards the module's memory, and with it all simulations.
+        self.generation = 0
+
+    def call(self, op: str, request: Mapping[str, object] | None = None) -> Any:
+        """Runs any operation of the module; `bytes` anywhere in the request are sent as Base64."""
+        text = json.dumps({**(request or {}), "op": op}, default=encoded).encode()
+        with self._lock:
+            answer = json.loads(self._exchange(op, text))
+        if "error" in answer:
+            raise EngineError(answer["error"]["message"], answer["error"]["problems"])
+        return answer["result"]
+
+    def _exchange(self, op: str, request: bytes) -> bytes:
+        if not self._instance:
+            store = wasmtime.Store(self._runtime)
+            self._instance = store, wasmtime.Instance(store, self._module, []).exports(store)
+        store, exports = self._instance
+        try:
+            exports["memory"].write(store, request, exports["aether_request"](store, len(request)) & 0xFFFFFFFF)
+            length = exports["aether_run"](store) & 0xFFFFFFFF
+            start = exports["aether_answer"](store) & 0xFFFFFFFF
+            return bytes(exports["memory"].read(store, start, start + length))
+        except (wasmtime.Trap, wasmtime.WasmtimeError) as error:
+            self._instance, self.generation = None, self.generation + 1
+            raise EngineError(f'the engine failed in "{op}" and starts afresh: {error}', trapped=True) from error
+
+    def check(self, source: Source, *, lint: bool = True, strict_units: bool = False) -> Report:
+        """All problems, as `aether automaton validate` reports them. A refused file is a result, not an error."""
+        return cast(Report, self.call("check", {**source, "lint": lint, "strictUnits": strict_units}))
+
+    def describe(self, source: Source) -> dict[str, Any]:
+        """The automata and wires as plain data. Like all that follow, raises EngineError for a refused file."""
+        return dict(self.call("describe", source))
+
+    def compile(self, source: Source, *, format: Literal["bytecode", "yaml", "model"] | None = None, strip: bool = False) -> bytes:
+        """The artifact that is sent to devices."""
+        return base64.b64decode(self.call("compile", {**source, "format": format, "strip": strip}))
+
+    def decompile(self, artifact: bytes) -> str:
+        return str(self.call("decompile", {"text": artifact}))
+
+    def convert(self, source: Source, format: Format) -> tuple[dict[str, bytes], list[str]]:
+        """The files by path, and notes on what the conversion changed in meaning."""
+        result = self.call("convert", {**source, "format": format})
+        return {file["path"]: base64.b64decode(file["base64"]) for file in result["files"]}, result["notes"]
+
+    def run(self, source: Source, options: RunOptions | None = None) -> Run:
+        """Runs with the virtual clock."""
+        return cast(Run, self.call("run", {**source, **(options or {})}))
+
+    def replay(self, trace: Content, automaton: Source | None = None) -> Replay:
+        """Runs a trace again and compares. `automaton` is for traces that do not hold theirs."""
+        return cast(Replay, self.call("replay", {"trace": trace, "automaton": automaton}))
+
+    def test(self, source: Source, tests: Content) -> list[dict[str, Any]]:
+        """Runs a file of `aether automaton test`; each result has `name` and `passed`, and otherwise `message`."""
+        return list(self.call("test", {**source, "tests": tests})["tests"])
+
+    def analyze(self, source: Source, options: Mapping[str, object] | None = None) -> dict[str, Any]:
+        """What `aether automaton analyze -o json` prints, with the Petri net. Options: invariants, goals, maxMarkings."""
+        return dict(self.call("analyze", {**source, **(options or {})}))

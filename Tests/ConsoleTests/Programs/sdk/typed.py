@@ -1,0 +1,13 @@
+"""For mypy --strict, which reports an `ignore` that is not needed: what is right is accepted, and each mistake is an error."""
+
+from aether import Client
+from aether.contract import Cell
+from typing_extensions import assert_type
+
+client = Client()
+assert_type(client.get("cells", "a"), Cell)
+assert_type(client.call("POST /v1/users/{name}/tokens", name="a", json={})["token"], str)
+client.apply(client.get("cells", "a"))
+client.list("cells")[0]["spec"]["command"]  # type: ignore[typeddict-item]
+client.apply({"kind": "Cell", "metadata": {"name": "a"}, "spec": {"limits": {"memry": "1Gi"}}})  # type: ignore[arg-type]
+client.call("DELETE /v1/users/{name}")  # type: ignore[call-overload]
