@@ -786,6 +786,7 @@ export interface Schemas {
   AppControl: { action: "start" | "stop" | "restart" | "rollback" };
   AppCommand: { command: string; arguments?: unknown | null; timeoutSeconds?: number | null };
   AppAnswer: { answer?: unknown; answerBase64?: string };
+  AppButtons: { held?: Array<"home" | "up" | "down" | "left" | "right" | "a" | "b" | "x" | "y"> | null };
   AppRights: { grant?: Array<string> | null; revoke?: Array<string> | null };
   AppArtifact: { artifact: string; size: number };
   AppArtifactList: { items: Array<Schemas["AppArtifact"]> };
@@ -809,6 +810,9 @@ export interface Schemas {
   TraceRun: { run: number; current: boolean; whole: boolean; files: number; bytes: number; writtenAt: string };
   AutomatonValues: Record<string, unknown>;
   AutomatonControl: { action: "pause" | "resume" | "step" | "stop" | "start" | "reset" | "force" | "raise"; count?: number; state?: string; event?: string };
+  ConsoleTicket: { url: string; expiresAt: string; notice?: string };
+  ConsoleSignIn: { ticket?: string; token?: string; code?: string; state?: string; attempt?: string };
+  ConsoleSession: { id: string; user: string; method: "ticket" | "token" | "provider"; origin: string; remote: string; browser: string; createdAt: string; usedAt: string; expiresAt: string; current: boolean };
   FirmwareStatus: { state: "idle"; percent: number; running_version: string };
   HostUpdateRequest: { url: string };
   HostUpdate: { state: "idle" | "receiving" | "validating" | "installing" | "ready" | "onTrial" | "confirmed" | "rolledBack" | "failed"; running: string; release?: string; previous?: string; percent?: number; reason?: string; enabled: boolean };
@@ -823,6 +827,8 @@ export interface Schemas {
   AccessRules: Array<Schemas["AccessRule"]>;
   UserAccess: { access: Schemas["AccessRules"] };
   Caller: { name: string; owner: string; team?: Schemas["Team"]; roles: Array<string>; access: Schemas["AccessRules"] };
+  Rights: Record<string, Array<"get" | "apply" | "delete" | "logs" | "exec" | "control" | "send">>;
+  AuditPage: { items: Array<{ time: string; user?: string | null; owner?: string; requestId?: string; remote?: string; method?: string; path?: string; status?: number; micros?: number; refusal?: string; event?: string; detail?: string; lost?: number }>; continue?: string };
   QuotaChanges: Record<string, unknown>;
   UserRoles: { roles?: Schemas["Roles"] };
   User: { name: string; roles: Schemas["Roles"]; team?: Schemas["Team"]; access?: Schemas["AccessRules"]; createdAt: string; tokens: Array<{ id: string; createdAt: string; expiresAt: string }> };
@@ -899,6 +905,7 @@ export interface Operations {
   "GET /v1/apps/{name}/audit": { params: { name: string }; answer: Schemas["AppAuditList"] };
   "POST /v1/apps/{name}/control": { params: { name: string }; json: Schemas["AppControl"]; answer: Schemas["AppState"] };
   "POST /v1/apps/{name}/commands": { params: { name: string }; json: Schemas["AppCommand"]; answer: Schemas["AppAnswer"] };
+  "POST /v1/apps/{name}/buttons": { params: { name: string }; json: Schemas["AppButtons"]; answer: Schemas["AppButtons"] };
   "POST /v1/apps/{name}/capabilities": { params: { name: string }; json: Schemas["AppRights"]; answer: Resource };
   "GET /v1/app-artifacts": { answer: Schemas["AppArtifactList"] };
   "POST /v1/app-artifacts": { query?: { sha256?: string }; body?: Body; answer: Schemas["AppArtifact"] };
@@ -915,6 +922,12 @@ export interface Operations {
   "POST /v1/automata/{name}/control": { params: { name: string }; json: Schemas["AutomatonControl"]; answer: Schemas["AutomatonState"] };
   "POST /v1/processes/{name}/control": { params: { name: string }; json: { action: "start" | "stop" | "restart" | "reload" }; answer: Record<string, unknown> };
   "POST /v1/deployments/{name}/control": { params: { name: string }; json: { action: "start" | "stop" | "restart" | "reload" }; answer: Record<string, unknown> };
+  "POST /v1/console/tickets": { json: { loopback?: boolean }; answer: Schemas["ConsoleTicket"] };
+  "GET /v1/console/sign-in": { answer: { provider?: string } };
+  "POST /v1/console/sign-in": { json: Schemas["ConsoleSignIn"]; answer: { proof: string; session: Schemas["ConsoleSession"] } };
+  "POST /v1/console/sign-in/provider": { answer: { url: string; attempt: string } };
+  "GET /v1/console/sessions": { answer: { items: Array<Schemas["ConsoleSession"]> } };
+  "DELETE /v1/console/sessions/{id}": { params: { id: string }; answer: { id: string } };
   "GET /v1/services": { query?: { name?: string }; answer: { items: Array<{ name: string; cell: string; network?: string; port: number; protocol: "tcp" | "udp"; addresses: Array<string>; published: Array<string>; healthy: boolean; since: string; message?: string }> } };
   "GET /v1/host/update": { answer: Schemas["HostUpdate"] };
   "POST /v1/host/update": { json: Schemas["HostUpdateRequest"]; answer: Schemas["HostUpdate"] };
@@ -938,6 +951,9 @@ export interface Operations {
   "POST /v1/users/{name}/access": { params: { name: string }; json: Schemas["AccessRule"]; answer: Schemas["User"] };
   "PUT /v1/users/{name}/access": { params: { name: string }; json: Schemas["UserAccess"]; answer: Schemas["User"] };
   "GET /v1/caller": { answer: Schemas["Caller"] };
+  "GET /v1/caller/rights": { query?: { name?: string }; answer: Schemas["Rights"] };
+  "GET /v1/audit": { query?: { limit?: number; before?: string; user?: string; contains?: string; strangers?: boolean }; answer: Schemas["AuditPage"] };
+  "GET /v1/settings": { answer: Record<string, unknown> };
   "POST /v1/users/{name}/tokens": { params: { name: string }; json: Schemas["UserTokenRequest"]; answer: Schemas["IssuedToken"] };
   "DELETE /v1/users/{name}/tokens": { params: { name: string }; answer: Schemas["RevokedTokens"] };
   "DELETE /v1/users/{name}/tokens/{id}": { params: { name: string; id: string }; answer: Schemas["RevokedTokens"] };

@@ -10,6 +10,7 @@ import subprocess
 import sys
 
 from browser import PROJECT, main, read, same, scenario
+from playwright.sync_api import sync_playwright
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 THERMOSTAT = PROJECT + "/Examples/automata/thermostat.yaml"
@@ -69,25 +70,49 @@ def run_clients(node, commands):
         children.append(node.spawn(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE))
     same([child.stdout.readline() for child in children], ["restart\n"] * 2)
     node.kill()
-    node.start(agents={"spares": 0}, requestsPerSecond=50, burst=50)
+    node.start(agents={"spares": 0}, rate={"requestsPerSecond": 50, "burst": 50})
     for child in children:
         child.stdin.write("\n")
         child.stdin.flush()
     same([(child.stdout.read(), child.wait()) for child in children], [("done\n", 0)] * 2)
 
 
+def run_in_browser(node):
+    """With a token, which the console does not use. Bundling fails if the entry imports a module of Node."""
+    bundle = node.sh("cd file; esbuild --bundle --global-name=sdk --log-level=error", 'export * from "aether"')
+    with sync_playwright() as playwright:
+        browser = playwright.chromium.launch(executable_path="/usr/bin/chromium", args=["--disable-gpu"])
+        page = browser.new_page(ignore_https_errors=True)
+        page.goto(f"https://127.0.0.1:{node.port}/healthz")
+        found = page.evaluate(
+            "async (token) => {" + bundle + """
+              const client = new sdk.Client({ url: "", token });
+              const events = [];
+              for await (const { type } of client.watch({ kinds: ["configs"], since: 2 ** 40 })) {
+                if (events.push(type) === 4) break;
+              }
+              const { stdout } = await client.run("cells", "box", ["/bin/cat"], { input: "from a page" });
+              return [events, stdout, await client.exec("cells", "none", ["true"]).catch((error) => error.code)];
+            }""",
+            node.sh("aether user token typescript"),
+        )
+        browser.close()
+    same(found, [["reset", "created", "created", "synced"], "from a page", "NOT_FOUND"])
+
+
 @scenario
 def installed_packages_work(node):
     wheel, sdist = install(node)
-    node.start(agents={"spares": 0})
+    node.start(agents={"spares": 0}, apps={"allowUnsigned": True})
     check_contract(node)
     for name in ["client.mjs", "types.ts"]:
         shutil.copy(f"{HERE}/sdk/{name}", node.folder + "/file")
-    node.sh("cd file; tsc --noEmit --strict --target es2022 --module es2022 --moduleResolution node --types '' types.ts")
+    node.sh("cd file; tsc --noEmit --strict --target es2022 --module es2022 --moduleResolution node types.ts")
     python = f"{sys.executable} -B -W error"
     run_examples(node, "node git/node_modules/aether/examples/{}.mjs")
     run_examples(node, f"PYTHONPATH={sdist} {python} examples/{{}}.py")
     run_clients(node, {"typescript": "node file/client.mjs", "python": f"PYTHONPATH={wheel} {python} {HERE}/sdk/client.py"})
+    run_in_browser(node)
 
 
 main()

@@ -1,8 +1,7 @@
 """Types of the API. Written by scripts/generate-sdk from schemas/; do not edit."""
-
 # fmt: off
 # ruff: noqa
-# mypy: disable-error-code=overload-overlap
+# mypy: disable-error-code=performance-limit
 import builtins
 from typing import Any, Literal, TypeAlias, overload
 
@@ -148,6 +147,7 @@ AppAuditList: TypeAlias = AppCrashList
 AppControl = TypedDict("AppControl", {"action": Required[Literal["start", "stop", "restart", "rollback"]]}, total=False)
 AppCommand = TypedDict("AppCommand", {"command": Required[str], "arguments": Any | None, "timeoutSeconds": int | None}, total=False)
 AppAnswer = TypedDict("AppAnswer", {"answer": Any, "answerBase64": str}, total=False)
+AppButtons = TypedDict("AppButtons", {"held": list[Literal["home", "up", "down", "left", "right", "a", "b", "x", "y"]] | None}, total=False)
 AppRights = TypedDict("AppRights", {"grant": list[str] | None, "revoke": list[str] | None}, total=False)
 AppArtifact = TypedDict("AppArtifact", {"artifact": Required[str], "size": Required[int]}, total=False)
 AppArtifactList = TypedDict("AppArtifactList", {"items": Required[list[AppArtifact]]}, total=False)
@@ -174,6 +174,9 @@ TraceRun = TypedDict("TraceRun", {"run": Required[int], "current": Required[bool
 TraceRunList = TypedDict("TraceRunList", {"items": Required[list[TraceRun]]}, total=False)
 AutomatonValues: TypeAlias = dict[str, Any]
 AutomatonControl = TypedDict("AutomatonControl", {"action": Required[Literal["pause", "resume", "step", "stop", "start", "reset", "force", "raise"]], "count": int, "state": str, "event": str}, total=False)
+ConsoleTicket = TypedDict("ConsoleTicket", {"url": Required[str], "expiresAt": Required[str], "notice": str}, total=False)
+ConsoleSignIn = TypedDict("ConsoleSignIn", {"ticket": str, "token": str, "code": str, "state": str, "attempt": str}, total=False)
+ConsoleSession = TypedDict("ConsoleSession", {"id": Required[str], "user": Required[str], "method": Required[Literal["ticket", "token", "provider"]], "origin": Required[str], "remote": Required[str], "browser": Required[str], "createdAt": Required[str], "usedAt": Required[str], "expiresAt": Required[str], "current": Required[bool]}, total=False)
 FirmwareStatus = TypedDict("FirmwareStatus", {"state": Required[Literal["idle"]], "percent": Required[int], "running_version": Required[str]}, total=False)
 HostUpdateRequest = TypedDict("HostUpdateRequest", {"url": Required[str]}, total=False)
 HostUpdate = TypedDict("HostUpdate", {"state": Required[Literal["idle", "receiving", "validating", "installing", "ready", "onTrial", "confirmed", "rolledBack", "failed"]], "running": Required[str], "release": str, "previous": str, "percent": int, "reason": str, "enabled": Required[bool]}, total=False)
@@ -189,6 +192,9 @@ AccessRule = TypedDict("AccessRule", {"actions": list[Literal["get", "apply", "d
 AccessRules: TypeAlias = list[AccessRule]
 UserAccess = TypedDict("UserAccess", {"access": Required[AccessRules]}, total=False)
 Caller = TypedDict("Caller", {"name": Required[str], "owner": Required[str], "team": Team, "roles": Required[list[str]], "access": Required[AccessRules]}, total=False)
+Rights: TypeAlias = dict[str, list[Literal["get", "apply", "delete", "logs", "exec", "control", "send"]]]
+AuditPageItemsItem = TypedDict("AuditPageItemsItem", {"time": Required[str], "user": str | None, "owner": str, "requestId": str, "remote": str, "method": str, "path": str, "status": int, "micros": int, "refusal": str, "event": str, "detail": str, "lost": int}, total=False)
+AuditPage = TypedDict("AuditPage", {"items": Required[list[AuditPageItemsItem]], "continue": str}, total=False)
 QuotaChanges: TypeAlias = dict[str, Any]
 UserRoles = TypedDict("UserRoles", {"roles": Roles}, total=False)
 UserTokensItem = TypedDict("UserTokensItem", {"id": Required[str], "createdAt": Required[str], "expiresAt": Required[str]}, total=False)
@@ -263,6 +269,12 @@ ContinueUploadQuery = TypedDict("ContinueUploadQuery", {"offset": Required[int]}
 CommitUploadQuery = TypedDict("CommitUploadQuery", {"install": str}, total=False)
 AutomatonEventsQuery = TypedDict("AutomatonEventsQuery", {"kinds": str}, total=False)
 ControlProcessJson = TypedDict("ControlProcessJson", {"action": Required[Literal["start", "stop", "restart", "reload"]]}, total=False)
+IssueConsoleTicketJson = TypedDict("IssueConsoleTicketJson", {"loopback": bool}, total=False)
+DescribeSignInAnswer = TypedDict("DescribeSignInAnswer", {"provider": str}, total=False)
+SignInAnswer = TypedDict("SignInAnswer", {"proof": Required[str], "session": Required[ConsoleSession]}, total=False)
+BeginSignInAtProviderAnswer = TypedDict("BeginSignInAtProviderAnswer", {"url": Required[str], "attempt": Required[str]}, total=False)
+ListConsoleSessionsAnswer = TypedDict("ListConsoleSessionsAnswer", {"items": Required[list[ConsoleSession]]}, total=False)
+EndConsoleSessionAnswer = TypedDict("EndConsoleSessionAnswer", {"id": Required[str]}, total=False)
 ServicesQuery = TypedDict("ServicesQuery", {"name": str}, total=False)
 ServicesAnswerItemsItem = TypedDict("ServicesAnswerItemsItem", {"name": Required[str], "cell": Required[str], "network": str, "port": Required[int], "protocol": Required[Literal["tcp", "udp"]], "addresses": Required[list[str]], "published": Required[list[str]], "healthy": Required[bool], "since": Required[str], "message": str}, total=False)
 ServicesAnswer = TypedDict("ServicesAnswer", {"items": Required[list[ServicesAnswerItemsItem]]}, total=False)
@@ -270,6 +282,7 @@ ListImagesAnswer = TypedDict("ListImagesAnswer", {"items": Required[list[Image]]
 LoadImageQuery = TypedDict("LoadImageQuery", {"name": str, "file": str, "path": str}, total=False)
 ControlJobJson = TypedDict("ControlJobJson", {"action": Required[Literal["run"]]}, total=False)
 ControlMachineJson = TypedDict("ControlMachineJson", {"action": Required[Literal["start", "stop", "pause", "resume", "hibernate", "wake"]]}, total=False)
+SearchAuditQuery = TypedDict("SearchAuditQuery", {"limit": int, "before": str, "user": str, "contains": str, "strangers": bool}, total=False)
 ApplyQuery = TypedDict("ApplyQuery", {"set": str, "prune": bool, "dryRun": bool}, total=False)
 ListQuery = TypedDict("ListQuery", {"selector": str, "limit": int, "continue": str}, total=False)
 CreateQuery = TypedDict("CreateQuery", {"dryRun": bool}, total=False)
@@ -359,6 +372,8 @@ class Typed(Untyped):
     @overload
     def call(self, operation: Literal["POST /v1/apps/{name}/commands"], /, *, name: str | int, json: AppCommand, headers: Headers = ...) -> AppAnswer: ...
     @overload
+    def call(self, operation: Literal["POST /v1/apps/{name}/buttons"], /, *, name: str | int, json: AppButtons, headers: Headers = ...) -> AppButtons: ...
+    @overload
     def call(self, operation: Literal["POST /v1/apps/{name}/capabilities"], /, *, name: str | int, json: AppRights, headers: Headers = ...) -> Resource: ...
     @overload
     def call(self, operation: Literal["GET /v1/app-artifacts"], /, *, headers: Headers = ...) -> AppArtifactList: ...
@@ -390,6 +405,18 @@ class Typed(Untyped):
     def call(self, operation: Literal["POST /v1/processes/{name}/control"], /, *, name: str | int, json: ControlProcessJson, headers: Headers = ...) -> dict[str, Any]: ...
     @overload
     def call(self, operation: Literal["POST /v1/deployments/{name}/control"], /, *, name: str | int, json: ControlProcessJson, headers: Headers = ...) -> dict[str, Any]: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/console/tickets"], /, *, json: IssueConsoleTicketJson, headers: Headers = ...) -> ConsoleTicket: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/console/sign-in"], /, *, headers: Headers = ...) -> DescribeSignInAnswer: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/console/sign-in"], /, *, json: ConsoleSignIn, headers: Headers = ...) -> SignInAnswer: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/console/sign-in/provider"], /, *, headers: Headers = ...) -> BeginSignInAtProviderAnswer: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/console/sessions"], /, *, headers: Headers = ...) -> ListConsoleSessionsAnswer: ...
+    @overload
+    def call(self, operation: Literal["DELETE /v1/console/sessions/{id}"], /, *, id: str | int, headers: Headers = ...) -> EndConsoleSessionAnswer: ...
     @overload
     def call(self, operation: Literal["GET /v1/services"], /, *, query: ServicesQuery = ..., headers: Headers = ...) -> ServicesAnswer: ...
     @overload
@@ -436,6 +463,12 @@ class Typed(Untyped):
     def call(self, operation: Literal["PUT /v1/users/{name}/access"], /, *, name: str | int, json: UserAccess, headers: Headers = ...) -> User: ...
     @overload
     def call(self, operation: Literal["GET /v1/caller"], /, *, headers: Headers = ...) -> Caller: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/caller/rights"], /, *, query: ServicesQuery = ..., headers: Headers = ...) -> Rights: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/audit"], /, *, query: SearchAuditQuery = ..., headers: Headers = ...) -> AuditPage: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/settings"], /, *, headers: Headers = ...) -> dict[str, Any]: ...
     @overload
     def call(self, operation: Literal["POST /v1/users/{name}/tokens"], /, *, name: str | int, json: UserTokenRequest, headers: Headers = ...) -> IssuedToken: ...
     @overload

@@ -1,5 +1,6 @@
 // The installed TypeScript SDK against a daemon. A line of output asks ../sdk.py for something; a line of input says that it is done.
 import assert from "node:assert/strict";
+import { createHash } from "node:crypto";
 import { createReadStream, readFileSync } from "node:fs";
 import process from "node:process";
 import { createInterface } from "node:readline";
@@ -49,8 +50,9 @@ assert.deepEqual(await terminal.exit, { signal: 15 });
 assert.equal((await client.loadImage(createReadStream("root.tar"), { name: "mine:1" })).layers, 1);
 const progress = [];
 const large = readFileSync("large.wasm");
-const { size } = await client.uploadApp(new Blob([large]), { onProgress: (received) => progress.push(received) });
-assert.deepEqual([size, progress], [large.length, [1 << 20, large.length]]);
+const app = await client.installApp(new Blob([large]), { onProgress: (received) => progress.push(received) });
+assert.deepEqual([app.metadata.name, progress], ["counter", [1 << 20, large.length]]);
+assert.equal(app.spec.source.artifact, `sha256:${createHash("sha256").update(large).digest("hex")}`);
 
 // Agents
 const agent = await client.createAgent("worker", { isolation: "cell" });

@@ -1,6 +1,7 @@
 """The installed Python SDK against a daemon, like client.mjs."""
 
 import contextlib
+import hashlib
 import itertools
 import unittest
 from concurrent.futures import ThreadPoolExecutor
@@ -71,8 +72,9 @@ with client.exec("cells", "box", ["/bin/sh", "-c", "read x; stty size; exec slee
 with open("root.tar", "rb") as archive:
     same(client.load_image(archive, name="mine:1")["layers"], 1)
 large, progress = Path("large.wasm").read_bytes(), []
-same(client.upload_app(large, on_progress=lambda received, _: progress.append(received))["size"], len(large))
-same(progress, [1 << 20, len(large)])
+app = client.install_app(large, on_progress=lambda received, _: progress.append(received))
+same((app["metadata"]["name"], progress), ("counter", [1 << 20, len(large)]))
+same(app["spec"]["source"]["artifact"], "sha256:" + hashlib.sha256(large).hexdigest())
 
 # Agents
 agent = client.create_agent("worker", {"isolation": "cell"})
