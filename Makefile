@@ -20,7 +20,7 @@ export AETHER_PYTHON := $(CURDIR)/.build/venv/bin/python3
 export AETHER_INIT := $(CURDIR)/$(HELPER)
 
 .DEFAULT_GOAL := help
-.PHONY: help setup setup-test build run test soak simulate simulate-defects test-server test-server-machines check test-sanitize bench fmt clean helper guest-image package install uninstall
+.PHONY: help setup setup-test build run test soak simulate simulate-defects test-server test-server-machines check test-sanitize bench fmt clean helper guest-image sdk package install uninstall
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -47,6 +47,10 @@ guest-image: build ## Build what machines boot, from Debian's cloud kernel and t
 run: build ## Build, start aetherd with default settings, apply Examples/hello.yaml; Ctrl-C stops everything
 	@[ "$$(id -u)" != 0 ] || { scripts/setup machines && scripts/guest-image $(BIN); } || echo "Going on without machines."
 	@AETHER_ROOT="$(ROOT)" scripts/run $(BIN)
+
+sdk: setup-test ## Write the packages of the TypeScript and Python SDKs to .build/sdk
+	@scripts/build-toolchain
+	@scripts/build-sdk
 
 package: guest-image ## Write .build/package/aether_VERSION_ARCH.deb
 	@scripts/package $(BIN)

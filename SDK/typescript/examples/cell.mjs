@@ -4,7 +4,11 @@ import { connect } from "aether/node";
 const client = connect();
 await client.apply([
   { kind: "Cell", metadata: { name: "demo" }, spec: { limits: { memory: "64Mi" } } },
-  { kind: "Process", metadata: { name: "demo/greeter" }, spec: { command: ["/bin/sh", "-c", "echo hello; exec sleep 600"] } },
+  {
+    kind: "Process",
+    metadata: { name: "demo/greeter" },
+    spec: { command: ["/bin/sh", "-c", "echo hello; exec sleep 600"] },
+  },
 ]);
 await client.wait("processes", "demo/greeter", "Running");
 

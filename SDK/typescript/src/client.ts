@@ -53,7 +53,7 @@ export class Client extends Connection {
       if (value === undefined) throw invalid(`params.${name}`, "is missing", `a value for {${name}} in ${template}`);
       return segment(value);
     });
-    return this.request(method, filled, options);
+    return await this.request(method, filled, options);
   }
 
   /** All resources of a kind, from all pages. */
@@ -69,7 +69,7 @@ export class Client extends Connection {
   }
 
   async get<P extends Plural>(plural: P, name: string, { signal }: Cancellable = {}): Promise<ResourceOf<P>> {
-    return this.request("GET", path`/v1/resources/${plural}/${name}`, { signal });
+    return await this.request("GET", path`/v1/resources/${plural}/${name}`, { signal });
   }
 
   /** Creates or updates resources, all or none. Text is YAML or JSON. */
@@ -90,7 +90,7 @@ export class Client extends Connection {
     options: Cancellable & { revision?: number } = {},
   ): Promise<ResourceOf<P>> {
     const headers = options.revision === undefined ? undefined : { "if-match": `"${options.revision}"` };
-    return this.request("DELETE", path`/v1/resources/${plural}/${name}`, { headers, signal: options.signal });
+    return await this.request("DELETE", path`/v1/resources/${plural}/${name}`, { headers, signal: options.signal });
   }
 
   /** What there is, then every change. Connects again when the connection is lost, and misses nothing. */

@@ -28,7 +28,9 @@ def install(node):
         f'{pip} wheel "$(echo packages/*.whl)[engine]"',
         f"{pip} sdist packages/aether_sdk-*.tar.gz",
     ]
-    node.sh(" && ".join(commands) + " && tar -xf packages/aether_sdk-*.tar.gz --strip-components 1 --wildcards '*/examples'")
+    node.sh(
+        " && ".join(commands) + " && tar -xf packages/aether_sdk-*.tar.gz --strip-components 1 --wildcards '*/examples'"
+    )
     return [glob.glob(f"{node.folder}/{source}/lib/*/site-packages")[0] for source in ["wheel", "sdist"]]
 
 
@@ -48,7 +50,9 @@ def run_examples(node, command):
     said = node.sh(command.format("agent"))
     assert "Buy milk" in said.replace("\n", "") and said.endswith("2 notes.txt"), said
 
-    node.sh(f"aether automaton run {THERMOSTAT} --seed 7 --clock virtual --ticks 200 --input 100:temp=17.5 --trace trace")
+    node.sh(
+        f"aether automaton run {THERMOSTAT} --seed 7 --clock virtual --ticks 200 --input 100:temp=17.5 --trace trace"
+    )
     node.sh(f"aether automaton compile {THERMOSTAT} -o artifact")
     with open(node.folder + "/trace", "rb") as trace:
         digest = hashlib.sha256(trace.read()).hexdigest()
@@ -85,7 +89,9 @@ def run_in_browser(node):
         page = browser.new_page(ignore_https_errors=True)
         page.goto(f"https://127.0.0.1:{node.port}/healthz")
         found = page.evaluate(
-            "async (token) => {" + bundle + """
+            "async (token) => {"
+            + bundle
+            + """
               const client = new sdk.Client({ url: "", token });
               const events = [];
               for await (const { type } of client.watch({ kinds: ["configs"], since: 2 ** 40 })) {
@@ -111,7 +117,9 @@ def installed_packages_work(node):
     python = f"{sys.executable} -B -W error"
     run_examples(node, "node git/node_modules/aether/examples/{}.mjs")
     run_examples(node, f"PYTHONPATH={sdist} {python} examples/{{}}.py")
-    run_clients(node, {"typescript": "node file/client.mjs", "python": f"PYTHONPATH={wheel} {python} {HERE}/sdk/client.py"})
+    run_clients(
+        node, {"typescript": "node file/client.mjs", "python": f"PYTHONPATH={wheel} {python} {HERE}/sdk/client.py"}
+    )
     run_in_browser(node)
 
 

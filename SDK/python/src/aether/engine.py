@@ -15,7 +15,9 @@ from typing_extensions import NotRequired, Required, TypedDict
 try:
     import wasmtime
 except ModuleNotFoundError as missing:
-    raise ModuleNotFoundError("the engine needs the package wasmtime: install this one with its extra [engine]") from missing
+    raise ModuleNotFoundError(
+        "the engine needs the package wasmtime: install this one with its extra [engine]"
+    ) from missing
 
 # Text, or the bytes of a file in any encoding or binary format.
 Content: TypeAlias = str | bytes
@@ -151,7 +153,8 @@ class Engine:
         if not self._instance:
             store = wasmtime.Store(self._runtime)
             self._instance = store, wasmtime.Instance(store, self._module, []).exports(store)
-        store, exports = self._instance
+        store = self._instance[0]
+        exports: Any = self._instance[1]
         try:
             exports["memory"].write(store, request, exports["aether_request"](store, len(request)) & 0xFFFFFFFF)
             length = exports["aether_run"](store) & 0xFFFFFFFF
@@ -169,7 +172,9 @@ class Engine:
         """The automata and wires as plain data. Like all that follow, raises EngineError for a refused file."""
         return dict(self.call("describe", source))
 
-    def compile(self, source: Source, *, format: Literal["bytecode", "yaml", "model"] | None = None, strip: bool = False) -> bytes:
+    def compile(
+        self, source: Source, *, format: Literal["bytecode", "yaml", "model"] | None = None, strip: bool = False
+    ) -> bytes:
         """The artifact that is sent to devices."""
         return base64.b64decode(self.call("compile", {**source, "format": format, "strip": strip}))
 

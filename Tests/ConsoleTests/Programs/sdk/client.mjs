@@ -13,13 +13,20 @@ const config = (name) => ({ kind: "Config", metadata: { name }, spec: { data: { 
 const client = connect();
 
 // Errors
-await assert.rejects(client.apply({ kind: "Cell", metadata: { name: "x" }, spec: { limits: { memory: "1Q" } } }), { status: 400, code: "INVALID", field: /limits.memory/, accepted: /bytes/ });
+await assert.rejects(client.apply({ kind: "Cell", metadata: { name: "x" }, spec: { limits: { memory: "1Q" } } }), {
+  status: 400,
+  code: "INVALID",
+  field: /limits.memory/,
+  accepted: /bytes/,
+});
 await assert.rejects(client.get("cells", ".."), { field: "name" });
 await assert.rejects(client.exec("cells", "none", ["true"]), { status: 404 });
 await assert.rejects(client.watch({ kinds: ["cels"] }).next(), { field: "kinds" });
 await assert.rejects(client.wait("cells", "none", "Running"), { status: 404 });
 await assert.rejects(connect({ token: "a.b.c" }).list("cells"), { code: "UNAVAILABLE", message: /certificate/ });
-await assert.rejects(connect({ token: "a.b.c", ca: readFileSync("state/pki/bundle.pem", "utf8") }).list("cells"), { status: 401 });
+await assert.rejects(connect({ token: "a.b.c", ca: readFileSync("state/pki/bundle.pem", "utf8") }).list("cells"), {
+  status: 401,
+});
 
 // Resources
 const { results: [{ resource }] } = await client.apply("\uFEFFkind: Config\r\nmetadata: {name: a/b}\r\n");
@@ -35,7 +42,10 @@ await client.wait("cells", "box", "Running");
 await assert.rejects(client.wait("cells", "box", "Stopped", { timeoutSeconds: 0.1 }), { status: 408 });
 const text = "näher ".repeat(1 << 20);
 assert.ok((await client.run("cells", "box", ["/bin/cat"], { input: text })).stdout === text);
-assert.deepEqual(await client.run("cells", "box", ["/bin/sh", "-c", 'echo "$A" >&2; exit 3'], { env: { A: "a&b=+ c" } }), { code: 3, stdout: "", stderr: "a&b=+ c\n" });
+assert.deepEqual(
+  await client.run("cells", "box", ["/bin/sh", "-c", 'echo "$A" >&2; exit 3'], { env: { A: "a&b=+ c" } }),
+  { code: 3, stdout: "", stderr: "a&b=+ c\n" },
+);
 let shown = "";
 const terminal = await client.exec("cells", "box", ["/bin/sh", "-c", "read x; stty size; exec sleep 600"], {
   tty: true,
@@ -79,7 +89,12 @@ for await (const event of agent.chat("run echo once >>runs; until [ -e go ]; do 
   await client.apply(config("later"));
   await agent.writeFile("go", "");
 }
-assert.deepEqual(events.filter((type) => /^(turn|tool)/.test(type)), ["turn_start", "tool_start", "tool_complete", "turn_complete"]);
+assert.deepEqual(events.filter((type) => /^(turn|tool)/.test(type)), [
+  "turn_start",
+  "tool_start",
+  "tool_complete",
+  "turn_complete",
+]);
 assert.equal((await agent.run(["cat", "runs"])).stdout, "once\n");
 assert.deepEqual([await next(), states], ["created later", [true, false, true]]);
 await watch.return();

@@ -61,7 +61,9 @@ text = "näher " * (1 << 20)
 assert client.run("cells", "box", ["/bin/cat"], input=text).stdout == text
 result = client.run("cells", "box", ["/bin/sh", "-c", 'echo "$A" >&2; exit 3'], env={"A": "a&b=+ c"})
 same((result.code, result.stdout, result.stderr), (3, "", "a&b=+ c\n"))
-with client.exec("cells", "box", ["/bin/sh", "-c", "read x; stty size; exec sleep 600"], tty=True, stdin=True) as terminal:
+with client.exec(
+    "cells", "box", ["/bin/sh", "-c", "read x; stty size; exec sleep 600"], tty=True, stdin=True
+) as terminal:
     terminal.resize(300, 40)
     terminal.write("\n")
     assert any(b"40 300" in shown for shown in itertools.accumulate(piece for _, piece in terminal))
@@ -102,7 +104,10 @@ for event in agent.chat("run echo once >>runs; until [ -e go ]; do sleep 0.05; d
         input("restart\n")
         client.apply(config("later"))
         agent.write_file("go", "")
-same([each for each in events if each[:4] in ["turn", "tool"]], ["turn_start", "tool_start", "tool_complete", "turn_complete"])
+same(
+    [each for each in events if each[:4] in ["turn", "tool"]],
+    ["turn_start", "tool_start", "tool_complete", "turn_complete"],
+)
 same(agent.run(["cat", "runs"]).stdout, "once\n")
 same((next(watch)["resource"]["metadata"]["name"], states), ("later", [True, False, True]))
 watch.close()

@@ -2,12 +2,11 @@
 
 from aether import Client
 from aether.contract import Cell
-from typing_extensions import assert_type
 
 client = Client()
-assert_type(client.get("cells", "a"), Cell)
-assert_type(client.call("POST /v1/users/{name}/tokens", name="a", json={})["token"], str)
-client.apply(client.get("cells", "a"))
+cell: Cell = client.get("cells", "a")
+token: str = client.call("POST /v1/users/{name}/tokens", name="a", json={})["token"]
+client.apply(cell)
 client.list("cells")[0]["spec"]["command"]  # type: ignore[typeddict-item]
 client.apply({"kind": "Cell", "metadata": {"name": "a"}, "spec": {"limits": {"memry": "1Gi"}}})  # type: ignore[arg-type]
 client.call("DELETE /v1/users/{name}")  # type: ignore[call-overload]

@@ -6,7 +6,8 @@ import { connect, loadEngine } from "aether/node";
 
 const client: Client = connect();
 export const cell: Cell = await client.get("cells", "a");
-export const token: string = (await client.call("POST /v1/users/{name}/tokens", { params: { name: "a" }, json: {} })).token;
+export const token: string =
+  (await client.call("POST /v1/users/{name}/tokens", { params: { name: "a" }, json: {} })).token;
 export const report: Report = (await loadEngine()).check({ text: "" });
 export const tick = (view: View): number => view.tick;
 await client.apply([
@@ -19,6 +20,10 @@ await client.apply(cell);
 // @ts-expect-error: not a field of limits
 await client.apply({ kind: "Cell", metadata: { name: "a" }, spec: { limits: { memry: "1Gi" } } });
 // @ts-expect-error: not a list
-await client.apply([{ kind: "Cell", metadata: { name: "a" } }, { kind: "Process", metadata: { name: "a/b" }, spec: { args: 1 } }]);
+await client.apply([{ kind: "Cell", metadata: { name: "a" } }, {
+  kind: "Process",
+  metadata: { name: "a/b" },
+  spec: { args: 1 },
+}]);
 // @ts-expect-error: the path needs a name
 await client.call("DELETE /v1/users/{name}");
