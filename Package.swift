@@ -354,6 +354,9 @@ let automata: [Module] = [
   tests("AutomatonAnalysis", ["Automata", "JSON", "PythonPeer"]),
   library("AutomatonRuns", in: "Sources/Automata", ["Automata", "Bytes", "Calendar", "JSON", "Script", "YAML"]),
   tests("AutomatonRuns", ["Automata", "AutomatonFiles"]),
+  library(
+    "AutomatonTools", in: "Sources/Automata",
+    ["Automata", "AutomatonAnalysis", "AutomatonFiles", "AutomatonRuns", "Calendar", "JSON", "YAML"]),
   library("AutomataHost", in: "Sources/Automata", ["Automata", "Bytes", "JSON", "Logging", "Net", "System"]),
   tests("AutomataHost", ["Automata", "AutomatonFiles", "AutomatonRuns", "System"]),
   library(
@@ -366,8 +369,8 @@ let automata: [Module] = [
   library(
     "AutomatonCommands", in: "Sources/Automata",
     [
-      "Arguments", "Automata", "AutomatonAnalysis", "AutomatonFiles", "AutomatonRuns", "Bytes", "Client", "JSON",
-      "Model", "WebSocket", "YAML",
+      "Arguments", "Automata", "AutomatonAnalysis", "AutomatonFiles", "AutomatonRuns", "AutomatonTools", "Bytes",
+      "Client", "JSON", "Model", "WebSocket", "YAML",
     ]),
 ]
 

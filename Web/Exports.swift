@@ -1,5 +1,7 @@
-// The functions that the WebAssembly module exports. Addresses and lengths are 32-bit numbers.
-import Runner
+// The functions that both WebAssembly modules export. Addresses and lengths are 32-bit numbers.
+#if !TOOLCHAIN
+  import Runner
+#endif
 
 // The module is single-threaded, and the host does not make reentrant calls.
 nonisolated(unsafe) private var answer: [UInt8] = []
@@ -20,7 +22,11 @@ nonisolated(unsafe) private var request: UnsafeMutableBufferPointer<UInt8>?
   let bytes = Array(room)
   room.deallocate()
   request = nil
-  answer = Runner.answer(bytes)
+  #if TOOLCHAIN
+    answer = Operations.answer(bytes)
+  #else
+    answer = Runner.answer(bytes)
+  #endif
   return UInt32(answer.count)
 }
 

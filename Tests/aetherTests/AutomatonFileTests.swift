@@ -1,3 +1,4 @@
+import AutomatonTools
 import Arguments
 import Automata
 import AutomatonFiles

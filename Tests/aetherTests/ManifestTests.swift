@@ -1,3 +1,4 @@
+import AutomatonTools
 import Automata
 import AutomatonFiles
 import Bytes
@@ -64,7 +65,8 @@ import Testing
     #expect(
       try load([scratch.write("hall lamp.yaml", "automata: {states: {a: {}}}")]).first?.name == "hall-lamp")
     #expect(try load([scratch.write("s.yaml", "system: {automata: {}}\nautomata: {}")]).first?.kind == "")
-    #expect(AutomatonManifests.resourceName("--ä--") == "automaton")
+    #expect(ResourceNames.resourceName("--ä--") == "automaton")
+    #expect(ResourceNames.lengthMax == ResourceName.componentLengthMax)
   }
 
   /// Each automaton becomes a resource, and the wires become connections.

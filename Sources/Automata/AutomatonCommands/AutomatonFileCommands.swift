@@ -1,7 +1,7 @@
 import Client
 import Arguments
 import Automata
-import AutomatonAnalysis
+import AutomatonTools
 import AutomatonFiles
 import Glibc
 import JSON
@@ -78,32 +78,8 @@ enum AutomatonFileCommands {
     operands: [fileOperand]
   ) { arguments in
     try refusing {
-      let (loaded, bytes) = try load(arguments)
-      let automaton = arguments.flag("strip") ? loaded.automaton.withoutNotes() : loaded.automaton
-      let kind: Artifact.Kind
-      switch arguments.value("format") {
-      case "bytecode": kind = .bytecode
-      case "yaml": kind = .yaml
-      case "model": kind = .model
-      default: kind = Bytecode.unsupported(automaton).isEmpty ? .bytecode : .yaml
-      }
-      let payload: [UInt8]
-      switch kind {
-      case .bytecode:
-        let lost = Bytecode.unsupported(automaton)
-        guard lost.isEmpty else {
-          throw RefusedFile(lost.map { AutomatonReport.problem($0, loaded, file: arguments.operand("FILE") ?? "") })
-        }
-        payload = try Bytecode.encode(automaton)
-      case .yaml:
-        // Keeps the original text with its comments, unless scripts in a folder must be embedded.
-        let isOwnText =
-          AutomatonForm(of: bytes) == .yaml && automaton.layout == .inline && !arguments.flag("strip")
-        payload = isOwnText ? bytes : Array(try AutomatonFile.text(of: automaton).utf8)
-      case .model: payload = ModelCodec.encode(automaton)
-      }
-      let artifact = Artifact(kind: kind, label: automaton.name, payload: payload)
-      try write(artifact.encode(), to: arguments.value("output") ?? "-")
+      let artifact = try load(arguments).artifact(format: arguments.value("format"), strips: arguments.flag("strip"))
+      try write(artifact, to: arguments.value("output") ?? "-")
       return 0
     }
   }
@@ -117,12 +93,7 @@ enum AutomatonFileCommands {
     operands: [Operand("FILE", "artifact, or - for standard input", completion: .files)]
   ) { arguments in
     try refusing {
-      let (loaded, bytes) = try load(arguments)
-      if AutomatonForm(of: bytes) == .artifact, let artifact = try? Artifact.decode(bytes), artifact.kind == .yaml {
-        try write(artifact.payload, to: arguments.value("output") ?? "-")
-      } else {
-        try write(Array(try AutomatonFile.text(of: loaded.automaton).utf8), to: arguments.value("output") ?? "-")
-      }
+      try write(try load(arguments).decompiled(), to: arguments.value("output") ?? "-")
       return 0
     }
   }
@@ -157,25 +128,17 @@ enum AutomatonFileCommands {
       let form = arguments.value("format") ?? "yaml"
       let output = arguments.value("output")
       // When a project is written, --id names the automaton in the output, not in the input.
-      let (loaded, _) = try load(arguments, readsID: form != "project")
-      let automaton = loaded.automaton
+      let conversion = try load(arguments, readsID: form != "project")
       switch form {
       case "folder":
         guard let folder = output else {
           throw UsageError("the format folder needs --output FOLDER", path: arguments.path)
         }
-        try writeFolder(automaton, folder)
-      case "project": try writeProject(automaton, arguments)
-      case "json":
-        try write(try AutomatonFile.tree(of: automaton.inInlineLayout()).bytes(.pretty) + [0x0A], to: output ?? "-")
-      case "model": try write(ModelCodec.encode(automaton), to: output ?? "-")
-      case "device": try write(try deviceForm(of: automaton, .code), to: output ?? "-")
-      case "device-names": try write(try deviceForm(of: automaton, .names), to: output ?? "-")
-      default: try write(Array(try AutomatonFile.text(of: automaton.inInlineLayout()).utf8), to: output ?? "-")
+        try writeFolder(conversion.folder(), folder)
+      case "project": try writeProject(conversion, arguments)
+      default: try write(try conversion.file(format: form), to: output ?? "-")
       }
-      if form == "yaml" || form == "json", automaton.hasCodeOutsideFunctions {
-        Output.error("code outside the functions of script files now runs before each call, not once")
-      }
+      for note in conversion.notes(format: form) { Output.error(note) }
       return 0
     }
   }
@@ -200,17 +163,16 @@ enum AutomatonFileCommands {
 
   // MARK: Reading and writing
 
-  /// The automaton in the operand FILE and the bytes it was read from. Prints warnings to standard error.
+  /// The automaton in the operand FILE. Prints warnings to standard error.
   private static func load(
     _ arguments: ParsedArguments, readsID: Bool = true
-  ) throws -> (loaded: LoadedAutomaton, bytes: [UInt8]) {
+  ) throws -> Conversion {
     let path = arguments.operand("FILE") ?? "-"
     let bytes = try File.read(path) ?? []
     let id = readsID && arguments.isGiven("id") ? arguments.value("id") : nil
-    let loaded = try AutomatonFile.loadAny(
-      bytes, file: path, id: id, access: .disk(folder: FileAccess.folder(of: path)))
-    printProblems(loaded.warnings)
-    return (loaded, bytes)
+    let conversion = try Conversion(bytes, path, id: id, access: .disk(folder: FileAccess.folder(of: path)))
+    printProblems(conversion.loaded.warnings)
+    return conversion
   }
 
   private static func printProblems(_ problems: [FileProblem]) {
@@ -222,31 +184,20 @@ enum AutomatonFileCommands {
     do { return try body() } catch let refused as RefusedFile {
       printProblems(refused.problems)
       return 3
+    } catch let refused as RefusedInput {
+      if refused.problems.isEmpty { Output.error(refused.text) } else { printProblems(refused.problems) }
+      return 3
     } catch let unwritable as UnwritableModel {
       Output.error(unwritable.description)
       return 3
     }
   }
 
-  private static func deviceForm(
-    of automaton: Automaton, _ scripts: DeviceForm.Scripts
-  ) throws(UnwritableModel) -> [UInt8] {
-    do throws(CompiledAutomaton.Failure) {
-      if let bytes = DeviceForm.encode(try CompiledAutomaton(automaton), scripts: scripts) { return bytes }
-    } catch {
-      throw UnwritableModel("the automaton cannot be compiled: \(error)")
-    }
-    throw UnwritableModel("the device format allows at most 65533 each of states, transitions, variables and scripts")
-  }
-
   private static func write(_ bytes: [UInt8], to path: String) throws {
     if path == "-" { try Output.write(bytes) } else { try File.write(bytes, to: path) }
   }
 
-  private static func writeFolder(_ automaton: Automaton, _ folder: String) throws {
-    let name = String(decoding: automaton.name, as: UTF8.self)
-    let isPlain = !name.isEmpty && !name.contains("/") && !name.hasPrefix(".") && !name.utf8.contains(0)
-    let files = try AutomatonFile.files(of: automaton.inFolderLayout(), name: (isPlain ? name : "automaton") + ".yaml")
+  private static func writeFolder(_ files: [WrittenFile], _ folder: String) throws {
     for file in files {
       let path = folder.hasSuffix("/") ? folder + file.path : folder + "/" + file.path
       try makeFolders(FileAccess.folder(of: path))
@@ -264,17 +215,15 @@ enum AutomatonFileCommands {
     }
   }
 
-  private static func writeProject(_ automaton: Automaton, _ arguments: ParsedArguments) throws {
-    let name = String(decoding: automaton.name, as: UTF8.self)
+  private static func writeProject(_ conversion: Conversion, _ arguments: ParsedArguments) throws {
     let output = arguments.value("output")
-    var project = ProjectFile(name: name)
+    var project: ProjectFile?
     if let output, let bytes = try File.read(output, mustExist: false) {
       guard AutomatonForm(of: bytes) == .project else {
         throw APIError(.conflict, "\(output) exists and is not a project")
       }
       project = try ProjectFile(reading: bytes, file: output)
     }
-    try project.set(automaton, id: arguments.value("id") ?? (name.isEmpty ? "automaton" : name))
-    try write(project.bytes, to: output ?? "-")
+    try write(conversion.project(project, id: arguments.value("id")), to: output ?? "-")
   }
 }

@@ -1,4 +1,5 @@
 import Automata
+import AutomatonTools
 import AutomatonFiles
 import AutomatonRuns
 import Bytes
@@ -24,7 +25,7 @@ struct AutomatonManifests: ManifestReader {
       let errors = error.problems.filter { $0.severity == .error }
       throw APIError(.invalid, errors.map(\.description).joined(separator: "\n"))
     }
-    let (title, names) = AutomatonManifests.names(of: system, file)
+    let (title, names) = ResourceNames.names(of: system, file)
     var manifests: [Manifest] = []
     for (index, instance) in system.instances.enumerated() {
       if let other = names[..<index].firstIndex(of: names[index]) {
@@ -54,12 +55,6 @@ struct AutomatonManifests: ManifestReader {
     return manifests
   }
 
-  /// The names of a system's label and of its resources.
-  static func names(of system: Composition, _ file: String) -> (title: String, members: [String]) {
-    let title = resourceName(system.name.isEmpty ? baseName(file) : system.name)
-    return (title, system.instances.map { resourceName("\(title)-\($0.id)") })
-  }
-
   /// A document as its file has it, with its lines and spellings, unless it was changed after it was read.
   private static func bytes(of document: YAMLDocument, _ text: String, _ file: String) -> [UInt8] {
     guard file != "-", let bytes = try? File.read(file) else { return Array(text.utf8) }
@@ -87,10 +82,10 @@ struct AutomatonManifests: ManifestReader {
     guard value["kind"] == nil, value["automata"]?.objectValue != nil || value["config"]?.objectValue != nil,
       value["system"] == nil
     else { return }
-    let given = value["config"]?["name"]?.stringValue ?? Self.baseName(manifest.file)
+    let given = value["config"]?["name"]?.stringValue ?? ResourceNames.baseName(manifest.file)
     manifest.json = [
       "apiVersion": .string(Resource.apiVersion), "kind": "Automaton",
-      "metadata": ["name": .string(Self.resourceName(given))],
+      "metadata": ["name": .string(ResourceNames.resourceName(given))],
       "spec": ["source": .string(text)],
     ]
     manifest.origin = AutomatonSourceFile(path: manifest.file, name: "", json: .string(text))
@@ -120,23 +115,6 @@ struct AutomatonManifests: ManifestReader {
   private func readPath(_ manifest: Manifest) -> String? {
     guard let source = manifest.origin as? AutomatonSourceFile, !source.name.isEmpty else { return nil }
     return source.path
-  }
-
-  /// The last component of a path, up to its first dot.
-  static func baseName(_ path: String) -> String {
-    String((path.split(separator: "/").last ?? "").prefix { $0 != "." })
-  }
-
-  /// Turns `name` into a valid resource name: characters other than letters and digits become `-`.
-  static func resourceName(_ name: String) -> String {
-    let plain = name.unicodeScalars.map { scalar -> Character in
-      switch scalar {
-      case "a"..."z", "A"..."Z", "0"..."9": Character(scalar)
-      default: "-"
-      }
-    }
-    let words = String(plain).split(separator: "-", omittingEmptySubsequences: true)
-    return String(words.joined(separator: "-").prefix(ResourceName.componentLengthMax)).trimmingDashes
   }
 
   private static func source(of instance: Composition.Instance, _ file: String) throws -> AutomatonSourceFile {
@@ -185,13 +163,5 @@ extension AutomatonSourceFile: ManifestOrigin {
       return "\(path):\(text)"
     }
     return APIError(error.code, lines.joined(separator: "\n"), field: error.field, accepted: error.accepted)
-  }
-}
-
-extension String {
-  fileprivate var trimmingDashes: String {
-    var text = self[...]
-    while text.hasSuffix("-") { text = text.dropLast() }
-    return text.isEmpty ? "automaton" : String(text)
   }
 }

@@ -1,6 +1,7 @@
 import Client
 import Arguments
 import Automata
+import AutomatonTools
 import AutomatonFiles
 import AutomatonRuns
 import Glibc
@@ -59,7 +60,7 @@ enum AutomatonRunCommands {
     operands: [Operand("FILE", "automaton or system, or - for standard input", completion: .files)]
   ) { arguments in
     try RefusedInput.reporting {
-      try RunSession(try RunPlan(arguments, try AutomatonDocuments(arguments.operand("FILE") ?? "-").subject())).run()
+      try RunSession(arguments, try AutomatonDocuments(arguments.operand("FILE") ?? "-").subject()).run()
     }
   }
 
@@ -107,7 +108,9 @@ enum AutomatonRunCommands {
       }
       // A file from a node may hold several traces in sequence; --from-tick and --to-tick refer to the last one.
       let traces = TraceFile.split(bytes)
-      if traces.count > 1, from == nil, to == nil { return try replay(traces, model, bytes, arguments) }
+      if traces.count > 1, from == nil, to == nil {
+        return try report(Replays.firstDifference(in: bytes, model: model), ("recorded", "now"), bytes, arguments)
+      }
       let last = Array(traces[traces.count - 1])
       let trace = try TraceFile(last, model: model)
       let start = [from, to].compactMap { $0 }.min().flatMap { snapshots?.last(until: $0) }
@@ -136,25 +139,6 @@ enum AutomatonRunCommands {
     return tick
   }
 
-  private static func replay(
-    _ traces: [ArraySlice<UInt8>], _ model: Automaton?, _ bytes: [UInt8], _ arguments: ParsedArguments
-  ) throws -> Int32 {
-    var line = 0
-    for part in traces {
-      let recorded = Array(part)
-      let again: [UInt8]
-      do { again = try Replay.run(try TraceFile(recorded, model: model)).bytes } catch let problem as TraceProblem {
-        throw TraceProblem(line: line + problem.line, problem.problem)
-      }
-      if var difference = TraceComparison.firstDifference(recorded, again) {
-        difference.line += line
-        return try report(difference, ("recorded", "now"), bytes, arguments)
-      }
-      line += recorded.reduce(0) { $0 + ($1 == 10 ? 1 : 0) }
-    }
-    return try report(nil, ("recorded", "now"), bytes, arguments)
-  }
-
   static let diff = Command(
     "diff", "Show the first difference of two traces",
     options: [.value("output", "o", "FORMAT", "Output format", default: "table", choices: ["table", "json"])],
@@ -174,13 +158,7 @@ enum AutomatonRunCommands {
   ) throws -> Int32 {
     let lines = bytes.reduce(0) { $0 + ($1 == 10 ? 1 : 0) }
     if arguments.value("output") == "json" {
-      var result: JSONObject = ["identical": .bool(difference == nil), "lines": .integer(Int64(lines))]
-      if let difference {
-        result["line"] = .integer(Int64(difference.line))
-        result[names.0] = difference.left.map { .string($0) } ?? .null
-        result[names.1] = difference.right.map { .string($0) } ?? .null
-      }
-      try Output.write(JSON.object(result).text(.pretty) + "\n")
+      try Output.write(Replays.json(difference, names, lines: lines).text(.pretty) + "\n")
       return difference == nil ? 0 : 1
     }
     guard let difference else {
@@ -347,19 +325,7 @@ final class TraceOutput {
   }
 }
 
-/// The state of the automata at the end of a run.
-struct RunSummary {
-  private let engines: [(name: String, engine: Engine)]
-  private let ticks: UInt64
-  private let last: String?
-
-  /// - Parameter last: the last transition of any automaton.
-  init(_ engines: [(name: String, engine: Engine)], ticks: UInt64, last: String? = nil) {
-    self.engines = engines
-    self.ticks = ticks
-    self.last = last
-  }
-
+extension RunSummary {
   func text(_ arguments: ParsedArguments) -> String {
     if arguments.value("output") == "json" { return json.text(.pretty) + "\n" }
     var text = ""
@@ -385,51 +351,26 @@ struct RunSummary {
     }
     return text
   }
-
-  private func states(_ engine: Engine) -> [String] {
-    engine.leaves.map { String(decoding: engine.model.states[$0.index].name, as: UTF8.self) }
-  }
-
-  private var json: JSON {
-    let automata = engines.map { name, engine -> JSON in
-      var variables = JSONObject()
-      for (index, variable) in engine.model.variables.enumerated() {
-        variables[String(decoding: variable.name, as: UTF8.self)] = engine.value(index).json
-      }
-      return [
-        "name": .string(name.isEmpty ? String(decoding: engine.model.name, as: UTF8.self) : name),
-        "execution": .string("\(engine.execution.name)"), "states": .array(states(engine).map { .string($0) }),
-        "transitions": .integer(Int64(clamping: engine.transitionCount)),
-        "errors": .integer(Int64(clamping: engine.errorCount)), "variables": .object(variables),
-      ]
-    }
-    return ["ticks": .integer(Int64(clamping: ticks)), "automata": .array(automata)]
-  }
 }
 
-/// Invalid input of a command; the text says what is wrong and where.
-struct RefusedInput: Error {
-  var text: String
-
+extension RefusedInput {
   /// Runs a command; prints refused input and returns its exit status.
   static func reporting(_ body: () throws -> Int32) throws -> Int32 {
     let text: String
     do { return try body() } catch let refused as RefusedFile {
       text = refused.description
     } catch let refused as RefusedInput {
-      text = refused.text
+      text = refused.kind == .quotation ? Readable.line(refused.text) : refused.text
     } catch let problem as TraceProblem {
-      text = "the trace cannot be replayed: \(problem)"
+      text = RefusedInput(problem).text
     } catch let problem as SnapshotFile.Problem {
       text = "the snapshots cannot be used: \(problem)"
     } catch let failure as Replay.Failure {
       text = failure.description
-    } catch let invalid as RunInput.Invalid {
-      text = "--input \(invalid)"
     } catch let failure as CompiledAutomaton.Failure {
-      text = "the automaton cannot be run: \(failure)"
+      text = RefusedInput(failure).text
     } catch let error as EngineError {
-      text = "the automaton refused the command: \(error)"
+      text = RefusedInput(error).text
     }
     try Output.write(text + "\n", to: STDERR_FILENO)
     return 3

@@ -1,5 +1,6 @@
 import Arguments
 import Automata
+import AutomatonTools
 import AutomatonFiles
 import AutomatonRuns
 import Client
@@ -28,16 +29,19 @@ enum AutomatonTestCommand {
     ]
   ) { arguments in
     try RefusedInput.reporting {
-      var outcomes: [Outcome] = []
+      var outcomes: [TestOutcome] = []
       let isJSON = arguments.value("output") == "json"
       var seen: Set<String> = []
       for (path, automaton) in try arguments.allOperands("FILE").flatMap(files) where seen.insert(path).inserted {
         do {
           let file = try TestFile(try File.read(path) ?? [])
-          let subject = try AutomatonDocuments(automaton ?? file.automaton.map { beside(path, $0) } ?? tested(by: path))
+          let subject = try AutomatonDocuments(automaton ?? file.automaton.map { TestOutcome.beside(path, $0) } ?? tested(by: path))
             .subject()
           for test in file.tests where arguments.value("only").map({ test.name.contains($0) }) ?? true {
-            let outcome = try run(test, subject, path)
+            let outcome = try DiskFiles.reading { read throws(RefusedInput) in
+              try TestOutcome(test, subject, path, read: read)
+            }
+            for note in outcome.notes { Output.error(Readable.line(note)) }
             outcomes.append(outcome)
             if !isJSON { try Output.write(Readable.plain(outcome.text)) }
           }
@@ -93,70 +97,6 @@ enum AutomatonTestCommand {
     return found
   }
 
-  private static func beside(_ path: String, _ name: String) -> String {
-    let folder = FileAccess.folder(of: path)
-    return folder.isEmpty || name.hasPrefix("/") ? name : "\(folder)/\(name)"
-  }
-
-  // MARK: Running
-
-  private static func run(_ test: TestFile.Test, _ given: RunSubject, _ path: String) throws -> Outcome {
-    var subject = given
-    let settings = test.settings
-    if let tick = settings.tick {
-      subject.options.tickLength = try tick.duration()
-      guard RunPlan.tickRange.contains(subject.options.tickLength) else { throw tick.refusal("1ms to 1h") }
-    }
-    if let seed = settings.seed {
-      guard let number = UInt64(seed.text) else { throw seed.refusal("a whole number from 0") }
-      subject.options.seed = number
-    }
-    if let faults = settings.faults { subject.options.faults = try RunPlan.faults(beside(path, faults.text)) }
-    let readings = try ReadingFiles(settings.inputs.map { beside(path, $0.text) }, map: settings.map, for: subject)
-    for note in readings.notes { Output.error(note) }
-    subject.options.epoch = readings.start ?? 0
-    if let start = settings.start {
-      guard case .instant(let epoch, _) = TimeText.instant(Array(start.text.utf8)[...], zone: subject.zone) else {
-        throw start.refusal(TimeText.acceptedInstants)
-      }
-      subject.options.epoch = epoch
-    }
-    let stimuli = readings.stimuli(epoch: subject.options.epoch)
-    let run = try TestRun(test, subject, readings: stimuli)
-    var outcome = Outcome(file: path, name: test.name)
-    if (try? run.run(keepsHistory: false)) == nil {
-      // Runs are deterministic, so the second one fails in the same way.
-      let again = try TestRun(test, subject, readings: stimuli)
-      do { try again.run() } catch { outcome.failure = error }
-    }
-    outcome.time = TimeText.text(
-      run.time, epoch: outcome.failure == nil ? 0 : subject.options.epoch, zone: subject.zone)
-    return outcome
-  }
-
-  private struct Outcome {
-    var file: String
-    var name: String
-    /// Simulated time at the end.
-    var time = ""
-    var failure: TestRun.Failure?
-
-    var text: String {
-      guard let failure else { return "ok    \(name) (\(time))\n" }
-      return "FAIL  \(name)\n      \(file)\(failure.position.map { ":\($0)" } ?? ""): at \(time): \(failure.message)\n"
-        + failure.history.map { "        \($0)\n" }.joined()
-    }
-
-    var json: JSON {
-      var json: JSONObject = ["file": .string(file), "name": .string(name), "passed": .bool(failure == nil)]
-      guard let failure else { return .object(json) }
-      json["line"] = failure.position.map { .integer(Int64($0.line)) }
-      json["milliseconds"] = .integer(failure.time)
-      json["message"] = .string(failure.message)
-      return .object(json)
-    }
-  }
-
   // MARK: Against a trace
 
   /// Compares each run of a trace with a changed automaton, up to the first difference.
@@ -177,20 +117,15 @@ enum AutomatonTestCommand {
       guard let difference = comparison.difference else { continue }
       func time(_ time: Int64) -> String { TimeText.text(time, epoch: trace.options.epoch, zone: subject.zone) }
       func line(_ events: [String]) -> String { events.isEmpty ? "-" : Readable.line(events.joined(separator: "; ")) }
-      let json: JSON = [
-        "same": false, "milliseconds": .integer(difference.time),
-        "recorded": .array(difference.recorded.map { .string($0) }),
-        "changed": .array(difference.changed.map { .string($0) }),
-      ]
       var text = "first difference at \(time(difference.time))\n  recorded: \(line(difference.recorded))\n"
       text += "  changed:  \(line(difference.changed))\n"
       if let cause = difference.cause { text += "last input before: \(line([cause.text])) at \(time(cause.time))\n" }
       text +=
         "changes of states and outputs in all: \(comparison.recorded.count) recorded, \(comparison.changed.count) now\n"
-      try Output.write(asJSON ? json.text(.pretty) + "\n" : text)
+      try Output.write(asJSON ? Replays.json(difference).text(.pretty) + "\n" : text)
       return 1
     }
-    let json: JSON = ["same": true]
+    let json = Replays.json(nil)
     try Output.write(asJSON ? json.text(.pretty) + "\n" : "same behaviour: \(count) changes of states and outputs\n")
     return 0
   }

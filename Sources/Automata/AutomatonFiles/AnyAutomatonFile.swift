@@ -60,7 +60,7 @@ extension AutomatonFile {
     case .artifact:
       let artifact: Artifact
       do { artifact = try Artifact.decode(bytes) } catch {
-        throw refusal(file, .syntax, "the artifact is damaged: \(error)")
+        throw refusal(file, .syntax, "the artifact is damaged: \(error.text)")
       }
       switch artifact.kind {
       case .yaml: return try load(artifact.payload, file: file, options: options, access: access)
@@ -90,11 +90,11 @@ extension AutomatonFile {
     let automaton: Automaton
     if form == .bytecode {
       do { automaton = try Bytecode.decode(bytes) } catch {
-        throw refusal(file, .syntax, "the bytecode is damaged: \(error)")
+        throw refusal(file, .syntax, "the bytecode is damaged: \(error.text)")
       }
     } else {
       do { automaton = try ModelCodec.decode(bytes) } catch {
-        throw refusal(file, .syntax, "the model is damaged at byte \(error.offset): \(error.problem)")
+        throw refusal(file, .syntax, "the model is damaged at byte \(error.offset): \(error.problem.text)")
       }
     }
     return try checked(automaton, file: file, options: options)

@@ -2,13 +2,13 @@ import Automata
 import YAML
 
 /// Names and types of the conversions that wires apply to values.
-enum WireTransforms {
+public enum WireTransforms {
   static let all: [(word: String, conversion: WireConversion)] = [
     ("negate", .negate), ("invert", .invert), ("double", .double), ("half", .half), ("to_string", .text),
   ]
 
   static func conversion(_ word: String) -> WireConversion { all.first { $0.word == word }?.conversion ?? .none }
-  static func word(_ conversion: WireConversion) -> String? { all.first { $0.conversion == conversion }?.word }
+  public static func word(_ conversion: WireConversion) -> String? { all.first { $0.conversion == conversion }?.word }
 
   /// The resulting type; `nil` when the conversion does not accept the type.
   static func result(of conversion: WireConversion, _ type: ValueType) -> ValueType? {
@@ -96,7 +96,7 @@ extension Composition {
     }
     return Network(
       name: Array(name.utf8), instances: ready,
-      wires: wires.filter(\.isEnabled).map {
+      wires: wires.filter { $0.isEnabled }.map {
         Network.Wire(
           source: $0.from.instance, output: $0.from.variable, target: $0.to.instance, input: $0.to.variable,
           conversion: $0.conversion)

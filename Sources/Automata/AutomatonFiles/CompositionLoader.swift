@@ -170,7 +170,7 @@ final class CompositionLoader {
       if isComplete {
         problems.unknown(
           .unknownName, position, "\"\(text)\" names \"\(id)\", which is not an automaton of the system", word: id,
-          accepted: composition.instances.map(\.id))
+          accepted: composition.instances.map { $0.id })
       }
       return nil
     }
@@ -271,7 +271,7 @@ final class CompositionLoader {
           marks[target] = .open
           path.append((target, 0))
         case .open:
-          let cycle = path.map(\.instance).drop { $0 != target } + [target]
+          let cycle = path.map { $0.instance }.drop { $0 != target } + [target]
           problems.error(
             .wiring, wirePlaces[wire].position,
             "the wire closes a cycle: " + cycle.map { composition.instances[$0].id }.joined(separator: " -> "),

@@ -74,7 +74,7 @@ struct Fields {
   private func reportUnknown(_ member: FileNode.Member, _ nameKeys: [String]) {
     context.problems.unknown(
       .unknownKey, member.position, "unknown key \"\(member.name)\" in \(section.title)", word: member.name,
-      accepted: section.keys.flatMap(\.spellings) + nameKeys)
+      accepted: section.keys.flatMap { $0.spellings } + nameKeys)
   }
 
   /// The members of a mapping or of a list of mappings; null is empty. Reports other nodes and returns `nil`.
@@ -271,7 +271,7 @@ struct Fields {
   func choice(_ key: StaticString) -> String? {
     guard let (node, accepts) = value(key), case .choice(let choices) = accepts else { return nil }
     guard let word = context.source.spelling(of: node) else {
-      wrong(key, node, choices.map(\.word))
+      wrong(key, node, choices.map { $0.word })
       return nil
     }
     for index in choices.indices where choices[index].word == word || choices[index].aliases.contains(word) {

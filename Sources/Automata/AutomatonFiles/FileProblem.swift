@@ -123,7 +123,7 @@ public struct RefusedFile: Error, Sendable, CustomStringConvertible {
 
   public init(_ problems: [FileProblem]) { self.problems = problems }
 
-  public var description: String { problems.map(\.description).joined(separator: "\n") }
+  public var description: String { problems.map { $0.description }.joined(separator: "\n") }
 }
 
 /// Collects the problems of one file.
@@ -171,6 +171,6 @@ final class Problems {
       let position = entry.element.position ?? YAMLPosition(line: 0, column: 0)
       return (entry.element.file == file ? 0 : 1, position, entry.offset)
     }
-    return all.enumerated().sorted { rank($0) < rank($1) }.map(\.element)
+    return all.enumerated().sorted { rank($0) < rank($1) }.map { $0.element }
   }
 }

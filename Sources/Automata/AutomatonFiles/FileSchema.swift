@@ -47,7 +47,7 @@ public enum FileSchema {
   /// A section is a map, a list of maps, or null if it has no required keys.
   private static func forms(of section: Section) -> JSON {
     var forms = [whole(section, extra: []), list(section)]
-    if !section.keys.contains(where: \.isRequired) { forms.append(null) }
+    if !section.keys.contains(where: { $0.isRequired }) { forms.append(null) }
     return .array(forms)
   }
 
@@ -73,7 +73,7 @@ public enum FileSchema {
   /// - Parameter extra: additional keys with text values.
   /// - Parameter rules: additional rules for them.
   private static func whole(_ section: Section, extra: [String], rules: [JSON] = []) -> JSON {
-    let needed = section.keys.filter(\.isRequired).map { needsOne(of: $0.spellings) }
+    let needed = section.keys.filter { $0.isRequired }.map { needsOne(of: $0.spellings) }
     var members: JSONObject = ["$ref": .string("#/$defs/\(section.name)Keys"), "unevaluatedProperties": false]
     if !extra.isEmpty { members["properties"] = .object(JSONObject(extra.map { ($0, given) })) }
     if !(needed + rules).isEmpty { members["allOf"] = .array(needed + rules) }
@@ -117,7 +117,7 @@ public enum FileSchema {
   /// Named sections: a map, a list of sections that contain their names, or a list of maps with one member.
   private static func entries(_ section: Section) -> JSON {
     let value = reference(section.name)
-    let keys = section.keys.flatMap(\.spellings)
+    let keys = section.keys.flatMap { $0.spellings }
     func single(_ names: JSON, _ value: JSON) -> JSON {
       [
         "type": "object", "minProperties": 1, "maxProperties": 1, "propertyNames": names,

@@ -126,14 +126,14 @@ extension AutomatonLoader {
   /// Checks the functions that the script files define.
   func checkFiles() {
     for (index, state) in automaton.states.enumerated() where !state.file.isEmpty {
-      let scripts: [(String, SourceMap.Script, Name)] = [
+      let scripts: [(name: String, part: SourceMap.Script, script: Name)] = [
         ("body", .body(index), state.body), ("on_enter", .onEnter(index), state.onEnter),
         ("on_exit", .onExit(index), state.onExit),
       ]
       check(state.file, .file(index), scripts, others: FolderHooks.transition)
     }
     for (index, transition) in automaton.transitions.enumerated() where !transition.file.isEmpty {
-      let scripts: [(String, SourceMap.Script, Name)] = [
+      let scripts: [(name: String, part: SourceMap.Script, script: Name)] = [
         ("condition", .condition(index), transition.trigger.condition),
         ("body", .transitionBody(index), transition.body),
         ("triggered", .triggered(index), transition.triggered),
@@ -163,7 +163,7 @@ extension AutomatonLoader {
         if others.contains(function.name) {
           report(
             .warning, .noEffect, function, "\(function.name)() is never called",
-            fix: "accepted: " + hooks.map(\.name).joined(separator: ", "))
+            fix: "accepted: " + hooks.map { $0.name }.joined(separator: ", "))
         }
         continue
       }

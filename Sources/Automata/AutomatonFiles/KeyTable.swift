@@ -89,7 +89,13 @@ enum Section: Int, Sendable, CaseIterable {
   case composition, system, instance, wire
 
   /// The name in JSON Schemas.
-  var name: String { "\(self)" }
+  var name: String { Section.names[rawValue] }
+
+  private static let names = [
+    "document", "config", "place", "target", "board", "hardware", "component", "automata", "state", "position",
+    "transition", "timed", "event", "trigger", "threshold", "probabilistic", "variable", "blackBox", "port", "resource",
+    "composition", "system", "instance", "wire",
+  ]
 
   /// The name in messages and in the documentation.
   var title: String {

@@ -5,7 +5,7 @@ extension AutomatonLoader {
   func readTransitions(_ automata: Fields) {
     let entries = automata.entries("transitions", .transition, namesOptional: true)
     // Only needed to generate names for unnamed transitions.
-    var names = entries.contains { $0.name == nil } ? Set(entries.compactMap(\.name)) : []
+    var names = entries.contains { $0.name == nil } ? Set(entries.compactMap { $0.name }) : []
     for (number, entry) in entries.enumerated() {
       guard automaton.transitions.count < 0xFFFF else {
         problems.error(.limit, entry.position, "there are more than 65535 transitions")

@@ -15,7 +15,8 @@ enum PlacedJSON {
     } catch {
       var walker = Walker(bytes: bytes)
       walker.advance(to: min(error.offset, bytes.count))
-      let text = error.description.split(separator: " at byte ").first.map(String.init) ?? error.description
+      let whole = error.description
+      let text = String(whole[..<(whole.indices.first { whole[$0...].hasPrefix(" at byte ") } ?? whole.endIndex)])
       switch error.reason {
       case .tooDeep, .tooLarge: problems.error(.limit, walker.position, text)
       default: problems.error(.syntax, walker.position, text)

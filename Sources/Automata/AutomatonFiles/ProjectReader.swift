@@ -40,7 +40,7 @@ struct ProjectReader {
 
   /// Key names for `renamed`: those that are equal in the YAML format, and `others` that differ.
   private func same(_ names: String..., and others: [String: String] = [:]) -> [String: String] {
-    others.merging(names.map { ($0, $0) }) { other, _ in other }
+    names.reduce(into: others) { $0[$1] = others[$1] ?? $1 }
   }
 
   /// A list of objects with renamed members; `nil` if it is missing.
@@ -80,7 +80,7 @@ struct ProjectReader {
     guard let node else { return [] }
     switch node.content {
     case .sequence(let items): return items
-    case .mapping(let members): return members.map(\.value)
+    case .mapping(let members): return members.map { $0.value }
     case .scalar:
       context.problems.error(.wrongKind, node.position, "a list is required here")
       return []
@@ -107,7 +107,7 @@ struct ProjectReader {
   /// State names by id.
   private func stateNames(_ automaton: FileNode) -> [String: String] {
     guard case .mapping(let states)? = automaton["states"]?.content else { return [:] }
-    return Dictionary(states.map { ($0.name, name(of: $0)) }) { first, _ in first }
+    return states.reversed().reduce(into: [:]) { $0[$1.name] = name(of: $1) }
   }
 
   private func name(of found: FileNode.Member) -> String {

@@ -13,9 +13,9 @@ struct ProjectWriter {
     self.automaton = automaton
     self.old = old
     self.id = id
-    try Texts.unique(automaton.states.map(\.name), "states")
-    try Texts.unique(automaton.transitions.map(\.name), "transitions")
-    try Texts.unique(automaton.variables.map(\.name), "variables")
+    try Texts.unique(automaton.states.map { $0.name }, "states")
+    try Texts.unique(automaton.transitions.map { $0.name }, "transitions")
+    try Texts.unique(automaton.variables.map { $0.name }, "variables")
     var names: [String] = []
     for state in automaton.states { names.append(try Texts.string(state.name)) }
     stateIDs = ProjectWriter.ids(for: names, in: old["states"])
@@ -47,7 +47,7 @@ struct ProjectWriter {
 
   /// The entry with this name in a list or object.
   private func entry(named name: JSON, in old: JSON?) -> JSON? {
-    let entries = old?.arrayValue ?? old?.objectValue?.members.map(\.value) ?? []
+    let entries = old?.arrayValue ?? old?.objectValue?.members.map { $0.value } ?? []
     return entries.first { $0["name"] == name }
   }
 
@@ -90,7 +90,7 @@ struct ProjectWriter {
   }
 
   private func names(of direction: Variable.Direction) throws(UnwritableModel) -> [JSON] {
-    try Texts.strings(automaton.variables.filter { $0.direction == direction }.map(\.name))
+    try Texts.strings(automaton.variables.filter { $0.direction == direction }.map { $0.name })
   }
 
   private func config() throws(UnwritableModel) -> JSON {
@@ -303,8 +303,8 @@ struct ProjectWriter {
   }
 
   private func contract(_ box: BlackBox) throws(UnwritableModel) -> JSON {
-    try Texts.unique(box.ports.map(\.name), "ports")
-    try Texts.unique(box.resources.map(\.name), "resources")
+    try Texts.unique(box.ports.map { $0.name }, "ports")
+    try Texts.unique(box.resources.map { $0.name }, "resources")
     let before = old["blackBox"]
     var ports: [JSON] = []
     for port in box.ports {

@@ -100,9 +100,9 @@ struct YAMLForm {
   }
 
   func document() throws(UnwritableModel) -> JSONObject {
-    try Texts.unique(automaton.states.map(\.name), "states")
-    try Texts.unique(automaton.transitions.map(\.name), "transitions")
-    try Texts.unique(automaton.variables.map(\.name), "variables")
+    try Texts.unique(automaton.states.map { $0.name }, "states")
+    try Texts.unique(automaton.transitions.map { $0.name }, "transitions")
+    try Texts.unique(automaton.variables.map { $0.name }, "variables")
     var members = MemberList()
     members.put("version", "0.0.1")
     members.put("config", try config())
@@ -281,8 +281,8 @@ struct YAMLForm {
 
   private func contract(_ box: BlackBox) throws(UnwritableModel) -> MemberList {
     var members = MemberList()
-    try Texts.unique(box.ports.map(\.name), "ports")
-    try Texts.unique(box.resources.map(\.name), "resources")
+    try Texts.unique(box.ports.map { $0.name }, "ports")
+    try Texts.unique(box.resources.map { $0.name }, "resources")
     var ports = JSONObject()
     for port in box.ports {
       var item = MemberList()

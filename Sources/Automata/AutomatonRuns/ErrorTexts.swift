@@ -1,6 +1,8 @@
 import Automata
+import Script
 
-extension EngineError: CustomStringConvertible {
+// The qualified names accept the conformance where the modules are compiled without a package.
+extension Automata.EngineError: Swift.CustomStringConvertible {
   public var description: String {
     switch self {
     case .notRunning: "it is not running"
@@ -17,3 +19,15 @@ extension EngineError: CustomStringConvertible {
     }
   }
 }
+
+#if hasFeature(Embedded)
+  // Elsewhere, messages show the failure by reflection.
+  extension Automata.CompiledAutomaton.Failure: Swift.CustomStringConvertible {
+    public var description: String {
+      switch self {
+      case .model: "it has structural problems"
+      case .script: "a script has a syntax error"
+      }
+    }
+  }
+#endif

@@ -72,12 +72,12 @@ public struct Readings {
   }
 
   /// Names in the file that lead to no input.
-  public var ignored: [String] { series.filter { $0.ports.isEmpty && $0.event == nil && !$0.name.isEmpty }.map(\.name) }
+  public var ignored: [String] { series.filter { $0.ports.isEmpty && $0.event == nil && !$0.name.isEmpty }.map { $0.name } }
 
   public func has(_ name: String) -> Bool { places[name] != nil }
 
   /// When the file begins, in milliseconds since 1970; `nil` if it has no dates.
-  public var start: Int64? { isDated == true ? span?.lowerBound ?? all.lazy.map(\.time).min() : nil }
+  public var start: Int64? { isDated == true ? span?.lowerBound ?? all.lazy.map { $0.time }.min() : nil }
 
   /// The readings as stimuli, and the tick that sees the last one. Of those before the start, each input gets the latest.
   public func stimuli(epoch: Int64) -> (stimuli: [Stimulus], end: UInt64) {

@@ -1,3 +1,5 @@
+import Calendar
+
 /// Readings in CSV: a column for each input, or columns for name and value.
 extension Readings {
   /// Rows above the header, such as titles.
@@ -26,8 +28,8 @@ extension Readings {
     }
     let hasDecimalCommas = rows.separator != UInt8(ascii: ",")
     while var cells = try rows.next() {
-      if cells.allSatisfy(\.isEmpty) || cells[0].first == UInt8(ascii: "#") { continue }
-      if cells.count > header.count, !cells[header.count...].allSatisfy(\.isEmpty) {
+      if cells.allSatisfy({ $0.isEmpty }) || cells[0].first == UInt8(ascii: "#") { continue }
+      if cells.count > header.count, !cells[header.count...].allSatisfy({ $0.isEmpty }) {
         throw Problem(line: rows.line, problem: "has \(cells.count) values, but the header has \(header.count) columns")
       }
       while cells.count < header.count { cells.append([]) }

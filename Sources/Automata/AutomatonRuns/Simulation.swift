@@ -120,7 +120,7 @@ public final class Simulation {
   /// - Parameter stimuli: those of the same tick keep their order.
   public init(_ run: AnyRun, _ stimuli: [Stimulus]) {
     self.run = run
-    engines = run.engines.map(\.engine)
+    engines = run.engines.map { $0.engine }
     hasFailed = engines.map { $0.execution == .error }
     let isSorted = stimuli.indices.dropFirst().allSatisfy { stimuli[$0 - 1].tick <= stimuli[$0].tick }
     self.stimuli = isSorted ? stimuli : stimuli.sorted { $0.tick < $1.tick }

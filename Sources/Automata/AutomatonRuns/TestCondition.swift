@@ -1,4 +1,5 @@
 import Automata
+import JSON
 import YAML
 
 /// One expectation of a test, such as `heater: true`, `temp: "< 5"` or `state: Heating`.

@@ -177,6 +177,6 @@ extension YAMLNode {
     if let unknown = members.first(where: { !keys.contains($0.name) }) {
       throw TestFile.Problem(unknown.position, "unknown key \"\(unknown.name.prefix(80))\"; accepted: \(accepted)")
     }
-    return Dictionary(members.map { ($0.name, $0.value) }) { $1 }
+    return members.reduce(into: [:]) { $0[$1.name] = $1.value }
   }
 }

@@ -37,11 +37,15 @@ public final class TestRun {
   private var lines: [UInt8] = []
 
   /// - Parameter readings: what comes from files, and the tick up to which the test runs at least.
-  /// - Throws: `TestFile.Problem` for names and values that the automata do not have.
-  public init(_ test: TestFile.Test, _ subject: RunSubject, readings: (stimuli: [Stimulus], end: UInt64)) throws {
+  /// - Throws: for names and values that the automata do not have.
+  public init(
+    _ test: TestFile.Test, _ subject: RunSubject, readings: (stimuli: [Stimulus], end: UInt64)
+  ) throws(TestFile.Problem) {
     self.subject = subject
-    simulation = Simulation(try subject.makeRun(), readings.stimuli)
-    engines = simulation.run.engines.map(\.engine)
+    do { simulation = Simulation(try subject.makeRun(), readings.stimuli) } catch {
+      throw TestFile.Problem(YAMLPosition(line: 1, column: 1), "the automaton cannot be run: \(error)")
+    }
+    engines = simulation.run.engines.map { $0.engine }
     end = readings.end
     always = try test.settings.always.map(conditions)
     never = try test.settings.never.map(conditions)
@@ -51,13 +55,13 @@ public final class TestRun {
   /// Milliseconds since the start.
   public var time: Int64 { Int64(simulation.run.tickCount) * subject.options.tickLength }
 
-  private func conditions(_ pairs: [TestFile.Pair]) throws -> [TestCondition] {
-    let conditions = try pairs.map { try TestCondition($0, subject) }
-    tolerated.formUnion(conditions.filter { $0.quantity == .errors }.map(\.part))
+  private func conditions(_ pairs: [TestFile.Pair]) throws(TestFile.Problem) -> [TestCondition] {
+    let conditions = try pairs.map { pair throws(TestFile.Problem) in try TestCondition(pair, subject) }
+    tolerated.formUnion(conditions.filter { $0.quantity == .errors }.map { $0.part })
     return conditions
   }
 
-  private func action(_ step: TestFile.Step) throws -> Action {
+  private func action(_ step: TestFile.Step) throws(TestFile.Problem) -> Action {
     switch step {
     case .wait(let duration): return .wait(subject.tick(at: duration))
     case .at(let time):
@@ -66,7 +70,7 @@ public final class TestRun {
         subject.options.epoch > 0, instant >= subject.options.epoch
       else { throw time.refusal("\(TimeText.acceptedDurations); after \"start\", \(TimeText.acceptedInstants)") }
       return .until(subject.tick(at: instant - subject.options.epoch), time.position)
-    case .set(let pairs): return .send(try pairs.flatMap(stimuli))
+    case .set(let pairs): return .send(try pairs.map(stimuli).flatMap { $0 })
     case .raise(let event):
       let (parts, name) = subject.parts(event.text)
       return .send(parts.map { Stimulus(part: $0, command: .raise(name)) })
@@ -74,14 +78,14 @@ public final class TestRun {
     }
   }
 
-  private func stimuli(_ pair: TestFile.Pair) throws -> [Stimulus] {
+  private func stimuli(_ pair: TestFile.Pair) throws(TestFile.Problem) -> [Stimulus] {
     var ports = subject.inputs(named: pair.name)
     if ports.isEmpty { ports = subject.ports.filter { subject.title($0.part, subject.variable($0).name) == pair.name } }
     guard !ports.isEmpty else {
       throw TestFile.Problem(
         pair.value.position, "\"\(pair.name)\" is unknown; accepted: \(subject.titles(subject.ports))")
     }
-    return try ports.map { port in
+    return try ports.map { port throws(TestFile.Problem) in
       let type = subject.variable(port).type
       guard let value = AutomatonValue.string(Array(pair.value.text.utf8)).parsed(as: type) else {
         throw pair.value.refusal("a value of type \(type.word)")
@@ -149,7 +153,7 @@ public final class TestRun {
       for conditions in never where holds(conditions) {
         throw failure(
           conditions[0].position,
-          "expected never \(conditions.map(\.text).joined(separator: " and ")), but "
+          "expected never \(conditions.map { $0.text }.joined(separator: " and ")), but "
             + conditions.map { $0.finding(in: engines) }.joined(separator: " and "))
       }
       if simulation.busyTicks % 256 == 0 { keepLines() }

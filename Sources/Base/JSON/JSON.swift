@@ -37,7 +37,7 @@ public struct JSONObject: Sendable {
 
   public var isEmpty: Bool { members.isEmpty }
   public var count: Int { members.count }
-  public var names: [String] { members.map(\.name) }
+  public var names: [String] { members.map { $0.name } }
 
   /// Setting `nil` removes the member.
   public subscript(name: String) -> JSON? {
@@ -60,7 +60,8 @@ extension JSONObject: Equatable {
   public static func == (left: JSONObject, right: JSONObject) -> Bool {
     if left.members == right.members { return true }
     guard left.count == right.count else { return false }
-    let lookup = Dictionary(uniqueKeysWithValues: right.members.map { ($0.name, $0.value) })
+    var lookup = [String: JSON](minimumCapacity: right.count)
+    for member in right.members { lookup[member.name] = member.value }
     return left.members.allSatisfy { lookup[$0.name] == $0.value }
   }
 }
@@ -126,7 +127,7 @@ extension JSON {
 extension JSON? {
   public var text: String { self?.stringValue ?? "" }
   public var items: [JSON] { self?.arrayValue ?? [] }
-  public var words: [String] { items.compactMap(\.stringValue) }
+  public var words: [String] { items.compactMap { $0.stringValue } }
   public var whole: Int64 { self?.integerValue ?? 0 }
 }
 

@@ -64,7 +64,7 @@ public struct YAMLNode: Sendable {
   public var value: JSON {
     switch content {
     case .scalar(let value): value
-    case .sequence(let items): .array(items.map(\.value))
+    case .sequence(let items): .array(items.map { $0.value })
     case .mapping(let members):
       .object(JSONObject(uniqueMembers: members.map { JSONObject.Member($0.name, $0.value.value) }))
     }

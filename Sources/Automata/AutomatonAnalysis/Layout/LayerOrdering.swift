@@ -51,7 +51,7 @@ extension LayeredLevel {
 
   /// The order in which a search from the top visits the items.
   private func initialOrder() -> [[Int]] {
-    var order: [[Int]] = Array(repeating: [], count: (items.map(\.layer).max() ?? -1) + 1)
+    var order: [[Int]] = Array(repeating: [], count: (items.map { $0.layer }.max() ?? -1) + 1)
     let neighbours = Neighbours(self)
     var isPlaced = Array(repeating: false, count: items.count)
     let roots = items.indices.sorted { (items[$0].layer, $0) < (items[$1].layer, $1) }
@@ -155,7 +155,7 @@ extension LayeredLevel {
         }
       }
       ends.sort { ($0.upper, $0.lower) < ($1.upper, $1.lower) }
-      var lower = ends.map(\.lower)
+      var lower = ends.map { $0.lower }
       total += inversions(&lower)
     }
     return total

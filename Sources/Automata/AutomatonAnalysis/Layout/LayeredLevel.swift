@@ -64,8 +64,8 @@ struct LayeredLevel {
     let inner = items.indices.filter { !isPort($0) }
     let order = topologicalOrder(inner)
     var layer = Array(repeating: 0, count: items.count)
-    let above = Dictionary(grouping: links.filter { !isPort($0.upper) && !isPort($0.lower) }, by: \.lower)
-    let below = Dictionary(grouping: links.filter { !isPort($0.upper) && !isPort($0.lower) }, by: \.upper)
+    let above = Dictionary(grouping: links.filter { !isPort($0.upper) && !isPort($0.lower) }, by: { $0.lower })
+    let below = Dictionary(grouping: links.filter { !isPort($0.upper) && !isPort($0.lower) }, by: { $0.upper })
     for item in order {
       layer[item] = (above[item] ?? []).map { layer[$0.upper] + 2 }.max() ?? 0
     }
@@ -90,8 +90,8 @@ struct LayeredLevel {
     }
     for item in items.indices { items[item].layer = layer[item] }
     addBends()
-    let used = Set(items.map(\.layer)).sorted()
-    let rank = Dictionary(uniqueKeysWithValues: used.enumerated().map { ($1, $0) })
+    let used = Set(items.map { $0.layer }).sorted()
+    let rank = used.enumerated().reduce(into: [Int: Int]()) { $0[$1.element] = $1.offset }
     for item in items.indices { items[item].layer = rank[items[item].layer] ?? 0 }
   }
 
@@ -140,7 +140,7 @@ struct LayeredLevel {
     var incoming = Array(repeating: 0, count: items.count)
     let relevant = links.filter { !isPort($0.upper) && !isPort($0.lower) }
     for link in relevant { incoming[link.lower] += 1 }
-    let below = Dictionary(grouping: relevant, by: \.upper)
+    let below = Dictionary(grouping: relevant, by: { $0.upper })
     var order = inner.filter { incoming[$0] == 0 }
     var next = 0
     while next < order.count {
@@ -157,7 +157,7 @@ struct LayeredLevel {
   ///
   /// Nodes are in even layers; odd layers between them are only used for labels.
   private mutating func addBends() {
-    var used = Set(items.map(\.layer))
+    var used = Set(items.map { $0.layer })
     var labelLayers: [Int?] = []
     for link in links {
       let middle = (items[link.upper].layer + items[link.lower].layer) / 2

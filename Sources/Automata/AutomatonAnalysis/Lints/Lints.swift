@@ -39,7 +39,7 @@ public struct Lints {
     return lints.findings.enumerated().sorted { left, right in
       (rank(left.element), left.element.subjectIndex, left.offset)
         < (rank(right.element), right.element.subjectIndex, right.offset)
-    }.map(\.element)
+    }.map { $0.element }
   }
 
   private init(automaton: Automaton, semantics: Semantics, scripts: ModelScripts, flow: TransitionFlow) {
@@ -74,8 +74,8 @@ public struct Lints {
   // MARK: Scripts
 
   private mutating func checkScripts() {
-    let variables = Set(automaton.variables.map(\.name))
-    let inputs = Set(automaton.variables.filter { $0.direction == .input }.map(\.name))
+    let variables = Set(automaton.variables.map { $0.name })
+    let inputs = Set(automaton.variables.filter { $0.direction == .input }.map { $0.name })
     var known = variables.union(ModelScripts.engineNames).union(ScriptCompiler.libraryNames)
     if automaton.site != nil { known.formUnion(ModelScripts.timeNames) }
     if automaton.variables.contains(where: { $0.silentAfter > 0 }) { known.insert(Array("silent".utf8)) }

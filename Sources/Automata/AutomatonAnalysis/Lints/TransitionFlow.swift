@@ -46,7 +46,7 @@ struct TransitionFlow {
   func outgoing(_ state: StateIndex) -> [[Int]] {
     let own = leaving[state.index].filter { automaton.transitions[$0].isEnabled }
     let groups = Dictionary(grouping: own) { automaton.transitions[$0].priority }
-    return groups.sorted { $0.key < $1.key }.map(\.value)
+    return groups.sorted { $0.key < $1.key }.map { $0.value }
   }
 
   func isWeighted(_ transition: Int) -> Bool {

@@ -99,7 +99,7 @@ extension Lints {
     case .event(let event):
       let levels = event.signals.filter { $0.kind == .onThreshold && !$0.isOneShot }
       guard !levels.isEmpty, !event.requiresAll || levels.count == event.signals.count else { return }
-      looksAt.formUnion(levels.map(\.signal))
+      looksAt.formUnion(levels.map { $0.signal })
       fix = "one_shot: true below threshold takes it once, when the level is crossed"
     default: return
     }
@@ -126,7 +126,7 @@ extension Lints {
 
   private mutating func checkSignals(_ index: Int, _ transition: Transition) {
     guard case .event(let event) = transition.trigger else { return }
-    let names = Set(automaton.variables.map(\.name))
+    let names = Set(automaton.variables.map { $0.name })
     for signal in event.signals {
       let text = ModelText.text(signal.signal)
       guard let variable = automaton.variable(named: signal.signal).map({ automaton.variables[$0] }) else {
@@ -193,7 +193,7 @@ extension Lints {
     var tied: [Int] = []
     for (place, index) in group.enumerated() {
       // An unconditional transition declared last is the usual default branch.
-      let others = group.enumerated().filter { $0.offset != place }.map(\.element)
+      let others = group.enumerated().filter { $0.offset != place }.map { $0.element }
       if others.contains(where: { Overlap.mayCoincide(automaton, index, $0, flow) }) { tied.append(index) }
     }
     guard let first = tied.first else { return }

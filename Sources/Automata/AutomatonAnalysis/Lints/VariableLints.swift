@@ -11,7 +11,7 @@ extension Lints {
       writes.formUnion(script.writes)
     }
     for transition in automaton.transitions {
-      if case .event(let event) = transition.trigger { reads.formUnion(event.signals.map(\.signal)) }
+      if case .event(let event) = transition.trigger { reads.formUnion(event.signals.map({ $0.signal })) }
     }
     for (index, variable) in automaton.variables.enumerated() {
       let isRead = reads.contains(variable.name)

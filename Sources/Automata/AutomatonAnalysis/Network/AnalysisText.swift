@@ -26,7 +26,7 @@ extension NetworkAnalysis {
 
   private var plainText: String {
     var text = "analysis of \(name)\n\(extent)\n"
-    let width = properties.map(\.id.count).max() ?? 0
+    let width = properties.map { $0.id.count }.max() ?? 0
     for property in properties {
       let mark = property.verdict == .holds ? "ok     " : property.verdict == .fails ? "FAILS  " : "unknown"
       let id = property.id + String(repeating: " ", count: width - property.id.count)

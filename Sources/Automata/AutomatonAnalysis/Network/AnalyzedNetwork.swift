@@ -54,7 +54,7 @@ public struct AnalyzedNetwork: Sendable {
   public var capacities: [String: UInt32] = [:]
 
   /// Names of all resources, sorted.
-  public var resourceNames: [String] { Set(members.flatMap { $0.usedResources().map(\.name) }).sorted() }
+  public var resourceNames: [String] { Set(members.flatMap { $0.usedResources().map { $0.name } }).sorted() }
 
   public init() {}
 

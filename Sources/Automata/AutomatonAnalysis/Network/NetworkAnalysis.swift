@@ -37,6 +37,8 @@ public struct NetworkAnalysis: Sendable {
     public var steps: [String] = []
     /// Active states after these steps.
     public var marking: [String] = []
+    /// The steps as transitions of the net.
+    public var path: [Int] = []
   }
 
   /// Automata wait for a resource that others hold.
@@ -47,6 +49,8 @@ public struct NetworkAnalysis: Sendable {
     public var waiting: String
     public var holders: [String]
     public var steps: [String]
+    /// The steps as transitions of the net.
+    public var path: [Int]
   }
 
   public enum Failure: Error, Sendable, Equatable, CustomStringConvertible {
@@ -83,6 +87,10 @@ public struct NetworkAnalysis: Sendable {
   /// Transition invariants: sequences that lead back to the marking in which they start.
   public internal(set) var transitionInvariants: [String] = []
 
+  /// For each of `bounds`, the transitions of the net that lead to the most tokens that were seen.
+  public private(set) var boundPaths: [[Int]] = []
+  let lift: NetworkLift
+
   public var fails: Bool { properties.contains { $0.verdict == .fails } }
 
   public init(_ network: AnalyzedNetwork, _ options: Options = Options()) throws(Failure) {
@@ -90,13 +98,14 @@ public struct NetworkAnalysis: Sendable {
     do throws(NetworkLift.Failure) { lift = try NetworkLift(network) } catch {
       throw .network(Self.reason(error, network))
     }
+    self.lift = lift
     var invariants: [InvariantExpression] = []
     var goals: [InvariantExpression] = []
     for text in options.invariants { invariants.append(try Self.parse(text, lift)) }
     for text in options.goals { goals.append(try Self.parse(text, lift)) }
 
     let exploration = Exploration(lift.net, limit: options.markingsMax)
-    name = network.members.map(\.name).joined(separator: ", ")
+    name = network.members.map { $0.name }.joined(separator: ", ")
     places = lift.net.places.count
     transitions = lift.net.transitions.count
     explored = exploration.count
@@ -118,6 +127,8 @@ public struct NetworkAnalysis: Sendable {
         if most[place] == 0 { unreached.append(lift.net.places[place].name) }
       } else {
         bounds.append((lift.net.places[place].name, growing.contains(place) ? nil : most[place]))
+        let fullest = (0..<exploration.count).first { exploration.markings.tokens($0, place) == most[place] }
+        boundPaths.append(exploration.path(to: fullest ?? 0))
       }
     }
     neverTaken = examiner.neverTaken()

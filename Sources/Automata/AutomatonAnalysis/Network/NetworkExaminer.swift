@@ -91,7 +91,8 @@ struct NetworkExaminer {
   }
 
   private func example(_ property: inout NetworkAnalysis.Property, _ marking: Int) {
-    property.steps = texts(exploration.path(to: marking))
+    property.path = exploration.path(to: marking)
+    property.steps = texts(property.path)
     property.marking = describe(exploration.marking(marking))
   }
 
@@ -167,8 +168,9 @@ struct NetworkExaminer {
         "unbounded: \(names). After the steps below, every repetition of \"\(loop.joined(separator: "\", \""))\" "
         + "adds to \(net.places[growth.place].name)"
         + (growth.needsEarlierGrowth ? ", once the others have enough tokens" : "")
-      property.steps = texts(growth.prefix) + loop
-      return (property, Set(coverability.growths.map(\.place)))
+      property.path = growth.prefix + growth.loop
+      property.steps = texts(property.path)
+      return (property, Set(coverability.growths.map { $0.place }))
     }
     if !coverability.isComplete {
       property.verdict = .unknown
@@ -235,9 +237,10 @@ struct NetworkExaminer {
     }
     return found.sorted { $0.key < $1.key }.map { place, found in
       let marking = exploration.marking(found.marking)
+      let path = exploration.path(to: found.marking)
       return NetworkAnalysis.Contention(
         resource: net.places[place].name, markings: found.count, waiting: text(found.step),
-        holders: holders(place, marking), steps: texts(exploration.path(to: found.marking)))
+        holders: holders(place, marking), steps: texts(path), path: path)
     }
   }
 

@@ -96,7 +96,7 @@ struct NetworkLift {
     var capacities: [String: UInt32] = [:]
     var names: [[(word: String, resource: String)]] = []
     for member in network.members {
-      var own: [(String, String)] = []
+      var own: [(word: String, resource: String)] = []
       for (resource, word, name) in member.usedResources() {
         capacities[name] = min(capacities[name] ?? .max, resource.capacity)
         own.append((word, name))
@@ -307,7 +307,7 @@ struct NetworkLift {
     let signal = Array(network.wires[channel].input.utf8)
     let name = "\(network.members[member].name): \(network.wires[channel].input) changes without effect"
     let place = channelPlaces[channel]
-    if automaton.states.contains(where: \.isParallel) {
+    if automaton.states.contains(where: { $0.isParallel }) {
       add(name, takes: [place: 1], puts: [:], .unnoticed(channel: channel), isBackground: true)
       return
     }

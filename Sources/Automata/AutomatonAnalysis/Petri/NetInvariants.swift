@@ -83,7 +83,7 @@ public struct NetInvariants: Sendable, Equatable {
 
   /// Columns are eliminated in order, so a row that is nonzero in a column begins there.
   private static func columns(of rows: [SparseVector]) -> [Int] {
-    Set(rows.lazy.flatMap { $0.terms.lazy.map(\.index) }).sorted()
+    Set(rows.lazy.flatMap { $0.terms.lazy.map { $0.index } }).sorted()
   }
 
   /// Nonnegative solutions with minimal support; `nil` if there are too many intermediate rows.
@@ -105,12 +105,12 @@ public struct NetInvariants: Sendable, Equatable {
       }
       keepMinimal(&rows, new: old)
     }
-    return rows.map(\.combination)
+    return rows.map { $0.combination }
   }
 
   /// Removes rows whose support contains that of another row. The rows before the new ones are already minimal.
   private static func keepMinimal(_ rows: inout [Row], new: Int) {
-    let combinations = rows.map(\.combination)
+    let combinations = rows.map { $0.combination }
     let isLeftOut = combinations.indices.map { index in
       (index < new ? new..<combinations.count : 0..<combinations.count).contains { other in
         let (mine, theirs) = (combinations[index].terms.count, combinations[other].terms.count)

@@ -42,8 +42,8 @@ public struct AutomatonPicture: Sendable {
     title = ModelText.text(automaton.name)
     description = "State machine with \(automaton.states.count) states and \(automaton.transitions.count) transitions."
     let count = automaton.states.count
-    let parents = Set(automaton.states.map(\.parent))
-    let left = Set(automaton.transitions.filter(\.isEnabled).map(\.from))
+    let parents = Set(automaton.states.map { $0.parent })
+    let left = Set(automaton.transitions.filter { $0.isEnabled }.map { $0.from })
     for (index, state) in automaton.states.enumerated() {
       nodes.append(Self.node(state, index, automaton, parents: parents, left: left))
     }

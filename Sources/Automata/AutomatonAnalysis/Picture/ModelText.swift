@@ -1,7 +1,7 @@
 import Automata
 
 /// Formats parts of a model as short, readable texts.
-enum ModelText {
+public enum ModelText {
   /// On one line, without control characters, so that names cannot move the cursor or forge a line of output.
   static func text(_ name: Name) -> String { plain(String(decoding: name, as: UTF8.self)) }
 
@@ -93,7 +93,7 @@ enum ModelText {
   }
 
   /// The trigger of a transition, one line per part.
-  static func trigger(_ transition: Transition) -> [String] {
+  public static func trigger(_ transition: Transition) -> [String] {
     var lines: [String] = []
     switch transition.trigger {
     case .classic(let classic):
@@ -131,8 +131,8 @@ enum ModelText {
 
   /// The first non-empty line of a script, with an ellipsis if there are more.
   static func code(_ script: Name) -> String {
-    let lines = String(decoding: script, as: UTF8.self).split(whereSeparator: \.isNewline).map { line in
-      line.split(whereSeparator: \.isWhitespace).joined(separator: " ")
+    let lines = String(decoding: script, as: UTF8.self).split(whereSeparator: { $0.isNewline }).map { line in
+      line.split(whereSeparator: { $0.isWhitespace }).joined(separator: " ")
     }.filter { !$0.isEmpty }
     guard let first = (lines.first { !$0.hasPrefix("--") } ?? lines.first).map(plain) else { return "" }
     return lines.count > 1 ? first + " …" : first

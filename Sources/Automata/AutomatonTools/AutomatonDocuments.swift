@@ -1,22 +1,21 @@
 import Automata
 import AutomatonFiles
 import AutomatonRuns
-import Client
 import JSON
-import Model
 import YAML
 
 /// A file with an automaton or a system, beside which it may hold manifests, such as wires.
-struct AutomatonDocuments {
-  let path: String
+public struct AutomatonDocuments {
+  public let path: String
+  /// The files that it refers to.
+  public let access: FileAccess
   /// The file with the manifests blanked, so that problems keep their lines.
-  private(set) var bytes: [UInt8]
+  public private(set) var bytes: [UInt8]
   /// The documents that have a kind.
   private(set) var manifests: [JSON] = []
 
-  init(_ path: String) throws { self.init(try File.read(path) ?? [], path) }
-
-  init(_ bytes: [UInt8], _ path: String) {
+  public init(_ bytes: [UInt8], _ path: String, access: FileAccess) {
+    self.access = access
     self.path = path
     self.bytes = bytes
     guard AutomatonForm(of: bytes) == .yaml, let documents = try? YAML.parse(bytes).filter({ !$0.value.isNull }) else {
@@ -25,11 +24,11 @@ struct AutomatonDocuments {
     let own = documents.filter { $0.value["kind"] == nil }
     guard own.count == 1, let text = AutomatonDocuments.isolate(own[0], in: bytes) else { return }
     self.bytes = text
-    manifests = documents.map(\.value).filter { $0["kind"] != nil }
+    manifests = documents.map { $0.value }.filter { $0["kind"] != nil }
   }
 
   /// The text of one document, at its lines in the file; `nil` if the file does not have it there.
-  static func isolate(_ document: YAMLDocument, in bytes: [UInt8]) -> [UInt8]? {
+  public static func isolate(_ document: YAMLDocument, in bytes: [UInt8]) -> [UInt8]? {
     let lines = bytes.split(separator: 10, omittingEmptySubsequences: false)
     let markers = lines.indices.filter {
       lines[$0].starts(with: "---".utf8) && lines[$0].dropFirst(3).first ?? 0 <= 0x20
@@ -39,23 +38,28 @@ struct AutomatonDocuments {
     let text =
       [UInt8](repeating: 10, count: first) + lines[first..<end].joined(separator: [10])
       + (end < lines.count ? [10] : [])
-    return (try? YAML.parse(text))?.map(\.value) == [document.value] ? text : nil
+    return (try? YAML.parse(text))?.map { $0.value } == [document.value] ? text : nil
   }
 
-  var access: FileAccess { .disk(folder: FileAccess.folder(of: path)) }
-  var isSystem: Bool { AutomatonForm(of: bytes) == .yaml && CompositionFile.isComposition(bytes) }
+  public var isSystem: Bool { AutomatonForm(of: bytes) == .yaml && CompositionFile.isComposition(bytes) }
 
-  func system() throws(RefusedFile) -> Composition {
+  public func system() throws(RefusedFile) -> Composition {
     try CompositionFile.load(bytes, file: path, access: access).composition
   }
-  func automaton() throws(RefusedFile) -> Automaton {
+  public func automaton() throws(RefusedFile) -> Automaton {
     try AutomatonFile.loadAny(bytes, file: path, access: access).automaton
   }
 
-  func subject() throws -> RunSubject {
-    guard isSystem else { return RunSubject(try CompiledAutomaton(try automaton())) }
-    let system = try system()
-    var subject = RunSubject(try system.network())
+  public func subject() throws(RefusedInput) -> RunSubject {
+    guard isSystem else {
+      let automaton: Automaton
+      do { automaton = try self.automaton() } catch { throw RefusedInput(error) }
+      do { return RunSubject(try CompiledAutomaton(automaton)) } catch { throw RefusedInput(error) }
+    }
+    let system: Composition
+    do { system = try self.system() } catch { throw RefusedInput(error) }
+    var subject: RunSubject
+    do { subject = RunSubject(try system.network()) } catch { throw RefusedInput(error) }
     subject.options.tickLength = system.tick
     subject.options.seed = system.seed
     subject.inputs = system.instances.enumerated().flatMap { part, instance in
@@ -65,15 +69,15 @@ struct AutomatonDocuments {
   }
 
   /// The automata under the names of their resources.
-  func members() throws(RefusedFile) -> [(resource: String, automaton: Automaton)] {
+  public func members() throws(RefusedFile) -> [(resource: String, automaton: Automaton)] {
     guard isSystem else {
       let automaton = try automaton()
       let name =
-        automaton.name.isEmpty ? AutomatonManifests.baseName(path) : String(decoding: automaton.name, as: UTF8.self)
-      return [(AutomatonManifests.resourceName(name), automaton)]
+        automaton.name.isEmpty ? ResourceNames.baseName(path) : String(decoding: automaton.name, as: UTF8.self)
+      return [(ResourceNames.resourceName(name), automaton)]
     }
     let system = try system()
-    return zip(AutomatonManifests.names(of: system, path).members, system.instances).map { ($0, $1.automaton) }
+    return zip(ResourceNames.names(of: system, path).members, system.instances).map { ($0, $1.automaton) }
   }
 
   var wires: [OuterWire] { manifests.compactMap(OuterWire.init) }
@@ -100,7 +104,7 @@ struct OuterWire {
     let details = ["name", "topic", "url", "host", "table", "address"].compactMap { other?.value[$0] }.map { value in
       // A query, or a password before the host, may be secret.
       let text = (value.stringValue ?? value.text()).prefix { $0 != "?" }
-      return String(text.contains("://") ? text.split(separator: "@").last ?? text : text)
+      return String(text.indices.contains { text[$0...].hasPrefix("://") } ? text.split(separator: "@").last ?? text : text)
     }
     peer = ([other?.name ?? "?"] + details).joined(separator: " ")
   }

@@ -1,4 +1,3 @@
-import Client
 import Automata
 import AutomatonAnalysis
 import AutomatonFiles
@@ -6,19 +5,17 @@ import JSON
 import YAML
 
 /// The result of checking one file.
-struct AutomatonReport {
+public struct AutomatonReport {
   let file: String
   /// A summary of the file's contents: `1 automaton, 4 states, ...`.
-  private(set) var contents = ""
-  private(set) var problems: [FileProblem] = []
+  public private(set) var contents = ""
+  public private(set) var problems: [FileProblem] = []
 
-  var isAccepted: Bool { !problems.contains { $0.severity == .error } }
+  public var isAccepted: Bool { !problems.contains { $0.severity == .error } }
 
-  init(_ whole: [UInt8], _ path: String, options: LoadOptions, lints: Bool) {
+  public init(_ documents: AutomatonDocuments, options: LoadOptions, lints: Bool) {
+    let (path, bytes, access) = (documents.path, documents.bytes, documents.access)
     file = path
-    let documents = AutomatonDocuments(whole, path)
-    let bytes = documents.bytes
-    let access = FileAccess.disk(folder: FileAccess.folder(of: path))
     do throws(RefusedFile) {
       switch AutomatonForm(of: bytes) {
       case .project:
@@ -59,7 +56,7 @@ struct AutomatonReport {
       guard let automaton = members.first(where: { $0.resource == wire.automaton })?.automaton else {
         let message = "Wire \"\(wire.name)\" names \"\(wire.automaton)\", which is not an automaton of this file"
         problems.append(
-          FileProblem(.warning, .wiring, file: file, position: nil, message, accepted: members.map(\.resource)))
+          FileProblem(.warning, .wiring, file: file, position: nil, message, accepted: members.map { $0.resource }))
         continue
       }
       guard wire.variable(in: automaton) == nil else { continue }
@@ -77,7 +74,7 @@ struct AutomatonReport {
     func rank(_ entry: (offset: Int, element: FileProblem)) -> (Int, YAMLPosition, Int) {
       (entry.element.file == file ? 0 : 1, entry.element.position ?? YAMLPosition(line: 0, column: 0), entry.offset)
     }
-    problems = problems.enumerated().sorted { rank($0) < rank($1) }.map(\.element)
+    problems = problems.enumerated().sorted { rank($0) < rank($1) }.map { $0.element }
   }
 
   private static func count(_ number: Int, _ one: String, _ many: String) -> String {
@@ -131,17 +128,15 @@ struct AutomatonReport {
   /// A feature of the automaton that bytecode cannot represent.
   static func problem(_ lost: Bytecode.Unsupported, _ loaded: LoadedAutomaton, file: String) -> FileProblem {
     let place = loaded.sources.place(of: SourceMap.Part(lost.subject))
-    // The case's name in words: "risingEdge" becomes "rising edge".
-    let feature = "\(lost.feature)".reduce(into: "") { $0 += $1.isUppercase ? " \($1.lowercased())" : String($1) }
     return FileProblem(
       .error, .subset, file: place?.file ?? file, position: place?.position,
-      "not supported in bytecode: \(feature)", fix: "use --format yaml or model")
+      "not supported in bytecode: \(lost.feature.words)", fix: "use --format yaml or model")
   }
 
   // MARK: Printing
 
   /// One line per problem and a summary of the file.
-  var text: String {
+  public var text: String {
     let lines = problems.map { $0.description + "\n" }.joined()
     let errors = problems.count { $0.severity == .error }
     let warnings = problems.count - errors
@@ -151,7 +146,7 @@ struct AutomatonReport {
     return lines + "\(file): " + summary.joined(separator: ", ") + "\n"
   }
 
-  var json: JSON {
-    ["file": .string(file), "valid": .bool(isAccepted), "problems": .array(problems.map(\.json))]
+  public var json: JSON {
+    ["file": .string(file), "valid": .bool(isAccepted), "problems": .array(problems.map { $0.json })]
   }
 }

@@ -1,22 +1,7 @@
 import Automata
-import AutomataHost
-import JSON
-import Model
-
-extension AutomatonKind {
-  /// What an edit keeps and loses (docs/reference/automata-node.md, "Edits"); `nil` if the meaning stays the same.
-  @Sendable static func consequence(_ resource: Resource, _ previous: Resource) -> String? {
-    guard let spec = try? AutomatonSpec(resource.spec), let before = try? AutomatonSpec(previous.spec),
-      spec.fingerprint != before.fingerprint, let new = try? spec.automaton(), let old = try? before.automaton(),
-      spec.behaviour(of: new) != before.behaviour(of: old)
-    else { return nil }
-    let edit = EditNotice(old: old, new: new, status: previous.status)
-    return edit.parts(spec.onChange).joined(separator: "; ")
-  }
-}
 
 /// Describes a migration in words.
-private struct EditNotice {
+public struct EditNotice {
   let old: Automaton
   let new: Automaton
   let migration: Migration
@@ -27,26 +12,25 @@ private struct EditNotice {
   /// Names in one list; the others are counted.
   static let namesMax = 12
 
-  init(old: Automaton, new: Automaton, status: JSON) {
+  public init(old: Automaton, new: Automaton, leaves: [String], hasEnded: Bool) {
     self.old = old
     self.new = new
     migration = Migration(from: old, to: new)
-    let states = status["states"]?.arrayValue ?? [status["state"] ?? .null]
-    leaves = states.compactMap(\.stringValue).filter { !$0.isEmpty }.map { Array($0.utf8) }
-    hasEnded =
-      ["Failed", "BackOff"].contains(status["phase"].text) || (status["phase"] == "Stopped" && !leaves.isEmpty)
+    self.leaves = leaves.map { Array($0.utf8) }
+    self.hasEnded = hasEnded
   }
 
-  func parts(_ rule: ChangeRule) -> [String] {
+  /// - Parameter rule: `keep`, `restart` or `reset`.
+  public func parts(onChange rule: String) -> [String] {
     let kept = new.variables.indices.filter {
-      migration.variables[$0] != nil && (rule != .reset || new.variables[$0].direction == .input)
+      migration.variables[$0] != nil && (rule != "reset" || new.variables[$0].direction == .input)
     }
     let lost = old.variables.indices.filter { index in !kept.contains { migration.variables[$0] == index } }
     let variables =
       list("keeps variables", kept.map { new.variables[$0].name })
       + list("loses variables", lost.map { old.variables[$0].name })
-    guard rule == .keep, !hasEnded else {
-      let reason = rule == .keep ? "it has ended" : "onChange: \(rule.rawValue)"
+    guard rule == "keep", !hasEnded else {
+      let reason = rule == "keep" ? "it has ended" : "onChange: \(rule)"
       let initial = String(decoding: new.states[new.initialState.index].name, as: UTF8.self)
       return ["starts again in state \(initial) and loses its timers (\(reason))"] + variables
     }
@@ -63,7 +47,7 @@ private struct EditNotice {
   }
 
   private var states: [String] {
-    let gone = old.states.map(\.name).filter { new.state(named: $0) == nil }
+    let gone = old.states.map { $0.name }.filter { new.state(named: $0) == nil }
     let parts =
       list("stays in state", leaves.filter { !gone.contains($0) })
       + list("exits removed state", leaves.filter(gone.contains)).map {

@@ -1,0 +1,22 @@
+import Automata
+import AutomataHost
+import AutomatonRuns
+import JSON
+import Model
+
+extension AutomatonKind {
+  /// What an edit keeps and loses (docs/reference/automata-node.md, "Edits"); `nil` if the meaning stays the same.
+  @Sendable static func consequence(_ resource: Resource, _ previous: Resource) -> String? {
+    guard let spec = try? AutomatonSpec(resource.spec), let before = try? AutomatonSpec(previous.spec),
+      spec.fingerprint != before.fingerprint, let new = try? spec.automaton(), let old = try? before.automaton(),
+      spec.behaviour(of: new) != before.behaviour(of: old)
+    else { return nil }
+    let status = previous.status
+    let states = status["states"]?.arrayValue ?? [status["state"] ?? .null]
+    let leaves = states.compactMap(\.stringValue).filter { !$0.isEmpty }
+    let hasEnded =
+      ["Failed", "BackOff"].contains(status["phase"].text) || (status["phase"] == "Stopped" && !leaves.isEmpty)
+    let edit = EditNotice(old: old, new: new, leaves: leaves, hasEnded: hasEnded)
+    return edit.parts(onChange: spec.onChange.rawValue).joined(separator: "; ")
+  }
+}
