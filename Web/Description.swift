@@ -53,13 +53,15 @@ private func describe(_ loaded: LoadedComposition, _ path: String) -> JSON {
   }
   let wires = zip(system.wires, loaded.wirePlaces).map { wire, at -> JSON in
     [
-      "from": end(wire.from), "to": end(wire.to), "transform": WireTransforms.word(wire.conversion).map { .string($0) } ?? .null,
+      "from": end(wire.from), "to": end(wire.to),
+      "transform": WireTransforms.word(wire.conversion).map { .string($0) } ?? .null,
       "enabled": .bool(wire.isEnabled), "feedback": .bool(wire.isFeedback), "place": place(at),
     ]
   }
   return [
     "kind": "system", "form": "yaml", "name": .string(system.name), "members": .array(members), "wires": .array(wires),
-    "tick": .integer(system.tick), "seed": .string(String(system.seed)), "warnings": .array(loaded.warnings.map { $0.json }),
+    "tick": .integer(system.tick), "seed": .string(String(system.seed)),
+    "warnings": .array(loaded.warnings.map { $0.json }),
   ]
 }
 
@@ -68,7 +70,8 @@ private func member(_ id: String, source: String, resource: String, _ model: Aut
     "name": text(model.name), "description": text(model.description), "initial": name(model.initialState, model),
     "layout": model.layout == .folder ? "folder" : "inline", "hash": .string(Hex.encode(ModelCodec.hash(model))),
     "states": .array(states(model, sources)),
-    "transitions": .array(model.transitions.enumerated().map { transition($1, model, sources.place(of: .transition($0))) }),
+    "transitions": .array(
+      model.transitions.enumerated().map { transition($1, model, sources.place(of: .transition($0))) }),
     "variables": .array(model.variables.enumerated().map { variable($1, sources.place(of: .variable($0))) }),
   ]
   return ["id": .string(id), "source": .string(source), "resource": .string(resource), "automaton": automaton]
@@ -88,7 +91,8 @@ private func states(_ model: Automaton, _ sources: SourceMap) -> [JSON] {
     let position: JSON = state.position.map { ["x": .number($0.x), "y": .number($0.y)] } ?? .null
     return [
       "name": text(state.name), "description": text(state.description), "parent": name(state.parent, model),
-      "children": .array(children[index]), "initial": .bool((parent?.initialChild ?? model.initialState).index == index),
+      "children": .array(children[index]),
+      "initial": .bool((parent?.initialChild ?? model.initialState).index == index),
       "final": .bool(!isLeft[index] && children[index].isEmpty), "parallel": .bool(state.isParallel),
       "region": .bool(parent?.isParallel ?? false), "history": history, "onEnter": text(state.onEnter),
       "body": text(state.body), "onExit": text(state.onExit), "script": text(state.file), "position": position,
@@ -136,6 +140,7 @@ private func name(_ state: StateIndex, _ model: Automaton) -> JSON {
 private func place(_ place: SourcePlace?) -> JSON {
   guard let place else { return .null }
   return [
-    "file": .string(place.file), "line": .integer(Int64(place.position.line)), "column": .integer(Int64(place.position.column)),
+    "file": .string(place.file), "line": .integer(Int64(place.position.line)),
+    "column": .integer(Int64(place.position.column)),
   ]
 }

@@ -10,7 +10,8 @@ import JSON
 func check(_ request: Request) throws(Refusal) -> JSON {
   let profile = try request.choice("profile", TargetProfile.all.map { $0.name })
   let options = LoadOptions(
-    strictUnits: try request.flag("strictUnits") ?? false, profile: profile.flatMap { TargetProfile.named(Array($0.utf8)) })
+    strictUnits: try request.flag("strictUnits") ?? false,
+    profile: profile.flatMap { TargetProfile.named(Array($0.utf8)) })
   let documents = AutomatonDocuments(try request.bytes("text"), try request.path(), access: try request.access())
   let report = AutomatonReport(documents, options: options, lints: try request.flag("lint") ?? true)
   return report.json.with(["contents": .string(report.contents)])
@@ -84,7 +85,8 @@ func change(_ request: Request) throws(Refusal) -> JSON {
 }
 
 func schema(_ request: Request) throws(Refusal) -> JSON {
-  try request.choice("kind", ["automaton", "composition"]) == "composition" ? FileSchema.composition : FileSchema.automaton
+  try request.choice("kind", ["automaton", "composition"]) == "composition"
+    ? FileSchema.composition : FileSchema.automaton
 }
 
 func analyze(_ request: Request) throws(Refusal) -> JSON {
@@ -92,7 +94,8 @@ func analyze(_ request: Request) throws(Refusal) -> JSON {
   var network = AnalyzedNetwork()
   do { network.add(try AutomatonSource(documents)) } catch { throw Refusal(error) }
   try network.adjust(
-    wires: try request.strings("wires"), resources: try request.pairs("resources"), capacities: try request.pairs("capacities"))
+    wires: try request.strings("wires"), resources: try request.pairs("resources"),
+    capacities: try request.pairs("capacities"))
   let options = NetworkAnalysis.Options(
     markingsMax: Int(try request.integer("maxMarkings", 1...10_000_000) ?? 100_000),
     invariants: try request.strings("invariants"), goals: try request.strings("goals"))

@@ -125,7 +125,9 @@ struct Request {
     }
     given["semantics"] = try choice("semantics", ["strict", "compat"]).map { [$0] }
     let now = try integer("now", 0...TimeText.millisecondsMax)
-    if now == nil, self["start"] == "now" { throw refusal("now", "milliseconds since 1970, as the module has no clock") }
+    if now == nil, self["start"] == "now" {
+      throw refusal("now", "milliseconds since 1970, as the module has no clock")
+    }
     return try RunPlan(try subject(), given, now: now ?? 0, read: try reader())
   }
 }

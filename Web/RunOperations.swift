@@ -67,7 +67,8 @@ func replay(_ request: Request) throws(Refusal) -> JSON {
 func test(_ request: Request) throws(Refusal) -> JSON {
   let (subject, bytes, read) = (try request.subject(), try request.bytes("tests"), try request.reader())
   let tested = try request.path()
-  let path = try request.string("testsFile") ?? TestOutcome.beside(tested, ResourceNames.baseName(tested) + ".test.yaml")
+  let path =
+    try request.string("testsFile") ?? TestOutcome.beside(tested, ResourceNames.baseName(tested) + ".test.yaml")
   let only = try request.string("only") ?? ""
   let file: TestFile
   do { file = try TestFile(bytes) } catch { throw Refusal(error, in: path) }

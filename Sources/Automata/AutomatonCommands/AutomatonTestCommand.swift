@@ -35,8 +35,10 @@ enum AutomatonTestCommand {
       for (path, automaton) in try arguments.allOperands("FILE").flatMap(files) where seen.insert(path).inserted {
         do {
           let file = try TestFile(try File.read(path) ?? [])
-          let subject = try AutomatonDocuments(automaton ?? file.automaton.map { TestOutcome.beside(path, $0) } ?? tested(by: path))
-            .subject()
+          let subject = try AutomatonDocuments(
+            automaton ?? file.automaton.map { TestOutcome.beside(path, $0) } ?? tested(by: path)
+          )
+          .subject()
           for test in file.tests where arguments.value("only").map({ test.name.contains($0) }) ?? true {
             let outcome = try DiskFiles.reading { read throws(RefusedInput) in
               try TestOutcome(test, subject, path, read: read)

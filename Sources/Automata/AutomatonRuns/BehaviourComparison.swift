@@ -160,7 +160,9 @@ public struct BehaviourComparison {
   private func firstDifference(_ trace: TraceFile) -> Difference? {
     var (left, right) = (recorded[...], changed[...])
     while let time = [left.first?.time, right.first?.time].compactMap({ $0 }).min() {
-      let (old, new) = (left.prefix { $0.time == time }.map { $0.text }, right.prefix { $0.time == time }.map { $0.text })
+      let (old, new) = (
+        left.prefix { $0.time == time }.map { $0.text }, right.prefix { $0.time == time }.map { $0.text }
+      )
       (left, right) = (left.dropFirst(old.count), right.dropFirst(new.count))
       if old.sorted() == new.sorted() { continue }
       var cause: Event?

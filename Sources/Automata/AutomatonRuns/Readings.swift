@@ -72,7 +72,9 @@ public struct Readings {
   }
 
   /// Names in the file that lead to no input.
-  public var ignored: [String] { series.filter { $0.ports.isEmpty && $0.event == nil && !$0.name.isEmpty }.map { $0.name } }
+  public var ignored: [String] {
+    series.filter { $0.ports.isEmpty && $0.event == nil && !$0.name.isEmpty }.map { $0.name }
+  }
 
   public func has(_ name: String) -> Bool { places[name] != nil }
 

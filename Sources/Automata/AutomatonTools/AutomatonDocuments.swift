@@ -104,7 +104,8 @@ struct OuterWire {
     let details = ["name", "topic", "url", "host", "table", "address"].compactMap { other?.value[$0] }.map { value in
       // A query, or a password before the host, may be secret.
       let text = (value.stringValue ?? value.text()).prefix { $0 != "?" }
-      return String(text.indices.contains { text[$0...].hasPrefix("://") } ? text.split(separator: "@").last ?? text : text)
+      return String(
+        text.indices.contains { text[$0...].hasPrefix("://") } ? text.split(separator: "@").last ?? text : text)
     }
     peer = ([other?.name ?? "?"] + details).joined(separator: " ")
   }

@@ -74,7 +74,8 @@ public struct Conversion {
   /// The document, then the script files.
   public func folder() throws(UnwritableModel) -> [WrittenFile] {
     let isPlain = !name.isEmpty && !name.contains("/") && !name.hasPrefix(".") && !name.utf8.contains(0)
-    return try AutomatonFile.files(of: loaded.automaton.inFolderLayout(), name: (isPlain ? name : "automaton") + ".yaml")
+    return try AutomatonFile.files(
+      of: loaded.automaton.inFolderLayout(), name: (isPlain ? name : "automaton") + ".yaml")
   }
 
   /// A project with the automaton: `existing`, or a new one.

@@ -41,7 +41,9 @@ extension AnalyzedNetwork {
   }
 
   /// Applies the options of `analyze`, each as it is written on the command line.
-  public mutating func adjust(wires added: [String], resources: [String], capacities given: [String]) throws(RefusedInput) {
+  public mutating func adjust(wires added: [String], resources: [String], capacities given: [String])
+    throws(RefusedInput)
+  {
     for text in added { wires.append(try connection(text)) }
     for text in resources { try rename(text) }
     for text in given {

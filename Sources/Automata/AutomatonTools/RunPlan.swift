@@ -15,7 +15,8 @@ public struct RunPlan {
 
   /// The names of the options that make a plan.
   public static let optionNames = [
-    "seed", "clock", "ticks", "for", "tick", "tick-ms", "inputs", "map", "start", "input", "faults", "semantics", "epoch",
+    "seed", "clock", "ticks", "for", "tick", "tick-ms", "inputs", "map", "start", "input", "faults", "semantics",
+    "epoch",
     "instructions", "snapshot-every",
   ]
 
@@ -100,7 +101,9 @@ public struct RunPlan {
       tick: input.tick, part: part, command: try input.command(for: subject.network.instances[part].automaton.model))
   }
 
-  private func number<Number: FixedWidthInteger>(_ name: String, _ range: ClosedRange<Number>, default standard: Number = 0) throws(RefusedInput) -> Number {
+  private func number<Number: FixedWidthInteger>(
+    _ name: String, _ range: ClosedRange<Number>, default standard: Number = 0
+  ) throws(RefusedInput) -> Number {
     guard let text = value(name) else { return standard }
     guard let number = Number(text), range.contains(number) else {
       throw refusal(name, "\(range.lowerBound) to \(range.upperBound)")

@@ -21,7 +21,9 @@ public struct TestOutcome {
     var subject = given
     let settings = test.settings
     do { try Self.setClock(settings, &subject) } catch { throw RefusedInput(error, in: path) }
-    if let faults = settings.faults { subject.options.faults = try RunPlan.faults(Self.beside(path, faults.text), read) }
+    if let faults = settings.faults {
+      subject.options.faults = try RunPlan.faults(Self.beside(path, faults.text), read)
+    }
     let paths = settings.inputs.map { Self.beside(path, $0.text) }
     let readings = try ReadingFiles(paths, map: settings.map, for: subject, read: read)
     notes = readings.notes
@@ -45,7 +47,9 @@ public struct TestOutcome {
     }
   }
 
-  private mutating func run(_ test: TestFile.Test, _ given: RunSubject, _ readings: ReadingFiles) throws(TestFile.Problem) {
+  private mutating func run(_ test: TestFile.Test, _ given: RunSubject, _ readings: ReadingFiles) throws(TestFile
+    .Problem)
+  {
     var subject = given
     subject.options.epoch = readings.start ?? 0
     if let start = test.settings.start {
