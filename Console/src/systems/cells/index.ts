@@ -1,14 +1,93 @@
+import { lazy } from "react";
+import reload from "bootstrap-icons/svg/arrow-clockwise.svg";
+import restart from "bootstrap-icons/svg/arrow-repeat.svg";
+import scale from "bootstrap-icons/svg/arrows-expand.svg";
 import box from "bootstrap-icons/svg/box.svg";
-import terminal from "bootstrap-icons/svg/terminal.svg";
-import layers from "bootstrap-icons/svg/layers.svg";
 import fileEarmarkText from "bootstrap-icons/svg/file-earmark-text.svg";
-import type { System } from "@/shell/registry";
+import layers from "bootstrap-icons/svg/layers.svg";
+import pause from "bootstrap-icons/svg/pause.svg";
+import play from "bootstrap-icons/svg/play.svg";
+import stop from "bootstrap-icons/svg/stop.svg";
+import terminal from "bootstrap-icons/svg/terminal.svg";
+import type { Resource } from "aether";
+import { can } from "@/data/session";
+import { applyCommand, changeSpec, control } from "@/parts/actions";
+import type { Action, System, Tab } from "@/shell/registry";
+import { label, toast } from "@/ui";
+import { processesOf } from "./members";
+
+const isIn = (...phases: string[]) => (resource: Resource) => phases.includes(resource.status?.phase ?? "");
+const isAtRest = (resource: Resource) =>
+  resource.kind === "Process" ? isIn("Stopped", "Completed", "Failed")(resource) : resource.spec.stopped === true;
+
+const controls = [
+  { action: "start", icon: play, fits: (each: Resource) => isAtRest(each) || isIn("BackOff")(each) },
+  { action: "stop", icon: stop, fits: (each: Resource) => !isAtRest(each) },
+  { action: "restart", icon: restart, fits: (each: Resource) => !isAtRest(each) },
+  { action: "reload", icon: reload, fits: isIn("Running", "Unready", "Degraded") },
+];
+
+/** Those of a cell go to its processes. */
+function controlActions(isCell: boolean): Action[] {
+  const targets = (resource: Resource) => isCell ? processesOf(resource) : [resource];
+  return controls.map(({ action, icon, fits }) => ({
+    title: label(action),
+    icon,
+    needs: isCell ? "get" : "control",
+    when: (resource) => (!isCell || can("control", "Process")) && targets(resource).some(fits),
+    confirm: isCell && action !== "start" ? "This goes to every process of the cell." : undefined,
+    command: ({ kind, metadata }) => [action, `${kind.toLowerCase()}/${metadata.name}`],
+    async run(resource) {
+      for (const target of targets(resource).filter(fits)) await control(target, action);
+      if (action === "reload") toast(`Sent the reload signal to ${resource.metadata.name}`);
+    },
+  }));
+}
+
+const pausing = [true, false].map((paused): Action => ({
+  title: paused ? "Pause" : "Resume",
+  icon: paused ? pause : play,
+  needs: "apply",
+  when: ({ spec }) => !spec.replica && !!spec.paused !== paused,
+  command: applyCommand,
+  run: (resource) => changeSpec(resource, { paused }),
+}));
+
+const logs = { path: "logs", title: "Logs", component: lazy(() => import("./LogsTab")) };
+const shell = { path: "terminal", title: "Terminal", component: lazy(() => import("./TerminalTab")) };
+// Logs are a right to processes, and terminals one to cells, on whichever page they are.
+const logsOfMembers: Tab = { ...logs, when: () => can("logs", "Process") };
+const shellInCell: Tab = { ...shell, when: () => can("exec", "Cell") };
 
 export const cells: System = {
   kinds: {
-    Cell: { icon: box, section: "Run", isWorkload: true },
-    Process: { icon: terminal, section: "Run", isWorkload: true },
-    Deployment: { icon: layers, section: "Run", isWorkload: true },
-    Config: { icon: fileEarmarkText, section: "Operate" },
+    Cell: {
+      icon: box,
+      section: "Run",
+      isWorkload: true,
+      summary: lazy(() => import("./CellSummary")),
+      tabs: [logsOfMembers, { ...shell, needs: "exec" }],
+      actions: [...controlActions(true), ...pausing],
+    },
+    Process: {
+      icon: terminal,
+      section: "Run",
+      isWorkload: true,
+      summary: lazy(() => import("./ProcessSummary")),
+      tabs: [{ ...logs, needs: "logs" }, shellInCell],
+      actions: controlActions(false),
+    },
+    Deployment: {
+      icon: layers,
+      section: "Run",
+      isWorkload: true,
+      summary: lazy(() => import("./DeploymentSummary")),
+      tabs: [logsOfMembers, shellInCell],
+      actions: [
+        ...controlActions(false),
+        { title: "Scale", icon: scale, needs: "apply", dialog: lazy(() => import("./ScaleDialog")) },
+      ],
+    },
+    Config: { icon: fileEarmarkText, section: "Operate", summary: lazy(() => import("./ConfigSummary")) },
   },
 };

@@ -1,0 +1,86 @@
+import { hrefOf } from "@/data/route";
+import { specOf, statusOf } from "@/data/status";
+import type { ResourceProps } from "@/shell/registry";
+import { Age, Badge, type Column, counted, Empty, Facts, label, Section, Table } from "@/ui";
+
+interface Problem {
+  kind: string;
+  name: string;
+  rule: string;
+  state: string;
+  message: string;
+  since: string;
+  told: Record<string, string>;
+}
+
+interface Receiver {
+  sentAt?: string;
+  error?: string;
+  failures?: number;
+}
+
+interface Spec {
+  watch: { kinds?: string[]; names?: string[]; selector?: string };
+  when: Record<string, unknown>;
+  webhook: unknown;
+  mail: { to: string[] };
+}
+
+const columns: Column<Problem>[] = [
+  {
+    title: "Resource",
+    cell: ({ kind, name }) => <a href={hrefOf({ kind, metadata: { name } })}>{kind.toLowerCase()} {name}</a>,
+  },
+  {
+    title: "Rule",
+    width: 140,
+    cell: ({ rule, state }) => state === "firing" ? <Badge tone="bad">{label(rule)}</Badge> : <Badge tone="good">Resolved</Badge>,
+  },
+  { title: "Message", from: 600, cell: ({ message }) => <span title={message}>{message}</span> },
+  { title: "Since", width: 80, from: 480, cell: ({ since }) => <Age of={since} /> },
+  {
+    title: "Sent to",
+    width: 130,
+    from: 800,
+    cell: ({ told, state }) => Object.keys(told).filter((name) => told[name] === state).join(", ") || "Nobody yet",
+  },
+];
+
+function Delivery({ receiver: { sentAt, error, failures = 1 } = {} }: { receiver?: Receiver }) {
+  if (error) return <span className="bad">Failed {counted(failures, "time")}: {error}</span>;
+  return sentAt ? <>Last notice <Age of={sentAt} suffix=" ago" /></> : <>No notice was sent yet</>;
+}
+
+export default function AlertSummary({ resource }: ResourceProps) {
+  const { problems = [], receivers = {} } = statusOf<{ problems: Problem[]; receivers: Record<string, Receiver> }>(resource);
+  const { watch = {}, when, webhook, mail } = specOf<Spec>(resource);
+  const empty = <Empty title="Nothing fires">Problems of the watched resources appear here.</Empty>;
+  return (
+    <>
+      <Section title="Problems">
+        <Table label="Problems" columns={columns} rows={problems} rowKey={(_, index) => index} rowsMax={12} empty={empty} />
+      </Section>
+      <div className="columns">
+        <Section title="Receivers">
+          <Facts
+            items={[
+              ["Webhook", !!webhook && <Delivery receiver={receivers.webhook} />],
+              ["Mail", mail && <Delivery receiver={receivers.mail} />],
+              ["Mail goes to", mail?.to.join(", ")],
+            ]}
+          />
+        </Section>
+        <Section title="Watched">
+          <Facts
+            items={[
+              ["Kinds", watch.kinds?.join(", ") || "All"],
+              ["Names", watch.names?.join(", ") || "All"],
+              ["Labels", watch.selector],
+              ["Rules", when ? Object.keys(when).filter((rule) => when[rule] !== false).map(label).join(", ") : "The standard ones"],
+            ]}
+          />
+        </Section>
+      </div>
+    </>
+  );
+}

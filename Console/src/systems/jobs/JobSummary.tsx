@@ -1,0 +1,50 @@
+import { hrefOf } from "@/data/route";
+import { can } from "@/data/session";
+import { specOf, statusOf, toneOfPhase } from "@/data/status";
+import type { ResourceProps } from "@/shell/registry";
+import { Age, Badge, type Column, duration, Empty, Facts, label, Section, Table } from "@/ui";
+import { type Run, runsOf } from "./runs";
+
+function Took({ run: { startedAt, finishedAt } }: { run: Run }) {
+  if (!startedAt || !finishedAt) return <Age of={startedAt} />;
+  return <>{duration(Date.parse(finishedAt) - Date.parse(startedAt))}</>;
+}
+
+export default function JobSummary({ resource }: ResourceProps) {
+  const { schedule, timeZone = "UTC", command } = specOf<{ schedule: string; timeZone: string; command: string[] }>(resource);
+  const { nextRunAt } = statusOf<{ nextRunAt: string }>(resource);
+  const columns: Column<Run>[] = [
+    {
+      title: "Run",
+      width: 90,
+      cell: ({ number }) => can("logs", "Process") ? <a href={hrefOf(resource, "logs", `${number}`)}>Run {number}</a> : number,
+    },
+    { title: "Result", width: 120, cell: ({ phase }) => <Badge tone={toneOfPhase(phase)}>{phase}</Badge> },
+    { title: "Started", width: 100, cell: (run) => <Age of={run.startedAt ?? run.createdAt} suffix=" ago" /> },
+    { title: "Took", width: 80, from: 480, align: "right", cell: (run) => <Took run={run} /> },
+    {
+      title: "Trigger",
+      width: 170,
+      from: 760,
+      cell: ({ trigger, attempt }) => `${label(trigger)}${attempt > 1 ? `, attempt ${attempt}` : ""}`,
+    },
+    { title: "Message", from: 600, cell: ({ message }) => <span title={message}>{message}</span> },
+  ];
+  const empty = <Empty title="It has not run yet">It waits for its time, or for “Run now”.</Empty>;
+  return (
+    <>
+      <Section title="Work">
+        <Facts
+          items={[
+            ["Command", command && <code>{command.join(" ")}</code>],
+            ["Schedule", schedule ? <><code>{schedule}</code> in {timeZone}</> : "Once, and when its command changes"],
+            ["Due", nextRunAt && <Age of={nextRunAt} />],
+          ]}
+        />
+      </Section>
+      <Section title="Runs">
+        <Table label="Runs" columns={columns} rows={runsOf(resource)} rowKey={(run) => run.number} rowsMax={10} empty={empty} />
+      </Section>
+    </>
+  );
+}

@@ -1,0 +1,51 @@
+import { useState } from "react";
+import type { Resource } from "aether";
+import { session } from "@/data/session";
+import { parse, valueIn } from "./checks";
+
+export interface Draft {
+  text: string;
+  /** The resource that the edit began with. */
+  base?: Resource;
+}
+
+type Drafts = [place: string, draft: Draft][];
+
+const draftsMax = 20;
+const storageKey = () => `aether.drafts.${session.name}.${session.owner}`;
+
+function stored(): Drafts {
+  try {
+    const found: unknown = JSON.parse(localStorage.getItem(storageKey()) ?? "[]");
+    return (found as Drafts).filter(([, draft]) => typeof draft.text === "string");
+  } catch {
+    return [];
+  }
+}
+
+/** A document without a known kind may be a secret that is half typed. */
+function mayHoldSecret({ text, base }: Draft): boolean {
+  const isHarmless = (kind: unknown) => kind !== "Secret" && session.kinds.some((known) => known.kind === kind);
+  if (/\bkind["']?\s*:\s*["']?secret/i.test(text)) return true;
+  return base ? !isHarmless(base.kind) : !parse(text).resources.every((node) => isHarmless(valueIn(node, "kind")));
+}
+
+/** Returns whether the draft will be there after a reload. */
+function store(place: string, draft: Draft | undefined): boolean {
+  const others = stored().filter(([other]) => other !== place).slice(1 - draftsMax);
+  try {
+    localStorage.setItem(storageKey(), JSON.stringify(others));
+    if (!draft || mayHoldSecret(draft)) return false;
+    localStorage.setItem(storageKey(), JSON.stringify([...others, [place, draft]]));
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** An unfinished edit, kept in the browser. */
+export function useDraft(place: string) {
+  const [state, setState] = useState(() => ({ draft: stored().find(([each]) => each === place)?.[1], isKept: true }));
+  const setDraft = (draft: Draft | undefined) => setState({ draft, isKept: store(place, draft) });
+  return { draft: state.draft, setDraft, note: state.draft && (state.isKept ? "Draft kept in this browser" : "Draft not kept: lost when you leave") };
+}
