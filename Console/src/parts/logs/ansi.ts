@@ -7,8 +7,8 @@ export interface Span {
 }
 
 // Control sequences, operating system commands, other escapes, and control characters but the tab.
-// deno-lint-ignore no-control-regex
 const controls =
+  // deno-lint-ignore no-control-regex
   /\x1b\[([0-?]*)[ -/]*([@-~])|\x1b\][^\x07\x1b]*(?:\x07|\x1b\\)?|\x1b[ -/]*[0-~]|[\x00-\x08\x0a-\x1f\x7f]/g;
 
 export const withoutControls = (line: string) => line.replace(controls, "");

@@ -64,8 +64,8 @@ export default function AlertSummary({ resource }: ResourceProps) {
         <Section title="Receivers">
           <Facts
             items={[
-              ["Webhook", !!webhook && <Delivery receiver={receivers.webhook} />],
-              ["Mail", mail && <Delivery receiver={receivers.mail} />],
+              ["Webhook", !!webhook && <Delivery key="webhook" receiver={receivers.webhook} />],
+              ["Mail", mail && <Delivery key="mail" receiver={receivers.mail} />],
               ["Mail goes to", mail?.to.join(", ")],
             ]}
           />

@@ -36,9 +36,9 @@ export default function JobSummary({ resource }: ResourceProps) {
       <Section title="Work">
         <Facts
           items={[
-            ["Command", command && <code>{command.join(" ")}</code>],
-            ["Schedule", schedule ? <><code>{schedule}</code> in {timeZone}</> : "Once, and when its command changes"],
-            ["Due", nextRunAt && <Age of={nextRunAt} />],
+            ["Command", command && <code key="command">{command.join(" ")}</code>],
+            ["Schedule", schedule ? `${schedule} in ${timeZone}` : "Once, and when its command changes"],
+            ["Due", nextRunAt && <Age key="due" of={nextRunAt} />],
           ]}
         />
       </Section>

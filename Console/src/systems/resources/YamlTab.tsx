@@ -8,7 +8,7 @@ import type { ResourceProps } from "@/shell/registry";
 import { Button, Notice, report, toast, useCommand } from "@/ui";
 import { useDraft } from "./drafts";
 import { ManifestEditor } from "./ManifestEditor";
-import { merged, textOf, yamlOf } from "./text";
+import { hasRounded, merged, textOf, yamlOf } from "./text";
 
 export default function YamlTab({ resource: watched }: ResourceProps) {
   // The answer to an apply may come before the watch has it.
@@ -17,8 +17,9 @@ export default function YamlTab({ resource: watched }: ResourceProps) {
   const { kind, metadata } = resource;
   const { draft, setDraft, note } = useDraft(`${kind}/${metadata.name}`);
   const [showsStatus, setShowsStatus] = useState(false);
-  const mayApply = useCan(resource)("apply") && !metadata.deletedAt;
-  const declared = useMemo(() => textOf(resource), [metadata.revision]);
+  const can = useCan(resource);
+  const [declared, isRounded] = useMemo(() => [textOf(resource), hasRounded(resource.spec)] as const, [metadata.revision]);
+  const mayApply = can("apply") && !metadata.deletedAt && !isRounded;
   useCommand(["get", kindOf(kind)?.singular ?? "", metadata.name, "-o", "yaml"]);
 
   const base = draft?.base ?? resource;
@@ -57,6 +58,7 @@ export default function YamlTab({ resource: watched }: ResourceProps) {
         toast(`Applied ${metadata.name}`);
       }}
     >
+      {isRounded && <Notice tone="warn">Browsers round whole numbers above 2⁵³, and it has one. Change it with the command line.</Notice>}
       {maker && mayApply && <Notice>It is made and replaced by {maker}; lasting changes belong there.</Notice>}
       {hasChanged(base, resource) && (
         <Notice tone="warn">

@@ -16,6 +16,12 @@ export function yamlOf(value: unknown): string {
   return document.toString(layout);
 }
 
+/** Whether a whole number, such as a seed, lost digits when the browser read it. */
+export function hasRounded(value: unknown): boolean {
+  if (typeof value === "number") return !Number.isSafeInteger(Math.trunc(value)) && Math.abs(value) <= 2 ** 64;
+  return typeof value === "object" && value !== null && Object.values(value).some(hasRounded);
+}
+
 export const textOf = (resource: Resource) => yamlOf(manifestOf(resource));
 
 /** Brings the changes from `base` to `current` into an edit of `base`. Where both changed a field, the edit wins. */
