@@ -91,7 +91,7 @@ export function ApplyDialog(props: ApplyDialogProps) {
         </div>
         <Command words={command} />
         <div className="row actions">
-          <Button onClick={onClose}>{results || isBusy ? "Cancel" : "Close"}</Button>
+          <Button onClick={onClose}>{results || isBusy ? "Cancel" : "Back"}</Button>
           {error instanceof Stale && (
             <Button onClick={() => setBase(error.current)}>Compare with the current version</Button>
           )}
