@@ -21,7 +21,9 @@ function usesIn(user: Resource, value: unknown, path: string): Use[] {
   if (typeof value !== "object" || value === null) return [];
   const isEnvironment = path.endsWith(".environment");
   return Object.entries(value).flatMap(([field, name]) => {
-    if (typeof name !== "string") return opaque.includes(field) && !isEnvironment ? [] : usesIn(user, name, `${path}.${field}`);
+    if (typeof name !== "string") {
+      return opaque.includes(field) && !isEnvironment ? [] : usesIn(user, name, `${path}.${field}`);
+    }
     return ["secret", "config"].includes(field) && !isEnvironment ? [{ user, field, name, path }] : [];
   });
 }
@@ -49,7 +51,8 @@ export function UsedBy({ resource }: { resource: Resource }) {
   const empty = (
     <Empty title="Nothing that you can see names it">
       <p>
-        A cell takes it as files with <code>{`mounts: [{${field}: ${resource.metadata.name}, target: /run/files}]`}</code>.
+        A cell takes it as files with{" "}
+        <code>{`mounts: [{${field}: ${resource.metadata.name}, target: /run/files}]`}</code>.
       </p>
     </Empty>
   );

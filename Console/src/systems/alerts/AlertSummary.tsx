@@ -34,7 +34,8 @@ const columns: Column<Problem>[] = [
   {
     title: "Rule",
     width: 140,
-    cell: ({ rule, state }) => state === "firing" ? <Badge tone="bad">{label(rule)}</Badge> : <Badge tone="good">Resolved</Badge>,
+    cell: ({ rule, state }) =>
+      state === "firing" ? <Badge tone="bad">{label(rule)}</Badge> : <Badge tone="good">Resolved</Badge>,
   },
   { title: "Message", from: 600, cell: ({ message }) => <span title={message}>{message}</span> },
   { title: "Since", width: 80, from: 480, cell: ({ since }) => <Age of={since} /> },
@@ -48,17 +49,32 @@ const columns: Column<Problem>[] = [
 
 function Delivery({ receiver: { sentAt, error, failures = 1 } = {} }: { receiver?: Receiver }) {
   if (error) return <span className="bad">Failed {counted(failures, "time")}: {error}</span>;
-  return sentAt ? <>Last notice <Age of={sentAt} suffix=" ago" /></> : <>No notice was sent yet</>;
+  return sentAt
+    ? (
+      <>
+        Last notice <Age of={sentAt} suffix=" ago" />
+      </>
+    )
+    : <>No notice was sent yet</>;
 }
 
 export default function AlertSummary({ resource }: ResourceProps) {
-  const { problems = [], receivers = {} } = statusOf<{ problems: Problem[]; receivers: Record<string, Receiver> }>(resource);
+  const { problems = [], receivers = {} } = statusOf<{ problems: Problem[]; receivers: Record<string, Receiver> }>(
+    resource,
+  );
   const { watch = {}, when, webhook, mail } = specOf<Spec>(resource);
   const empty = <Empty title="Nothing fires">Problems of the watched resources appear here.</Empty>;
   return (
     <>
       <Section title="Problems">
-        <Table label="Problems" columns={columns} rows={problems} rowKey={(_, index) => index} rowsMax={12} empty={empty} />
+        <Table
+          label="Problems"
+          columns={columns}
+          rows={problems}
+          rowKey={(_, index) => index}
+          rowsMax={12}
+          empty={empty}
+        />
       </Section>
       <div className="columns">
         <Section title="Receivers">
@@ -76,7 +92,12 @@ export default function AlertSummary({ resource }: ResourceProps) {
               ["Kinds", watch.kinds?.join(", ") || "All"],
               ["Names", watch.names?.join(", ") || "All"],
               ["Labels", watch.selector],
-              ["Rules", when ? Object.keys(when).filter((rule) => when[rule] !== false).map(label).join(", ") : "The standard ones"],
+              [
+                "Rules",
+                when
+                  ? Object.keys(when).filter((rule) => when[rule] !== false).map(label).join(", ")
+                  : "The standard ones",
+              ],
             ]}
           />
         </Section>

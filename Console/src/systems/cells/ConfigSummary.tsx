@@ -15,13 +15,17 @@ export default function ConfigSummary({ resource }: ResourceProps) {
   const { data = {}, binary = {} } = specOf<{ data: Values; binary: Values }>(resource);
   const items = [
     ...Object.entries(data).map(([name, text]) => [name, beginning(text)]),
-    ...Object.entries(binary).map(([name, base64]) => [name, `${bytes(base64.replace(/=/g, "").length * 3 >> 2)}, binary`]),
+    ...Object.entries(binary).map((
+      [name, base64],
+    ) => [name, `${bytes(base64.replace(/=/g, "").length * 3 >> 2)}, binary`]),
   ];
   return (
     <>
       <Section title="Values">
         {items.length === 0 && <Empty title="No values">Add them below data in the YAML.</Empty>}
-        <Facts items={items.map(([name, text]) => [name, <pre key={name} style={{ whiteSpace: "pre-wrap" }}>{text}</pre>])} />
+        <Facts
+          items={items.map(([name, text]) => [name, <pre key={name} style={{ whiteSpace: "pre-wrap" }}>{text}</pre>])}
+        />
       </Section>
       <UsedBy resource={resource} />
     </>

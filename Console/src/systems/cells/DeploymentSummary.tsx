@@ -32,7 +32,9 @@ const replicaColumns = memberColumns.filter(({ title }) => title !== "Kind");
 
 export default function DeploymentSummary({ resource }: ResourceProps) {
   useResources("Process");
-  const { replicas: { wanted, ready, updated } = { wanted: 0, ready: 0, updated: 0 }, revision } = statusOf<Status>(resource);
+  const { replicas: { wanted, ready, updated } = { wanted: 0, ready: 0, updated: 0 }, revision } = statusOf<Status>(
+    resource,
+  );
   const empty = <Empty title="No replica runs" />;
   return (
     <>
@@ -42,7 +44,13 @@ export default function DeploymentSummary({ resource }: ResourceProps) {
         <Figure label="Revision" value={revision ?? "None"} />
       </div>
       <Section title="Replicas">
-        <ResourceTable label="Replicas" columns={replicaColumns} rows={processesOf(resource)} rowsMax={8} empty={empty} />
+        <ResourceTable
+          label="Replicas"
+          columns={replicaColumns}
+          rows={processesOf(resource)}
+          rowsMax={8}
+          empty={empty}
+        />
       </Section>
       <History resource={resource} />
       <Environment spec={specOf<{ cell: CellSpec }>(resource).cell ?? {}} />
@@ -71,7 +79,13 @@ function History({ resource }: ResourceProps) {
   ];
   return (
     <Section title="Rollouts">
-      <Table label="Rollouts" columns={columns} rows={[...history].reverse()} rowKey={(row) => row.revision} rowsMax={10} />
+      <Table
+        label="Rollouts"
+        columns={columns}
+        rows={[...history].reverse()}
+        rowKey={(row) => row.revision}
+        rowsMax={10}
+      />
       {undo && (
         <ApplyDialog
           title={`Return to revision ${undo.to}?`}

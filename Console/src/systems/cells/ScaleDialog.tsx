@@ -14,7 +14,14 @@ export default function ScaleDialog({ resource, onClose }: ResourceProps & { onC
       onClose={onClose}
     >
       <Field label="Replicas" hint="Sets spec.replicas, until the next apply of its file.">
-        <input type="number" required min={0} max={100} value={replicas} onChange={({ target }) => setReplicas(target.value)} />
+        <input
+          type="number"
+          required
+          min={0}
+          max={100}
+          value={replicas}
+          onChange={({ target }) => setReplicas(target.value)}
+        />
       </Field>
     </FormDialog>
   );

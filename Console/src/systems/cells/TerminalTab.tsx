@@ -30,7 +30,11 @@ export default function TerminalTab({ resource }: ResourceProps) {
     >
       <form className="row" onSubmit={run}>
         {resource.kind === "Deployment" && (
-          <select aria-label="Replica" value={cell} onChange={({ target }) => setChosen(target.value)}>
+          <select
+            aria-label="Replica"
+            value={cell}
+            onChange={({ target }) => setChosen(target.value)}
+          >
             {cells.map((name) => <option key={name}>{name}</option>)}
           </select>
         )}

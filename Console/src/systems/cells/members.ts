@@ -7,7 +7,9 @@ export const parentOf = ({ metadata: { name } }: Resource) => name.slice(0, Math
 
 /** The names of a deployment's replicas, a process's cell, or the cell itself. */
 export function cellsOf(resource: Resource): string[] {
-  if (resource.kind === "Deployment") return statusOf<{ replicas: { cells: string[] } }>(resource).replicas?.cells ?? [];
+  if (resource.kind === "Deployment") {
+    return statusOf<{ replicas: { cells: string[] } }>(resource).replicas?.cells ?? [];
+  }
   return [resource.kind === "Cell" ? resource.metadata.name : parentOf(resource)];
 }
 

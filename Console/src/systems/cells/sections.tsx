@@ -44,7 +44,8 @@ export function limitsText(limits: Record<string, unknown> = {}): string {
 const portColumns: Column<Port>[] = [
   {
     title: "On the node",
-    cell: ({ hostAddress = "127.0.0.1", hostPort }) => `${hostAddress.includes(":") ? `[${hostAddress}]` : hostAddress}:${hostPort}`,
+    cell: ({ hostAddress = "127.0.0.1", hostPort }) =>
+      `${hostAddress.includes(":") ? `[${hostAddress}]` : hostAddress}:${hostPort}`,
   },
   { title: "In the cell", width: 90, cell: ({ port }) => port },
   { title: "Protocol", width: 90, cell: ({ protocol = "tcp" }) => protocol },
@@ -66,7 +67,10 @@ export function Environment({ spec: { root, isolation, limits, ports = [], mount
             ["Root", `${root?.image ?? root?.path ?? "/"}${root?.mode ? `, ${label(root.mode).toLowerCase()}` : ""}`],
             ["Isolation", isolation],
             ["Limits", limitsText(limits) || "None"],
-            ...mounts.map((mount, index): [string, JSX.Element] => [mount.target, <Source key={index} mount={mount} />]),
+            ...mounts.map((
+              mount,
+              index,
+            ): [string, JSX.Element] => [mount.target, <Source key={index} mount={mount} />]),
           ]}
         />
       </Section>

@@ -11,13 +11,16 @@ function Took({ run: { startedAt, finishedAt } }: { run: Run }) {
 }
 
 export default function JobSummary({ resource }: ResourceProps) {
-  const { schedule, timeZone = "UTC", command } = specOf<{ schedule: string; timeZone: string; command: string[] }>(resource);
+  const { schedule, timeZone = "UTC", command } = specOf<{ schedule: string; timeZone: string; command: string[] }>(
+    resource,
+  );
   const { nextRunAt } = statusOf<{ nextRunAt: string }>(resource);
   const columns: Column<Run>[] = [
     {
       title: "Run",
       width: 90,
-      cell: ({ number }) => can("logs", "Process") ? <a href={hrefOf(resource, "logs", `${number}`)}>Run {number}</a> : number,
+      cell: ({ number }) =>
+        can("logs", "Process") ? <a href={hrefOf(resource, "logs", `${number}`)}>Run {number}</a> : number,
     },
     { title: "Result", width: 120, cell: ({ phase }) => <Badge tone={toneOfPhase(phase)}>{phase}</Badge> },
     { title: "Started", width: 100, cell: (run) => <Age of={run.startedAt ?? run.createdAt} suffix=" ago" /> },
@@ -43,7 +46,14 @@ export default function JobSummary({ resource }: ResourceProps) {
         />
       </Section>
       <Section title="Runs">
-        <Table label="Runs" columns={columns} rows={runsOf(resource)} rowKey={(run) => run.number} rowsMax={10} empty={empty} />
+        <Table
+          label="Runs"
+          columns={columns}
+          rows={runsOf(resource)}
+          rowKey={(run) => run.number}
+          rowsMax={10}
+          empty={empty}
+        />
       </Section>
     </>
   );

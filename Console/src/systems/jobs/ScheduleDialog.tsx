@@ -15,7 +15,10 @@ export default function ScheduleDialog({ resource, onClose }: ResourceProps & { 
       onSubmit={() => changeSpec(base, { schedule: schedule.trim() || undefined, timeZone: zone.trim() || undefined })}
       onClose={onClose}
     >
-      <Field label="Schedule" hint="Minute, hour, day, month and weekday, as in 30 2 * * *; or @daily, @every 90s. Empty: once.">
+      <Field
+        label="Schedule"
+        hint="Minute, hour, day, month and weekday, as in 30 2 * * *; or @daily, @every 90s. Empty: once."
+      >
         <input className="mono" value={schedule} onChange={({ target }) => setSchedule(target.value)} />
       </Field>
       <Field label="Time zone" hint="Such as Europe/Berlin. Empty: UTC.">

@@ -27,7 +27,9 @@ const actions: Action[] = [
     when: (job) => can("control", "Process") && !!runInProgress(job),
     command: (job) => ["stop", runInProgress(job)?.process ?? ""],
     run: (job) =>
-      client.request("POST", path`/v1/processes/${runInProgress(job)?.process ?? ""}/control`, { json: { action: "stop" } }),
+      client.request("POST", path`/v1/processes/${runInProgress(job)?.process ?? ""}/control`, {
+        json: { action: "stop" },
+      }),
   },
   { title: "Schedule", icon: clock, needs: "apply", dialog: lazy(() => import("./ScheduleDialog")) },
   ...[true, false].map((suspend): Action => ({
@@ -47,7 +49,12 @@ export const jobs: System = {
       section: "Run",
       isWorkload: true,
       summary: lazy(() => import("./JobSummary")),
-      tabs: [{ path: "logs", title: "Logs", when: () => can("logs", "Process"), component: lazy(() => import("./RunLogs")) }],
+      tabs: [{
+        path: "logs",
+        title: "Logs",
+        when: () => can("logs", "Process"),
+        component: lazy(() => import("./RunLogs")),
+      }],
       actions,
     },
   },

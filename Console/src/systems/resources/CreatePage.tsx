@@ -17,9 +17,9 @@ export default function CreatePage({ rest: [plural = ""] }: { rest: string[] }) 
   const allowed = kinds().some(({ kind }) => can("apply", kind));
   return (
     <PageFrame title="Create" fills>
-      {allowed ? <Editor key={plural} plural={plural} /> : (
-        <Empty title="You may not create resources">An administrator can give you the right to apply them.</Empty>
-      )}
+      {allowed
+        ? <Editor key={plural} plural={plural} />
+        : <Empty title="You may not create resources">An administrator can give you the right to apply them.</Empty>}
     </PageFrame>
   );
 }

@@ -47,7 +47,9 @@ export function ManifestEditor({ text, onChange, label, fileName, canApply, base
         {tools}
         <div className="row actions">
           <Button icon={save} title={`Download as ${fileName}`} onClick={() => download(fileName, text)} />
-          {onChange && <Button look="primary" title="Ctrl+Enter" disabled={!canApply} onClick={review}>Review and apply</Button>}
+          {onChange && (
+            <Button look="primary" title="Ctrl+Enter" disabled={!canApply} onClick={review}>Review and apply</Button>
+          )}
         </div>
       </div>
       {children}

@@ -18,7 +18,9 @@ export default function YamlTab({ resource: watched }: ResourceProps) {
   const { draft, setDraft, note } = useDraft(`${kind}/${metadata.name}`);
   const [showsStatus, setShowsStatus] = useState(false);
   const can = useCan(resource);
-  const [declared, isRounded] = useMemo(() => [textOf(resource), hasRounded(resource.spec)] as const, [metadata.revision]);
+  const [declared, isRounded] = useMemo(() => [textOf(resource), hasRounded(resource.spec)] as const, [
+    metadata.revision,
+  ]);
   const mayApply = can("apply") && !metadata.deletedAt && !isRounded;
   useCommand(["get", kindOf(kind)?.singular ?? "", metadata.name, "-o", "yaml"]);
 
@@ -58,7 +60,11 @@ export default function YamlTab({ resource: watched }: ResourceProps) {
         toast(`Applied ${metadata.name}`);
       }}
     >
-      {isRounded && <Notice tone="warn">Browsers round whole numbers above 2⁵³, and it has one. Change it with the command line.</Notice>}
+      {isRounded && (
+        <Notice tone="warn">
+          Browsers round whole numbers above 2⁵³, and it has one. Change it with the command line.
+        </Notice>
+      )}
       {maker && mayApply && <Notice>It is made and replaced by {maker}; lasting changes belong there.</Notice>}
       {hasChanged(base, resource) && (
         <Notice tone="warn">

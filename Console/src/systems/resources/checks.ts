@@ -49,7 +49,9 @@ function outside(value: number, min = -Infinity, max = Infinity): string | undef
 function checkMembers(node: unknown, schema: Schema, path: Path, at: unknown): Finding[] {
   if (isSeq(node)) {
     const accepted = outside(node.items.length, schema.minItems, schema.maxItems);
-    if (accepted) return [{ node: at, message: `${pathText(path)} has ${node.items.length} items; accepted: ${accepted}` }];
+    if (accepted) {
+      return [{ node: at, message: `${pathText(path)} has ${node.items.length} items; accepted: ${accepted}` }];
+    }
     return node.items.flatMap((item, index) => check(item, schema.items ?? {}, [...path, index], item));
   }
   if (!isMap(node)) return [];
@@ -70,7 +72,12 @@ function check(node: unknown, schema: Schema, path: Path, at: unknown): Finding[
   const [type, types] = [typeOf(node), typesOf(schema)];
   if (!type || types.length === 0) return [];
   const refused = (problem: string, accepted?: string) =>
-    accepted ? [{ node: isScalar(node) ? node : at, message: `${pathText(path) || "The document"} ${problem}; accepted: ${accepted}` }] : [];
+    accepted
+      ? [{
+        node: isScalar(node) ? node : at,
+        message: `${pathText(path) || "The document"} ${problem}; accepted: ${accepted}`,
+      }]
+      : [];
   const fitting = alternatives(schema).filter((option) =>
     typesOf(option).some((name) => name === type || name === "number" && type === "integer")
   );
@@ -117,7 +124,9 @@ export function problemsOf(parsed: Parsed, kinds: readonly KindSchema[]): Proble
 /** The key of the deepest member on the way to a field such as `.spec.ports[0].port`. Keys may contain dots. */
 function closest(node: unknown, field: string): unknown {
   const [step, index] = /^\[(\d+)\]/.exec(field) ?? [];
-  if (isSeq(node) && step) return closest(node.items[Number(index)], field.slice(step.length)) ?? node.items[Number(index)];
+  if (isSeq(node) && step) {
+    return closest(node.items[Number(index)], field.slice(step.length)) ?? node.items[Number(index)];
+  }
   for (const { key, value } of isMap(node) ? node.items : []) {
     const name = `.${isScalar(key) ? key.value : ""}`;
     const rest = field.slice(name.length);
@@ -128,7 +137,9 @@ function closest(node: unknown, field: string): unknown {
 
 /** Puts what the daemon refused at the line of its field. */
 export function refusalIn(parsed: Parsed, { field = "", message }: { field?: string; message: string }): Problem {
-  const [, line, column = 1] = field.startsWith("body") || !field ? /line (\d+)(?:, column (\d+))?/.exec(message) ?? [] : [];
+  const [, line, column = 1] = field.startsWith("body") || !field
+    ? /line (\d+)(?:, column (\d+))?/.exec(message) ?? []
+    : [];
   if (line) return { line: Number(line), column: Number(column), severity: "error", message };
   const [, index = 0, rest = ""] = /^(?:\[(\d+)\])?\.?(.*)$/s.exec(field) ?? [];
   const root = parsed.resources[Number(index)];

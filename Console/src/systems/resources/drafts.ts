@@ -47,5 +47,9 @@ function store(place: string, draft: Draft | undefined): boolean {
 export function useDraft(place: string) {
   const [state, setState] = useState(() => ({ draft: stored().find(([each]) => each === place)?.[1], isKept: true }));
   const setDraft = (draft: Draft | undefined) => setState({ draft, isKept: store(place, draft) });
-  return { draft: state.draft, setDraft, note: state.draft && (state.isKept ? "Draft kept in this browser" : "Draft not kept: lost when you leave") };
+  return {
+    draft: state.draft,
+    setDraft,
+    note: state.draft && (state.isKept ? "Draft kept in this browser" : "Draft not kept: lost when you leave"),
+  };
 }

@@ -3,6 +3,12 @@ import plus from "bootstrap-icons/svg/file-earmark-plus.svg";
 import type { System } from "@/shell/registry";
 
 export const resources: System = {
-  pages: [{ path: "apply", title: "Create", icon: plus, section: "Home", component: lazy(() => import("./CreatePage")) }],
+  pages: [{
+    path: "apply",
+    title: "Create",
+    icon: plus,
+    section: "Home",
+    component: lazy(() => import("./CreatePage")),
+  }],
   tabs: [{ path: "yaml", title: "YAML", component: lazy(() => import("./YamlTab")) }],
 };

@@ -39,7 +39,9 @@ function inFlow(place: Place, text: string): Place {
     const outer = open[open.length - 1];
     if (token === "{" || token === "[") {
       const isList = token === "[";
-      open.push(place = { path: isList ? [...place.path, 0] : place.path, isValue: isList, isFlow: true, taken: [], typed: "" });
+      open.push(
+        place = { path: isList ? [...place.path, 0] : place.path, isValue: isList, isFlow: true, taken: [], typed: "" },
+      );
     } else if (token === "}" || token === "]") place = { ...open.pop() ?? place, path: ["", ""], typed: token };
     else if (token === "," && outer) place = outer;
     else if (/^:( |$)/.test(token) && outer && !place.isValue) {
@@ -83,7 +85,9 @@ function keyProposal(name: string, schema: Schema, isRequired: boolean, isFlow: 
   const types = typesOf(schema);
   const holdsMappings = schema.items && typesOf(schema.items).join() === "object";
   const opening = isFlow ? " " : types.join() === "object" ? "\n  " : holdsMappings ? "\n  - " : " ";
-  const standard = typeof schema.default === "object" || schema.default === undefined ? "" : `, default ${schema.default}`;
+  const standard = typeof schema.default === "object" || schema.default === undefined
+    ? ""
+    : `, default ${schema.default}`;
   return {
     text: `${name}:${opening}`,
     label: name,

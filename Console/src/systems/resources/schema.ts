@@ -63,7 +63,9 @@ export function documentSchema(kinds: readonly KindSchema[], kind: unknown): Sch
 }
 
 export const alternatives = (schema: Schema): Schema[] => schema.oneOf?.flatMap(alternatives) ?? [schema];
-export const typesOf = (schema: Schema): string[] => [...new Set(alternatives(schema).flatMap(({ type }) => type ?? []))];
+export const typesOf = (
+  schema: Schema,
+): string[] => [...new Set(alternatives(schema).flatMap(({ type }) => type ?? []))];
 
 export function childOf(schema: Schema, step: string | number): Schema | undefined {
   if (typeof step === "number") return schema.items;

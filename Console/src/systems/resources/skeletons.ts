@@ -23,5 +23,7 @@ export function skeletonOf({ kind, parentKind, schema }: KindSchema, hasCell: bo
   ]);
   const spec = (specs[kind] ?? required).map((line) => `  ${line}\n`).join("");
   const name = parentKind ? `example/${kind.toLowerCase()}` : kind === "Deployment" ? "web" : "example";
-  return `${parentKind === "Cell" && !hasCell ? `${cell}---\n` : ""}kind: ${kind}\nmetadata:\n  name: ${name}\nspec:\n${spec}`;
+  return `${
+    parentKind === "Cell" && !hasCell ? `${cell}---\n` : ""
+  }kind: ${kind}\nmetadata:\n  name: ${name}\nspec:\n${spec}`;
 }

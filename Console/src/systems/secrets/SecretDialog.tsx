@@ -56,7 +56,10 @@ export default function SecretDialog({ resource, onClose }: { resource?: Resourc
           key={entry.id}
           entry={entry}
           number={index + 1}
-          onChange={(next) => setEntries((all) => all.flatMap((each) => each.id !== entry.id ? [each] : next ? [{ ...each, ...next }] : []))}
+          onChange={(next) =>
+            setEntries((all) =>
+              all.flatMap((each) => each.id !== entry.id ? [each] : next ? [{ ...each, ...next }] : [])
+            )}
         />
       ))}
       <div className="row">
@@ -73,7 +76,9 @@ export default function SecretDialog({ resource, onClose }: { resource?: Resourc
 }
 
 /** `onChange` without a change removes the entry. */
-function EntryRow({ entry, number, onChange }: { entry: Entry; number: number; onChange: (change?: Partial<Entry>) => void }) {
+function EntryRow(
+  { entry, number, onChange }: { entry: Entry; number: number; onChange: (change?: Partial<Entry>) => void },
+) {
   const [error, setError] = useState<string>();
   // Says where a value is from that the input does not hold.
   const [origin, setOrigin] = useState<string>();
@@ -91,7 +96,9 @@ function EntryRow({ entry, number, onChange }: { entry: Entry; number: number; o
     take(new TextEncoder().encode(text), "Several pasted lines");
   }
   async function read([file]: File[]) {
-    if (file.size > valueBytesMax) throw new Error(`${file.name} has ${file.size} bytes; accepted: up to ${valueBytesMax}`);
+    if (file.size > valueBytesMax) {
+      throw new Error(`${file.name} has ${file.size} bytes; accepted: up to ${valueBytesMax}`);
+    }
     take(new Uint8Array(await file.arrayBuffer()), `The content of ${file.name}`, file.name);
   }
   return (

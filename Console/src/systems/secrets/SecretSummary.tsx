@@ -8,11 +8,17 @@ import { entriesOf, type Entry } from "./entries";
 
 const columns: Column<Entry>[] = [
   { title: "Key", cell: ({ key }) => <code>{key}</code> },
-  { title: "Value", cell: ({ sealed }) => <span className="muted">Encrypted {sealed?.field === "data" ? "text" : "bytes"}</span> },
+  {
+    title: "Value",
+    cell: ({ sealed }) => <span className="muted">Encrypted {sealed?.field === "data" ? "text" : "bytes"}</span>,
+  },
 ];
 
 async function rotate() {
-  const { sealed, unreadable } = await client.request<{ sealed: number; unreadable: number }>("POST", "/v1/secret-keys");
+  const { sealed, unreadable } = await client.request<{ sealed: number; unreadable: number }>(
+    "POST",
+    "/v1/secret-keys",
+  );
   toast(`Encrypted ${counted(sealed, "secret")} with a new key`);
   if (unreadable > 0) toast(`None of the daemon's keys opens ${counted(unreadable, "secret")}`, "bad");
 }
@@ -20,13 +26,22 @@ async function rotate() {
 export default function SecretSummary({ resource }: ResourceProps) {
   const [isRotating, setRotating] = useState(false);
   const { registry } = resource.spec;
-  const actions = session.isAdministrator && <Button onClick={() => setRotating(true)}>Rotate the encryption key</Button>;
+  const actions = session.isAdministrator && (
+    <Button onClick={() => setRotating(true)}>Rotate the encryption key</Button>
+  );
   const empty = <Empty title="No values">Add them with “Change”.</Empty>;
   return (
     <>
       <Section title="Values" actions={actions}>
         {typeof registry === "string" && <p>Credentials for pulling images from {registry}.</p>}
-        <Table label="Values" columns={columns} rows={entriesOf(resource)} rowKey={({ key }) => key} rowsMax={10} empty={empty} />
+        <Table
+          label="Values"
+          columns={columns}
+          rows={entriesOf(resource)}
+          rowKey={({ key }) => key}
+          rowsMax={10}
+          empty={empty}
+        />
       </Section>
       <UsedBy resource={resource} />
       {isRotating && (
@@ -37,7 +52,9 @@ export default function SecretSummary({ resource }: ResourceProps) {
           onSubmit={rotate}
           onClose={() => setRotating(false)}
         >
-          <p>All secrets of all owners are encrypted with a new key. Copy secrets.key to a safe place again afterwards.</p>
+          <p>
+            All secrets of all owners are encrypted with a new key. Copy secrets.key to a safe place again afterwards.
+          </p>
         </FormDialog>
       )}
     </>

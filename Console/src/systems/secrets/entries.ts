@@ -33,7 +33,11 @@ function encoded(value: Uint8Array): { field: Field; text: string } {
 export function valuesOf(entries: Entry[]): Record<Field, Record<string, string>> {
   const twice = entries.find(({ key }, index) => entries.findIndex((other) => other.key === key) < index);
   if (twice) throw new Error(`The key ${twice.key} is there twice; each key has one value.`);
-  const values = entries.map(({ key, sealed, value }) => ({ key, ...!value && sealed || encoded(value ?? new Uint8Array()) }));
-  const of = (wanted: Field) => Object.fromEntries(values.filter(({ field }) => field === wanted).map(({ key, text }) => [key, text]));
+  const values = entries.map(({ key, sealed, value }) => ({
+    key,
+    ...!value && sealed || encoded(value ?? new Uint8Array()),
+  }));
+  const of = (wanted: Field) =>
+    Object.fromEntries(values.filter(({ field }) => field === wanted).map(({ key, text }) => [key, text]));
   return { data: of("data"), binary: of("binary") };
 }

@@ -37,7 +37,8 @@ export default function WireSummary({ resource }: ResourceProps) {
   }, [status.valueAt]);
   const points = readings.filter(({ value }) => typeof value !== "string")
     .map(({ at, value }) => [Date.parse(at), Number(value)] as const).reverse();
-  const end = (side: "from" | "to") => pageOf(spec[side]) ? <a href={pageOf(spec[side])}>{status[side]}</a> : status[side];
+  const end = (side: "from" | "to") =>
+    pageOf(spec[side]) ? <a href={pageOf(spec[side])}>{status[side]}</a> : status[side];
   const empty = <Empty title="No value yet">Values appear here while the page is open.</Empty>;
   return (
     <>
@@ -46,7 +47,14 @@ export default function WireSummary({ resource }: ResourceProps) {
       </Section>
       <Section title="Last values">
         {points.length > 1 && <Chart label="Value" points={points} stepped />}
-        <Table label="Last values" columns={columns} rows={readings} rowKey={({ at }) => at} rowsMax={6} empty={empty} />
+        <Table
+          label="Last values"
+          columns={columns}
+          rows={readings}
+          rowKey={({ at }) => at}
+          rowsMax={6}
+          empty={empty}
+        />
         {readings.length > 0 && <small>Since this page was opened; at most one a second.</small>}
       </Section>
     </>
