@@ -134,7 +134,7 @@ export function layOut({ shapes, arrows }: Diagram): Layout {
   const pairs = groupBy(arrows, ({ from, to }) => JSON.stringify([from, to].sort()));
   const routes = [...pairs.values()].flatMap((pair) => {
     let top = 0;
-    return pair.flatMap((arrow, index) => {
+    return pair.flatMap((arrow, index): Route | Route[] => {
       const [from, to] = [placed.get(arrow.from)?.box, placed.get(arrow.to)?.box];
       if (!from || !to) return [];
       if (from === to) {
@@ -143,8 +143,9 @@ export function layOut({ shapes, arrows }: Diagram): Layout {
       }
       const { through = [], label } = paths.get(arrow.key) ?? {};
       const [first, last] = [through[0], through[through.length - 1]];
-      if (!first || !last || !label) return direct(arrow, from, to, index - (pair.length - 1) / 2);
-      return routed(arrow, [border(from, first), ...through, border(to, last)], label);
+      const lane = index - (pair.length - 1) / 2;
+      if (!first || !last || !label) return { ...direct(arrow, from, to, lane), lane };
+      return { ...routed(arrow, [border(from, first), ...through, border(to, last)], label), lane };
     });
   });
   const all = [...placed.values()];

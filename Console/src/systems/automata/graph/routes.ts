@@ -10,6 +10,8 @@ export interface Route {
   points: Point[];
   label: Box;
   bounds: Box;
+  /** Its place among the arrows between the same two shapes, counted from their middle. */
+  lane?: number;
 }
 
 export function labelSize(lines: readonly string[]): Size {
