@@ -18,7 +18,10 @@ export function useAnswer<Question, Answer>(
     let isOutdated = false;
     queue.last = queue.last.then(async () => {
       if (isOutdated) return;
-      await ask(question).then((answer) => setAnswered({ question, answer }), (error) => setAnswered({ question, error }));
+      await ask(question).then(
+        (answer) => setAnswered({ question, answer }),
+        (error) => setAnswered({ question, error }),
+      );
     });
     return () => void (isOutdated = true);
   }, [question]);

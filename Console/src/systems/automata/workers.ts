@@ -16,7 +16,9 @@ export function serve<Question, Answer>(answer: (question: Question) => Answer |
 }
 
 /** The worker starts with the first question. */
-export function inWorker<Question, Answer>(load: () => Promise<{ url: string }>): (question: Question) => Promise<Answer> {
+export function inWorker<Question, Answer>(
+  load: () => Promise<{ url: string }>,
+): (question: Question) => Promise<Answer> {
   let worker: Worker | undefined;
   return async (question) => {
     const { url } = await load();

@@ -36,7 +36,12 @@ export const ShapeDrawing = memo(function ShapeDrawing(props: Look & { placed: P
         <>
           {shape.final && <rect className="graph-rule" x={3} y={3} width={width - 6} height={height - 6} rx={6} />}
           {!isPlain && !shape.region && <path className="graph-rule" d={`M0,${text.header}H${width}`} />}
-          <text className="graph-title" x={isPlain && !shape.badge ? width / 2 : 12} y={isPlain ? height / 2 + 4.5 : 19.5} textAnchor={isPlain && !shape.badge ? "middle" : "start"}>
+          <text
+            className="graph-title"
+            x={isPlain && !shape.badge ? width / 2 : 12}
+            y={isPlain ? height / 2 + 4.5 : 19.5}
+            textAnchor={isPlain && !shape.badge ? "middle" : "start"}
+          >
             {shortened(name)}
           </text>
           {shape.badge && <text x={width - 12} y={19} textAnchor="end">{shape.badge}</text>}
@@ -69,7 +74,9 @@ export const LineDrawing = memo(function LineDrawing({ id, isSelected, withText,
           <path className="graph-head" d={arrowhead(points)} />
           <g transform={`translate(${label.x},${label.y})`}>
             <rect className="graph-label" width={label.width} height={label.height} rx={4} />
-            {arrow.lines.map((line, index) => <text key={index} x={label.width / 2} y={13 + index * text.lineHeight}>{line}</text>)}
+            {arrow.lines.map((line, index) => (
+              <text key={index} x={label.width / 2} y={13 + index * text.lineHeight}>{line}</text>
+            ))}
             <circle className="graph-breakpoint" cx={-4} cy={9} r={5} />
           </g>
         </>

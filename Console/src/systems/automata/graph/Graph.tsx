@@ -89,7 +89,9 @@ export function Graph(props: GraphProps) {
       ...arrows.filter(({ from, to }) => to === anchor.current && from !== to),
     ];
     const index = ring.findIndex(({ key }) => key === current);
-    if (ring.length) onSelect(ring[(index < 0 && step < 0 ? ring.length - 1 : index + step + ring.length) % ring.length].part, false);
+    if (ring.length) {
+      onSelect(ring[(index < 0 && step < 0 ? ring.length - 1 : index + step + ring.length) % ring.length].part, false);
+    }
   };
   const onArrowKey = (direction: Point, event: KeyboardEvent) => {
     if (!layout || event.ctrlKey || event.metaKey || isSpaceDown.current) return viewport.pan(times(direction, -80));
@@ -123,7 +125,11 @@ export function Graph(props: GraphProps) {
     action();
   };
 
-  const look = (key: string) => ({ id: key === current ? id : undefined, isSelected: key === current || selected.has(key), withText });
+  const look = (key: string) => ({
+    id: key === current ? id : undefined,
+    isSelected: key === current || selected.has(key),
+    withText,
+  });
   const handle = edits && shape && { x: centre(shape.box).x, y: shape.box.y + shape.box.height };
   return (
     <div className="graph">
@@ -145,7 +151,12 @@ export function Graph(props: GraphProps) {
         <svg role="presentation">
           <g ref={world}>
             {shown?.shapes.filter((placed) => placed === shape || overlaps(placed.box, area)).map((placed) => (
-              <ShapeDrawing key={placed.shape.key} placed={placed} isTarget={drag?.target === placed.shape.key} {...look(placed.shape.key)} />
+              <ShapeDrawing
+                key={placed.shape.key}
+                placed={placed}
+                isTarget={drag?.target === placed.shape.key}
+                {...look(placed.shape.key)}
+              />
             ))}
             {shown?.routes.filter((each) => each === route || overlaps(each.bounds, area)).map((each) => (
               <LineDrawing key={each.arrow.key} route={each} {...look(each.arrow.key)} />

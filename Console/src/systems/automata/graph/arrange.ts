@@ -20,7 +20,9 @@ function layered({ nodes, edges }: Group): Arrangement {
   const graph = new graphlib.Graph({ multigraph: true });
   graph.setGraph({ nodesep: 36, edgesep: 16, ranksep: 44 });
   nodes.forEach((size, index) => graph.setNode(`n${index}`, { ...size }));
-  edges.forEach(({ from, to, ...size }, index) => graph.setEdge(`n${from}`, `n${to}`, { ...size, labelpos: "c" }, `e${index}`));
+  edges.forEach(({ from, to, ...size }, index) =>
+    graph.setEdge(`n${from}`, `n${to}`, { ...size, labelpos: "c" }, `e${index}`)
+  );
   layout(graph);
   const point = ({ x, y }: Point) => {
     if (!Number.isFinite(x + y)) throw new Error("dagre gave no position");
@@ -54,7 +56,9 @@ const recentMax = 500;
 /** Remembers its results, since an edit changes few groups. */
 export function arrange(group: Group): Arrangement {
   const { nodes, edges } = group;
-  if (nodes.length > layeredMax.nodes || edges.length > layeredMax.edges || (nodes.length > 4 && !edges.length)) return rows(group);
+  if (nodes.length > layeredMax.nodes || edges.length > layeredMax.edges || (nodes.length > 4 && !edges.length)) {
+    return rows(group);
+  }
   const key = JSON.stringify(group);
   let result = recent.get(key);
   try {

@@ -81,7 +81,10 @@ function ofSystem({ members, wires }: Description, positions: Readonly<Record<st
     shapes: members.map(({ id, source, automaton }) => ({
       key: memberKey(id),
       part: { kind: "automaton", name: id },
-      lines: [shortened(source || automaton.name), `${automaton.states.length} ${automaton.states.length === 1 ? "state" : "states"}`],
+      lines: [
+        shortened(source || automaton.name),
+        `${automaton.states.length} ${automaton.states.length === 1 ? "state" : "states"}`,
+      ],
       position: positions[memberKey(id)],
     })),
     arrows: wires.map(({ from, to, transform, enabled, feedback }, index) => ({
@@ -97,7 +100,11 @@ function ofSystem({ members, wires }: Description, positions: Readonly<Record<st
 }
 
 /** The states of an automaton; of a system its automata and wires, or the states of the one named `member`. */
-export function diagramOf(model: Description, member?: string, positions: Readonly<Record<string, Point>> = {}): Diagram {
+export function diagramOf(
+  model: Description,
+  member?: string,
+  positions: Readonly<Record<string, Point>> = {},
+): Diagram {
   const shown = model.kind === "automaton" ? model.members[0] : model.members.find(({ id }) => id === member);
   return shown ? ofAutomaton(shown.automaton, member) : ofSystem(model, positions);
 }

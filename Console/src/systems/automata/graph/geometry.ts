@@ -36,14 +36,20 @@ export function contains(a: Box, b: Box): boolean {
 export function union(boxes: readonly Box[]): Box {
   return boxes.reduce((a, b) => {
     const [x, y] = [Math.min(a.x, b.x), Math.min(a.y, b.y)];
-    return { x, y, width: Math.max(a.x + a.width, b.x + b.width) - x, height: Math.max(a.y + a.height, b.y + b.height) - y };
+    return {
+      x,
+      y,
+      width: Math.max(a.x + a.width, b.x + b.width) - x,
+      height: Math.max(a.y + a.height, b.y + b.height) - y,
+    };
   }, boxes[0] ?? around({ x: 0, y: 0 }));
 }
 
 /** Where a line from a point outside meets a box: head-on if the point faces one of its sides. */
 export function border(box: Box, from: Point): Point {
   const mid = centre(box);
-  const within = (value: number, middle: number, half: number) => middle + Math.max(-half, Math.min(half, value - middle));
+  const within = (value: number, middle: number, half: number) =>
+    middle + Math.max(-half, Math.min(half, value - middle));
   const reach = Math.max(0, (box.width - box.height) / 2);
   const aim = { x: within(from.x, mid.x, reach), y: within(from.y, mid.y, Math.max(0, (box.height - box.width) / 2)) };
   const ray = minus(from, aim);
@@ -74,7 +80,12 @@ export function arrowhead(points: readonly Point[]): string {
 }
 
 /** The box that follows `from` in a direction, preferring those straight ahead. */
-export function nearest<Item>(from: Point, direction: Point, items: readonly Item[], at: (item: Item) => Point): Item | undefined {
+export function nearest<Item>(
+  from: Point,
+  direction: Point,
+  items: readonly Item[],
+  at: (item: Item) => Point,
+): Item | undefined {
   let best: Item | undefined;
   let least = Infinity;
   for (const item of items) {

@@ -55,7 +55,9 @@ export function useGestures({ layout, viewport, edits, onClick }: Scene) {
     let hasMoved = false;
     const targetAt = (point: Point) => {
       if (!held || connects) return shapeAt(layout, point);
-      const below = held.shape.part.kind === "state" ? shapeAt(layout, point, familyOf(layout, held.shape.key)) : undefined;
+      const below = held.shape.part.kind === "state"
+        ? shapeAt(layout, point, familyOf(layout, held.shape.key))
+        : undefined;
       return below && !familyOf(layout, below.shape.key).has(held.shape.key) ? below : undefined;
     };
     const listeners = new AbortController();
@@ -69,7 +71,12 @@ export function useGestures({ layout, viewport, edits, onClick }: Scene) {
       if (!held) return viewport.pan(step);
       viewport.hold();
       const to = viewport.at(event);
-      setDrag({ layout, key: held.shape.key, target: targetAt(to)?.shape.key, ...connects ? { to } : { by: minus(to, start) } });
+      setDrag({
+        layout,
+        key: held.shape.key,
+        target: targetAt(to)?.shape.key,
+        ...connects ? { to } : { by: minus(to, start) },
+      });
     });
     on("pointercancel", () => {
       listeners.abort();
@@ -83,7 +90,9 @@ export function useGestures({ layout, viewport, edits, onClick }: Scene) {
       const target = targetAt(to)?.shape.part;
       onClick(held.shape.part, false);
       if (target) edits[connects ? "connect" : "nest"](held.shape.part, target);
-      if (target || connects || !edits.place(held.shape.part, positionAfter(held, minus(to, start)))) setDrag(undefined);
+      if (target || connects || !edits.place(held.shape.part, positionAfter(held, minus(to, start)))) {
+        setDrag(undefined);
+      }
     });
   };
   return { drag: drag?.layout === layout ? drag : undefined, setDrag, isSpaceDown, onPointerDown };

@@ -55,7 +55,10 @@ function sizeOf(shape: Shape, inside: Inside | undefined, loops: readonly Arrow[
   const content = inside ? inside.bounds : { width: 0, height: -padding - 8 };
   return {
     width: Math.ceil(Math.max(72, title + 24, labelSize(shape.lines).width + 16, content.width + 2 * padding)),
-    height: Math.max(headerHeight(shape) + 8 + content.height + padding, loops.reduce((sum, arrow) => sum + loopHeight(arrow), 0)),
+    height: Math.max(
+      headerHeight(shape) + 8 + content.height + padding,
+      loops.reduce((sum, arrow) => sum + loopHeight(arrow), 0),
+    ),
   };
 }
 
@@ -64,7 +67,8 @@ export function layOut({ shapes, arrows }: Diagram): Layout {
   const byKey = new Map(shapes.map((shape) => [shape.key, shape]));
   const families = groupBy(shapes, (shape) => shape.parent);
   const loops = groupBy(arrows.filter(({ from, to }) => from === to), (arrow) => arrow.from);
-  const lineage = (key: string | undefined): string[] => key === undefined ? [] : [...lineage(byKey.get(key)?.parent), key];
+  const lineage = (key: string | undefined): string[] =>
+    key === undefined ? [] : [...lineage(byKey.get(key)?.parent), key];
   const links = groupBy(
     arrows.flatMap((arrow): Link[] => {
       const [above, other] = [lineage(arrow.from), lineage(arrow.to)];
@@ -88,17 +92,32 @@ export function layOut({ shapes, arrows }: Diagram): Layout {
     const own = links.get(parent) ?? [];
     const arranged = arrange({
       nodes: family.map(({ shape, size }) => ({ ...size, width: size.width + loopsWidth(shape) })),
-      edges: own.map(({ arrow, from, to }) => ({ from: indexes.get(from) ?? 0, to: indexes.get(to) ?? 0, ...labelSize(arrow.lines) })),
+      edges: own.map(({ arrow, from, to }) => ({
+        from: indexes.get(from) ?? 0,
+        to: indexes.get(to) ?? 0,
+        ...labelSize(arrow.lines),
+      })),
     });
     const loose = family.map(({ shape, size, inside }, index) => (
-      { shape, inside, box: shift(around(arranged.centres[index] ?? origin, size), { x: -loopsWidth(shape) / 2, y: 0 }) }
+      {
+        shape,
+        inside,
+        box: shift(around(arranged.centres[index] ?? origin, size), { x: -loopsWidth(shape) / 2, y: 0 }),
+      }
     ));
-    const paths = own.flatMap((link, index) => arranged.routes.slice(index, index + 1).map((route) => ({ ...link, ...route })));
+    const paths = own.flatMap((link, index) =>
+      arranged.routes.slice(index, index + 1).map((route) => ({ ...link, ...route }))
+    );
     const extentOf = (children: Inside["children"], routes: Inside["routes"]) =>
-      union([...children.map(withLoops), ...routes.map(({ arrow, through, label }) => routed(arrow, through, label).bounds)]);
+      union([
+        ...children.map(withLoops),
+        ...routes.map(({ arrow, through, label }) => routed(arrow, through, label).bounds),
+      ]);
     const start = minus(origin, extentOf(loose, paths));
     // States with a position keep it; the others make way for them.
-    const fixed = loose.flatMap(({ shape, box }) => shape.position ? withLoops({ shape, box: { ...box, ...shape.position } }) : []);
+    const fixed = loose.flatMap(({ shape, box }) =>
+      shape.position ? withLoops({ shape, box: { ...box, ...shape.position } }) : []
+    );
     const moved = new Set<string>();
     const children = loose.map((child) => {
       const { shape } = child;
@@ -113,7 +132,11 @@ export function layOut({ shapes, arrows }: Diagram): Layout {
       return { ...child, box };
     });
     const routes = paths.filter(({ from, to }) => !moved.has(from) && !moved.has(to))
-      .map(({ arrow, through, label }) => ({ arrow, through: through.map((point) => plus(point, start)), label: plus(label, start) }));
+      .map(({ arrow, through, label }) => ({
+        arrow,
+        through: through.map((point) => plus(point, start)),
+        label: plus(label, start),
+      }));
     return { children, routes, bounds: union([extentOf(children, routes), around(origin)]) };
   }
 
@@ -126,7 +149,10 @@ export function layOut({ shapes, arrows }: Diagram): Layout {
     for (const child of inside?.children ?? []) {
       const box = shift(child.box, at);
       placed.set(child.shape.key, { shape: child.shape, box, origin: at, hasChildren: !!child.inside });
-      place(child.inside, minus(plus(box, { x: padding, y: headerHeight(child.shape) + 8 }), child.inside?.bounds ?? origin));
+      place(
+        child.inside,
+        minus(plus(box, { x: padding, y: headerHeight(child.shape) + 8 }), child.inside?.bounds ?? origin),
+      );
     }
   }
   place(insideOf(undefined), origin);

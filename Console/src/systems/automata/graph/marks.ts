@@ -50,7 +50,9 @@ export function useMarks(world: RefObject<Element>, highlights?: Highlights, lay
         write(element, "aria-current", names?.has("active") ? "true" : null);
         const caption = element.querySelector(".graph-now");
         if (!caption) continue;
-        const states = marks.active.filter(({ automaton = "" }) => keyOf({ kind: "automaton", name: automaton }) === key);
+        const states = marks.active.filter(({ automaton = "" }) =>
+          keyOf({ kind: "automaton", name: automaton }) === key
+        );
         caption.textContent = shortened(states.map(({ name }) => name).join(", "));
       }
       marked.current = next;

@@ -12,7 +12,9 @@ export function familyOf({ shapes }: Layout, key: string): Set<string> {
 /** The layout while a shape is being moved, before the text says so. */
 export function withMove(layout: Layout, key: string, by: Point): Layout {
   const family = familyOf(layout, key);
-  const shapes = layout.shapes.map((placed) => family.has(placed.shape.key) ? { ...placed, box: shift(placed.box, by) } : placed);
+  const shapes = layout.shapes.map((placed) =>
+    family.has(placed.shape.key) ? { ...placed, box: shift(placed.box, by) } : placed
+  );
   const boxes = new Map(shapes.map(({ shape, box }) => [shape.key, box]));
   const routes = layout.routes.map((route) => {
     const { arrow } = route;

@@ -15,7 +15,10 @@ export interface Route {
 }
 
 export function labelSize(lines: readonly string[]): Size {
-  return { width: Math.max(0, ...lines.map((line) => line.length)) * text.width + 8, height: lines.length * text.lineHeight + 4 };
+  return {
+    width: Math.max(0, ...lines.map((line) => line.length)) * text.width + 8,
+    height: lines.length * text.lineHeight + 4,
+  };
 }
 
 export function routed(arrow: Arrow, points: Point[], labelCentre: Point): Route {

@@ -68,7 +68,10 @@ export class Viewport {
 
   fit(box: Box): void {
     const { screen } = this;
-    const room = Math.min((screen.width - 2 * margin) / (box.width || 1), (screen.height - 2 * margin) / (box.height || 1));
+    const room = Math.min(
+      (screen.width - 2 * margin) / (box.width || 1),
+      (screen.height - 2 * margin) / (box.height || 1),
+    );
     const scale = Math.max(scaleMin, Math.min(1, room));
     this.set(minus(centre(screen), times(centre(box), scale)), scale, box);
   }
@@ -89,7 +92,9 @@ export class Viewport {
     const isReadable = this.scale >= readableScale;
     if (isReadable && (contains(this.seen, box) || contains(box, this.seen))) return;
     const { screen } = this;
-    const scale = isReadable ? this.scale : Math.max(this.scale, Math.min(0.8, screen.width / box.width, screen.height / box.height));
+    const scale = isReadable
+      ? this.scale
+      : Math.max(this.scale, Math.min(0.8, screen.width / box.width, screen.height / box.height));
     this.set(minus(centre(screen), times(centre(box), scale)), scale);
   }
 }

@@ -88,7 +88,9 @@ export function addTransition(chart: Chart, name: string, keys: Keys): void {
 }
 
 function section(key: string, entries: readonly string[]): string[] {
-  return entries.length ? [`${keyText(key, "block")}:` + shifted(entries.map((entry) => "\n" + entry).join(""), 2)] : [];
+  return entries.length
+    ? [`${keyText(key, "block")}:` + shifted(entries.map((entry) => "\n" + entry).join(""), 2)]
+    : [];
 }
 
 function stateText({ name, keys, states }: ChartState): string {
@@ -107,6 +109,9 @@ export function documentOf(chart: Chart, format: string): string {
       ...section("states", chart.states.map(stateText)),
       ...section("transitions", [...chart.transitions].map(([name, keys]) => member(name, keys, "block"))),
     ]),
-    section("variables", [...chart.variables.values()].map(({ name, type, keys }) => member(name, { type, ...keys }, "block"))),
+    section(
+      "variables",
+      [...chart.variables.values()].map(({ name, type, keys }) => member(name, { type, ...keys }, "block")),
+    ),
   ].filter((lines) => lines.length).map((lines) => lines.join("\n") + "\n").join("\n");
 }

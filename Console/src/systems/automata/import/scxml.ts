@@ -1,6 +1,16 @@
 import { freeName } from "../studio/edit/outline";
 import { Refusal } from "../studio/edit/tree";
-import { addTransition, declare, declareValue, depthMax, emptyChart, guardInput, leftOut, script, trigger } from "./chart";
+import {
+  addTransition,
+  declare,
+  declareValue,
+  depthMax,
+  emptyChart,
+  guardInput,
+  leftOut,
+  script,
+  trigger,
+} from "./chart";
 import type { Chart, ChartState, Keys } from "./chart";
 import { translated, truth } from "./expression";
 
@@ -16,8 +26,10 @@ interface Reading {
 const stateTags = ["state", "parallel", "final"];
 const readInStates = [...stateTags, "history", "initial", "transition", "onentry", "onexit", "datamodel"];
 
-const within = (element: Element, ...tags: string[]) => [...element.children].filter((child) => tags.includes(child.localName));
-const words = (element: Element | undefined, attribute: string) => element?.getAttribute(attribute)?.match(/\S+/g) ?? [];
+const within = (element: Element, ...tags: string[]) =>
+  [...element.children].filter((child) => tags.includes(child.localName));
+const words = (element: Element | undefined, attribute: string) =>
+  element?.getAttribute(attribute)?.match(/\S+/g) ?? [];
 const everywhere = (root: Element, tag: string) =>
   [...root.getElementsByTagNameNS("*", tag)].filter((element) => !element.closest("invoke, content"));
 
@@ -35,7 +47,8 @@ function condition({ chart }: Reading, element: Element, where: string): string 
 
 /** The event of a `raise`, or of a `send` to the chart itself that has neither delay nor data. */
 function raisedBy(element: Element): string | null {
-  const isOwn = element.attributes.length === 1 || (element.attributes.length === 2 && element.getAttribute("target") === "#_internal");
+  const isOwn = element.attributes.length === 1 ||
+    (element.attributes.length === 2 && element.getAttribute("target") === "#_internal");
   return isOwn && element.children.length === 0 ? element.getAttribute("event") : null;
 }
 
@@ -63,7 +76,9 @@ function statement(reading: Reading, element: Element, where: string): string[] 
   const event = raisedBy(element);
   switch (element.localName) {
     case "assign":
-      if (variable && element.hasAttribute("expr") && value?.type === variable.type) return [`${variable.name} = ${value.lua}`];
+      if (variable && element.hasAttribute("expr") && value?.type === variable.type) {
+        return [`${variable.name} = ${value.lua}`];
+      }
       break;
     case "log": {
       const label = (element.getAttribute("label")?.concat(": ") ?? "").replace(/["\\\p{C}]/gu, " ");
@@ -124,7 +139,9 @@ function readTransition(reading: Reading, state: Element, element: Element): voi
   const found = ids.get(id ?? "");
   const target = found?.localName === "history" ? found.parentElement : found;
   const to = target ? names.get(target) : undefined;
-  if (id !== undefined && to === undefined) return void chart.notes.push(`${where} is left out: there is no state ${id}.`);
+  if (id !== undefined && to === undefined) {
+    return void chart.notes.push(`${where} is left out: there is no state ${id}.`);
+  }
   if (further.length) chart.notes.push(`${where} leads only to ${id}, not to ${further.join(", ")}.`);
   if (to !== undefined && element.getAttribute("type") === "internal") {
     chart.notes.push(`${where} to ${to} is not internal: it leaves and enters ${from}.`);
@@ -145,7 +162,9 @@ function initialOf({ chart, ids, names }: Reading, element: Element, where: stri
   const target = ids.get(wanted[0] ?? "");
   const child = within(element, ...stateTags).find((state) => target && state.contains(target));
   if (wanted.length > 1 || (wanted.length && (!child || child !== target))) {
-    chart.notes.push(`${where} begins in ${child ? names.get(child) : "its first state"}, instead of ${wanted.join(", ")}.`);
+    chart.notes.push(
+      `${where} begins in ${child ? names.get(child) : "its first state"}, instead of ${wanted.join(", ")}.`,
+    );
   }
   return child && names.get(child);
 }
@@ -154,7 +173,9 @@ function readStates(reading: Reading, parent: Element, depth: number): ChartStat
   const { chart, names } = reading;
   if (depth > depthMax) throw new Refusal(`States are nested more than ${depthMax} levels deep.`);
   for (const child of parent.children) {
-    if (readInStates.includes(child.localName) && (depth > 0 || !/^(transition|onentry|onexit)$/.test(child.localName))) continue;
+    if (
+      readInStates.includes(child.localName) && (depth > 0 || !/^(transition|onentry|onexit)$/.test(child.localName))
+    ) continue;
     chart.notes.push(`${names.get(parent) ?? "The chart"}: ${shown(child)} is left out.`);
   }
   return within(parent, ...stateTags).map((element) => {
@@ -178,7 +199,11 @@ function readStates(reading: Reading, parent: Element, depth: number): ChartStat
 function readData(chart: Chart, element: Element): void {
   const source = (element.getAttribute("expr") ?? element.textContent ?? "").trim();
   const text = /^(["'])([^"'\\]*)\1$/.exec(source)?.[2];
-  const value = /^(true|false)$/.test(source) ? source === "true" : /^-?\d+(\.\d+)?$/.test(source) ? Number(source) : text;
+  const value = /^(true|false)$/.test(source)
+    ? source === "true"
+    : /^-?\d+(\.\d+)?$/.test(source)
+    ? Number(source)
+    : text;
   if (declareValue(chart, element.id, value)) return;
   chart.notes.push(`${shown(element)} is left out: a variable begins as a number, a text, true or false.`);
 }
@@ -186,7 +211,9 @@ function readData(chart: Chart, element: Element): void {
 export function fromScxml(text: string, name: string): Chart {
   const document = new DOMParser().parseFromString(text, "application/xml");
   const error = document.querySelector("parsererror");
-  if (error) throw new Refusal(`It is not well-formed XML: ${(error.querySelector("div") ?? error).textContent?.trim()}`);
+  if (error) {
+    throw new Refusal(`It is not well-formed XML: ${(error.querySelector("div") ?? error).textContent?.trim()}`);
+  }
   const root = document.documentElement;
   if (root.localName !== "scxml") throw new Refusal(`Its root is <${root.tagName}>; accepted: <scxml>.`);
   const chart = emptyChart(root.getAttribute("name") ?? name);
@@ -195,13 +222,17 @@ export function fromScxml(text: string, name: string): Chart {
   const taken = new Set<string>();
   const reading: Reading = {
     chart,
-    ids: new Map([...states, ...everywhere(root, "history")].filter(({ id }) => id).map((element) => [element.id, element])),
+    ids: new Map(
+      [...states, ...everywhere(root, "history")].filter(({ id }) => id).map((element) => [element.id, element]),
+    ),
     names: new Map(states.map((element) => {
       const free = freeName(element.id || element.localName, taken);
       taken.add(free);
       return [element, free];
     })),
-    raised: new Set([...everywhere(root, "raise"), ...everywhere(root, "send")].flatMap((element) => raisedBy(element) ?? [])),
+    raised: new Set(
+      [...everywhere(root, "raise"), ...everywhere(root, "send")].flatMap((element) => raisedBy(element) ?? []),
+    ),
   };
   if (root.getAttribute("binding") === "late") chart.notes.push("Variables get their values at the start, not late.");
   everywhere(root, "data").forEach((element) => readData(chart, element));

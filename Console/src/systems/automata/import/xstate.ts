@@ -1,6 +1,16 @@
 import { freeName } from "../studio/edit/outline";
 import { Refusal } from "../studio/edit/tree";
-import { addTransition, declareValue, depthMax, emptyChart, guardInput, identifier, leftOut, script, trigger } from "./chart";
+import {
+  addTransition,
+  declareValue,
+  depthMax,
+  emptyChart,
+  guardInput,
+  identifier,
+  leftOut,
+  script,
+  trigger,
+} from "./chart";
 import type { Chart, ChartState, Keys } from "./chart";
 
 type Json = Record<string, unknown>;
@@ -14,20 +24,24 @@ interface Node {
   children: Node[];
 }
 
-const read = "id key type initial states on after always onDone invoke entry exit onEntry onExit description history".split(" ");
+const read = "id key type initial states on after always onDone invoke entry exit onEntry onExit description history"
+  .split(" ");
 /** Keys that say how XState itself is set up. */
 const settings = "context version predictableActionArguments preserveActionOrder tsTypes schema types".split(" ");
 const readInTransitions = "event target guard cond actions description reenter internal".split(" ");
 
-export const isObject = (value: unknown): value is Json => typeof value === "object" && value !== null && !Array.isArray(value);
+export const isObject = (value: unknown): value is Json =>
+  typeof value === "object" && value !== null && !Array.isArray(value);
 const entries = (value: unknown) => isObject(value) ? Object.entries(value) : [];
-const list = (value: unknown): unknown[] => value === undefined || value === null ? [] : Array.isArray(value) ? value : [value];
+const list = (value: unknown): unknown[] =>
+  value === undefined || value === null ? [] : Array.isArray(value) ? value : [value];
 const text = (value: unknown) => typeof value === "string" ? value : undefined;
 const all = (node: Node): Node[] => [node, ...node.children.flatMap(all)];
 const isHistory = (node: Node) => node.config.type === "history";
 /** An action or guard by its name, with its parameters if it has any. */
 const shown = (value: unknown) =>
-  text(value) ?? (isObject(value) && entries(value).length === 1 ? text(value.type) : undefined) ?? JSON.stringify(value).slice(0, 120);
+  text(value) ?? (isObject(value) && entries(value).length === 1 ? text(value.type) : undefined) ??
+    JSON.stringify(value).slice(0, 120);
 
 function tree(key: string, config: unknown, parent: Node | undefined, depth: number): Node {
   if (depth > depthMax) throw new Refusal(`States are nested more than ${depthMax} levels deep.`);
@@ -69,7 +83,9 @@ function readTransitions(chart: Chart, root: Node, node: Node): void {
         continue;
       }
       if (further.length) chart.notes.push(`${where} leads only to ${target}, not to ${further.join(", ")}.`);
-      if (to && all(node).includes(to) && transition.reenter !== true && (config.entry || config.exit || config.after)) {
+      if (
+        to && all(node).includes(to) && transition.reenter !== true && (config.entry || config.exit || config.after)
+      ) {
         chart.notes.push(`${where} leaves and enters ${node.name}, so its scripts run and its timers start again.`);
       }
       for (const key of Object.keys(transition)) {
@@ -89,23 +105,41 @@ function readTransitions(chart: Chart, root: Node, node: Node): void {
   const always = (value: unknown) => add(`${node.name}_always`, value, (guard) => trigger([], guard));
   const onEvent = (event: string, value: unknown) => add(event, value, (guard) => trigger([event], guard));
   if (config.always) always(config.always);
-  const events = Array.isArray(config.on) ? config.on.filter(isObject).map((on) => [String(on.event), on] as const) : entries(config.on);
+  const events = Array.isArray(config.on)
+    ? config.on.filter(isObject).map((on) => [String(on.event), on] as const)
+    : entries(config.on);
   for (const [event, value] of events) {
-    if (event.includes("*")) chart.notes.push(`${node.name}: ${event} is not a wildcard; it waits for exactly this name.`);
+    if (event.includes("*")) {
+      chart.notes.push(`${node.name}: ${event} is not a wildcard; it waits for exactly this name.`);
+    }
     if (event === "") always(value);
     else onEvent(event, value);
   }
-  const delays = Array.isArray(config.after) ? config.after.filter(isObject).map(({ delay, ...rest }) => [String(delay), rest] as const) : entries(config.after);
+  const delays = Array.isArray(config.after)
+    ? config.after.filter(isObject).map(({ delay, ...rest }) => [String(delay), rest] as const)
+    : entries(config.after);
   for (const [delay, value] of delays) {
     const isNumber = /^\d+$/.test(delay);
-    if (!isNumber) chart.notes.push(`${node.name}: the length of the delay ${delay} is not in the file; it is set to 1s.`);
-    add(`${node.name}_after_${delay}`, value, (condition) => ({ type: "timed", after: isNumber ? `${delay}ms` : "1s", condition }));
+    if (!isNumber) {
+      chart.notes.push(`${node.name}: the length of the delay ${delay} is not in the file; it is set to 1s.`);
+    }
+    add(
+      `${node.name}_after_${delay}`,
+      value,
+      (condition) => ({ type: "timed", after: isNumber ? `${delay}ms` : "1s", condition }),
+    );
   }
   const finals = node.children.filter((child) => child.config.type === "final").map(({ name }) => name);
   if (config.onDone && finals.length && node !== root) {
-    add(`${node.name}_done`, config.onDone, (guard) => ({ from: finals.length > 1 ? finals : finals[0], ...trigger([], guard) }));
+    add(
+      `${node.name}_done`,
+      config.onDone,
+      (guard) => ({ from: finals.length > 1 ? finals : finals[0], ...trigger([], guard) }),
+    );
   } else if (config.onDone) {
-    chart.notes.push(`${node.name}: onDone waits for the event done.state.${node.name}, which is not raised by itself.`);
+    chart.notes.push(
+      `${node.name}: onDone waits for the event done.state.${node.name}, which is not raised by itself.`,
+    );
     onEvent(`done.state.${node.name}`, config.onDone);
   }
   for (const invoke of list(config.invoke)) {
@@ -122,7 +156,9 @@ function initialOf(chart: Chart, node: Node): string | undefined {
   const { initial } = node.config;
   if (!initial || node.config.type === "parallel") return undefined;
   const key = isObject(initial) ? String(list(initial.target)[0]) : String(initial);
-  if (isObject(initial) && list(initial.actions).length) chart.notes.push(`${node.name}: the actions of "initial" are left out.`);
+  if (isObject(initial) && list(initial.actions).length) {
+    chart.notes.push(`${node.name}: the actions of "initial" are left out.`);
+  }
   const child = node.children.find((other) => other.key === key && !isHistory(other));
   if (!child) chart.notes.push(`${node.name} begins in its first state, instead of ${key}.`);
   return child?.name;
@@ -134,7 +170,9 @@ function stateOf(chart: Chart, node: Node): ChartState {
   if (history) chart.notes.push(`${name} restores its history at every entry, and else begins in its initial state.`);
   if (second) chart.notes.push(`${name}: only the first of its histories counts.`);
   for (const key of Object.keys(config)) {
-    if (!read.includes(key) && (node.parent || !settings.includes(key))) chart.notes.push(`${name}: "${key}" is left out.`);
+    if (!read.includes(key) && (node.parent || !settings.includes(key))) {
+      chart.notes.push(`${name}: "${key}" is left out.`);
+    }
   }
   const states = node.children.filter((child) => !isHistory(child)).map((child) => stateOf(chart, child));
   const keys = {
@@ -163,7 +201,9 @@ export function fromXState(config: Json, fileName: string): Chart {
     taken.add(node.name);
   }
   for (const [name, value] of entries(config.context)) {
-    if (!declareValue(chart, name, value)) chart.notes.push(`context.${name} is left out: it is not a number, a text, true or false.`);
+    if (!declareValue(chart, name, value)) {
+      chart.notes.push(`context.${name} is left out: it is not a number, a text, true or false.`);
+    }
   }
   for (const node of all(root)) if (!isHistory(node)) readTransitions(chart, root, node);
   const top = stateOf(chart, root);

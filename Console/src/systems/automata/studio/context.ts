@@ -1,11 +1,14 @@
+import type { Resource } from "aether";
 import type { Description } from "aether/engine";
 import type { Highlights, Part } from "../graph/highlights";
 
 /** The deployed resource that a draft came from, or was last deployed as. */
 export interface Origin {
   name: string;
-  /** Its revision at that time; a deployment on top of another one is stale. */
+  /** Its revision at that time. */
   revision: string;
+  /** As they were at that time, to tell a stale deployment and what has changed since; a system has several. */
+  resources: Resource[];
 }
 
 /** What the studio gives its panels. */

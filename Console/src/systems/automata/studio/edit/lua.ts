@@ -15,7 +15,11 @@ export function variableUses(script: string): { name: string; at: number }[] {
   return tokens.flatMap((match, index) => {
     const [word = ""] = match;
     const at = match.index ?? 0;
-    const [second, before, after] = [-2, -1, 1].map((step) => tokens[index + step]?.[0] ?? "") as [string, string, string];
+    const [second, before, after] = [-2, -1, 1].map((step) => tokens[index + step]?.[0] ?? "") as [
+      string,
+      string,
+      string,
+    ];
     if (/^([({[]|function|do|if|repeat)$/.test(word)) open.push(word);
     if (/^([)}\]]|end|until)$/.test(word)) open.pop();
     if (/^["']/.test(word)) {

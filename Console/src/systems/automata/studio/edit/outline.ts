@@ -26,7 +26,9 @@ const isNameKey = (item: Item) => item.key?.text === "id" || item.key?.text === 
 /** Aetherium Automata writes `- states:` with the states beside the key instead of below it. */
 function besideKey(section: Item | undefined): Item[] {
   const map = section?.parent;
-  if (!map || section.value.kind !== "scalar" || map.owner.parent?.kind !== "list" || map.items[0] !== section) return [];
+  if (!map || section.value.kind !== "scalar" || map.owner.parent?.kind !== "list" || map.items[0] !== section) {
+    return [];
+  }
   return map.items.filter((item) => !sectionKeys.test(item.key?.text ?? ""));
 }
 
@@ -37,14 +39,20 @@ export function written(section: Item | undefined): Written[] {
   }
   return children(section).map((whole) => {
     const [first, second] = children(whole);
-    if (first && !second && !isNameKey(first) && textOf(first) === undefined) return { label: first.key, body: first, whole };
+    if (first && !second && !isNameKey(first) && textOf(first) === undefined) {
+      return { label: first.key, body: first, whole };
+    }
     const name = children(whole).find(isNameKey)?.value;
     return { label: name?.kind === "scalar" ? name : undefined, body: whole, whole };
   });
 }
 
 function entries(kind: Part["kind"], section: Item | undefined): Entry[] {
-  return written(section).map((entry, index) => ({ ...entry, kind, name: entry.label?.text ?? `${kind}_${index + 1}` }));
+  return written(section).map((entry, index) => ({
+    ...entry,
+    kind,
+    name: entry.label?.text ?? `${kind}_${index + 1}`,
+  }));
 }
 
 function states(section: Item | undefined, around?: string): Entry[] {
@@ -139,7 +147,13 @@ export function withEntries(tree: Tree, owner: Item, path: Path, snippets: reado
 }
 
 /** Adds one entry, in the form that its neighbours have. */
-export function withEntry(tree: Tree, owner: Item, path: Path, name: string, keys: Record<string, Value | undefined>): string {
+export function withEntry(
+  tree: Tree,
+  owner: Item,
+  path: Path,
+  name: string,
+  keys: Record<string, Value | undefined>,
+): string {
   const section = field(owner, ...path);
   const neighbour = written(section).pop();
   if (!section || !neighbour || neighbour.body.key) return withEntries(tree, owner, path, [memberSnippet(name, keys)]);

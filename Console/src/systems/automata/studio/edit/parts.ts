@@ -75,7 +75,9 @@ export function deleted(text: string, parts: readonly Part[]): string {
   const transitions = outline(tree, "transition").flatMap(({ name, body, whole }) => {
     const sources = listed(field(body, "from"));
     const lost = sources.filter((source) => isGone(source) || arrows.has(`${name}@${textOf(source)}`));
-    return arrows.has(name) || isGone(field(body, "to")) || (lost.length && lost.length === sources.length) ? [whole] : lost;
+    return arrows.has(name) || isGone(field(body, "to")) || (lost.length && lost.length === sources.length)
+      ? [whole]
+      : lost;
   });
   const wires = outline(tree, "wire").filter(({ body }) =>
     ["from", "to"].some((end) => automata.includes(wireEnd(textOf(field(body, end))).automaton))
@@ -132,7 +134,9 @@ export function copied(text: string, parts: readonly Part[]): string {
   const states = withDescendants(tree, named(parts, "state"));
   const chosen = new Set(parts.map((part) => find(tree, part)));
   const isCopied = (entry: Entry) => {
-    if (entry.kind === "state") return states.has(entry.name) && (field(entry.body, "parent") || !states.has(entry.parent ?? ""));
+    if (entry.kind === "state") {
+      return states.has(entry.name) && (field(entry.body, "parent") || !states.has(entry.parent ?? ""));
+    }
     const ends = entry.kind === "transition" ? ["from", "to"].flatMap((end) => listed(field(entry.body, end))) : [];
     return chosen.has(entry) || (ends.length > 0 && ends.every((end) => states.has(textOf(end) ?? "")));
   };
@@ -152,11 +156,13 @@ export function pasted(text: string, clipboard: string, parent?: string): { text
   for (const kind of kinds) {
     const [existing, brought] = [names(target, kind), names(parse(clipboard), kind)];
     const taken = new Set([...existing, ...brought]);
-    const renames = new Map([...brought].filter((name) => existing.has(name)).map((name) => {
-      const free = freeName(name, taken);
-      taken.add(free);
-      return [name, free];
-    }));
+    const renames = new Map(
+      [...brought].filter((name) => existing.has(name)).map((name) => {
+        const free = freeName(name, taken);
+        taken.add(free);
+        return [name, free];
+      }),
+    );
     clipboard = renamed(clipboard, kind, renames);
   }
   const placed = parse(clipboard);

@@ -34,7 +34,10 @@ export function signals(tree: Tree): Item[] {
 }
 
 export function scripts(tree: Tree): Item[] {
-  const ofTransitions = [["condition"], ["body"], ["triggered"], ["file"], ["timed", "condition"], ["event", "condition"]];
+  const ofTransitions = [["condition"], ["body"], ["triggered"], ["file"], ["timed", "condition"], [
+    "event",
+    "condition",
+  ]];
   return [
     ...fields(tree, "state", [["on_enter"], ["code"], ["on_exit"], ["file"]]),
     ...fields(tree, "transition", [...ofTransitions, ["probabilistic", "weight_expression"]]),
@@ -70,7 +73,9 @@ export function wireEnd(text = ""): { automaton: string; side: string; port: str
 /** Renames the ends of wires, also in the manifests after `---`, which spell them `SYSTEM-ID/NAME`. */
 export function wireEndsRenamed(tree: Tree, rename: (automaton: string, port: string) => [string, string]): Splice[] {
   const prefix = `${textOf(field(tree.root, "system", "name")) ?? ""}-`;
-  const outer = tree.others.flatMap((root) => ["from", "to"].flatMap((end) => field(root, "spec", end, "automaton") ?? []));
+  const outer = tree.others.flatMap((root) =>
+    ["from", "to"].flatMap((end) => field(root, "spec", end, "automaton") ?? [])
+  );
   const inResourceName = (id: string) => id.toLowerCase().replace(/[^a-z0-9]/g, "-");
   return [
     ...changed(tree, fields(tree, "wire", [["from"], ["to"]]), (text) => {

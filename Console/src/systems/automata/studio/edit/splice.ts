@@ -62,7 +62,9 @@ export function rewritten(tree: Tree, item: Item, value: Value): Splice[] {
   const { text } = tree;
   const old = item.value;
   const context = contextOf(tree, item.parent);
-  if (old.kind !== "scalar" && !old.flow) return [{ start: item.mark, end: old.end, text: " " + inline(value, context) }];
+  if (old.kind !== "scalar" && !old.flow) {
+    return [{ start: item.mark, end: old.end, text: " " + inline(value, context) }];
+  }
   const style = old.kind === "scalar" ? old.style : "plain";
   const indentation = style === "block" ? /\n( +)\S/.exec(text.slice(old.start, old.end))?.[1]?.length : undefined;
   const [head, lines] = context === "block" && isLiteral(value)
@@ -190,13 +192,16 @@ export function withField(tree: Tree, section: Item, path: Path, value: Value | 
   const [step, ...rest] = path;
   if (step === undefined) {
     if (value === undefined) return spliced(tree.text, removed(tree, [section]));
-    if (tree.json || !isLiteral(value) || !section.parent?.flow) return spliced(tree.text, rewritten(tree, section, value));
+    if (tree.json || !isLiteral(value) || !section.parent?.flow) {
+      return spliced(tree.text, rewritten(tree, section, value));
+    }
     const text = asBlock(tree.text, section.parent);
     return spliced(text, rewritten(parse(text), again(text, section), value));
   }
   const existing = field(section, step);
   if (existing) {
-    const empties = value === undefined && rest.length === 1 && children(existing).length === 1 && field(existing, ...rest);
+    const empties = value === undefined && rest.length === 1 && children(existing).length === 1 &&
+      field(existing, ...rest);
     return withField(tree, existing, empties ? [] : rest, value);
   }
   if (value === undefined) return tree.text;

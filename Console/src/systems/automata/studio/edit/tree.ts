@@ -74,7 +74,14 @@ function item(text: string, node: ParsedNode | null, place: Omit<Item, "value">)
   const made: Item = { ...place, value: empty(place.mark) };
   if (!isMap(node) && !isSeq(node)) return { ...place, value: scalar(text, node, place.mark) };
   const [start, end] = node.range;
-  const parent: Collection = { kind: isMap(node) ? "map" : "list", start, end, flow: !!node.flow, items: [], owner: made };
+  const parent: Collection = {
+    kind: isMap(node) ? "map" : "list",
+    start,
+    end,
+    flow: !!node.flow,
+    items: [],
+    owner: made,
+  };
   if (isMap(node)) {
     parent.items = node.items.map((pair) => {
       const key = scalar(text, pair.key, start);

@@ -8,7 +8,9 @@ export type Context = "block" | "flow" | "json";
 const unprintable = /[^\n\x20-\x7e\xa0-\u2027\u202a-\ufefe]/;
 
 function isPlain(text: string, context: Context): boolean {
-  if (!/^([\p{L}\d_(]|-[\d.]).*$/u.test(text) || /: | #|[ :]$|^null$/i.test(text) || unprintable.test(text)) return false;
+  if (!/^([\p{L}\d_(]|-[\d.]).*$/u.test(text) || /: | #|[ :]$|^null$/i.test(text) || unprintable.test(text)) {
+    return false;
+  }
   return context === "block" || !/[,:[\]{}]/.test(text);
 }
 
@@ -37,7 +39,8 @@ function defined(value: object): [string, Value][] {
 
 /** Whether a value is a text of several lines that a literal block holds exactly. */
 export function isLiteral(value: Value): value is string {
-  return typeof value === "string" && /^\S[^]*\n/.test(value) && !/\s\n$|\n\s+$| $/.test(value) && !unprintable.test(value);
+  return typeof value === "string" && /^\S[^]*\n/.test(value) && !/\s\n$|\n\s+$| $/.test(value) &&
+    !unprintable.test(value);
 }
 
 /** Moves all lines but the first; empty lines stay empty. */
