@@ -37,12 +37,13 @@ export function valueAt(value: unknown, path: string): unknown {
   return value;
 }
 
-const phases: Record<Tone, string> = {
-  good: "Running Ready Available Connected Idle Active",
-  busy: "Pending Starting Creating Provisioning Progressing Restoring Stopping Terminating Updating Waiting Connecting",
-  warn: "Degraded RolledBack Unknown Disconnected",
-  bad: "Failed BackOff Error Crashed Lost Quarantined",
-  idle: "",
+/** Other phases, such as Stopped and Completed, rest. */
+const phases = {
+  good: "Running Ready Available Connected Idle Scheduled Working",
+  busy: "Pending Starting Creating Recreating Installing Provisioning Progressing RollingOut Stopping Terminating " +
+    "Updating Connecting",
+  warn: "Degraded RolledBack Disconnected Unready Retrying Incomplete",
+  bad: "Failed BackOff Error Crashed Lost Firing",
 };
 const tones = new Map(
   Object.entries(phases).flatMap(([tone, words]) => words.split(" ").map((word) => [word, tone as Tone] as const)),

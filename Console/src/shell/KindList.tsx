@@ -4,7 +4,7 @@ import { filtered } from "@/data/filter";
 import { go } from "@/data/route";
 import { can, type Kind } from "@/data/session";
 import { useLoading, useResources } from "@/data/store";
-import { Button, Command, Empty, Loading, PageFrame, ResourceTable, useCommand } from "@/ui";
+import { Button, Command, DropZone, Empty, Loading, PageFrame, ResourceTable, useCommand } from "@/ui";
 import { viewOf } from "./places";
 
 export function Filter({ text, onChange }: { text: string; onChange: (text: string) => void }) {
@@ -26,10 +26,10 @@ export function KindList({ kind }: { kind: Kind }) {
   const all = useResources(kind.kind);
   const isLoading = useLoading();
   const [text, setText] = useState("");
-  const [isCreating, setCreating] = useState(false);
+  const [creating, setCreating] = useState<{ files?: File[] }>();
   useCommand(["get", kind.plural]);
   const mayCreate = can("apply", kind.kind);
-  const create = () => view.create ? setCreating(true) : go("apply", kind.plural);
+  const create = () => view.create ? setCreating({}) : go("apply", kind.plural);
   const empty = isLoading
     ? <Loading />
     : all.length > 0
@@ -47,10 +47,15 @@ export function KindList({ kind }: { kind: Kind }) {
       {mayCreate && <Button look="primary" icon={plus} onClick={create}>New</Button>}
     </>
   );
+  const table = <ResourceTable label={view.title} columns={kind.kind} rows={filtered(all, text)} empty={empty} />;
   return (
     <PageFrame title={view.title} actions={actions} fills>
-      <ResourceTable label={view.title} columns={kind.kind} rows={filtered(all, text)} empty={empty} />
-      <Suspense>{isCreating && view.create && <view.create onClose={() => setCreating(false)} />}</Suspense>
+      {view.takesFiles && mayCreate
+        ? <DropZone className="fill" onFiles={(files) => setCreating({ files })}>{table}</DropZone>
+        : table}
+      <Suspense>
+        {creating && view.create && <view.create {...creating} onClose={() => setCreating(undefined)} />}
+      </Suspense>
     </PageFrame>
   );
 }

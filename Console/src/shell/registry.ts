@@ -39,7 +39,9 @@ export interface KindView {
   tabs?: Tab[];
   actions?: Action[];
   /** The dialog behind "New"; default: the page `#/apply/PLURAL`. */
-  create?: ComponentType<{ onClose: () => void }>;
+  create?: ComponentType<{ files?: File[]; onClose: () => void }>;
+  /** Whether files that are dropped on the list open that dialog. */
+  takesFiles?: boolean;
 }
 
 export interface ResourceProps {
