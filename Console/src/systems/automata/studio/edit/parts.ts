@@ -149,8 +149,16 @@ export function copied(text: string, parts: readonly Part[]): string {
     section("automaton", "system:\n  automata:", 4);
 }
 
+interface Pasted {
+  text: string;
+  parts: Part[];
+  /** The name in the clipboard of each part that got another. */
+  originals: Map<string, string>;
+}
+
 /** Adds the parts of a document under names that are free. States go into `parent`. */
-export function pasted(text: string, clipboard: string, parent?: string): { text: string; parts: Part[] } {
+export function pasted(text: string, clipboard: string, parent?: string): Pasted {
+  const originals = new Map<string, string>();
   const target = parse(text);
   const kinds = copyable.filter((kind) => (kind === "automaton") === !!field(target.root, "system"));
   for (const kind of kinds) {
@@ -160,6 +168,7 @@ export function pasted(text: string, clipboard: string, parent?: string): { text
       [...brought].filter((name) => existing.has(name)).map((name) => {
         const free = freeName(name, taken);
         taken.add(free);
+      originals.set(free, name);
         return [name, free];
       }),
     );
@@ -182,7 +191,7 @@ export function pasted(text: string, clipboard: string, parent?: string): { text
     const tree = parse(text);
     text = withEntries(tree, ...sectionOf(tree, kind, parent), snippets);
   }
-  return { text, parts };
+  return { text, parts, originals };
 }
 
 /** Removes the positions of all states, so that they are laid out again. */

@@ -102,11 +102,13 @@ function item(text: string, node: ParsedNode | null, place: Omit<Item, "value">)
   return made;
 }
 
-let last: Tree | undefined;
+/** Parsing a long text takes many frames, and an edit looks at the same few texts again and again. */
+let recent: Tree[] = [];
 
 /** Throws a `Refusal` if the text is not YAML. */
 export function parse(text: string): Tree {
-  if (last?.text === text) return last;
+  const known = recent.find((tree) => tree.text === text);
+  if (known) return known;
   // The compiler reports duplicate keys; looking for them here would take quadratic time.
   const documents = parseAllDocuments(text, { keepSourceTokens: true, uniqueKeys: false });
   const [root = item(text, null, { start: 0, mark: 0 }), ...others] = [...documents].map((document) => {
@@ -114,8 +116,9 @@ export function parse(text: string): Tree {
     if (error) throw new Refusal(`The text is not valid YAML at line ${error.linePos?.[0].line ?? 1}.`);
     return item(text, document.contents, { start: 0, mark: 0 });
   });
-  last = { text, root, others, json: root.value.kind === "map" && root.value.flow };
-  return last;
+  const tree = { text, root, others, json: root.value.kind === "map" && root.value.flow };
+  recent = [tree, ...recent.slice(0, 3)];
+  return tree;
 }
 
 export function tryParse(text: string): Tree | undefined {
