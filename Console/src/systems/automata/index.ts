@@ -1,8 +1,31 @@
+import { lazy } from "react";
 import diagram3 from "bootstrap-icons/svg/diagram-3.svg";
+import pencil from "bootstrap-icons/svg/pencil-square.svg";
+import { go } from "@/data/route";
 import type { System } from "@/shell/registry";
 
 export const automata: System = {
+  pages: [
+    {
+      path: "studio",
+      title: "Studio",
+      icon: pencil,
+      section: "Automate",
+      component: lazy(() => import("./studio/Page")),
+    },
+  ],
   kinds: {
-    Automaton: { icon: diagram3, section: "Automate", isWorkload: true },
+    Automaton: {
+      icon: diagram3,
+      section: "Automate",
+      isWorkload: true,
+      actions: [{
+        title: "Open in studio",
+        icon: pencil,
+        needs: "get",
+        command: ({ metadata }) => ["get", "automaton", metadata.name, "-o", "yaml"],
+        run: ({ metadata }) => Promise.resolve(go("studio", "resource", metadata.name)),
+      }],
+    },
   },
 };

@@ -7,7 +7,7 @@ export interface Form {
   title: string;
   extension: string;
   /** The arguments of `aether automaton` that write the same, without the file and the output. */
-  command?: [string, ...string[]];
+  command?: string[];
   forSystems?: boolean;
 }
 
@@ -20,7 +20,11 @@ export const forms = {
   folder: { title: "Folder with a script file for each state", extension: "tar", command: convert("folder") },
   project: { title: "Project of Aetherium Automata", extension: "aeth", command: convert("project"), forSystems: true },
   artifact: { title: "Artifact", extension: "aeth", command: ["compile"] },
-  bytecode: { title: "Artifact with bytecode", extension: "aeth", command: ["compile", "--format", "bytecode", "--strip"] },
+  bytecode: {
+    title: "Artifact with bytecode",
+    extension: "aeth",
+    command: ["compile", "--format", "bytecode", "--strip"],
+  },
   model: { title: "Binary model", extension: "model", command: convert("model") },
   device: { title: "For a device without a compiler", extension: "device", command: convert("device") },
   "device-names": { title: "For a device with native scripts", extension: "device", command: convert("device-names") },
@@ -40,7 +44,10 @@ export const stemOf = (path: string) => path.replace(/^.*\/|\.[^./]*$/g, "");
 
 /** One file as it is; several as an archive. */
 export function exportedFiles(files: Files, main: string): Exported {
-  const entries: Entry[] = Object.entries(files).map(([path, text]) => ({ path, bytes: new TextEncoder().encode(text) }));
+  const entries: Entry[] = Object.entries(files).map(([path, text]) => ({
+    path,
+    bytes: new TextEncoder().encode(text),
+  }));
   if (entries.length === 1) return { name: main.replace(/^.*\//, ""), content: files[main], notes: [] };
   return { name: `${stemOf(main)}.tar`, content: packed(entries), notes: [] };
 }
@@ -48,7 +55,9 @@ export function exportedFiles(files: Files, main: string): Exported {
 /** Writes each automaton into the project that the draft came from, in the place of the one with its name. */
 function project(engine: Engine, source: Source & { file: string }, files: Files): Omit<Exported, "name"> {
   const { kind, members, wires } = engine.describe(source);
-  const original = Object.entries(files).find(([path, text]) => path.endsWith(".aeth") && text.includes('"schemaVersion"'))?.[1];
+  const original = Object.entries(files).find(([path, text]) =>
+    path.endsWith(".aeth") && text.includes('"schemaVersion"')
+  )?.[1];
   const known: Record<string, { config?: { name?: string } }> = original ? JSON.parse(original).automata : {};
   const free = new Set(Object.keys(known));
   let content: string | Uint8Array | undefined = original;
@@ -57,7 +66,10 @@ function project(engine: Engine, source: Source & { file: string }, files: Files
     const file = kind === "system" ? resolved(source.file, relative) : source.file;
     const projectId = [...free].find((other) => known[other].config?.name === automaton.name) ?? id;
     free.delete(projectId);
-    const result: ReturnType<Engine["convert"]> = engine.convert({ text: files[file], file, files }, "project", { project: content, projectId });
+    const result: ReturnType<Engine["convert"]> = engine.convert({ text: files[file], file, files }, "project", {
+      project: content,
+      projectId,
+    });
     content = result.files[0].bytes;
     notes.push(...result.notes);
   }
@@ -70,7 +82,9 @@ export function exported(engine: Engine, files: Files, file: string, form: Exclu
   const name = `${stemOf(file)}.${forms[form].extension}`;
   if (form === "project") return { name, ...project(engine, source, files) };
   if (form === "artifact") return { name, content: engine.compile(source), notes: [] };
-  if (form === "bytecode") return { name, content: engine.compile(source, { format: "bytecode", strip: true }), notes: [] };
+  if (form === "bytecode") {
+    return { name, content: engine.compile(source, { format: "bytecode", strip: true }), notes: [] };
+  }
   const result = engine.convert(source, form);
   return { name, content: form === "folder" ? packed(result.files) : result.files[0].bytes, notes: result.notes };
 }

@@ -58,7 +58,10 @@ function fromProject(engine: Engine, path: string, text: string, ids: string[]):
       const yaml = asYaml(engine, { text, file: path, id });
       const name = freeName(fileStem(engine.describe({ text: yaml.text }).name || id), taken);
       taken.add(name);
-      notes.push(...yaml.notes, ...engine.check({ text, file: path, id }, { lint: false }).problems.map(({ message }) => `${name}: ${message}`));
+      notes.push(
+        ...yaml.notes,
+        ...engine.check({ text, file: path, id }, { lint: false }).problems.map(({ message }) => `${name}: ${message}`),
+      );
       return [{ name, text: yaml.text }];
     } catch (error) {
       if (ids.length === 1) throw error;
@@ -87,7 +90,9 @@ async function converted(engine: Engine, { path, bytes }: Entry): Promise<Conver
   const stem = withoutExtension(path);
   if (/^AETH(IRV1|BC01|MD01|DV01)/.test(String.fromCharCode(...bytes.subarray(0, 8)))) {
     // An artifact that holds a document gives it back with its comments.
-    const text = bytes[4] === "I".charCodeAt(0) ? engine.decompile({ text: bytes }) : asYaml(engine, { text: bytes, file: path }).text;
+    const text = bytes[4] === "I".charCodeAt(0)
+      ? engine.decompile({ text: bytes })
+      : asYaml(engine, { text: bytes, file: path }).text;
     return { texts: [[`${stem}.yaml`, text]], notes: [] };
   }
   const text = await readText(new File([bytes], path));
@@ -96,10 +101,14 @@ async function converted(engine: Engine, { path, bytes }: Entry): Promise<Conver
   );
   if (/^\s*</.test(text)) return fromChart(fromScxml(text, baseName(stem)), "SCXML");
   const object = json(text);
-  if (object?.schemaVersion) return fromProject(engine, path, text, Object.keys(isObject(object.automata) ? object.automata : {}));
+  if (object?.schemaVersion) {
+    return fromProject(engine, path, text, Object.keys(isObject(object.automata) ? object.automata : {}));
+  }
   if (object && isObject(object.states)) return fromChart(fromXState(object, baseName(stem)), "XState");
   const tree = /\bkind"?:/.test(text) ? tryParse(text) : undefined;
-  const source = tree && textOf(field(tree.root, "kind")) === "Automaton" ? field(tree.root, "spec", "source") : undefined;
+  const source = tree && textOf(field(tree.root, "kind")) === "Automaton"
+    ? field(tree.root, "spec", "source")
+    : undefined;
   const inner = tree && source && manifestSource(engine, tree, source);
   if (inner === undefined) return { texts: [[path, text]], notes: [] };
   return { texts: [[`${stem}.yaml`, inner]], notes: ["Only spec.source of the first manifest is imported."] };
@@ -145,13 +154,17 @@ export async function readFiles(chosen: readonly File[]): Promise<Imported> {
       throw new Refusal(`${entry.path} cannot be imported. ${errorText(error)}`);
     });
     for (const [path, text] of result.texts) {
-      if (path in texts && texts[path] !== text) throw new Refusal(`Two of the files would be named ${path}. Import them one by one.`);
+      if (path in texts && texts[path] !== text) {
+        throw new Refusal(`Two of the files would be named ${path}. Import them one by one.`);
+      }
       texts[path] = text;
     }
     notes.push(...result.notes.map((note) => entries.length > 1 ? `${entry.path}: ${note}` : note));
   }
   const files = relocated(texts, texts);
-  const documents = Object.keys(files).filter((path) => !path.endsWith(".aeth") && /^[ \t{-]*"?(automata|system)"? *:/m.test(files[path]));
+  const documents = Object.keys(files).filter((path) =>
+    !path.endsWith(".aeth") && /^[ \t{-]*"?(automata|system)"? *:/m.test(files[path])
+  );
   const used = new Set(documents.flatMap((path) => needs(files, path)));
   return { mains: documents.filter((path) => !used.has(path)), files, notes };
 }
@@ -160,7 +173,9 @@ export async function readFiles(chosen: readonly File[]): Promise<Imported> {
 export function filesOf({ mains, files }: Imported, main: string): Files {
   const reach = (path: string) => [path, ...needs(files, path).flatMap((inner) => [inner, ...needs(files, inner)])];
   const own = new Set(reach(main));
-  const others = new Set(mains.flatMap((path) => [...reach(path), ...path === main ? [] : [`${withoutExtension(path)}.aeth`]]));
+  const others = new Set(
+    mains.flatMap((path) => [...reach(path), ...path === main ? [] : [`${withoutExtension(path)}.aeth`]]),
+  );
   return Object.fromEntries(Object.entries(files).filter(([path]) => own.has(path) || !others.has(path)));
 }
 
@@ -170,5 +185,7 @@ export async function sourceOf({ spec: { source } }: Resource): Promise<string> 
   if (typeof text === "string") return text.replace(/\r\n?/g, "\n");
   const engine = await loadEngine();
   const artifact = isObject(source) && source.artifact;
-  return typeof artifact === "string" ? engine.decompile({ text: fromBase64(artifact) }) : asYaml(engine, { text: JSON.stringify(source) }).text;
+  return typeof artifact === "string"
+    ? engine.decompile({ text: fromBase64(artifact) })
+    : asYaml(engine, { text: JSON.stringify(source) }).text;
 }

@@ -14,9 +14,16 @@ function header({ path, bytes }: Entry): Uint8Array {
   const put = (at: number, text: string) => result.set(new TextEncoder().encode(text), at);
   const slash = path.lastIndexOf("/");
   const [folder, name] = [path.slice(0, Math.max(0, slash)), path.slice(slash + 1)];
-  if (new Blob([name]).size > 100 || new Blob([folder]).size > 155) throw new Error(`The path ${path} is too long for an archive.`);
+  if (new Blob([name]).size > 100 || new Blob([folder]).size > 155) {
+    throw new Error(`The path ${path} is too long for an archive.`);
+  }
   put(0, name);
-  put(100, `0000644\u00000000000\u00000000000\0${octal(bytes.length, 11)}\0${octal(Math.floor(Date.now() / 1000), 11)}\0        0`);
+  put(
+    100,
+    `0000644\u00000000000\u00000000000\0${octal(bytes.length, 11)}\0${
+      octal(Math.floor(Date.now() / 1000), 11)
+    }\0        0`,
+  );
   put(257, "ustar\u000000");
   put(345, folder);
   put(148, `${octal(result.reduce((sum, byte) => sum + byte, 0), 6)}\0`);
@@ -24,7 +31,9 @@ function header({ path, bytes }: Entry): Uint8Array {
 }
 
 export function packed(entries: readonly Entry[]): Blob {
-  const parts = entries.flatMap((entry) => [header(entry), entry.bytes, new Uint8Array(padded(entry.bytes.length) - entry.bytes.length)]);
+  const parts = entries.flatMap((
+    entry,
+  ) => [header(entry), entry.bytes, new Uint8Array(padded(entry.bytes.length) - entry.bytes.length)]);
   return new Blob([...parts, new Uint8Array(2 * block)]);
 }
 
@@ -39,7 +48,9 @@ export function unpacked(bytes: Uint8Array): Entry[] | undefined {
     const size = parseInt(textAt(bytes, at + 124, 12), 8);
     if (!(size >= 0 && at + block + size <= bytes.length)) throw new Error("The archive is damaged.");
     const path = [textAt(bytes, at + 345, 155), textAt(bytes, at, 100)].join("/");
-    if (/^0?$/.test(textAt(bytes, at + 156, 1))) entries.push({ path, bytes: bytes.subarray(at + block, at + block + size) });
+    if (/^0?$/.test(textAt(bytes, at + 156, 1))) {
+      entries.push({ path, bytes: bytes.subarray(at + block, at + block + size) });
+    }
     at += block + padded(size);
   }
   return entries;

@@ -16,9 +16,16 @@ export function Ask({ question, onClose }: { question: Question; onClose: () => 
     ...input,
     value: typed[input.key] ?? input.initial ?? input.choices?.[0] ?? "",
   }));
-  const answers = Object.fromEntries(inputs.map(({ key, value, placeholder = "" }) => [key, value.trim() || placeholder]));
+  const answers = Object.fromEntries(
+    inputs.map(({ key, value, placeholder = "" }) => [key, value.trim() || placeholder]),
+  );
   return (
-    <FormDialog title={question.title} submit={question.submit} onClose={onClose} onSubmit={() => Promise.resolve(question.run(answers))}>
+    <FormDialog
+      title={question.title}
+      submit={question.submit}
+      onClose={onClose}
+      onSubmit={() => Promise.resolve(question.run(answers))}
+    >
       {inputs.map(({ key, label, hint, value, placeholder, choices, suggestions }, index) => {
         const onChange = ({ target }: { target: { value: string } }) => setTyped({ ...typed, [key]: target.value });
         return (

@@ -34,19 +34,24 @@ function Status({ open, check }: { open: OpenDraft; check: Check }) {
   return (
     <span className="row" role="status" aria-label="Draft" aria-busy={check.files !== files}>
       {errors > 0 && <Badge tone="bad">{counted(errors, "error")}</Badge>}
-      {check.valid && <Badge tone={warnings ? "warn" : "good"}>Valid{warnings > 0 && `, ${counted(warnings, "warning")}`}</Badge>}
+      {check.valid && (
+        <Badge tone={warnings ? "warn" : "good"}>Valid{warnings > 0 && `, ${counted(warnings, "warning")}`}</Badge>
+      )}
       <small>{{ saved: "Saved in this browser", pending: "Saving…", full: "Not saved" }[saving]}</small>
-      {origin?.resources.length === 1 && <a href={href("automata", origin.resources[0].metadata.name)}>Deployed as {origin.name}</a>}
+      {origin?.resources.length === 1 && (
+        <a href={href("automata", origin.resources[0].metadata.name)}>Deployed as {origin.name}</a>
+      )}
     </span>
   );
 }
 
 function StorageNotice({ open }: { open: OpenDraft }) {
-  if (useSignal(open.saving) !== "full") return null;
+  const saving = useSignal(open.saving);
+  if (saving !== "full") return null;
   return (
     <Notice tone="bad">
-      The browser's storage is full, so this draft is not saved. Export it, or <a href={href("studio")}>delete other drafts</a>.{" "}
-      <Button onClick={() => open.save()}>Save again</Button>
+      The browser's storage is full, so this draft is not saved. Export it, or{" "}
+      <a href={href("studio")}>delete other drafts</a>. <Button onClick={() => open.save()}>Save again</Button>
     </Notice>
   );
 }
@@ -66,7 +71,12 @@ export function Editor({ open }: { open: OpenDraft }) {
 
   const tree = useMemo(() => tryParse(files[path]), [files[path]]);
   const isSystem = tree ? !!field(tree.root, "system") : model?.kind === "system" && member === undefined;
-  const editing = useMemo(() => new Editing(open, path, model, selected, view.select), [path, model, selected, view.select]);
+  const editing = useMemo(() => new Editing(open, path, model, selected, view.select), [
+    path,
+    model,
+    selected,
+    view.select,
+  ]);
   const onOpen = useCallback((part: Part | undefined) => part?.kind === "automaton" && view.showMember(part.name), []);
   const bench: Bench = {
     ...panes,
@@ -91,7 +101,9 @@ export function Editor({ open }: { open: OpenDraft }) {
       const isInGraph = target.matches(".graph-frame, main, body") && panes.focused() !== "Panel";
       // An input has its own undo for what is typed but not yet entered.
       const isOwnUndo = target.matches("input:not([type=checkbox]), textarea") && /^[zy]$/i.test(event.key);
-      if (event.key === "Escape" && panes.focused() === "Properties" && !target.matches("textarea")) panes.focus("Graph");
+      if (event.key === "Escape" && panes.focused() === "Properties" && !target.matches("textarea")) {
+        panes.focus("Graph");
+      }
       if (!command || isOwnUndo || !(isInGraph || command.anywhere)) return;
       event.preventDefault();
       attempt(() => command.run(bench));
@@ -120,7 +132,8 @@ export function Editor({ open }: { open: OpenDraft }) {
   }), [draft, model, valid, editing]);
 
   // Files that are brought to a system or a folder layout are its parts.
-  const takesFiles = isSystem || member !== undefined || !!field(tree?.root, "config", "location") || model?.members[0]?.automaton.layout === "folder";
+  const takesFiles = isSystem || member !== undefined || !!field(tree?.root, "config", "location") ||
+    model?.members[0]?.automaton.layout === "folder";
   const onFiles = (chosen: File[]) => importFiles(chosen, takesFiles ? open : undefined);
   const close = () => setDialog(undefined);
   return (
@@ -129,7 +142,8 @@ export function Editor({ open }: { open: OpenDraft }) {
         fills
         title={
           <>
-            <a className="crumb" href={href("studio")}>Studio</a> <span className="crumb">/</span> {model?.name || stemOf(main)}
+            <a className="crumb" href={href("studio")}>Studio</a> <span className="crumb">/</span>{" "}
+            {model?.name || stemOf(main)}
             {member !== undefined && <span className="crumb">{` / ${member}`}</span>}
           </>
         }
@@ -138,7 +152,13 @@ export function Editor({ open }: { open: OpenDraft }) {
           <>
             <span className="studio-group" role="group" aria-label="Shown">
               {(["Graph", "Text", "Properties"] as const).map((pane) => (
-                <Button key={pane} aria-pressed={panes.isShown(pane)} onClick={() => panes.toggle(pane)}>{pane}</Button>
+                <Button
+                  key={pane}
+                  aria-pressed={panes.isShown(pane)}
+                  onClick={() => panes.toggle(pane)}
+                >
+                  {pane}
+                </Button>
               ))}
             </span>
             <span className="studio-group">
@@ -172,7 +192,11 @@ export function Editor({ open }: { open: OpenDraft }) {
               <Properties editing={editing} tree={tree} onOpen={onOpen} onFile={view.showFile} />
             </section>
           </div>
-          <PanelArea studio={studio} isOpen={panes.isShown("Panel")} setOpen={(isOpen) => panes.setShown("Panel", isOpen)} />
+          <PanelArea
+            studio={studio}
+            isOpen={panes.isShown("Panel")}
+            setOpen={(isOpen) => panes.setShown("Panel", isOpen)}
+          />
         </div>
       </PageFrame>
       {dialog === "export" && <ExportDialog place={editing.place} isSystem={isSystem} onClose={close} />}

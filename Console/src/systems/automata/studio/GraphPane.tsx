@@ -43,7 +43,9 @@ function useClipboard(pane: { current: HTMLElement | null }, { editing }: Bench)
       });
     };
     const listeners = new AbortController();
-    for (const type of ["copy", "cut", "paste"] as const) document.addEventListener(type, handle, { signal: listeners.signal });
+    for (const type of ["copy", "cut", "paste"] as const) {
+      document.addEventListener(type, handle, { signal: listeners.signal });
+    }
     return () => listeners.abort();
   }, [editing]);
 }
@@ -99,13 +101,15 @@ export function GraphPane({ bench, check, member, positions, highlights, onOpen,
             others={editing.selected}
           />
         )}
-        {!model && (error ? <Empty title="Nothing to draw yet">The graph appears when the text is valid.</Empty> : <Loading />)}
+        {!model &&
+          (error ? <Empty title="Nothing to draw yet">The graph appears when the text is valid.</Empty> : <Loading />)}
         {error && (
           <Notice tone="warn">
             {model && "This is the last valid version. "}
             {where && (
               <button type="button" className="studio-link" onClick={() => onFile(where)}>
-                {where}{error.line && `:${error.line}`}
+                {where}
+                {error.line && `:${error.line}`}
               </button>
             )} {error.message}
           </Notice>

@@ -19,7 +19,9 @@ function Keys({ title, rows }: { title: string; rows: string[][] }) {
 
 export function KeySheet({ onClose }: { onClose: () => void }) {
   const rows = (anywhere: boolean) =>
-    Object.values(commands).filter((command) => !!command.anywhere === anywhere).map(({ title, keys }) => [title, keys[0]]);
+    Object.values(commands).filter((command) => !!command.anywhere === anywhere).map((
+      { title, keys },
+    ) => [title, keys[0]]);
   return (
     <Dialog title="Keys of the studio" wide onClose={onClose}>
       <div className="columns">

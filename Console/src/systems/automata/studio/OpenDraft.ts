@@ -87,7 +87,8 @@ export class OpenDraft {
   /** Both tabs have changed it, so this tab's version becomes a draft of its own. */
   private branchOff(draft: Draft): void {
     opened.delete(draft.id);
-    const copy = Object.assign(begin({ ...draft, id: newId() }), { past: this.past, future: this.future });
+    const copy = begin({ ...draft, id: newId() });
+    [copy.past, copy.future] = [this.past, this.future];
     toast(`Another tab changed ${draft.main} at the same time. Your version is now a draft of its own.`, "warn");
     if (location.hash.endsWith(draft.id)) go("studio", copy.current.get().id);
   }

@@ -18,7 +18,12 @@ async function draftOf(name: string): Promise<string> {
   const isSame = ({ metadata }: Resource) => metadata.uid === uid && metadata.generation === generation;
   const known = allDrafts().find(({ origin }) => origin?.resources.some(isSame));
   const main = `${fileStem(name)}.yaml`;
-  return known?.id ?? createDraft(main, { [main]: await sourceOf(resource) }, { name, revision: String(revision), resources: [resource] });
+  return known?.id ??
+    createDraft(main, { [main]: await sourceOf(resource) }, {
+      name,
+      revision: String(revision),
+      resources: [resource],
+    });
 }
 
 function FromResource({ name }: { name: string }) {

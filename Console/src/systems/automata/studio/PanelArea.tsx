@@ -21,7 +21,9 @@ export function PanelArea({ studio, isOpen, setOpen }: PanelAreaProps) {
   const heightMax = Math.max(heightMin, innerHeight - 240);
   const grow = (by: number) => setHeight((old) => Math.round(Math.max(heightMin, Math.min(heightMax, old + by))));
   const onPointerMove = (event: PointerEvent) => {
-    if (event.currentTarget.hasPointerCapture(event.pointerId)) grow(event.currentTarget.getBoundingClientRect().top - event.clientY);
+    if (event.currentTarget.hasPointerCapture(event.pointerId)) {
+      grow(event.currentTarget.getBoundingClientRect().top - event.clientY);
+    }
   };
   const onKeyDown = ({ key }: KeyboardEvent) => grow(key === "ArrowUp" ? 40 : key === "ArrowDown" ? -40 : 0);
   return (
@@ -54,7 +56,14 @@ export function PanelArea({ studio, isOpen, setOpen }: PanelAreaProps) {
       {components.filter(({ title }) => mounted.has(title)).map(({ title, Component }) => {
         const visible = isOpen && title === current;
         return (
-          <div key={title} className="studio-panel-content" role="tabpanel" aria-label={title} hidden={!visible} style={{ height }}>
+          <div
+            key={title}
+            className="studio-panel-content"
+            role="tabpanel"
+            aria-label={title}
+            hidden={!visible}
+            style={{ height }}
+          >
             <Suspense fallback={<Loading />}>
               <Component studio={studio} visible={visible} />
             </Suspense>

@@ -5,7 +5,20 @@ import type { Resource } from "aether";
 import { go, href } from "@/data/route";
 import { can } from "@/data/session";
 import { useResources } from "@/data/store";
-import { Age, Button, type Column, counted, DropZone, Empty, FileButton, FormDialog, PageFrame, Phase, Section, Table } from "@/ui";
+import {
+  Age,
+  Button,
+  type Column,
+  counted,
+  DropZone,
+  Empty,
+  FileButton,
+  FormDialog,
+  PageFrame,
+  Phase,
+  Section,
+  Table,
+} from "@/ui";
 import { Ask } from "./Ask";
 import type { Draft } from "./drafts";
 import { examples } from "./examples";
@@ -55,7 +68,14 @@ export function Start() {
       title: "Delete",
       width: 70,
       align: "right",
-      cell: (draft) => <Button look="quiet" icon={trashIcon} title={`Delete ${draft.main}`} onClick={() => setDoomed(draft)} />,
+      cell: (draft) => (
+        <Button
+          look="quiet"
+          icon={trashIcon}
+          title={`Delete ${draft.main}`}
+          onClick={() => setDoomed(draft)}
+        />
+      ),
     },
   ];
   return (
@@ -66,7 +86,9 @@ export function Start() {
           <>
             <FileButton multiple onFiles={importFiles}>Import</FileButton>
             <Button icon={plusIcon} onClick={() => setQuestion(creation("system"))}>New system</Button>
-            <Button icon={plusIcon} look="primary" onClick={() => setQuestion(creation("automaton"))}>New automaton</Button>
+            <Button icon={plusIcon} look="primary" onClick={() => setQuestion(creation("automaton"))}>
+              New automaton
+            </Button>
           </>
         }
       >
@@ -80,8 +102,8 @@ export function Start() {
             empty={
               <Empty title="No drafts yet">
                 <p>
-                  Begin a new automaton, open an example, or drop files here: YAML, JSON, artifacts, projects of Aetherium
-                  Automata, SCXML, XState.
+                  Begin a new automaton, open an example, or drop files here: YAML, JSON, artifacts, projects of
+                  Aetherium Automata, SCXML, XState.
                 </p>
               </Empty>
             }
@@ -90,7 +112,12 @@ export function Start() {
         <Section title="Examples">
           <div className="studio-examples">
             {examples.map(({ name, summary, files }) => (
-              <button key={name} type="button" className="card" onClick={() => go("studio", createDraft(`${name}.yaml`, files))}>
+              <button
+                key={name}
+                type="button"
+                className="card"
+                onClick={() => go("studio", createDraft(`${name}.yaml`, files))}
+              >
                 <strong>{name}</strong> <span className="muted">{summary}</span>
               </button>
             ))}
@@ -118,7 +145,10 @@ export function Start() {
           onSubmit={() => Promise.resolve(deleteDraft(doomed.id)).then(refresh)}
           onClose={() => setDoomed(undefined)}
         >
-          <p>The draft and its {counted(Object.keys(doomed.files).length, "file")} are removed from this browser. What is deployed keeps running.</p>
+          <p>
+            The draft and its {counted(Object.keys(doomed.files).length, "file")}{" "}
+            are removed from this browser. What is deployed keeps running.
+          </p>
         </FormDialog>
       )}
     </DropZone>

@@ -40,11 +40,15 @@ export function TextPane({ bench: { editing, isSystem }, file, tree, problems, o
     if (cursor === undefined || tree?.text !== text) return;
     setCursor(undefined);
     const entry = entryAt(tree, cursor);
-    if (entry !== (current && find(tree, current))) editing.select(entry ? [{ kind: entry.kind, name: entry.name }] : []);
+    if (entry !== (current && find(tree, current))) {
+      editing.select(entry ? [{ kind: entry.kind, name: entry.name }] : []);
+    }
   }, [cursor, tree]);
   const reveal = useMemo(() => {
     const entry = file === editing.path && tree && current && find(tree, current);
-    return entry ? { from: positionAt(tree.text, entry.whole.start), to: positionAt(tree.text, entry.whole.value.end) } : undefined;
+    return entry
+      ? { from: positionAt(tree.text, entry.whole.start), to: positionAt(tree.text, entry.whole.value.end) }
+      : undefined;
   }, [file, tree, current]);
 
   const isScript = file.endsWith(".lua");
@@ -52,11 +56,13 @@ export function TextPane({ bench: { editing, isSystem }, file, tree, problems, o
   return (
     <>
       <div className="studio-bar">
-        {paths.length === 1 ? <code className="muted studio-path">{file}</code> : (
-          <select aria-label="File" value={file} onChange={({ target }) => onFile(target.value)}>
-            {paths.map((path) => <option key={path}>{path}</option>)}
-          </select>
-        )}
+        {paths.length === 1
+          ? <code className="muted studio-path">{file}</code>
+          : (
+            <select aria-label="File" value={file} onChange={({ target }) => onFile(target.value)}>
+              {paths.map((path) => <option key={path}>{path}</option>)}
+            </select>
+          )}
       </div>
       <CodeEditor
         key={file}
@@ -70,7 +76,9 @@ export function TextPane({ bench: { editing, isSystem }, file, tree, problems, o
         onChange={(typed) => open.change({ files: { ...open.current.get().files, [file]: typed } }, file)}
         onCursor={({ offset }) => setCursor(file === editing.path ? offset : undefined)}
         complete={({ offset }, typed) =>
-          isScript ? scriptProposals(editing, typed.slice(0, offset)) : documentProposals(editing, typed.slice(0, offset), isSystem)}
+          isScript
+            ? scriptProposals(editing, typed.slice(0, offset))
+            : documentProposals(editing, typed.slice(0, offset), isSystem)}
       />
     </>
   );

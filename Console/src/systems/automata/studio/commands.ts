@@ -49,10 +49,20 @@ const table = {
   add: {
     title: "New state, or automaton of a system",
     keys: ["N"],
-    run: asking((editing, isSystem) => isSystem ? questions.newAutomaton(editing) : questions.newState(editing, "beside")),
+    run: asking((editing, isSystem) =>
+      isSystem ? questions.newAutomaton(editing) : questions.newState(editing, "beside")
+    ),
   },
-  addInside: { title: "New state inside", keys: ["Shift+N"], run: asking((editing) => questions.newState(editing, "inside")) },
-  addRegion: { title: "New parallel region inside", keys: ["R"], run: asking((editing) => questions.newState(editing, "region")) },
+  addInside: {
+    title: "New state inside",
+    keys: ["Shift+N"],
+    run: asking((editing) => questions.newState(editing, "inside")),
+  },
+  addRegion: {
+    title: "New parallel region inside",
+    keys: ["R"],
+    run: asking((editing) => questions.newState(editing, "region")),
+  },
   connect: {
     title: "New transition or wire",
     keys: ["T"],
@@ -79,11 +89,31 @@ const table = {
   ascend: { title: "Back to the system", keys: ["U"], run: (bench: Bench) => bench.ascend() },
   keys: { title: "These keys", keys: ["?"], run: (bench: Bench) => bench.show("keys") },
   undo: { title: "Undo", keys: ["Mod+Z"], anywhere: true, run: ({ editing }: Bench) => editing.open.undo() },
-  redo: { title: "Redo", keys: ["Mod+Shift+Z", "Mod+Y"], anywhere: true, run: ({ editing }: Bench) => editing.open.redo() },
-  next: { title: "Next of graph, text, properties, panel", keys: ["F6"], anywhere: true, run: (bench: Bench) => bench.focusNext(1) },
+  redo: {
+    title: "Redo",
+    keys: ["Mod+Shift+Z", "Mod+Y"],
+    anywhere: true,
+    run: ({ editing }: Bench) => editing.open.redo(),
+  },
+  next: {
+    title: "Next of graph, text, properties, panel",
+    keys: ["F6"],
+    anywhere: true,
+    run: (bench: Bench) => bench.focusNext(1),
+  },
   previous: { title: "The one before", keys: ["Shift+F6"], anywhere: true, run: (bench: Bench) => bench.focusNext(-1) },
-  side: { title: "Show or hide the properties", keys: ["Mod+B"], anywhere: true, run: (bench: Bench) => bench.toggle("Properties") },
-  panel: { title: "Show or hide the panel", keys: ["Mod+`"], anywhere: true, run: (bench: Bench) => bench.toggle("Panel") },
+  side: {
+    title: "Show or hide the properties",
+    keys: ["Mod+B"],
+    anywhere: true,
+    run: (bench: Bench) => bench.toggle("Properties"),
+  },
+  panel: {
+    title: "Show or hide the panel",
+    keys: ["Mod+`"],
+    anywhere: true,
+    run: (bench: Bench) => bench.toggle("Panel"),
+  },
   import: { title: "Import", keys: ["Mod+O"], anywhere: true, run: (bench: Bench) => bench.chooseFiles() },
   download: { title: "Download the files", keys: ["Mod+S"], anywhere: true, run: (bench: Bench) => bench.download() },
   export: { title: "Export", keys: ["Mod+Shift+S"], anywhere: true, run: (bench: Bench) => bench.show("export") },
@@ -101,14 +131,19 @@ export const otherKeys: Record<"graph" | "text", [title: string, keys: string][]
     ["Zoom in, out, to 100%, to fit", "+ - 0 1"],
     ["Cut, copy, paste", "Mod+X Mod+C Mod+V"],
   ],
-  text: [["Complete", "Ctrl+Space"], ["Next problem", "F8"], ["Find", "Mod+F"], ["Comment", "Mod+/"], ["Leave", "Escape Tab"]],
+  text: [["Complete", "Ctrl+Space"], ["Next problem", "F8"], ["Find", "Mod+F"], ["Comment", "Mod+/"], [
+    "Leave",
+    "Escape Tab",
+  ]],
 };
 
 export function commandFor(event: KeyboardEvent): Command | undefined {
   const key = event.key.length === 1 ? event.key.toUpperCase() : event.key;
   // Where a sign such as ? needs Shift depends on the keyboard.
   const shift = event.shiftKey && /^\w/.test(key);
-  const name = `${event.ctrlKey || event.metaKey ? "Mod+" : ""}${event.altKey ? "Alt+" : ""}${shift ? "Shift+" : ""}${key}`;
+  const name = `${event.ctrlKey || event.metaKey ? "Mod+" : ""}${event.altKey ? "Alt+" : ""}${
+    shift ? "Shift+" : ""
+  }${key}`;
   return Object.values(commands).find(({ keys }) => keys.includes(name));
 }
 

@@ -3,7 +3,17 @@ import { loadEngine } from "../engine";
 import type { Editing } from "./editing";
 import { ports } from "./questions";
 
-export const luaFields = ["on_enter", "on_exit", "code", "on_tick", "condition", "body", "triggered", "weight_expression", "file"];
+export const luaFields = [
+  "on_enter",
+  "on_exit",
+  "code",
+  "on_tick",
+  "condition",
+  "body",
+  "triggered",
+  "weight_expression",
+  "file",
+];
 
 interface Schema {
   $ref?: string;
@@ -55,13 +65,16 @@ function schemasAt(root: Schema, keys: readonly string[]): Schema[] {
   };
   return keys.reduce((schemas, key) => {
     const named = schemas.flatMap(({ properties }) => properties?.[key] ?? []);
-    const any = schemas.flatMap(({ additionalProperties }) => typeof additionalProperties === "object" ? additionalProperties : []);
+    const any = schemas.flatMap(({ additionalProperties }) =>
+      typeof additionalProperties === "object" ? additionalProperties : []
+    );
     return opened(named.length ? named : any);
   }, opened([root]));
 }
 
 function automatonOf({ model, path, place }: Editing) {
-  return model?.members.find(({ source }) => path === place.main || path.endsWith(source.replace(/^(\.+\/)+/, "")))?.automaton;
+  return model?.members.find(({ source }) => path === place.main || path.endsWith(source.replace(/^(\.+\/)+/, "")))
+    ?.automaton;
 }
 
 /** What the compiler knows in scripts, and the variables of the last valid version. */
@@ -69,7 +82,11 @@ export async function scriptProposals(editing: Editing, before: string): Promise
   const variables = automatonOf(editing)?.variables ?? [];
   const replaces = /(\w+\.)?\w*$/.exec(before.slice(-200))?.[0].length;
   return [
-    ...variables.map(({ name, direction, type, description }) => ({ text: name, detail: `${direction} ${type}`, documentation: description })),
+    ...variables.map(({ name, direction, type, description }) => ({
+      text: name,
+      detail: `${direction} ${type}`,
+      documentation: description,
+    })),
     ...(await loadEngine()).complete().map(({ name, detail, doc }) => ({ text: name, detail, documentation: doc })),
   ].map((proposal) => ({ ...proposal, replaces }));
 }

@@ -50,7 +50,10 @@ export class Editing {
     const files = withRenamed(this.place, part, name);
     const { [keyOf(part)]: position, ...positions } = this.open.current.get().positions;
     if (files === this.place.files) return;
-    this.open.change({ files, positions: position ? { ...positions, [keyOf({ ...part, name })]: position } : positions });
+    this.open.change({
+      files,
+      positions: position ? { ...positions, [keyOf({ ...part, name })]: position } : positions,
+    });
     this.select([{ ...part, name }]);
   }
 
@@ -66,8 +69,9 @@ export class Editing {
   /** Returns whether that is another position than before. */
   position(part: Part, position: Point): boolean {
     const before = this.open.current.get();
-    if (part.kind === "state") this.apply((text) => withKey(text, part, ["position"], { ...position }), `position ${part.name}`);
-    else if (JSON.stringify(before.positions[keyOf(part)]) !== JSON.stringify(position)) {
+    if (part.kind === "state") {
+      this.apply((text) => withKey(text, part, ["position"], { ...position }), `position ${part.name}`);
+    } else if (JSON.stringify(before.positions[keyOf(part)]) !== JSON.stringify(position)) {
       this.open.change({ positions: { ...before.positions, [keyOf(part)]: position } });
     }
     return this.open.current.get() !== before;

@@ -18,10 +18,16 @@ export async function importFiles(chosen: readonly File[], into?: OpenDraft): Pr
       const brought = relocated(files, own);
       into.change({ files: { ...own, ...brought } });
       const replaced = Object.keys(brought).filter((path) => path in own);
-      toast(`Added ${counted(Object.keys(brought).length, "file")} to the draft${replaced.length ? `, replacing ${replaced.join(", ")}` : ""}.`);
+      toast(
+        `Added ${counted(Object.keys(brought).length, "file")} to the draft${
+          replaced.length ? `, replacing ${replaced.join(", ")}` : ""
+        }.`,
+      );
     } else if (mains.length === 0) {
       throw new Refusal(
-        `${chosen.map(({ name }) => name).join(", ")}: no automaton found; accepted: an automaton or system as YAML or ` +
+        `${
+          chosen.map(({ name }) => name).join(", ")
+        }: no automaton found; accepted: an automaton or system as YAML or ` +
           "JSON, an artifact, a project of Aetherium Automata, SCXML, the JSON of an XState machine, a tar archive of these.",
       );
     } else {

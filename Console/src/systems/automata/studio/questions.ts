@@ -46,14 +46,18 @@ function selectedState(editing: Editing): string {
 
 function known(name: string, what: string, accepted: readonly string[]): string {
   if (accepted.includes(name)) return name;
-  throw new Refusal(`${what} is "${name}"; accepted: ${accepted.slice(0, 12).join(", ") || "none"}${accepted.length > 12 ? ", …" : ""}`);
+  throw new Refusal(
+    `${what} is "${name}"; accepted: ${accepted.slice(0, 12).join(", ") || "none"}${accepted.length > 12 ? ", …" : ""}`,
+  );
 }
 
 export function newState(editing: Editing, where: "beside" | "inside" | "region"): Question {
   const parent = where === "beside" ? editing.parent : selectedState(editing);
   const noun = where === "region" ? "region" : "state";
   const placeholder = freeName(noun, names(editing.tree, "state"));
-  const hint = where === "region" ? `Makes ${parent} parallel: all states directly inside it are active at once.` : undefined;
+  const hint = where === "region"
+    ? `Makes ${parent} parallel: all states directly inside it are active at once.`
+    : undefined;
   const parallel = (text: string) => withKey(text, { kind: "state", name: parent ?? "" }, ["parallel"], true);
   return {
     title: parent === undefined ? "New state" : `New ${noun} in ${parent}`,
@@ -85,7 +89,11 @@ export function newTransition(editing: Editing, from = selectedState(editing), t
       ];
     },
     run: ({ name, to, type, ...rest }) =>
-      editing.add({ kind: "transition", name }, { from, to: known(to, "To", states), ...triggerKeys(type, rest[`${type} detail`]) }),
+      editing.add({ kind: "transition", name }, {
+        from,
+        to: known(to, "To", states),
+        ...triggerKeys(type, rest[`${type} detail`]),
+      }),
   };
 }
 
@@ -107,7 +115,9 @@ export function newAutomaton(editing: Editing): Question {
   const { files, main } = editing.place;
   const placeholder = freeName("automaton", names(editing.tree, "automaton"));
   const suggestions = editing.model?.members.map(({ source }) => source) ?? [];
-  const beside = main.includes("/") ? [] : Object.keys(files).filter((path) => path !== main && /\.(ya?ml|json)$/.test(path));
+  const beside = main.includes("/")
+    ? []
+    : Object.keys(files).filter((path) => path !== main && /\.(ya?ml|json)$/.test(path));
   return {
     title: "New automaton",
     submit: "Add",
@@ -142,8 +152,12 @@ export function ports({ model }: Editing, side: "in" | "out", only?: string): st
 
 export function newWire(editing: Editing, source = selected(editing, "automaton"), target?: string): Question {
   const [outputs, inputs] = [ports(editing, "out", source), ports(editing, "in", target)];
-  if (!outputs.length) throw new Refusal(`${source ?? "The system"} has no output. Open an automaton and add a variable.`);
-  if (!inputs.length) throw new Refusal(`${target ?? "The system"} has no input. Open an automaton and add a variable.`);
+  if (!outputs.length) {
+    throw new Refusal(`${source ?? "The system"} has no output. Open an automaton and add a variable.`);
+  }
+  if (!inputs.length) {
+    throw new Refusal(`${target ?? "The system"} has no input. Open an automaton and add a variable.`);
+  }
   const wired = new Set(editing.model?.wires.map(({ to }) => `${to.member}.in.${to.variable}`));
   const initial = inputs.find((input) => !wired.has(input) && !input.startsWith(`${source}.`));
   return {
@@ -155,7 +169,11 @@ export function newWire(editing: Editing, source = selected(editing, "automaton"
       { key: "transform", label: "Transform", choices: ["", ...transforms] },
     ],
     run: ({ from, to, transform }) =>
-      editing.add({ kind: "wire", name: String(outline(editing.tree, "wire").length) }, { from, to, transform: transform || undefined }),
+      editing.add({ kind: "wire", name: String(outline(editing.tree, "wire").length) }, {
+        from,
+        to,
+        transform: transform || undefined,
+      }),
   };
 }
 
@@ -178,7 +196,8 @@ export function nesting(editing: Editing): Question {
   return {
     title: `Move ${name}`,
     submit: "Move",
-    inputs: () => [{ key: "parent", label: "Into", initial: editing.parent, suggestions, hint: "Empty for the top level." }],
+    inputs:
+      () => [{ key: "parent", label: "Into", initial: editing.parent, suggestions, hint: "Empty for the top level." }],
     run: ({ parent }) => editing.nest(name, parent ? known(parent, "Into", suggestions) : undefined),
   };
 }

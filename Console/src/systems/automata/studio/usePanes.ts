@@ -13,11 +13,13 @@ const entrances: Record<Pane, string> = {
 export function usePanes(root: RefObject<HTMLElement>) {
   const [hidden, setHidden] = useState<readonly Pane[]>(["Panel"]);
   const [wanted, setWanted] = useState<{ pane: Pane }>();
-  const entrance = (pane: Pane) => root.current?.querySelector(`[data-pane=${pane}]`)?.querySelector<HTMLElement>(entrances[pane]);
+  const entrance = (pane: Pane) =>
+    root.current?.querySelector(`[data-pane=${pane}]`)?.querySelector<HTMLElement>(entrances[pane]);
   useEffect(() => wanted && entrance(wanted.pane)?.focus(), [wanted]);
 
   const isShown = (pane: Pane) => !hidden.includes(pane);
-  const setShown = (pane: Pane, shown: boolean) => setHidden((old) => [...old.filter((each) => each !== pane), ...shown ? [] : [pane]]);
+  const setShown = (pane: Pane, shown: boolean) =>
+    setHidden((old) => [...old.filter((each) => each !== pane), ...shown ? [] : [pane]]);
   const focus = (pane: Pane) => {
     setShown(pane, true);
     setWanted({ pane });

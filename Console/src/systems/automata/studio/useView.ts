@@ -22,14 +22,20 @@ export function useView({ main, files }: Draft, model: Description | undefined) 
   const source = sources.get(view.member ?? "");
   const [member, path] = source !== undefined && source in files ? [view.member, source] : [undefined, main];
 
-  const select = useCallback((parts: Part[]) =>
-    setView({ member, selected: parts.map(({ kind, name }) => ({ kind, name, automaton: member })) }), [member]);
+  const select = useCallback(
+    (parts: Part[]) =>
+      setView({ member, selected: parts.map(({ kind, name }) => ({ kind, name, automaton: member })) }),
+    [member],
+  );
   /** Selects a part wherever it is. */
   const reveal = useCallback((part: Part | undefined) => {
     setView((old) => part ? { member: part.automaton, selected: [part] } : { ...old, selected: [] });
   }, []);
   const showMember = useCallback((id: string | undefined) => {
-    setView((old) => ({ member: id, selected: id === undefined && old.member ? [{ kind: "automaton", name: old.member }] : [] }));
+    setView((old) => ({
+      member: id,
+      selected: id === undefined && old.member ? [{ kind: "automaton", name: old.member }] : [],
+    }));
   }, []);
   const showFile = useCallback((file: string) => {
     const id = [...sources].find(([, each]) => each === file)?.[0];

@@ -27,7 +27,9 @@ export function resolved(from: string, relative: string): string {
 
 /** The path of each automaton of a system by id. */
 export function sourcesOf(tree: Tree, path: string): Map<string, string> {
-  return new Map(outline(tree, "automaton").map(({ name, body }) => [name, resolved(path, textOf(field(body, "source")) ?? "")]));
+  return new Map(
+    outline(tree, "automaton").map(({ name, body }) => [name, resolved(path, textOf(field(body, "source")) ?? "")]),
+  );
 }
 
 /** The script file of a state or transition; undefined unless the automaton has the folder layout. */
@@ -47,7 +49,11 @@ export function scriptFiles(tree: Tree, path: string): Map<string, string> {
  * Replaces a text, unless the edit has broken it. Script files come and go with their states.
  * @param originals the former name of each part that was renamed or copied.
  */
-export function withText({ files, path }: Place, text: string, originals: ReadonlyMap<string, string> = new Map()): Files {
+export function withText(
+  { files, path }: Place,
+  text: string,
+  originals: ReadonlyMap<string, string> = new Map(),
+): Files {
   const before = scriptFiles(parse(files[path]), path);
   const tree = tryParse(text);
   if (!tree) throw new Refusal("This part is written in a form that can only be edited in the text.");
@@ -56,7 +62,8 @@ export function withText({ files, path }: Place, text: string, originals: Readon
   for (const [name, file] of before) if (!after.has(name)) delete result[file];
   const states = names(tree, "state");
   for (const [name, file] of after) {
-    const script = files[file] ?? files[before.get(originals.get(name) ?? "") ?? ""] ?? (states.has(name) ? "" : undefined);
+    const script = files[file] ?? files[before.get(originals.get(name) ?? "") ?? ""] ??
+      (states.has(name) ? "" : undefined);
     if (script !== undefined) result[file] = script;
   }
   return result;

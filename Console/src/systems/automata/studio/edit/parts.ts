@@ -168,7 +168,7 @@ export function pasted(text: string, clipboard: string, parent?: string): Pasted
       [...brought].filter((name) => existing.has(name)).map((name) => {
         const free = freeName(name, taken);
         taken.add(free);
-      originals.set(free, name);
+        originals.set(free, name);
         return [name, free];
       }),
     );

@@ -15,7 +15,12 @@ const aliases = new Map([
   ["epsilon", "immediate"],
 ]);
 /** The keys that only one type uses. */
-const ownKeys = { timed: ["timed", ...shortTimers], event: ["event"], probabilistic: ["probabilistic"], classic: ["on_rising_edge"] };
+const ownKeys = {
+  timed: ["timed", ...shortTimers],
+  event: ["event"],
+  probabilistic: ["probabilistic"],
+  classic: ["on_rising_edge"],
+};
 
 /** Without `type`, the keys that are there decide. */
 export function typeOf(body: Item): string {
@@ -43,7 +48,9 @@ export function withType(text: string, part: Part, type: string): string {
   for (const key of dropped) text = withKey(text, part, [key], undefined);
   text = withKey(text, part, ["condition"], type === "classic" || type === "timed" ? condition : undefined);
   for (const [key, value] of Object.entries(keys)) if (value !== undefined) text = withKey(text, part, [key], value);
-  return type === "event" && condition ? withKey(spelledOut(text, part), part, ["event", "condition"], condition) : text;
+  return type === "event" && condition
+    ? withKey(spelledOut(text, part), part, ["event", "condition"], condition)
+    : text;
 }
 
 /** Writes `after: 1s` and `event: NAME` as the blocks that they are short for, so that options can be added. */
@@ -52,7 +59,9 @@ export function spelledOut(text: string, part: Part): string {
   const event = field(body, "event");
   if (textOf(event) !== undefined) return withKey(text, part, ["event"], { triggers: [{ signal: textOf(event) }] });
   children(field(event, "triggers")).forEach((trigger, index) => {
-    if (textOf(trigger) !== undefined) text = withKey(text, part, ["event", "triggers", index], { signal: textOf(trigger) });
+    if (textOf(trigger) !== undefined) {
+      text = withKey(text, part, ["event", "triggers", index], { signal: textOf(trigger) });
+    }
   });
   if (field(body, "timed")) return text;
   for (const key of shortTimers) {

@@ -43,7 +43,11 @@ export function Control(props: ControlProps) {
       {type === "flag"
         ? (
           <label className="check">
-            <input type="checkbox" checked={value === "true"} onChange={({ target }) => onValue(String(target.checked))} />
+            <input
+              type="checkbox"
+              checked={value === "true"}
+              onChange={({ target }) => onValue(String(target.checked))}
+            />
             {label}
           </label>
         )
@@ -52,7 +56,9 @@ export function Control(props: ControlProps) {
             {choices
               ? (
                 <select value={value} onChange={({ target }) => onValue(target.value)}>
-                  {[...new Set([...choices, value])].map((choice) => <option key={choice} value={choice}>{choice || "none"}</option>)}
+                  {[...new Set([...choices, value])].map((choice) => (
+                    <option key={choice} value={choice}>{choice || "none"}</option>
+                  ))}
                 </select>
               )
               : <TextControl {...props} />}

@@ -26,7 +26,13 @@ interface PropertiesProps {
 function Variables({ editing, tree }: { editing: Editing; tree: Tree }) {
   const said = (key: string, fallback: string) => ({ body }: Entry) => textOf(field(body, key)) ?? fallback;
   const link = ({ kind, name }: Entry) => (
-    <button type="button" className="studio-link" onClick={() => editing.select([{ kind, name }])}>{name}</button>
+    <button
+      type="button"
+      className="studio-link"
+      onClick={() => editing.select([{ kind, name }])}
+    >
+      {name}
+    </button>
   );
   return (
     <div className="section wide">
@@ -90,7 +96,12 @@ export const Properties = memo(function Properties({ editing, tree, onOpen, onFi
           spec,
           value: shownValue(entry?.body ?? tree.root, spec),
           onValue: (value: string, isTyping?: boolean) =>
-            attempt(() => editing.apply((text) => withValue(text, part, spec, value), isTyping && part ? `${keyOf(part)} ${spec.label}` : "")),
+            attempt(() =>
+              editing.apply(
+                (text) => withValue(text, part, spec, value),
+                isTyping && part ? `${keyOf(part)} ${spec.label}` : "",
+              )
+            ),
         };
         if (spec.type !== "script" && spec.type !== "expression") return <Control key={spec.label} {...props} />;
         if (file && props.value === "") return null;
@@ -105,7 +116,11 @@ export const Properties = memo(function Properties({ editing, tree, onOpen, onFi
       })}
       {file && <Button className="wide" onClick={() => onFile(file)}>Edit {file}</Button>}
       {part?.kind === "automaton" && <Button className="wide" onClick={() => onOpen(part)}>Open</Button>}
-      {part && <Button className="wide" look="quiet" onClick={() => editing.select([])}>{isSystem ? "Show the system" : "Show all variables"}</Button>}
+      {part && (
+        <Button className="wide" look="quiet" onClick={() => editing.select([])}>
+          {isSystem ? "Show the system" : "Show all variables"}
+        </Button>
+      )}
       {!part && !isSystem && <Variables editing={editing} tree={tree} />}
     </div>
   );

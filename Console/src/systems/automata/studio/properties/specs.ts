@@ -1,5 +1,5 @@
 // Which keys of a part the property panel shows, and how.
-import { names, type Entry } from "../edit/outline";
+import { type Entry, names } from "../edit/outline";
 import { typeOf } from "../edit/transitions";
 import { children, field, type Item, type Path, textOf, type Tree } from "../edit/tree";
 import { directions, transforms, variableTypes } from "../questions";
@@ -45,7 +45,10 @@ export function documentSpecs(tree: Tree): Spec[] {
     spec("Name", "config.name"),
     spec("Initial state", "automata.initial_state", { suggestions, fallback: suggestions[0] }),
     description("config.description"),
-    spec("After an error", "automata.error_policy", { choices: ["continue", "fault_state", "stop"], fallback: "continue" }),
+    spec("After an error", "automata.error_policy", {
+      choices: ["continue", "fault_state", "stop"],
+      fallback: "continue",
+    }),
     spec("Fault state", "automata.fault_state", { suggestions }),
     spec("Semantics", "config.semantics", { choices: ["strict", "compat"], fallback: "strict" }),
     spec("Time zone", "config.time_zone"),
@@ -68,7 +71,11 @@ function stateSpecs(inside: string[]): Spec[] {
 }
 
 function timedSpecs(body: Item): Spec[] {
-  const implied = field(body, "timeout") ? "timeout" : field(body, "at") || field(body, "timed", "at") ? "calendar" : "after";
+  const implied = field(body, "timeout")
+    ? "timeout"
+    : field(body, "at") || field(body, "timed", "at")
+    ? "calendar"
+    : "after";
   const mode = textOf(field(body, "timed", "mode")) ?? implied;
   const delay = spec("Delay", "timed.after timed.delay_ms after delay_ms timeout", { fallback: "0s" });
   const repeats = [delay, spec("Repetitions", "timed.repeat_count", { fallback: "0" })];
@@ -79,11 +86,16 @@ function timedSpecs(body: Item): Spec[] {
     at: [spec("Milliseconds since 1970", "timed.absolute_time_ms")],
     calendar: [
       spec("Time of day", "timed.at at", { suggestions: ["06:30", "sunrise", "sunset-30m"] }),
-      ...["Weekdays", "Days", "Months"].map((label) => spec(label, `timed.${label.toLowerCase()}`, { type: "list", fallback: "all" })),
+      ...["Weekdays", "Days", "Months"].map((label) =>
+        spec(label, `timed.${label.toLowerCase()}`, { type: "list", fallback: "all" })
+      ),
     ],
   };
   return [
-    spec("Mode", "timed.mode", { choices: ["after", "timeout", "every", "window", "at", "calendar"], fallback: implied }),
+    spec("Mode", "timed.mode", {
+      choices: ["after", "timeout", "every", "window", "at", "calendar"],
+      fallback: implied,
+    }),
     ...byMode[mode] ?? [delay],
     spec("Jitter", "timed.jitter_ms", { fallback: "0ms" }),
     spec("Blocks lower priorities", "timed.blocking", { ...flag, wide: true }),
@@ -102,12 +114,17 @@ function eventSpecs(body: Item, suggestions: string[]): Spec[] {
     const number = index ? ` ${index + 1}` : "";
     const kind = textOf(field(trigger, "trigger")) ?? "";
     const threshold = [
-      spec(`Comparison${number}`, `${at}.threshold.operator`, { choices: [">", ">=", "<", "<=", "==", "!="], fallback: ">" }),
+      spec(`Comparison${number}`, `${at}.threshold.operator`, {
+        choices: [">", ">=", "<", "<=", "==", "!="],
+        fallback: ">",
+      }),
       spec(`Threshold${number}`, `${at}.threshold.value`, { fallback: "0" }),
       spec(`Once per crossing${number}`, `${at}.threshold.one_shot`, { ...flag, wide: true }),
     ];
     return [
-      spec(`Signal${number}`, trigger === event ? "event" : textOf(trigger) === undefined ? `${at}.signal` : at, { suggestions }),
+      spec(`Signal${number}`, trigger === event ? "event" : textOf(trigger) === undefined ? `${at}.signal` : at, {
+        suggestions,
+      }),
       spec(`Trigger${number}`, `${at}.trigger`, { choices: triggers, fallback: "on_change" }),
       ...kind.endsWith("threshold") ? threshold : [],
       ...kind.endsWith("match") ? [spec(`Pattern${number}`, `${at}.pattern`, { wide: true })] : [],
@@ -115,7 +132,9 @@ function eventSpecs(body: Item, suggestions: string[]): Spec[] {
   });
   return [
     ...specs,
-    spec(written.length ? `Signal ${written.length + 1}` : "Signal", `event.triggers.${written.length}.signal`, { suggestions }),
+    spec(written.length ? `Signal ${written.length + 1}` : "Signal", `event.triggers.${written.length}.signal`, {
+      suggestions,
+    }),
     spec("Debounce", "event.debounce_ms", { fallback: "0ms" }),
     ...written.length > 1 ? [spec("All in the same tick", "event.require_all", { ...flag, wide: true })] : [],
     spec("Condition", "event.condition condition", expression),
@@ -125,7 +144,10 @@ function eventSpecs(body: Item, suggestions: string[]): Spec[] {
 function triggerSpecs(tree: Tree, body: Item): Spec[] {
   switch (typeOf(body)) {
     case "classic":
-      return [spec("Condition", "condition", expression), spec("Only when it becomes true", "on_rising_edge", { ...flag, wide: true })];
+      return [
+        spec("Condition", "condition", expression),
+        spec("Only when it becomes true", "on_rising_edge", { ...flag, wide: true }),
+      ];
     case "timed":
       return timedSpecs(body);
     case "event":
@@ -141,7 +163,11 @@ function triggerSpecs(tree: Tree, body: Item): Spec[] {
 }
 
 /** @param related the states inside a state; the outputs and the inputs that a wire can join. */
-export function partSpecs(tree: Tree, { kind, body }: Entry, related: Record<"inside" | "outputs" | "inputs", string[]>): Spec[] {
+export function partSpecs(
+  tree: Tree,
+  { kind, body }: Entry,
+  related: Record<"inside" | "outputs" | "inputs", string[]>,
+): Spec[] {
   const suggestions = kind === "transition" ? [...names(tree, "state")] : [];
   switch (kind) {
     case "state":
@@ -164,7 +190,9 @@ export function partSpecs(tree: Tree, { kind, body }: Entry, related: Record<"in
         spec("Type", "type", { choices: variableTypes }),
         spec("Direction", "direction", { choices: directions, fallback: "internal" }),
         spec("Initial value", "default"),
-        textOf(field(body, "direction"))?.startsWith("out") ? spec("Safe value", "safe") : spec("Silent after", "silent_after"),
+        textOf(field(body, "direction"))?.startsWith("out")
+          ? spec("Safe value", "safe")
+          : spec("Silent after", "silent_after"),
         description(),
       ];
     case "automaton":

@@ -22,11 +22,15 @@ export function withValue(text: string, part: Part | undefined, spec: Spec, ente
   const typed = entered.trim();
   // The mode that holds without the key follows from other keys, which may change.
   const isDefault = (spec.choices || spec.type === "flag") && typed === spec.fallback && !path.includes("mode");
-  if (typed === "" || isDefault) return withKey(text, part, path[path.length - 1] === "signal" ? path.slice(0, -1) : path, undefined);
+  if (typed === "" || isDefault) {
+    return withKey(text, part, path[path.length - 1] === "signal" ? path.slice(0, -1) : path, undefined);
+  }
   const old = itemOf(body, spec);
   const isBlock = typed.includes("\n") || !!textOf(old)?.endsWith("\n");
   const items = spec.type === "list" ? typed.split(/\s*,\s*/).filter(Boolean) : [];
-  const value = items.length > 1 || (items.length && old?.value.kind === "list") ? items : items[0] ?? (isBlock ? typed + "\n" : typed);
+  const value = items.length > 1 || (items.length && old?.value.kind === "list")
+    ? items
+    : items[0] ?? (isBlock ? typed + "\n" : typed);
   const needsBlock = !found && part && (path[0] === "timed" || path[0] === "event");
   return withKey(needsBlock ? spelledOut(text, part) : text, part, path, value);
 }
