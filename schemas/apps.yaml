@@ -44,6 +44,20 @@ paths:
           content: {image/png: {schema: {type: string, format: binary}}}
         "409": {$ref: "#/components/responses/Conflict"}
         "422": {$ref: "#/components/responses/FailedPrecondition"}
+  /v1/apps/{name}/frames:
+    get:
+      operationId: appFrames
+      tags: [apps]
+      summary: "Screen of an app, and each change of it"
+      description: "A WebSocket. A binary message has width and height of the screen, then left, top, width and height of an area, then its pixels as RGB565; all are little-endian numbers of 16 bits. An empty message - the screen does not show this app."
+      parameters:
+        - {$ref: "#/components/parameters/Name"}
+      responses:
+        "101":
+          description: "Switched to the WebSocket protocol"
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/FailedPrecondition"}
+        "426": {$ref: "#/components/responses/UpgradeRequired"}
   /v1/apps/{name}/logs:
     get:
       operationId: appLogs

@@ -1,3 +1,4 @@
+import AppDevices
 import AppFormat
 import Artifacts
 import Bytes
@@ -26,6 +27,7 @@ struct AppRoutes: Sendable {
       Route(.get, "/v1/apps/{name}/crashes", appCrashes),
       Route(.get, "/v1/apps/{name}/audit", appAudit),
       Route(.get, "/v1/apps/{name}/screen", appScreen),
+      Route(.get, "/v1/apps/{name}/frames", appFrames),
       Route(.post, "/v1/apps/{name}/control", controlApp),
       Route(.post, "/v1/apps/{name}/commands", commandApp),
       Route(.post, "/v1/apps/{name}/buttons", holdButtons),
@@ -71,6 +73,17 @@ struct AppRoutes: Sendable {
     try request.checkQuery([])
     try request.requireAccept("image/png")
     return HTTPResponse(contentType: "image/png", try await apps.screen(of: try await app(context)))
+  }
+
+  @Sendable private func appFrames(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    let caller = try context.caller()
+    try request.checkQuery([])
+    let (screen, name) = try await apps.display(of: try await app(context))
+    return try WebSocketUpgrade.response(to: request) { [self] socket in
+      try await gateway.withExpiry(of: caller, socket) {
+        try await screen.sendFrames(of: name) { try await socket.send($0) }
+      }
+    }
   }
 
   @Sendable private func appLogs(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {

@@ -91,6 +91,15 @@ struct InstalledApps: Sendable {
     return screen.png()
   }
 
+  /// The screen that an app shares with the others of its owner, and the name by which that knows it.
+  func display(of app: Resource) async throws(APIError) -> (Screen, String) {
+    let (tenant, name) = try await find(app)
+    guard let screen = runtimes[tenant.owner]?.services.devices.screen else {
+      throw APIError(.failedPrecondition, "app \(name) has not been started yet")
+    }
+    return (screen, name)
+  }
+
   func list(owner: String) async -> [AppInfo] { await apps.manager(owner: owner)?.list() ?? [] }
 
   func logs(of app: Resource, _ request: AppLogRequest) async throws(APIError) -> AsyncStream<[AppLogLine]> {
