@@ -432,6 +432,18 @@ paths:
           description: "The connection has been upgraded to a WebSocket"
         "410": {$ref: "#/components/responses/Compacted"}
         "426": {$ref: "#/components/responses/UpgradeRequired"}
+  /v1/live:
+    get:
+      operationId: live
+      tags: [resources]
+      summary: "Statuses with current figures, again and again"
+      description: |
+        A WebSocket. Each message, a JSON array of up to 256 strings `KIND/NAME`, is answered with `items` of `kind`, `name`,
+        `revision` and `status`, at most ten times a second. What does not exist or is not allowed is left out.
+      responses:
+        "101":
+          description: "The connection has been upgraded to a WebSocket"
+        "426": {$ref: "#/components/responses/UpgradeRequired"}
   /v1/stats:
     get:
       operationId: stats

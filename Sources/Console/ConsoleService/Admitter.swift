@@ -28,18 +28,14 @@ struct Admitter: Sendable {
 
     let browser = BrowserRequest(request, context)
     for name in [BrowserRequest.proofHeader, "cookie", "authorization"] { request.head.headers.remove(name) }
-    let keys = browser.keys
-    let found = service.store.table.withLock { table in
-      keys.compactMap { key in table.sessions[key].map { (key: key, session: $0) } }.first
-    }
-    let key = found?.session.origin == browser.origin ? found?.key : nil
+    let id = service.store.table.withLock { $0.session(of: browser, now: .now())?.id }
     // The gateway asks, so that it limits and audits a refusal like any other.
     let identify: @Sendable () throws(APIError) -> Caller = { () throws(APIError) in
       try browser.requireOwnOrigin()
-      return try caller(of: key)
+      return try caller(of: id)
     }
     context[Admission.self] = .session(identify)
-    context[CurrentSession.self] = found?.session.id
+    context[CurrentSession.self] = id
     var response = Self.guarded(try await next(request, context))
     switch response.body {
     case .stream(nil, let produce):
@@ -48,7 +44,7 @@ struct Admitter: Sendable {
         try await withThrowingTaskGroup(of: Void.self) { group in
           group.addTask { try await produce(writer) }
           group.addTask {
-            repeat { try await Task.sleep(for: Self.checkInterval) } while lasts(key, with: roles)
+            repeat { try await Task.sleep(for: Self.checkInterval) } while lasts(id, with: roles)
             throw APIError(.unauthenticated, "the session has ended")
           }
           defer { group.cancelAll() }
@@ -62,10 +58,9 @@ struct Admitter: Sendable {
         Task {
           repeat {
             try await Task.sleep(for: Self.checkInterval)
-          } while await connection.loop.run({
-            connection.isOpen
-          }) && lasts(key, with: roles)
-          await connection.loop.run { if connection.isOpen { connection.abort() } }
+            guard await connection.loop.run({ connection.isOpen }) else { return }
+          } while lasts(id, with: roles)
+          await connection.loop.run { connection.abort() }
         }
         return makeHandler(connection)
       }
@@ -74,8 +69,8 @@ struct Admitter: Sendable {
     return response
   }
 
-  private func caller(of key: String?) throws(APIError) -> Caller {
-    guard let session = key.flatMap(service.store.use) else {
+  private func caller(of id: String?) throws(APIError) -> Caller {
+    guard let session = id.flatMap(service.store.use) else {
       throw APIError(.unauthenticated, "not signed in, or the session has ended; `aether console` signs in")
     }
     var caller = try service.caller(named: session.user, session.basis, access)
@@ -84,8 +79,8 @@ struct Admitter: Sendable {
   }
 
   /// With other roles the page has to ask anew.
-  private func lasts(_ key: String?, with roles: Set<String>?) -> Bool {
-    roles != nil && (try? caller(of: key))?.roles == roles
+  private func lasts(_ id: String?, with roles: Set<String>?) -> Bool {
+    roles != nil && (try? caller(of: id))?.roles == roles
   }
 
   /// What workloads have written is never a page of the console's origin, nor kept on the browser's disk.

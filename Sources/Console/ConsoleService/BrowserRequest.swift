@@ -23,15 +23,15 @@ struct BrowserRequest: Sendable {
     return "\(isSecure ? "__Host-" : "")aether-session-\(port)"
   }
 
-  static func key(cookie: String, proof: String) -> String { SessionSecret.hash("\(cookie) \(proof)") }
+  static func hash(cookie: String, proof: String) -> String { SessionSecret.hash("\(cookie) \(proof)") }
 
-  /// Of the session, if there is one. Other ports of the host can add cookies of the same name.
-  var keys: [String] {
+  /// The sessions that its cookies (`ID.SECRET`) name. Other ports of the host can add cookies of the same name.
+  var claims: [(id: String, secretHash: String)] {
     guard let proof = head.headers[Self.proofHeader] else { return [] }
     let start = cookieName + "="
     return head.headers.values(of: "cookie").flatMap { $0.split { $0 == ";" || $0 == " " } }
-      .filter { $0.hasPrefix(start) }.suffix(8)
-      .map { Self.key(cookie: String($0.dropFirst(start.count)), proof: proof) }
+      .filter { $0.hasPrefix(start) }.suffix(8).map { $0.dropFirst(start.count) }
+      .map { (String($0.prefix { $0 != "." }), Self.hash(cookie: String($0), proof: proof)) }
   }
 
   /// The value of `Set-Cookie`.
@@ -42,8 +42,9 @@ struct BrowserRequest: Sendable {
 
   /// Other ports of a host are the same site, so SameSite does not keep their pages out.
   func requireOwnOrigin() throws(APIError) {
-    guard head.headers["origin"]?.lowercased() ?? origin == origin,
-      head.headers["sec-fetch-site"] ?? "same-origin" == "same-origin"
-    else { throw APIError(.forbidden, "only the console's own pages can use its sessions", field: "Origin") }
+    let site = head.headers["sec-fetch-site"] ?? "same-origin"
+    guard head.headers["origin"].map({ $0.lowercased() == origin }) ?? (site == "same-origin") else {
+      throw APIError(.forbidden, "only the console's own pages can use its sessions", field: "Origin")
+    }
   }
 }

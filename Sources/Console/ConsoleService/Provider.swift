@@ -97,8 +97,8 @@ final class Provider: Sendable {
   /// Read for each use, so that it can be replaced while the daemon runs.
   private func clientSecret() throws(APIError) -> String? {
     guard let path = settings.secretFile else { return nil }
-    let (field, content): (String, Secret?)
-    field = "console.oidc.clientSecretFile"
+    let field = "console.oidc.clientSecretFile"
+    let content: Secret?
     do { content = try ProtectedFile.read(path, sizeMax: 4096, ownerOnly: true) } catch {
       throw .invalid(field, "cannot be read: \(error)")
     }

@@ -17,6 +17,8 @@ struct Session: Sendable, Equatable {
 
   /// Not secret: for listing and ending it.
   var id: String
+  /// Of the cookie and the proof together.
+  var secretHash: String
   var user: String
   var method: Method
   var basis: Basis
@@ -47,7 +49,7 @@ enum SessionSecret {
 // MARK: The stored form
 
 extension Session {
-  var stored: JSON { json.with(["basis": basis.stored]) }
+  var stored: JSON { json.with(["secretHash": .string(secretHash), "basis": basis.stored]) }
 
   init?(stored json: JSON) {
     guard let method = Method(rawValue: json["method"].text), let basis = json["basis"].flatMap(Basis.init(stored:)),
@@ -55,7 +57,7 @@ extension Session {
       let expiresAt = Timestamp(json["expiresAt"].text)
     else { return nil }
     self.init(
-      id: json["id"].text, user: json["user"].text, method: method, basis: basis, origin: json["origin"].text,
+      id: json["id"].text, secretHash: json["secretHash"].text, user: json["user"].text, method: method, basis: basis, origin: json["origin"].text,
       remote: json["remote"].text, browser: json["browser"].text, createdAt: createdAt, usedAt: usedAt,
       expiresAt: expiresAt)
   }

@@ -76,18 +76,19 @@ struct SessionRoutes: Sendable {
     let caller = try service.caller(named: user, basis, gateway.access)
     context.audit(as: caller.account)
 
-    let (cookie, proof, now) = (SessionSecret.make(), SessionSecret.make(), Timestamp.now())
+    // The browser is about to lose the cookie that it had. For the same user, its other tabs keep their streams.
+    let now = Timestamp.now()
+    let earlier = service.store.table.withLock { $0.session(of: browser, now: now) }
+    let id = earlier.flatMap { $0.user.isExactly(caller.account) ? $0.id : nil } ?? Hex.encode(SecureRandom.bytes(8))
+    let (cookie, proof) = ("\(id).\(SessionSecret.make())", SessionSecret.make())
     let session = Session(
-      id: Hex.encode(SecureRandom.bytes(8)), user: caller.account, method: method, basis: basis, origin: browser.origin,
-      remote: context.peer.address.host,
+      id: id, secretHash: BrowserRequest.hash(cookie: cookie, proof: proof), user: caller.account, method: method,
+      basis: basis, origin: browser.origin, remote: context.peer.address.host,
       browser: String(decoding: (request.headers["user-agent"] ?? "").utf8.prefix(200), as: UTF8.self),
       createdAt: now, usedAt: now, expiresAt: min(caller.expiresAt, now + service.settings.lifetime))
-    let replaced = browser.keys
     service.store.table.withLock { table in
-      // The browser is about to lose the cookie of the session that it had.
-      let ids = replaced.compactMap { table.sessions[$0]?.id }
-      table.end { ids.contains($0.id) }
-      table.add(session, key: BrowserRequest.key(cookie: cookie, proof: proof), now: now)
+      table.end { $0.id == earlier?.id }
+      table.add(session, now: now)
     }
     // A full disk must not keep out those who would free it.
     await service.store.save()

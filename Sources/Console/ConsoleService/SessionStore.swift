@@ -28,8 +28,8 @@ final class SessionStore: Sendable {
       let json = try JSON.parse(Files.read(path, limit: 16 << 20))
       guard json["format"] == .integer(Self.format) else { throw APIError(.invalid, "its format is not known") }
       port.withLock { $0 = json["port"]?.integerValue.flatMap { UInt16(exactly: $0) } }
-      for member in json["sessions"]?.objectValue?.members ?? [] {
-        if let session = Session(stored: member.value) { table.withLock { $0.restore(session, key: member.name) } }
+      for case let session? in json["sessions"].items.map(Session.init(stored:)) {
+        table.withLock { $0.restore(session) }
       }
     } catch {
       guard (error as? SystemError)?.errno != ENOENT else { return }
@@ -42,9 +42,9 @@ final class SessionStore: Sendable {
   /// Notes a use.
   ///
   /// - Returns: `nil` if it has ended.
-  func use(_ key: String) -> Session? {
+  func use(_ id: String) -> Session? {
     let now = Timestamp.now()
-    guard let session = table.withLock({ $0.use(key, now: now) }) else { return nil }
+    guard let session = table.withLock({ $0.use(id, now: now) }) else { return nil }
     let isDue = savedAt.withLock { savedAt in
       guard now - savedAt > Self.savingInterval else { return false }
       savedAt = now
@@ -60,12 +60,12 @@ final class SessionStore: Sendable {
   }
 
   private func write() -> Bool {
-    let sessions = table.withLock { $0.live(now: .now()) }.map { JSONObject.Member($0.key, $0.value.stored) }
+    let sessions = table.withLock { $0.live(now: .now()) }.values.map(\.stored)
     let port = port.withLock { $0 }
     guard !sessions.isEmpty || port != nil || Files.exists(path) else { return true }
     let json: JSON = [
       "format": .integer(Self.format), "port": port.map { .integer(Int64($0)) } ?? .null,
-      "sessions": .object(JSONObject(uniqueMembers: sessions)),
+      "sessions": .array(sessions),
     ]
     do {
       try Files.makeDirectories(folder, mode: 0o700)

@@ -1,7 +1,7 @@
 import Gateway
 import Model
 
-/// Sessions and tickets, by the hashes of their secrets. A value without I/O: the time is a parameter.
+/// Sessions by their ids, and tickets by their hashes. A value without I/O: the time is a parameter.
 struct SessionTable: Sendable {
   static let sessionsMax = 2048
   static let ticketsMax = 1024
@@ -30,28 +30,35 @@ struct SessionTable: Sendable {
   func live(now: Timestamp) -> [String: Session] { sessions.filter { isLive($0.value, now: now) } }
 
   /// Beyond the limits the session that was not used for the longest time ends.
-  mutating func add(_ session: Session, key: String, now: Timestamp) {
+  mutating func add(_ session: Session, now: Timestamp) {
     sessions = live(now: now)
+    sessions[session.id] = nil
     Self.makeRoom(in: &sessions, max: Self.sessionsMax, age: \.usedAt) { $0.user.isExactly(session.user) }
-    restore(session, key: key)
+    restore(session)
   }
 
-  mutating func restore(_ session: Session, key: String) {
+  mutating func restore(_ session: Session) {
     var session = session
     session.expiresAt = min(session.expiresAt, session.createdAt + lifetime)
-    sessions[key] = session
+    sessions[session.id] = session
   }
 
   /// Notes a use.
   ///
   /// - Returns: `nil` if it has ended.
-  mutating func use(_ key: String, now: Timestamp) -> Session? {
-    guard let session = sessions[key], isLive(session, now: now) else {
-      sessions[key] = nil
+  mutating func use(_ id: String, now: Timestamp) -> Session? {
+    guard let session = sessions[id], isLive(session, now: now) else {
+      sessions[id] = nil
       return nil
     }
-    sessions[key]?.usedAt = now
-    return sessions[key]
+    sessions[id]?.usedAt = now
+    return sessions[id]
+  }
+
+  /// The session of which the browser has both secrets.
+  func session(of browser: BrowserRequest, now: Timestamp) -> Session? {
+    browser.claims.lazy.compactMap { id, hash in sessions[id].flatMap { $0.secretHash == hash ? $0 : nil } }
+      .first { $0.origin == browser.origin && isLive($0, now: now) }
   }
 
   /// - Returns: how many have ended.

@@ -32,6 +32,7 @@ enum RouteAccess: Sendable, Equatable {
     "GET /v1/images": .free, "POST /v1/images": .free, "GET /v1/images/{name}": .free,
     "DELETE /v1/images/{name}": .free,
     "POST /v1/image-pulls": .free, "GET /v1/runs": .free, "GET /v1/events": .free, "GET /v1/services": .free,
+    "GET /v1/live": .free,
     "GET /v1/stats": .every(.get), "GET /v1/watch": .watched, "POST /v1/apply": .declared,
 
     "GET /v1/{kinds}": .list, "POST /v1/{kinds}": .declared, "GET /v1/{kinds}/{name}": .resource(.get),

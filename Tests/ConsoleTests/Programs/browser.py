@@ -2,7 +2,6 @@
 
 import contextlib
 import os
-import re
 import sys
 
 sys.path.append(os.path.dirname(os.path.abspath(__file__)) + "/../../EndToEndTests/Programs")
@@ -13,32 +12,36 @@ from playwright.sync_api import expect, sync_playwright
 
 __all__ = ["PROJECT", "console", "expect", "free_port", "main", "read", "same", "scenario", "until", "write"]
 expect.set_options(timeout=60_000)
+# AETHER_CONSOLE=.build/console/site tries changed pages without building the daemon again.
+SITE = {"folder": os.path.abspath(os.environ["AETHER_CONSOLE"])} if "AETHER_CONSOLE" in os.environ else {}
 
 
 class Console:
     def __init__(self, node, browser):
         self.node, self.browser, self.faults = node, browser, []
         self.page = self.address = None
+        self.origins = ["blob:", "data:"]
 
-    def open(self, token=None, width=1440, height=900, **options):
-        """Signs in, in a new browser context: as the holder of the token, or over the local socket."""
+    def link(self, token=None, options=""):
+        """An address that signs in: as the holder of the token, or over the local socket."""
+        return self.node.sh((f"AETHER_TOKEN={token} " if token else "") + f"aether console --no-open {options}")
+
+    def visit(self, link, width=1440, height=900, **options):
+        """Loads an address of the console in a new browser context."""
         context = self.browser.new_context(viewport={"width": width, "height": height}, **options)
         context.set_default_timeout(60_000)
         page = self.page = context.new_page()
-        if os.environ.get("PROXY"):
-            port = free_port()
-            self.node.spawn(f"node {os.environ['PROXY']} {port} {self.node.root}/run/aetherd.sock {PROJECT} {token or ''}")
-            until(lambda: self.node.succeeds(f"curl -s 127.0.0.1:{port}/console/"))
-            link = f"http://127.0.0.1:{port}/console/"
-        else:
-            printed = self.node.sh((f"AETHER_TOKEN={token} " if token else "") + "aether console --no-open")
-            link = re.search(r"https?://\S+", printed)[0]
         self.address = link.partition("#")[0]
-        own = (self.address.removesuffix("console/"), "blob:", "data:")
+        self.origins.append(self.address.removesuffix("console/"))
         page.on("pageerror", lambda error: self.faults.append(error.stack or error.message))
         page.on("console", lambda line: "Content Security Policy" in line.text and self.faults.append(line.text))
-        page.on("request", lambda request: request.url.startswith(own) or self.faults.append(request.url))
+        page.on("request", lambda request: request.url.startswith(tuple(self.origins)) or self.faults.append(request.url))
         page.goto(link)
+        return page
+
+    def open(self, token=None, width=1440, height=900, **options):
+        """Signs in, in a new browser context."""
+        page = self.visit(self.link(token), width, height, **options)
         expect(page.get_by_role("contentinfo")).to_contain_text("Live")
         return page
 
@@ -75,7 +78,8 @@ class Console:
 def console(node, **configuration):
     """Starts the daemon, unless it runs, and opens the console as an administrator."""
     if not node.daemon:
-        node.start(**{"agents": {"spares": 0}} | configuration)
+        own = {"listen": f"127.0.0.1:{free_port()}"} | SITE | configuration.get("console", {})
+        node.start(**{"agents": {"spares": 0}} | configuration | {"console": own})
     with sync_playwright() as playwright:
         browser = playwright.chromium.launch(executable_path="/usr/bin/chromium", args=["--disable-gpu"])
         user = Console(node, browser)

@@ -1,6 +1,20 @@
-import type { ReactNode } from "react";
+import { type ReactNode, useEffect, useState } from "react";
+import { errorText, Loading, toast } from "@/ui";
+import { type Arrival, arrive } from "./credentials";
+import { SignIn } from "./SignIn";
+
+const arrival = arrive();
 
 /** Shows its children once there is a session. */
 export function SignedIn({ children }: { children: ReactNode }) {
-  return <>{children}</>;
+  const [state, setState] = useState<Arrival>();
+  useEffect(() => {
+    arrival.then((found) => {
+      if (found.isSignedIn && found.problem) toast(`Still signed in as before: ${errorText(found.problem)}.`, "warn");
+      setState(found);
+    });
+  }, []);
+  if (!state) return <Loading />;
+  if (state.isSignedIn) return <>{children}</>;
+  return <SignIn problem={state.problem} onSignedIn={() => setState({ isSignedIn: true })} />;
 }

@@ -1,3 +1,9 @@
+import { lazy } from "react";
+import laptop from "bootstrap-icons/svg/laptop.svg";
 import type { System } from "@/shell/registry";
 
-export const signin: System = {};
+export const signin: System = {
+  pages: [
+    { path: "sessions", title: "Sessions", icon: laptop, section: "Administer", component: lazy(() => import("./Sessions")) },
+  ],
+};

@@ -1,0 +1,69 @@
+import { type FormEvent, useEffect, useState } from "react";
+import logo from "bootstrap-icons/svg/record-circle.svg";
+import { ApiError } from "aether";
+import { Button, Copy, errorText, Field, Icon, Notice } from "@/ui";
+import { goToProvider, providerName, signIn } from "./credentials";
+import "./signin.css";
+
+function explain(problem: unknown): string {
+  if (problem instanceof ApiError && problem.field === "ticket") {
+    return "This address has been used, or is older than a minute. Run aether console for a new one.";
+  }
+  return `Not signed in: ${errorText(problem)}`;
+}
+
+export function SignIn(props: { problem: unknown; onSignedIn: () => void }) {
+  const [problem, setProblem] = useState(props.problem);
+  const [provider, setProvider] = useState<string>();
+  const [token, setToken] = useState("");
+  const [isBusy, setBusy] = useState(false);
+  useEffect(() => {
+    document.title = "Sign in · Aether";
+    providerName().then(setProvider, setProblem);
+  }, []);
+  const submit = (event: FormEvent) => {
+    event.preventDefault();
+    if (isBusy) return;
+    setBusy(true);
+    // Terminals break long lines, and some paste the breaks.
+    signIn({ token: token.replace(/\s/g, "") }).then(props.onSignedIn, (error) => {
+      setProblem(error);
+      setBusy(false);
+    });
+  };
+  return (
+    <main className="sign-in">
+      <h1>
+        <Icon icon={logo} /> Sign in to Aether
+      </h1>
+      {problem ? <Notice tone="bad">{explain(problem)}</Notice> : null}
+      {provider && (
+        <Button look="primary" onClick={() => goToProvider().catch(setProblem)}>Sign in with {provider}</Button>
+      )}
+      <section aria-label="From a terminal">
+        <h2>From a terminal</h2>
+        <p className="muted">This prints an address that opens the console, signed in.</p>
+        <span className="command">
+          <code>aether console</code>
+          <Copy text="aether console" title="Copy the command" />
+        </span>
+      </section>
+      <form onSubmit={submit}>
+        <h2>With a token</h2>
+        <Field
+          label="Token"
+          hint={<>An administrator makes one with <code>aether user token NAME</code>. It is not stored.</>}
+        >
+          <input
+            type="password"
+            autoComplete="off"
+            required
+            value={token}
+            onChange={(event) => setToken(event.target.value)}
+          />
+        </Field>
+        <Button type="submit" look={provider ? undefined : "primary"} aria-busy={isBusy}>Sign in</Button>
+      </form>
+    </main>
+  );
+}
