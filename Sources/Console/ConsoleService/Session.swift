@@ -57,7 +57,8 @@ extension Session {
       let expiresAt = Timestamp(json["expiresAt"].text)
     else { return nil }
     self.init(
-      id: json["id"].text, secretHash: json["secretHash"].text, user: json["user"].text, method: method, basis: basis, origin: json["origin"].text,
+      id: json["id"].text, secretHash: json["secretHash"].text, user: json["user"].text, method: method, basis: basis,
+      origin: json["origin"].text,
       remote: json["remote"].text, browser: json["browser"].text, createdAt: createdAt, usedAt: usedAt,
       expiresAt: expiresAt)
   }

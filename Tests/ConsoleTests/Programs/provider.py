@@ -31,4 +31,4 @@ def drop_style_sheet(response):
     return response
 
 
-app.run("127.0.0.1", int(sys.argv[1]))
+app.run("127.0.0.1", int(sys.argv[1]), debug=False)

@@ -13,7 +13,7 @@ from browser import SITE, console, expect, free_port, main, read, same, scenario
 from websockets.sync.client import connect
 
 
-def ask(origin, method, path, body=None, **headers):
+def ask(origin, method, path, body=None, /, **headers):
     """Status, headers and content; JSON is parsed."""
     scheme, place = origin.split("://")
     plain, secure = http.client.HTTPConnection, http.client.HTTPSConnection

@@ -29,14 +29,20 @@ export default function Sessions() {
     { title: "From", cell: ({ remote }) => remote, from: 700 },
     { title: "Signed in with", cell: ({ method }) => methods[method], width: 130, from: 900 },
     { title: "Began", cell: ({ createdAt }) => <Age of={createdAt} suffix=" ago" />, width: 100, from: 700 },
-    { title: "Last used", cell: ({ usedAt, current }) => current ? "now" : <Age of={usedAt} suffix=" ago" />, width: 100 },
+    {
+      title: "Last used",
+      cell: ({ usedAt, current }) => current ? "now" : <Age of={usedAt} suffix=" ago" />,
+      width: 100,
+    },
     { title: "Ends", cell: ({ expiresAt }) => <Age of={expiresAt} />, width: 100, from: 560 },
     {
       title: "Action",
       align: "right",
       width: 120,
       cell: (each) =>
-        each.current ? <span className="muted">This browser</span> : <Button onClick={() => setEnding(each)}>End</Button>,
+        each.current
+          ? <span className="muted">This browser</span>
+          : <Button onClick={() => setEnding(each)}>End</Button>,
     },
   ];
   const actions = (
@@ -48,7 +54,9 @@ export default function Sessions() {
   return (
     <PageFrame title="Sessions" actions={actions} fills>
       <Problem error={error} />
-      {data ? <Table label="Sessions" columns={columns} rows={data.items} rowKey={({ id }) => id} /> : !error && <Loading />}
+      {data
+        ? <Table label="Sessions" columns={columns} rows={data.items} rowKey={({ id }) => id} />
+        : !error && <Loading />}
       {ending && (
         <FormDialog
           title={`End a session of ${ending.user}`}

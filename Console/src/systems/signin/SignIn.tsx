@@ -52,7 +52,11 @@ export function SignIn(props: { problem: unknown; onSignedIn: () => void }) {
         <h2>With a token</h2>
         <Field
           label="Token"
-          hint={<>An administrator makes one with <code>aether user token NAME</code>. It is not stored.</>}
+          hint={
+            <>
+              An administrator makes one with <code>aether user token NAME</code>. It is not stored.
+            </>
+          }
         >
           <input
             type="password"

@@ -4,6 +4,12 @@ import type { System } from "@/shell/registry";
 
 export const signin: System = {
   pages: [
-    { path: "sessions", title: "Sessions", icon: laptop, section: "Administer", component: lazy(() => import("./Sessions")) },
+    {
+      path: "sessions",
+      title: "Sessions",
+      icon: laptop,
+      section: "Administer",
+      component: lazy(() => import("./Sessions")),
+    },
   ],
 };
