@@ -1,0 +1,118 @@
+// The entries of an agent's record (docs/internals/agents.md), and the conversation that they tell.
+
+export interface Entry {
+  seq: number;
+  /** Milliseconds since 1970. */
+  time: number;
+  type: string;
+  /** The `seq` of its prompt. */
+  turn: number;
+  fields: Record<string, unknown>;
+}
+
+export interface ToolCall {
+  kind: "tool";
+  id: string;
+  name: string;
+  input: unknown;
+  /** What it has printed so far, and in the end its result. */
+  output: string;
+  state: "running" | "done" | "failed";
+}
+
+export type Part = ToolCall | { kind: "text" | "thinking" | "note"; text: string };
+
+export interface Turn {
+  seq: number;
+  time: number;
+  request: string;
+  prompt: string;
+  parts: Part[];
+  /** Where the parts of the model's present answer begin. */
+  stepStart?: number;
+  state: "waiting" | "running" | "done" | "cancelled" | "failed";
+  /** Tokens used, or the error. */
+  outcome: string;
+}
+
+export const turnsMax = 100;
+const outputCharactersMax = 32_768;
+
+/** The agent's own commands can write anything into its record, so no field's type is taken on trust. */
+export const word = (value: unknown): string => typeof value === "string" ? value : JSON.stringify(value) ?? "";
+
+export function entryOf(value: unknown): Entry {
+  const fields: Record<string, unknown> = typeof value === "object" ? { ...value } : {};
+  const [seq, time] = [Number(fields.seq) || 0, new Date(Number(fields.time)).getTime() || 0];
+  return { seq, time, type: word(fields.type), turn: Number(fields.turn) || seq, fields };
+}
+
+export const isOpen = (turn: Turn): boolean => turn.state === "waiting" || turn.state === "running";
+
+export const tokens = ({ fields }: Entry): string =>
+  `${word(fields.input_tokens ?? 0)} tokens in, ${word(fields.output_tokens ?? 0)} out`;
+
+/** The argument that says most about a call. */
+export function subject(input: unknown): string {
+  const fields: Record<string, unknown> = typeof input === "object" ? { ...input } : {};
+  return word(fields.command ?? fields.url ?? fields.pattern ?? fields.path ?? input).slice(0, 300);
+}
+
+function withText(turn: Turn, kind: "text" | "thinking", text: string): Turn {
+  const last = turn.parts.length > (turn.stepStart ?? 0) ? turn.parts[turn.parts.length - 1] : undefined;
+  if (last?.kind !== kind) return { ...turn, parts: [...turn.parts, { kind, text }] };
+  return { ...turn, parts: [...turn.parts.slice(0, -1), { kind, text: last.text + text }] };
+}
+
+function withCall(turn: Turn, id: unknown, change: (call: ToolCall) => Partial<ToolCall>): Turn {
+  const parts = turn.parts.map((part) =>
+    part.kind === "tool" && part.id === id && part.state === "running" ? { ...part, ...change(part) } : part
+  );
+  return { ...turn, parts };
+}
+
+function advance(turn: Turn, entry: Entry): Turn {
+  const { fields } = entry;
+  switch (entry.type) {
+    case "turn_start":
+      return { ...turn, state: "running" };
+    case "step_start": {
+      // A step that starts again before it has ended replaces its text.
+      const parts = turn.parts.filter((part, index) => index < (turn.stepStart ?? Infinity) || part.kind !== "text");
+      return { ...turn, parts, stepStart: parts.length };
+    }
+    case "step_end":
+      return { ...turn, stepStart: undefined };
+    case "text_delta":
+      return withText(turn, "text", word(fields.text));
+    case "thinking_delta":
+      return withText(turn, "thinking", word(fields.thinking));
+    case "retry":
+      return { ...turn, parts: [...turn.parts, { kind: "note", text: `Trying again: ${word(fields.reason)}` }] };
+    case "tool_start": {
+      const [id, name] = [word(fields.tool_id), word(fields.tool_name)];
+      const call: ToolCall = { kind: "tool", id, name, input: fields.args, output: "", state: "running" };
+      return { ...turn, parts: [...turn.parts, call], stepStart: undefined };
+    }
+    case "tool_output":
+      return withCall(turn, fields.tool_id, (call) => ({ output: (call.output + word(fields.content)).slice(-outputCharactersMax) }));
+    case "tool_complete":
+      return withCall(turn, fields.tool_id, () => ({ output: word(fields.result), state: fields.is_error ? "failed" : "done" }));
+    case "turn_complete":
+      return { ...turn, state: "done", outcome: tokens(entry) };
+    case "cancelled":
+      return { ...turn, state: "cancelled", outcome: "Cancelled" };
+    case "error":
+      return { ...turn, state: "failed", outcome: word(fields.error) };
+    default:
+      return turn;
+  }
+}
+
+/** Turns that an entry does not change keep their identity. */
+export function converse(turns: Turn[], entry: Entry): Turn[] {
+  if (entry.type !== "prompt") return turns.map((turn) => turn.seq === entry.turn ? advance(turn, entry) : turn);
+  const { seq, time, fields } = entry;
+  const [request, prompt] = [word(fields.request_id), word(fields.prompt)];
+  return [...turns.slice(1 - turnsMax), { seq, time, request, prompt, parts: [], state: "waiting", outcome: "" }];
+}
