@@ -1,8 +1,55 @@
+import { lazy } from "react";
+import restart from "bootstrap-icons/svg/arrow-clockwise.svg";
+import fork from "bootstrap-icons/svg/diagram-2.svg";
+import clone from "bootstrap-icons/svg/files.svg";
+import moon from "bootstrap-icons/svg/moon.svg";
+import play from "bootstrap-icons/svg/play.svg";
 import robot from "bootstrap-icons/svg/robot.svg";
-import type { System } from "@/shell/registry";
+import stop from "bootstrap-icons/svg/stop.svg";
+import sun from "bootstrap-icons/svg/sun.svg";
+import { client } from "@/data/client";
+import { can } from "@/data/session";
+import type { Action, System } from "@/shell/registry";
+import { routeOf } from "./agent";
+
+function control(title: string, icon: string, phases: string[]): Action {
+  const action = title.toLowerCase();
+  return {
+    title,
+    icon,
+    needs: "control",
+    when: (agent) => phases.includes(agent.status.phase ?? ""),
+    command: (agent) => ["agent", action, agent.metadata.name],
+    run: (agent) => client.request("POST", routeOf(agent, "control"), { json: { action } }),
+  };
+}
 
 export const agents: System = {
   kinds: {
-    Agent: { icon: robot, section: "Run", isWorkload: true },
+    Agent: {
+      icon: robot,
+      section: "Run",
+      isWorkload: true,
+      example: ["agent", "create", "scout"],
+      create: lazy(() => import("./Create")),
+      summary: lazy(() => import("./Summary")),
+      tabs: [
+        { path: "chat", title: "Chat", needs: "exec", component: lazy(() => import("./Chat")) },
+        { path: "files", title: "Files", needs: "exec", component: lazy(() => import("./Files")) },
+        { path: "terminal", title: "Terminal", needs: "exec", component: lazy(() => import("./AgentTerminal")) },
+        { path: "record", title: "Record", needs: "exec", component: lazy(() => import("./Record")) },
+        { path: "egress", title: "Egress", needs: "logs", component: lazy(() => import("./Egress")) },
+        { path: "logs", title: "Logs", needs: "logs", component: lazy(() => import("./AgentLogs")) },
+      ],
+      actions: [
+        control("Hibernate", moon, ["Running", "Idle"]),
+        control("Wake", sun, ["Hibernating"]),
+        control("Start", play, ["Stopped", "Error"]),
+        control("Restart", restart, ["Running", "Idle"]),
+        control("Stop", stop, ["Provisioning", "Running", "Idle", "Hibernating", "Error"]),
+        { title: "Fork", icon: fork, needs: "exec", when: () => can("apply", "Agent"), dialog: lazy(() => import("./Fork")) },
+        { title: "Clone", icon: clone, needs: "get", when: () => can("apply", "Agent"), dialog: lazy(() => import("./Clone")) },
+      ],
+    },
   },
 };

@@ -1,8 +1,56 @@
+import { lazy } from "react";
 import appIndicator from "bootstrap-icons/svg/app-indicator.svg";
-import type { System } from "@/shell/registry";
+import restart from "bootstrap-icons/svg/arrow-clockwise.svg";
+import play from "bootstrap-icons/svg/play.svg";
+import stop from "bootstrap-icons/svg/stop.svg";
+import upload from "bootstrap-icons/svg/upload.svg";
+import { client } from "@/data/client";
+import { statusOf } from "@/data/status";
+import type { Action, System } from "@/shell/registry";
+import { type AppStatus, routeOf } from "./app";
+
+function control(title: string, icon: string, phases: string[]): Action {
+  const action = title.toLowerCase();
+  return {
+    title,
+    icon,
+    needs: "control",
+    when: (app) => phases.includes(app.status.phase ?? ""),
+    command: (app) => ["app", action, app.metadata.name],
+    run: (app) => client.request("POST", routeOf(app, "control"), { json: { action } }),
+  };
+}
+
+const Install = lazy(() => import("./Install"));
 
 export const apps: System = {
   kinds: {
-    App: { icon: appIndicator, section: "Automate", isWorkload: true },
+    App: {
+      icon: appIndicator,
+      section: "Automate",
+      isWorkload: true,
+      example: ["app", "install", "hello.wasm"],
+      create: Install,
+      summary: lazy(() => import("./Summary")),
+      tabs: [
+        {
+          path: "screen",
+          title: "Screen",
+          needs: "logs",
+          when: (app) => Object.values(statusOf<AppStatus>(app).capabilities ?? {}).flat().includes("display.write"),
+          component: lazy(() => import("./Screen")),
+        },
+        { path: "capabilities", title: "Capabilities", component: lazy(() => import("./Grants")) },
+        { path: "logs", title: "Logs", needs: "logs", component: lazy(() => import("./AppLogs")) },
+        { path: "figures", title: "Figures", component: lazy(() => import("./Figures")) },
+        { path: "incidents", title: "Crashes and audit", needs: "logs", component: lazy(() => import("./Incidents")) },
+      ],
+      actions: [
+        control("Start", play, ["Installed", "Stopped", "Completed", "Failed"]),
+        control("Restart", restart, ["Running"]),
+        control("Stop", stop, ["Starting", "Running", "BackOff"]),
+        { title: "Update", icon: upload, needs: "apply", dialog: Install },
+      ],
+    },
   },
 };

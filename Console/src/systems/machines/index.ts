@@ -1,10 +1,80 @@
-import pcDisplay from "bootstrap-icons/svg/pc-display.svg";
+import { lazy } from "react";
+import resize from "bootstrap-icons/svg/arrows-angle-expand.svg";
 import camera from "bootstrap-icons/svg/camera.svg";
-import type { System } from "@/shell/registry";
+import clone from "bootstrap-icons/svg/files.svg";
+import moon from "bootstrap-icons/svg/moon.svg";
+import pause from "bootstrap-icons/svg/pause.svg";
+import pcDisplay from "bootstrap-icons/svg/pc-display.svg";
+import play from "bootstrap-icons/svg/play.svg";
+import stop from "bootstrap-icons/svg/stop.svg";
+import sun from "bootstrap-icons/svg/sun.svg";
+import { path, type Resource } from "aether";
+import { client } from "@/data/client";
+import { can } from "@/data/session";
+import type { Action, System } from "@/shell/registry";
+import { canBeCopied } from "./machine";
+
+function control(title: string, icon: string, when: (machine: Resource) => boolean): Action {
+  const action = title.toLowerCase();
+  return {
+    title,
+    icon,
+    needs: "control",
+    when,
+    command: (machine) => ["machine", action, machine.metadata.name],
+    run: (machine) => client.request("POST", path`/v1/machines/${machine.metadata.name}/control`, { json: { action } }),
+  };
+}
+
+const isIn = (...phases: string[]) => (resource: Resource) => phases.includes(resource.status.phase ?? "");
+const shouldBe = (state: string) => (machine: Resource) => machine.spec.state === state;
+const hasGuest = (machine: Resource) => !machine.spec.kernel;
+const Clone = lazy(() => import("./Clone"));
 
 export const machines: System = {
   kinds: {
-    Machine: { icon: pcDisplay, section: "Run", isWorkload: true },
-    MachineSnapshot: { icon: camera, section: "Operate" },
+    Machine: {
+      icon: pcDisplay,
+      section: "Run",
+      isWorkload: true,
+      example: ["machine", "run", "--name", "dev"],
+      create: lazy(() => import("./Create")),
+      summary: lazy(() => import("./Summary")),
+      tabs: [
+        { path: "logs", title: "Logs", needs: "logs", component: lazy(() => import("./MachineLogs")) },
+        { path: "terminal", title: "Terminal", needs: "exec", when: hasGuest, component: lazy(() => import("./Shell")) },
+        { path: "console", title: "Console", needs: "exec", component: lazy(() => import("./SerialConsole")) },
+        { path: "snapshots", title: "Snapshots", when: hasGuest, component: lazy(() => import("./Snapshots")) },
+      ],
+      actions: [
+        control("Start", play, shouldBe("stopped")),
+        control("Resume", play, shouldBe("paused")),
+        control("Wake", sun, shouldBe("hibernated")),
+        control("Pause", pause, isIn("Running")),
+        control("Hibernate", moon, (machine) => isIn("Running", "Paused")(machine) && hasGuest(machine)),
+        control("Stop", stop, (machine) => machine.spec.state !== "stopped"),
+        { title: "Resize", icon: resize, needs: "apply", dialog: lazy(() => import("./Resize")) },
+        {
+          title: "Clone",
+          icon: clone,
+          needs: "exec",
+          when: (machine) => canBeCopied(machine) && can("apply", "Machine"),
+          dialog: Clone,
+        },
+      ],
+    },
+    MachineSnapshot: {
+      icon: camera,
+      section: "Operate",
+      example: ["machine", "snapshot", "dev", "base"],
+      summary: lazy(() => import("./SnapshotSummary")),
+      actions: [{
+        title: "Clone",
+        icon: clone,
+        needs: "exec",
+        when: (snapshot) => isIn("Ready")(snapshot) && can("apply", "Machine"),
+        dialog: Clone,
+      }],
+    },
   },
 };

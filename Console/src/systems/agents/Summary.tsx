@@ -1,0 +1,58 @@
+import type { AgentSpec } from "aether";
+import { useFetch } from "@/data/fetch";
+import { href } from "@/data/route";
+import { specOf, statusOf } from "@/data/status";
+import type { ResourceProps } from "@/shell/registry";
+import { bytes, duration, Facts, Figure, number, Problem, Section, time } from "@/ui";
+import { isAwake, routeOf, type Usage } from "./agent";
+
+/** Amounts are written as text, such as "512Mi", or as numbers in their base unit. */
+const amount = (value: string | number | undefined, format: (value: number) => string) => typeof value === "number" ? format(value) : value;
+
+export default function Summary({ resource }: ResourceProps) {
+  const version = resource.metadata.revision;
+  const { data, error } = useFetch<Usage>(routeOf(resource, "usage"), { version, every: isAwake(resource) ? 15_000 : undefined });
+  const { model, speaks, image, from, memory, cpu, disk, sleepAfter, tools } = specOf<AgentSpec>(resource);
+  const { lastFault } = statusOf<{ lastFault: { at: string; message: string } }>(resource);
+  const figure = (label: string, name: Exclude<keyof Usage, "recordHash">, format = number) => <Figure label={label} value={data ? format(data[name]) : "–"} />;
+  const seconds = (count: number) => count === 0 ? "0 s" : duration(count * 1000);
+  const answers = speaks ? `A program that speaks ${speaks}` : model ? [model.provider, model.name].filter(Boolean).join("/") : "The daemon's default";
+  return (
+    <>
+      <Section title="Cost">
+        <Problem error={error} />
+        <div className="figures">
+          {figure("Tokens in", "inputTokens")}
+          {figure("Tokens out", "outputTokens")}
+          {figure("Turns", "turns")}
+          {figure("Tool calls", "toolCalls")}
+          {figure("Time awake", "awakeSeconds", seconds)}
+          {figure("Starts", "starts")}
+        </div>
+      </Section>
+      <div className="columns">
+        <Section title="Setup">
+          <Facts
+            items={[
+              ["Model", answers],
+              ["Image", image],
+              ["Tools", tools?.enabled ? tools.enabled.join(", ") || "None" : "All"],
+              ["Fork of", from && <a key="from" href={href("agents", from.agent)}>{from.agent}</a>],
+              ["Last fault", lastFault && `${time(lastFault.at)}: ${lastFault.message}`],
+            ]}
+          />
+        </Section>
+        <Section title="Limits">
+          <Facts
+            items={[
+              ["Size", `${amount(memory, bytes)} of memory, CPU ${cpu}, ${amount(disk, bytes)} of disk`],
+              ["Hibernates", /^0+\D*$/.test(String(sleepAfter)) ? "Never by itself" : `After ${amount(sleepAfter, seconds)} without work`],
+              ["Tool calls a turn", tools?.maxCalls ?? 100],
+              ["Tokens an answer", model?.maxTokens && number(model.maxTokens)],
+            ]}
+          />
+        </Section>
+      </div>
+    </>
+  );
+}

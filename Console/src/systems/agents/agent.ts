@@ -1,0 +1,27 @@
+import { type AgentSpec, path, type Resource } from "aether";
+import { specOf } from "@/data/status";
+
+export interface Usage {
+  turns: number;
+  toolCalls: number;
+  inputTokens: number;
+  outputTokens: number;
+  awakeSeconds: number;
+  starts: number;
+  recordSeq: number;
+  recordHash: string;
+}
+
+export interface Checkpoint {
+  name: string;
+  takenAt: string;
+}
+
+export const routeOf = (agent: Resource, route: string): string => path`/v1/agents/${agent.metadata.name}/${route}`;
+
+export const checkpointRoute = (agent: Resource, name: string): string => routeOf(agent, "checkpoints") + path`/${name}`;
+
+export const isAwake = (agent: Resource): boolean => ["Running", "Idle"].includes(agent.status.phase ?? "");
+
+/** An image's own runtime has neither record nor files. */
+export const hasOwnRuntime = (agent: Resource): boolean => specOf<AgentSpec>(agent).speaks === "websocket";

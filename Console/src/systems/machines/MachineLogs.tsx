@@ -1,0 +1,22 @@
+import { useState } from "react";
+import { path } from "aether";
+import { Logs } from "@/parts/Logs";
+import type { ResourceProps } from "@/shell/registry";
+import { useCommand } from "@/ui";
+
+export default function MachineLogs({ resource }: ResourceProps) {
+  const { name } = resource.metadata;
+  const [source, setSource] = useState("Process");
+  const isConsole = source === "Console";
+  useCommand(["machine", "logs", "-f", name, ...isConsole ? ["--console"] : []]);
+  return (
+    <Logs name={name} path={path`/v1/machines/${name}/logs`} query={{ console: isConsole }}>
+      {!!resource.spec.process && (
+        <select aria-label="Source" value={source} onChange={({ target }) => setSource(target.value)}>
+          <option>Process</option>
+          <option>Console</option>
+        </select>
+      )}
+    </Logs>
+  );
+}
