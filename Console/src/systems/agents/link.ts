@@ -76,7 +76,8 @@ export class ChatLink {
 
   private change(fields: Partial<ChatState>): void {
     this.latest = { ...this.latest, ...fields };
-    this.frame ??= requestAnimationFrame(() => {
+    if (this.frame !== undefined) return;
+    this.frame = requestAnimationFrame(() => {
       this.frame = undefined;
       this.state.set(this.latest);
     });

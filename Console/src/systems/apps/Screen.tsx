@@ -29,7 +29,8 @@ export default function Screen({ resource }: ResourceProps) {
   const buttons = useButtons(resource);
   const { name } = resource.metadata;
   const isRunning = resource.status.phase === "Running";
-  const hasButtons = useCan(resource)("send") && isRunning;
+  const can = useCan(resource);
+  const hasButtons = can("send") && isRunning;
   const command = ["app", "screen", name, `${name}.png`];
   useCommand(command);
 

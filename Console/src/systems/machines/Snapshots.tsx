@@ -10,7 +10,8 @@ export default function Snapshots({ resource }: ResourceProps) {
   const machine = resource.metadata.name;
   const rows = useResources("MachineSnapshot").filter(({ spec }) => spec.machine === machine);
   const [name, setName] = useState<string>();
-  const mayTake = useCan(resource)("exec") && canBeCopied(resource);
+  const can = useCan(resource);
+  const mayTake = can("exec") && canBeCopied(resource);
   useCommand(["get", "snapshots"]);
   const empty = (
     <Empty title="No snapshots">
