@@ -25,7 +25,7 @@ def site():
 
 
 def say(page, text):
-    page.get_by_label("Message").fill(text)
+    page.get_by_role("textbox", name="Message").fill(text)
     page.keyboard.press("Enter")
     return page.get_by_role("article").filter(has_text=text.splitlines()[0])
 
@@ -61,7 +61,7 @@ def chat(user, allowed, other):
     last = int(numbers.inner_text().split()[-1])
     user.node.start()
     expect(numbers).to_contain_text(f"{last} {last + 1} {last + 2}")
-    page.get_by_label("Message").press("Escape")
+    page.get_by_role("textbox", name="Message").press("Escape")
     expect(turn).to_contain_text("Cancelled")
     shown = numbers.inner_text().split()
     same(shown, [str(number + 1) for number in range(len(shown))])

@@ -1,6 +1,6 @@
 // A model's text is untrusted: it becomes React elements, never HTML, and nothing in it is fetched.
 
-import { marked } from "marked";
+import { marked } from "marked/lib/marked.esm.js";
 import { Fragment, memo, ReactNode } from "react";
 
 /** Some texts take the lexer more than linear time; longer ones than this stay plain. */

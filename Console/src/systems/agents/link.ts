@@ -99,7 +99,7 @@ export class ChatLink {
       this.change({ connection: "open", problem: undefined });
       for (const prompt of this.latest.pending) this.deliver(prompt);
     } catch (error) {
-      if (!signal.aborted) this.end(error instanceof ApiError && error.status >= 500, error);
+      if (!signal.aborted) this.end(error instanceof ApiError && (error.code === "UNAVAILABLE" || error.status >= 500), error);
     }
   }
 
