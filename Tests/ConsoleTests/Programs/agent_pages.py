@@ -159,7 +159,7 @@ def record(user):
     expect(table).to_contain_text("Rolled back")
     expect(table).not_to_contain_text("write notes.txt second")
     same(node.sh("aether agent files scout notes.txt"), "first")
-    table.get_by_role("row").filter(has_text="early").get_by_role("button").focus()
+    table.get_by_role("cell", name="early").click()
     user.press("Delete checkpoint")
     user.press("Delete")
     expect(table).not_to_contain_text("early")
@@ -179,7 +179,9 @@ def agents(node):
         user.press("Create")
         expect(page.get_by_role("alert")).to_contain_text("spec.memory")
         page.get_by_label("Memory").fill("256Mi")
-        expect(page.get_by_role("dialog")).to_contain_text(f"aether agent create scout --isolation cell --memory 256Mi --egress {allowed}")
+        expect(page.get_by_role("dialog")).to_contain_text(
+            f"aether agent create scout --isolation cell --memory 256Mi --egress {allowed}"
+        )
         user.check()
         user.press("Create")
         expect(page.get_by_text("Nothing has been said yet")).to_be_visible()
@@ -193,8 +195,16 @@ def agents(node):
         user.press("Status", "link")
         usage = json.loads(node.sh("aether agent usage scout -o json"))
         expect(page.get_by_role("region", name="Cost")).to_contain_text(f"Tokens out{usage['outputTokens']:,}")
+        expect(page.get_by_role("region", name="Limits")).to_contain_text(
+            "Memory256MiCPU500mDisk10GiHibernatesAfter 30m"
+        )
         user.check()
-        for tab, subject in [("Files", "its files"), ("Terminal", "its terminal"), ("Record", "its record"), ("Chat", "the conversation")]:
+        for tab, subject in [
+            ("Files", "its files"),
+            ("Terminal", "its terminal"),
+            ("Record", "its record"),
+            ("Chat", "the conversation"),
+        ]:
             user.press(tab, "link")
             expect(page.get_by_text(f"Wake it to see {subject}")).to_be_visible()
         same(node.get("agent scout")["spec"]["state"], "hibernated")

@@ -123,7 +123,9 @@ def apps(node):
         until(lambda: node.get("app counter")["status"]["phase"] in ["Stopped", "Failed"])
 
         token = node.sh("aether user add vi >&2; aether user allow vi --actions get,logs >&2; aether user token vi")
-        node.sh("aether app install snake.akpkg --owner vi || true; aether app grant snake settings --owner vi; aether app start snake --owner vi")
+        node.sh(
+            "aether app install snake.akpkg --owner vi || true; aether app grant snake settings --owner vi; aether app start snake --owner vi"
+        )
         user.open(token)
         page = user.go("apps/snake/screen")
         expect(page.get_by_role("img", name="Screen of snake")).to_be_visible()

@@ -17,7 +17,9 @@ def machines(node):
         page.get_by_label("Name", exact=True).fill("dev")
         page.get_by_label("Memory").fill("256Mi")
         page.get_by_label("Command", exact=True).fill("echo it boots; sleep 9999")
-        expect(dialog).to_contain_text("aether machine run -d --name dev --memory 256Mi -- sh -c 'echo it boots; sleep 9999'")
+        expect(dialog).to_contain_text(
+            "aether machine run -d --name dev --memory 256Mi -- sh -c 'echo it boots; sleep 9999'"
+        )
         user.check()
         user.press("Create")
         expect(body.get_by_role("region", name="Cost")).to_contain_text("256 MiB")
@@ -29,9 +31,17 @@ def machines(node):
 
         for tab, line in [("Terminal", "echo typed >/mine"), ("Console", "echo serial-$((6 * 7))")]:
             user.press(tab, "link")
-            expect(page.get_by_label("Serial console of dev" if tab == "Console" else "Terminal of dev")).to_be_focused()
+            expect(
+                page.get_by_label("Serial console of dev" if tab == "Console" else "Terminal of dev")
+            ).to_be_focused()
             page.keyboard.type(f"\n{line}\n")
-            until(lambda tab=tab: "serial-42" in node.sh("aether machine logs dev --console") if tab == "Console" else inside(node, "dev", "cat /mine || true") == "typed")
+            until(
+                lambda tab=tab: (
+                    "serial-42" in node.sh("aether machine logs dev --console")
+                    if tab == "Console"
+                    else inside(node, "dev", "cat /mine || true") == "typed"
+                )
+            )
         user.press("Logs", "link")
         page.get_by_label("Source").select_option("Console")
         expect(body.get_by_role("log")).to_contain_text("serial-42")

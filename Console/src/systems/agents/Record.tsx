@@ -23,7 +23,7 @@ export default function Record({ resource }: ResourceProps) {
   const [round, setRound] = useState(0);
   const isReadable = isAwake(resource) && !hasOwnRuntime(resource);
   // Neither of these counts as use of the agent, as reading the record does.
-  const usage = useFetch<Usage>(routeOf(resource, "usage"), { version: revision, every: 15_000 });
+  const usage = useFetch<Usage>(routeOf(resource, "usage"), { version: revision, every: isReadable ? 5000 : undefined });
   const checkpoints = useFetch<{ items: Checkpoint[] }>(routeOf(resource, "checkpoints"), { version: `${revision} ${round}` });
   const version = `${usage.data?.recordSeq} ${usage.data?.turns} ${round}`;
   const { entries, isCut, error } = useRecord(isReadable ? routeOf(resource, "record") : undefined, version);
@@ -81,7 +81,7 @@ export default function Record({ resource }: ResourceProps) {
         )
         : (
           <div className="agent-record">
-            <div className="fill"><Table label="Record" columns={columns} rows={newestFirst} rowKey={(row) => row.key} /></div>
+            <div className="fill" onClick={({ target }) => (target as Element).closest("tr")?.querySelector("button")?.focus()}><Table label="Record" columns={columns} rows={newestFirst} rowKey={(row) => row.key} /></div>
             <section className="stack" aria-label="Moment" tabIndex={0}>
               <h2>{moment.title} {moment.checkpoint} <small>{time(moment.time)}</small></h2>
               {checkpoint

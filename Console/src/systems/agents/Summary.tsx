@@ -7,12 +7,12 @@ import { bytes, duration, Facts, Figure, number, Problem, Section, time } from "
 import { isAwake, routeOf, type Usage } from "./agent";
 
 /** Amounts are written as text, such as "512Mi", or as numbers in their base unit. */
-const amount = (value: string | number | undefined, format: (value: number) => string) => typeof value === "number" ? format(value) : value;
+const amount = (value: string | number, format: (value: number) => string) => typeof value === "number" ? format(value) : value;
 
 export default function Summary({ resource }: ResourceProps) {
   const version = resource.metadata.revision;
   const { data, error } = useFetch<Usage>(routeOf(resource, "usage"), { version, every: isAwake(resource) ? 15_000 : undefined });
-  const { model, speaks, image, from, memory, cpu, disk, sleepAfter, tools } = specOf<AgentSpec>(resource);
+  const { model, speaks, image, from, memory = "512Mi", cpu = "500m", disk = "10Gi", sleepAfter = "30m", tools } = specOf<AgentSpec>(resource);
   const { lastFault } = statusOf<{ lastFault: { at: string; message: string } }>(resource);
   const figure = (label: string, name: Exclude<keyof Usage, "recordHash">, format = number) => <Figure label={label} value={data ? format(data[name]) : "–"} />;
   const seconds = (count: number) => count === 0 ? "0 s" : duration(count * 1000);
@@ -27,7 +27,6 @@ export default function Summary({ resource }: ResourceProps) {
           {figure("Turns", "turns")}
           {figure("Tool calls", "toolCalls")}
           {figure("Time awake", "awakeSeconds", seconds)}
-          {figure("Starts", "starts")}
         </div>
       </Section>
       <div className="columns">
@@ -38,6 +37,7 @@ export default function Summary({ resource }: ResourceProps) {
               ["Image", image],
               ["Tools", tools?.enabled ? tools.enabled.join(", ") || "None" : "All"],
               ["Fork of", from && <a key="from" href={href("agents", from.agent)}>{from.agent}</a>],
+              ["Starts", data?.starts],
               ["Last fault", lastFault && `${time(lastFault.at)}: ${lastFault.message}`],
             ]}
           />
@@ -45,7 +45,9 @@ export default function Summary({ resource }: ResourceProps) {
         <Section title="Limits">
           <Facts
             items={[
-              ["Size", `${amount(memory, bytes)} of memory, CPU ${cpu}, ${amount(disk, bytes)} of disk`],
+              ["Memory", amount(memory, bytes)],
+["CPU", cpu],
+["Disk", amount(disk, bytes)],
               ["Hibernates", /^0+\D*$/.test(String(sleepAfter)) ? "Never by itself" : `After ${amount(sleepAfter, seconds)} without work`],
               ["Tool calls a turn", tools?.maxCalls ?? 100],
               ["Tokens an answer", model?.maxTokens && number(model.maxTokens)],
