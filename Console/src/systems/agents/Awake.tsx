@@ -13,5 +13,9 @@ export function Awake({ resource, subject, children }: ResourceProps & { subject
     : phase === "Stopped" || phase === "Stopping"
     ? ["It is stopped", `Start it to see ${subject}.`]
     : [phase === "Error" ? "It has failed" : "It is starting", messageOf(resource)];
-  return <Empty title={title}><p>{advice}</p></Empty>;
+  return (
+    <Empty title={title}>
+      <p>{advice}</p>
+    </Empty>
+  );
 }

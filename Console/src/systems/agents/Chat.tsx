@@ -62,7 +62,8 @@ export default function Chat({ resource }: ResourceProps) {
         aria-label="Conversation"
         aria-busy={!!working}
         tabIndex={0}
-        onScroll={({ currentTarget: { scrollTop, scrollHeight, clientHeight } }) => follows.current = scrollHeight - scrollTop - clientHeight < 40}
+        onScroll={({ currentTarget: { scrollTop, scrollHeight, clientHeight } }) =>
+          follows.current = scrollHeight - scrollTop - clientHeight < 40}
       >
         {turns.length + pending.length === 0 && (
           <Awake resource={resource} subject="the conversation">
@@ -73,19 +74,26 @@ export default function Chat({ resource }: ResourceProps) {
             )}
           </Awake>
         )}
-        {turns[0]?.seq > 1 && <small>Earlier turns are in the <a href={hrefOf(resource, "record")}>record</a>.</small>}
+        {turns[0]?.seq > 1 && (
+          <small>
+            Earlier turns are in the <a href={hrefOf(resource, "record")}>record</a>.
+          </small>
+        )}
         {turns.map((turn) => <TurnView key={turn.seq} turn={turn} />)}
         {pending.map(({ request, text }) => (
           <article key={request} className="agent-turn">
             <p className="agent-prompt">{text}</p>
-            <small><Badge tone="busy">{connection === "closed" ? "Not sent" : "Sending"}</Badge></small>
+            <small>
+              <Badge tone="busy">{connection === "closed" ? "Not sent" : "Sending"}</Badge>
+            </small>
           </article>
         ))}
       </div>
       <div className="agent-composer">
         {!!problem && (
           <Notice tone={connection === "opening" ? "warn" : "bad"}>
-            {connection === "opening" && "Connecting again. "}{errorText(problem)}
+            {connection === "opening" && "Connecting again. "}
+            {errorText(problem)}
           </Notice>
         )}
         <textarea
@@ -97,7 +105,9 @@ export default function Chat({ resource }: ResourceProps) {
           onKeyDown={onKeyDown}
         />
         <div className="row">
-          <small><kbd>Enter</kbd> sends, <kbd>Shift+Enter</kbd> adds a line, <kbd>Esc</kbd> cancels</small>
+          <small>
+            <kbd>Enter</kbd> sends, <kbd>Shift+Enter</kbd> adds a line, <kbd>Esc</kbd> cancels
+          </small>
           <div className="row actions">
             {connection === "closed" && awake && <Button onClick={() => link.open()}>Connect again</Button>}
             {working && <Button onClick={() => link.cancel(working.request)}>Cancel</Button>}

@@ -47,9 +47,16 @@ function specOf(form: Form): AgentSpec {
 
 function commandOf(form: Form): string[] {
   const { isolation, image, memory, cpu, provider, model, url, secret, instructions } = form;
-  const ofModel = hasModel(form) ? { model: `${provider}/${model}`, "model-url": url, secret, instructions } : { model: provider };
+  const ofModel = hasModel(form)
+    ? { model: `${provider}/${model}`, "model-url": url, secret, instructions }
+    : { model: provider };
   const options = Object.entries({ isolation, image, memory, cpu, ...ofModel, egress: hostsOf(form).join() });
-  return ["agent", "create", form.name || "NAME", ...options.flatMap(([name, value]) => value?.trim() ? [`--${name}`, value.trim()] : [])];
+  return [
+    "agent",
+    "create",
+    form.name || "NAME",
+    ...options.flatMap(([name, value]) => value?.trim() ? [`--${name}`, value.trim()] : []),
+  ];
 }
 
 export default function Create({ onClose }: { onClose: () => void }) {
@@ -62,7 +69,9 @@ export default function Create({ onClose }: { onClose: () => void }) {
   const submit = () => create(form.name, specOf(form)).then(() => go("agents", form.name, "chat"));
   return (
     <FormDialog title="New agent" submit="Create" command={commandOf(form)} onSubmit={submit} onClose={onClose}>
-      <Field label="Name"><input required {...bind("name")} /></Field>
+      <Field label="Name">
+        <input required {...bind("name")} />
+      </Field>
       <div className="agent-fields">
         <Field label="Isolation">
           <select {...bind("isolation")}>
@@ -71,9 +80,15 @@ export default function Create({ onClose }: { onClose: () => void }) {
             <option value="cell">Cell</option>
           </select>
         </Field>
-        <Field label="Image"><input placeholder="Such as python:3.12" {...bind("image")} /></Field>
-        <Field label="Memory"><input placeholder="512Mi" {...bind("memory")} /></Field>
-        <Field label="CPU"><input placeholder="500m" {...bind("cpu")} /></Field>
+        <Field label="Image">
+          <input placeholder="Such as python:3.12" {...bind("image")} />
+        </Field>
+        <Field label="Memory">
+          <input placeholder="512Mi" {...bind("memory")} />
+        </Field>
+        <Field label="CPU">
+          <input placeholder="500m" {...bind("cpu")} />
+        </Field>
       </div>
       <Field label="Provider of the model">
         <select {...bind("provider")}>
@@ -86,7 +101,9 @@ export default function Create({ onClose }: { onClose: () => void }) {
       {hasModel(form) && (
         <>
           <div className="agent-fields">
-            <Field label="Model"><input required {...bind("model")} /></Field>
+            <Field label="Model">
+              <input required {...bind("model")} />
+            </Field>
             <Field label="Secret with the API key">
               <select {...bind("secret")}>
                 <option value="">None</option>
@@ -94,8 +111,12 @@ export default function Create({ onClose }: { onClose: () => void }) {
               </select>
             </Field>
           </div>
-          <Field label="Base URL"><input type="url" placeholder="The provider's own" {...bind("url")} /></Field>
-          <Field label="Instructions"><textarea rows={3} {...bind("instructions")} /></Field>
+          <Field label="Base URL">
+            <input type="url" placeholder="The provider's own" {...bind("url")} />
+          </Field>
+          <Field label="Instructions">
+            <textarea rows={3} {...bind("instructions")} />
+          </Field>
         </>
       )}
       <Field label="Hosts that it may reach" hint="Besides that of its model. Everything else is refused.">

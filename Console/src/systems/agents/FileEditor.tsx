@@ -7,7 +7,8 @@ import { routeOf } from "./agent";
 import { type Content, contentOf, readUpTo } from "./content";
 import "./agents.css";
 
-const languageOf = (path: string) => /\.ya?ml$/.test(path) ? "yaml" : path.endsWith(".json") ? "json" : path.endsWith(".lua") ? "lua" : "text";
+const languageOf = (path: string) =>
+  /\.ya?ml$/.test(path) ? "yaml" : path.endsWith(".json") ? "json" : path.endsWith(".lua") ? "lua" : "text";
 
 function Picture({ blob, path }: { blob: Blob; path: string }) {
   const [address] = useState(() => URL.createObjectURL(blob));
@@ -20,7 +21,8 @@ export default function FileEditor({ resource, path, onClose }: ResourceProps & 
   const [edited, setEdited] = useState<string>();
   const [error, setError] = useState<unknown>();
   const [question, ask] = useState<"discard" | "overwrite">();
-  const read = async () => contentOf(await readUpTo(await client.fetch("GET", routeOf(resource, "file"), { query: { path } })));
+  const read = async () =>
+    contentOf(await readUpTo(await client.fetch("GET", routeOf(resource, "file"), { query: { path } })));
   useEffect(() => void read().then(setContent, setError), []);
   const isChanged = content?.kind === "text" && edited !== undefined && edited !== content.text;
   useEffect(() => {
@@ -49,26 +51,51 @@ export default function FileEditor({ resource, path, onClose }: ResourceProps & 
     <Dialog title={path} wide onClose={() => isChanged ? ask("discard") : onClose()}>
       <Problem error={error} />
       {!content && !error && <Loading />}
-      {content?.kind === "other" && <Empty title={content.reason}><p>Download it to open it.</p></Empty>}
+      {content?.kind === "other" && (
+        <Empty title={content.reason}>
+          <p>Download it to open it.</p>
+        </Empty>
+      )}
       {content?.kind === "image" && <Picture blob={content.blob} path={path} />}
       {content?.kind === "text" && (
         <>
           <div className="fill agent-editor">
-            <CodeEditor label="Content" language={languageOf(path)} value={edited ?? content.text} autoFocus onChange={setEdited} onSubmit={save} />
+            <CodeEditor
+              label="Content"
+              language={languageOf(path)}
+              value={edited ?? content.text}
+              autoFocus
+              onChange={setEdited}
+              onSubmit={save}
+            />
           </div>
           <div className="row">
-            <Command words={["agent", "files", resource.metadata.name, `./${path}`, ...isChanged ? ["--put", "-"] : []]} />
+            <Command
+              words={["agent", "files", resource.metadata.name, `./${path}`, ...isChanged ? ["--put", "-"] : []]}
+            />
             <Button className="actions" look="primary" disabled={!isChanged} onClick={save}>Save</Button>
           </div>
         </>
       )}
       {question === "discard" && (
-        <FormDialog title="Discard your changes?" submit="Discard" danger onSubmit={() => Promise.resolve(onClose())} onClose={() => ask(undefined)}>
+        <FormDialog
+          title="Discard your changes?"
+          submit="Discard"
+          danger
+          onSubmit={() => Promise.resolve(onClose())}
+          onClose={() => ask(undefined)}
+        >
           <p>They have not been saved.</p>
         </FormDialog>
       )}
       {question === "overwrite" && (
-        <FormDialog title="Overwrite the newer file?" submit="Overwrite" danger onSubmit={write} onClose={() => ask(undefined)}>
+        <FormDialog
+          title="Overwrite the newer file?"
+          submit="Overwrite"
+          danger
+          onSubmit={write}
+          onClose={() => ask(undefined)}
+        >
           <p>{path} has changed since you opened it. Saving loses that change.</p>
         </FormDialog>
       )}

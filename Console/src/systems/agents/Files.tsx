@@ -10,7 +10,27 @@ import { client } from "@/data/client";
 import { useFetch } from "@/data/fetch";
 import { hrefOf } from "@/data/route";
 import type { ResourceProps } from "@/shell/registry";
-import { Age, Button, bytes, type Column, counted, download, DropZone, Empty, Field, FileButton, FormDialog, Icon, Loading, Notice, perform, Problem, Table, toast, useCommand } from "@/ui";
+import {
+  Age,
+  Button,
+  bytes,
+  type Column,
+  counted,
+  download,
+  DropZone,
+  Empty,
+  Field,
+  FileButton,
+  FormDialog,
+  Icon,
+  Loading,
+  Notice,
+  perform,
+  Problem,
+  Table,
+  toast,
+  useCommand,
+} from "@/ui";
 import { isAwake, routeOf } from "./agent";
 import { Awake } from "./Awake";
 import "./agents.css";
@@ -25,28 +45,40 @@ interface Item {
   modified: number;
 }
 
-type Question = { kind: "new" } | { kind: "open" | "delete"; path: string } | { kind: "replace"; files: File[]; taken: File[] };
+type Question = { kind: "new" } | { kind: "open" | "delete"; path: string } | {
+  kind: "replace";
+  files: File[];
+  taken: File[];
+};
 
 /** `rest` is the folder, in the default workspace. */
 export default function Files({ resource, rest }: ResourceProps & { rest: string[] }) {
   const name = resource.metadata.name;
   const agent = client.agent(name);
   const folder = rest.join("/");
-  const { data, error, reload } = useFetch<{ items: Item[] }>(isAwake(resource) ? routeOf(resource, "files") : undefined, { query: { path: folder } });
+  const { data, error, reload } = useFetch<{ items: Item[] }>(
+    isAwake(resource) ? routeOf(resource, "files") : undefined,
+    { query: { path: folder } },
+  );
   const [question, ask] = useState<Question>();
   const [newName, setNewName] = useState("");
   const [uploading, setUploading] = useState<string>();
   const pathOf = (name: string) => [...rest, name].join("/");
-  const command = (...words: string[]) => ["agent", "files", name, ...words.map((word) => word.replace(/^-(?!-(put|rm)$)/, "./-"))];
+  const command = (
+    ...words: string[]
+  ) => ["agent", "files", name, ...words.map((word) => word.replace(/^-(?!-(put|rm)$)/, "./-"))];
   useCommand(folder ? command(folder) : command());
-  const items = data?.items.slice().sort((a, b) => Number(b.type === "directory") - Number(a.type === "directory")) ?? [];
+  const items = data?.items.slice().sort((a, b) => Number(b.type === "directory") - Number(a.type === "directory")) ??
+    [];
   const exists = (name: string) => items.some((item) => item.name === name);
 
   const upload = async (files: File[]) => {
     let count = 0;
     for (const file of files) {
       setUploading(`Uploading ${file.name}, ${bytes(file.size)}`);
-      if (!await perform(command(pathOf(file.name), "--put", file.name), () => agent.writeFile(pathOf(file.name), file))) break;
+      if (
+        !await perform(command(pathOf(file.name), "--put", file.name), () => agent.writeFile(pathOf(file.name), file))
+      ) break;
       count++;
     }
     setUploading(undefined);
@@ -58,7 +90,14 @@ export default function Files({ resource, rest }: ResourceProps & { rest: string
     return taken.length > 0 ? ask({ kind: "replace", files, taken }) : upload(files);
   };
   const fetchFile = (name: string) =>
-    perform(command(pathOf(name)), async () => download(name, await (await client.fetch("GET", routeOf(resource, "file"), { query: { path: pathOf(name) } })).blob()));
+    perform(
+      command(pathOf(name)),
+      async () =>
+        download(
+          name,
+          await (await client.fetch("GET", routeOf(resource, "file"), { query: { path: pathOf(name) } })).blob(),
+        ),
+    );
   const onClose = () => {
     ask(undefined);
     reload();
@@ -69,24 +108,61 @@ export default function Files({ resource, rest }: ResourceProps & { rest: string
       title: "Name",
       cell: ({ name, type }) =>
         type === "directory"
-          ? <a className="agent-file" href={hrefOf(resource, "files", ...rest, name)}><Icon icon={folderIcon} />{name}</a>
-          : <button type="button" className="agent-file" onClick={() => ask({ kind: "open", path: pathOf(name) })}><Icon icon={fileIcon} />{name}</button>,
+          ? (
+            <a className="agent-file" href={hrefOf(resource, "files", ...rest, name)}>
+              <Icon icon={folderIcon} />
+              {name}
+            </a>
+          )
+          : (
+            <button type="button" className="agent-file" onClick={() => ask({ kind: "open", path: pathOf(name) })}>
+              <Icon icon={fileIcon} />
+              {name}
+            </button>
+          ),
     },
-    { title: "Size", width: 84, align: "right", cell: (item) => item.type === "file" ? bytes(item.size) : item.type === "link" && "link" },
-    { title: "Changed", width: 110, align: "right", from: 560, cell: (item) => <Age of={item.modified * 1000} suffix=" ago" /> },
+    {
+      title: "Size",
+      width: 84,
+      align: "right",
+      cell: (item) => item.type === "file" ? bytes(item.size) : item.type === "link" && "link",
+    },
+    {
+      title: "Changed",
+      width: 110,
+      align: "right",
+      from: 560,
+      cell: (item) => <Age of={item.modified * 1000} suffix=" ago" />,
+    },
     {
       title: "Actions",
       width: 100,
       align: "right",
       cell: ({ name, type }) => (
         <>
-          {type !== "directory" && <Button look="quiet" icon={save} title={`Download ${name}`} onClick={() => fetchFile(name)} />}
-          <Button look="quiet" icon={trash} title={`Delete ${name}`} onClick={() => ask({ kind: "delete", path: pathOf(name) })} />
+          {type !== "directory" && (
+            <Button
+              look="quiet"
+              icon={save}
+              title={`Download ${name}`}
+              onClick={() => fetchFile(name)}
+            />
+          )}
+          <Button
+            look="quiet"
+            icon={trash}
+            title={`Delete ${name}`}
+            onClick={() => ask({ kind: "delete", path: pathOf(name) })}
+          />
         </>
       ),
     },
   ];
-  const empty = !data ? error ? null : <Loading /> : <Empty title="This folder is empty"><p>Drop files here to upload them.</p></Empty>;
+  const empty = !data ? error ? null : <Loading /> : (
+    <Empty title="This folder is empty">
+      <p>Drop files here to upload them.</p>
+    </Empty>
+  );
 
   return (
     <>
@@ -114,7 +190,9 @@ export default function Files({ resource, rest }: ResourceProps & { rest: string
         </DropZone>
       </Awake>
       {/* Outside of Awake: an edit outlasts hibernation, and saving it wakes the agent. */}
-      <Suspense>{question?.kind === "open" && <FileEditor resource={resource} path={question.path} onClose={onClose} />}</Suspense>
+      <Suspense>
+        {question?.kind === "open" && <FileEditor resource={resource} path={question.path} onClose={onClose} />}
+      </Suspense>
       {question?.kind === "new" && (
         <FormDialog
           title="New file"
@@ -129,12 +207,25 @@ export default function Files({ resource, rest }: ResourceProps & { rest: string
         </FormDialog>
       )}
       {question?.kind === "delete" && (
-        <FormDialog title={`Delete ${question.path}?`} submit="Delete" danger command={command(question.path, "--rm")} onSubmit={() => agent.deleteFile(question.path)} onClose={onClose}>
+        <FormDialog
+          title={`Delete ${question.path}?`}
+          submit="Delete"
+          danger
+          command={command(question.path, "--rm")}
+          onSubmit={() => agent.deleteFile(question.path)}
+          onClose={onClose}
+        >
           <p>A folder is deleted with all that is in it.</p>
         </FormDialog>
       )}
       {question?.kind === "replace" && (
-        <FormDialog title={`Replace ${counted(question.taken.length, "file")}?`} submit="Replace" danger onSubmit={() => upload(question.files)} onClose={onClose}>
+        <FormDialog
+          title={`Replace ${counted(question.taken.length, "file")}?`}
+          submit="Replace"
+          danger
+          onSubmit={() => upload(question.files)}
+          onClose={onClose}
+        >
           <p>The folder already has {question.taken.slice(0, 10).map((file) => file.name).join(", ")}.</p>
         </FormDialog>
       )}
@@ -145,7 +236,9 @@ export default function Files({ resource, rest }: ResourceProps & { rest: string
 async function createFile(agent: AgentHandle, path: string): Promise<void> {
   const parts = path.split("/");
   const name = parts.pop();
-  const items = await agent.listFiles(parts.join("/")).catch((error) => error instanceof ApiError && error.status === 404 ? [] : Promise.reject(error));
+  const items = await agent.listFiles(parts.join("/")).catch((error) =>
+    error instanceof ApiError && error.status === 404 ? [] : Promise.reject(error)
+  );
   if (items.some((item) => item.name === name)) throw new Error(`${path} exists already`);
   await agent.writeFile(path, "");
 }

@@ -7,7 +7,9 @@ import { Field, FormDialog, time } from "@/ui";
 import { type Checkpoint, checkpointRoute, routeOf } from "./agent";
 import { create, nextName } from "./creating";
 
-export default function Fork({ resource, start = "", onClose }: ResourceProps & { start?: string; onClose: () => void }) {
+export default function Fork(
+  { resource, start = "", onClose }: ResourceProps & { start?: string; onClose: () => void },
+) {
   const agent = resource.metadata.name;
   const [name, setName] = useState(() => nextName(agent));
   const [checkpoint, setCheckpoint] = useState(start);
@@ -25,7 +27,9 @@ export default function Fork({ resource, start = "", onClose }: ResourceProps & 
   return (
     <FormDialog title={`Fork ${agent}`} submit="Fork" command={command} onSubmit={submit} onClose={onClose}>
       <p>The new agent goes on with a copy of the files and the conversation.</p>
-      <Field label="Name"><input required value={name} onChange={({ target }) => setName(target.value)} /></Field>
+      <Field label="Name">
+        <input required value={name} onChange={({ target }) => setName(target.value)} />
+      </Field>
       <Field label="Start from" hint={!checkpoint && "This takes or replaces the checkpoint “fork”."}>
         <select value={checkpoint} onChange={({ target }) => setCheckpoint(target.value)}>
           <option value="">Now</option>

@@ -9,7 +9,8 @@ const depthMax = 24;
 const entities: Record<string, string> = { amp: "&", lt: "<", gt: ">", quot: '"', "#39": "'" };
 
 /** The lexer has escaped these for HTML. */
-const unescaped = (text: string) => text.replace(/&(amp|lt|gt|quot|#39);/g, (all, name: string) => entities[name] ?? all);
+const unescaped = (text: string) =>
+  text.replace(/&(amp|lt|gt|quot|#39);/g, (all, name: string) => entities[name] ?? all);
 
 function link(href: string, content: ReactNode): ReactNode {
   if (!/^(https?:\/\/|mailto:)/i.test(href)) return content;
@@ -17,7 +18,9 @@ function link(href: string, content: ReactNode): ReactNode {
 }
 
 function render(tokens: marked.Token[], depth: number): ReactNode {
-  return tokens.map((token, index) => <Fragment key={index}>{depth < depthMax ? element(token, depth) : token.raw}</Fragment>);
+  return tokens.map((token, index) => (
+    <Fragment key={index}>{depth < depthMax ? element(token, depth) : token.raw}</Fragment>
+  ));
 }
 
 function element(token: marked.Token, depth: number): ReactNode {

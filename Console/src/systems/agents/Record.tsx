@@ -7,7 +7,20 @@ import { client } from "@/data/client";
 import { useFetch } from "@/data/fetch";
 import { can } from "@/data/session";
 import type { ResourceProps } from "@/shell/registry";
-import { Badge, Button, type Column, download, Empty, Loading, Notice, perform, Problem, Table, time, useCommand } from "@/ui";
+import {
+  Badge,
+  Button,
+  type Column,
+  download,
+  Empty,
+  Loading,
+  Notice,
+  perform,
+  Problem,
+  Table,
+  time,
+  useCommand,
+} from "@/ui";
 import { type Checkpoint, hasOwnRuntime, isAwake, routeOf, type Usage } from "./agent";
 import { Awake } from "./Awake";
 import { DeleteCheckpoint, RollBack, TakeCheckpoint } from "./Checkpoints";
@@ -23,8 +36,13 @@ export default function Record({ resource }: ResourceProps) {
   const [round, setRound] = useState(0);
   const isReadable = isAwake(resource) && !hasOwnRuntime(resource);
   // Neither of these counts as use of the agent, as reading the record does.
-  const usage = useFetch<Usage>(routeOf(resource, "usage"), { version: revision, every: isReadable ? 5000 : undefined });
-  const checkpoints = useFetch<{ items: Checkpoint[] }>(routeOf(resource, "checkpoints"), { version: `${revision} ${round}` });
+  const usage = useFetch<Usage>(routeOf(resource, "usage"), {
+    version: revision,
+    every: isReadable ? 5000 : undefined,
+  });
+  const checkpoints = useFetch<{ items: Checkpoint[] }>(routeOf(resource, "checkpoints"), {
+    version: `${revision} ${round}`,
+  });
   const version = `${usage.data?.recordSeq} ${usage.data?.turns} ${round}`;
   const { entries, isCut, error } = useRecord(isReadable ? routeOf(resource, "record") : undefined, version);
   const moments = useMemo(() => momentsOf(entries ?? [], checkpoints.data?.items ?? []), [entries, checkpoints.data]);
@@ -42,7 +60,13 @@ export default function Record({ resource }: ResourceProps) {
       title: "Time",
       width: 112,
       cell: (row) => (
-        <Button look="quiet" title={time(row.time)} aria-pressed={row.key === moment?.key} onFocus={() => choose(row.key)} onClick={() => choose(row.key)}>
+        <Button
+          look="quiet"
+          title={time(row.time)}
+          aria-pressed={row.key === moment?.key}
+          onFocus={() => choose(row.key)}
+          onClick={() => choose(row.key)}
+        >
           {time(row.time).slice(11)}
         </Button>
       ),
@@ -50,7 +74,8 @@ export default function Record({ resource }: ResourceProps) {
     { title: "Entry", width: 112, cell: (row) => <Badge tone={row.tone}>{row.title}</Badge> },
     { title: "Content", cell: (row) => row.text },
   ];
-  const saveRecord = async () => download(`${name}.jsonl`, await (await client.fetch("GET", routeOf(resource, "record"))).blob());
+  const saveRecord = async () =>
+    download(`${name}.jsonl`, await (await client.fetch("GET", routeOf(resource, "record"))).blob());
   const open = (kind: "take" | "back" | "fork" | "delete") => () => setDialog({ kind, checkpoint: checkpoint ?? "" });
   const onClose = () => {
     setDialog(undefined);
@@ -63,32 +88,50 @@ export default function Record({ resource }: ResourceProps) {
         <Scrubber moments={moments} index={index} onChange={choose} />
         <div className="row actions">
           <Button icon={bookmark} onClick={open("take")}>Take a checkpoint</Button>
-          {isReadable && <Button icon={save} title="Download the record" onClick={() => perform(command, saveRecord)} />}
+          {isReadable && (
+            <Button
+              icon={save}
+              title="Download the record"
+              onClick={() => perform(command, saveRecord)}
+            />
+          )}
         </div>
       </div>
       <Problem error={error ?? checkpoints.error} />
       {isCut && <Notice>The oldest entries are left out here. The download has all of them.</Notice>}
-      {moment && !entries && !isAwake(resource) && <Notice>Only its checkpoints can be shown while it is not awake.</Notice>}
+      {moment && !entries && !isAwake(resource) && (
+        <Notice>Only its checkpoints can be shown while it is not awake.</Notice>
+      )}
       {!moment
         ? (
           <Awake resource={resource} subject="its record">
             {isReadable && !entries && !error ? <Loading /> : (
               <Empty title="Nothing is recorded yet">
-                <p>Prompts, answers and tool calls appear here. Take a checkpoint to be able to come back to this moment.</p>
+                <p>
+                  Prompts, answers and tool calls appear here. Take a checkpoint to be able to come back to this moment.
+                </p>
               </Empty>
             )}
           </Awake>
         )
         : (
           <div className="agent-record">
-            <div className="fill" onClick={({ target }) => (target as Element).closest("tr")?.querySelector("button")?.focus()}><Table label="Record" columns={columns} rows={newestFirst} rowKey={(row) => row.key} /></div>
+            <div
+              className="fill"
+              onClick={({ target }) => (target as Element).closest("tr")?.querySelector("button")?.focus()}
+            >
+              <Table label="Record" columns={columns} rows={newestFirst} rowKey={(row) => row.key} />
+            </div>
             <section className="stack" aria-label="Moment" tabIndex={0}>
-              <h2>{moment.title} {moment.checkpoint} <small>{time(moment.time)}</small></h2>
+              <h2>
+                {moment.title} {moment.checkpoint} <small>{time(moment.time)}</small>
+              </h2>
               {checkpoint
                 ? (
                   <div className="row">
                     <Button icon={back} onClick={open("back")}>Go back to {checkpoint}</Button>
-                    {can("apply", "Agent") && <Button icon={fork} onClick={open("fork")}>Fork from {checkpoint}</Button>}
+                    {can("apply", "Agent") && <Button icon={fork} onClick={open("fork")}>Fork from {checkpoint}
+                    </Button>}
                     {moment.checkpoint && <Button onClick={open("delete")}>Delete checkpoint</Button>}
                   </div>
                 )
@@ -97,9 +140,13 @@ export default function Record({ resource }: ResourceProps) {
             </section>
           </div>
         )}
-      {dialog?.kind === "take" && <TakeCheckpoint resource={resource} existing={checkpoints.data?.items ?? []} onClose={onClose} />}
+      {dialog?.kind === "take" && (
+        <TakeCheckpoint resource={resource} existing={checkpoints.data?.items ?? []} onClose={onClose} />
+      )}
       {dialog?.kind === "back" && <RollBack resource={resource} checkpoint={dialog.checkpoint} onClose={onClose} />}
-      {dialog?.kind === "delete" && <DeleteCheckpoint resource={resource} checkpoint={dialog.checkpoint} onClose={onClose} />}
+      {dialog?.kind === "delete" && (
+        <DeleteCheckpoint resource={resource} checkpoint={dialog.checkpoint} onClose={onClose} />
+      )}
       {dialog?.kind === "fork" && <Fork resource={resource} start={dialog.checkpoint} onClose={onClose} />}
     </div>
   );

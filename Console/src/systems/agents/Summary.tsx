@@ -7,16 +7,27 @@ import { bytes, duration, Facts, Figure, number, Problem, Section, time } from "
 import { isAwake, routeOf, type Usage } from "./agent";
 
 /** Amounts are written as text, such as "512Mi", or as numbers in their base unit. */
-const amount = (value: string | number, format: (value: number) => string) => typeof value === "number" ? format(value) : value;
+const amount = (value: string | number, format: (value: number) => string) =>
+  typeof value === "number" ? format(value) : value;
 
 export default function Summary({ resource }: ResourceProps) {
   const version = resource.metadata.revision;
-  const { data, error } = useFetch<Usage>(routeOf(resource, "usage"), { version, every: isAwake(resource) ? 15_000 : undefined });
-  const { model, speaks, image, from, memory = "512Mi", cpu = "500m", disk = "10Gi", sleepAfter = "30m", tools } = specOf<AgentSpec>(resource);
+  const { data, error } = useFetch<Usage>(routeOf(resource, "usage"), {
+    version,
+    every: isAwake(resource) ? 15_000 : undefined,
+  });
+  const { model, speaks, image, from, memory = "512Mi", cpu = "500m", disk = "10Gi", sleepAfter = "30m", tools } =
+    specOf<AgentSpec>(resource);
   const { lastFault } = statusOf<{ lastFault: { at: string; message: string } }>(resource);
-  const figure = (label: string, name: Exclude<keyof Usage, "recordHash">, format = number) => <Figure label={label} value={data ? format(data[name]) : "–"} />;
+  const figure = (label: string, name: Exclude<keyof Usage, "recordHash">, format = number) => (
+    <Figure label={label} value={data ? format(data[name]) : "–"} />
+  );
   const seconds = (count: number) => count === 0 ? "0 s" : duration(count * 1000);
-  const answers = speaks ? `A program that speaks ${speaks}` : model ? [model.provider, model.name].filter(Boolean).join("/") : "The daemon's default";
+  const answers = speaks
+    ? `A program that speaks ${speaks}`
+    : model
+    ? [model.provider, model.name].filter(Boolean).join("/")
+    : "The daemon's default";
   return (
     <>
       <Section title="Cost">
@@ -46,9 +57,14 @@ export default function Summary({ resource }: ResourceProps) {
           <Facts
             items={[
               ["Memory", amount(memory, bytes)],
-["CPU", cpu],
-["Disk", amount(disk, bytes)],
-              ["Hibernates", /^0+\D*$/.test(String(sleepAfter)) ? "Never by itself" : `After ${amount(sleepAfter, seconds)} without work`],
+              ["CPU", cpu],
+              ["Disk", amount(disk, bytes)],
+              [
+                "Hibernates",
+                /^0+\D*$/.test(String(sleepAfter))
+                  ? "Never by itself"
+                  : `After ${amount(sleepAfter, seconds)} without work`,
+              ],
               ["Tool calls a turn", tools?.maxCalls ?? 100],
               ["Tokens an answer", model?.maxTokens && number(model.maxTokens)],
             ]}

@@ -38,7 +38,9 @@ export const TurnView = memo(function TurnView({ turn }: { turn: Turn }) {
       <p className="agent-prompt">{turn.prompt}</p>
       {turn.parts.map((part, index) => <PartView key={index} part={part} />)}
       <small className={turn.state === "failed" ? "bad" : undefined}>
-        {isOpen(turn) ? <Badge tone="busy">{turn.state === "waiting" ? "Waiting" : "Working"}</Badge> : `${time(turn.time)} · ${turn.outcome}`}
+        {isOpen(turn)
+          ? <Badge tone="busy">{turn.state === "waiting" ? "Waiting" : "Working"}</Badge>
+          : `${time(turn.time)} · ${turn.outcome}`}
       </small>
     </article>
   );

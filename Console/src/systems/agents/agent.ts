@@ -19,7 +19,8 @@ export interface Checkpoint {
 
 export const routeOf = (agent: Resource, route: string): string => path`/v1/agents/${agent.metadata.name}/${route}`;
 
-export const checkpointRoute = (agent: Resource, name: string): string => routeOf(agent, "checkpoints") + path`/${name}`;
+export const checkpointRoute = (agent: Resource, name: string): string =>
+  routeOf(agent, "checkpoints") + path`/${name}`;
 
 export const isAwake = (agent: Resource): boolean => ["Running", "Idle"].includes(agent.status.phase ?? "");
 

@@ -37,7 +37,11 @@ export function contentOf(bytes: Uint8Array): Content {
     const text = new TextDecoder("utf-8", { fatal: true }).decode(bytes);
     const mark = start.startsWith("\xef\xbb\xbf") ? "\ufeff" : "";
     const ending = /\r\n?|\n/.exec(text)?.[0] ?? "\n";
-    return { kind: "text", text: text.replace(/\r\n?/g, "\n"), encode: (edited) => mark + edited.replaceAll("\n", ending) };
+    return {
+      kind: "text",
+      text: text.replace(/\r\n?/g, "\n"),
+      encode: (edited) => mark + edited.replaceAll("\n", ending),
+    };
   } catch {
     return other("It is not valid UTF-8");
   }

@@ -95,9 +95,17 @@ function advance(turn: Turn, entry: Entry): Turn {
       return { ...turn, parts: [...turn.parts, call], stepStart: undefined };
     }
     case "tool_output":
-      return withCall(turn, fields.tool_id, (call) => ({ output: (call.output + word(fields.content)).slice(-outputCharactersMax) }));
+      return withCall(
+        turn,
+        fields.tool_id,
+        (call) => ({ output: (call.output + word(fields.content)).slice(-outputCharactersMax) }),
+      );
     case "tool_complete":
-      return withCall(turn, fields.tool_id, () => ({ output: word(fields.result), state: fields.is_error ? "failed" : "done" }));
+      return withCall(
+        turn,
+        fields.tool_id,
+        () => ({ output: word(fields.result), state: fields.is_error ? "failed" : "done" }),
+      );
     case "turn_complete":
       return { ...turn, state: "done", outcome: tokens(entry) };
     case "cancelled":

@@ -4,7 +4,10 @@ import { resourcesOf } from "@/data/store";
 
 /** Does not wait for the agent: its page shows how it starts. */
 export function create(name: string, spec: AgentSpec, { dryRun = false } = {}): Promise<unknown> {
-  return client.request("POST", "/v1/resources/agents", { query: { dryRun }, json: { kind: "Agent", metadata: { name }, spec } });
+  return client.request("POST", "/v1/resources/agents", {
+    query: { dryRun },
+    json: { kind: "Agent", metadata: { name }, spec },
+  });
 }
 
 /** The first of NAME-1, NAME-2 and so on that is free. */

@@ -25,7 +25,8 @@ const attemptsMax = 60;
 const interruptions = [1006, 4012];
 
 /** With its key, a prompt that is sent again does not run again. */
-const messageOf = ({ request, text }: Prompt) => JSON.stringify({ type: "prompt", request_id: request, key: request, prompt: text });
+const messageOf = ({ request, text }: Prompt) =>
+  JSON.stringify({ type: "prompt", request_id: request, key: request, prompt: text });
 
 export class ChatLink {
   readonly state = new Signal<ChatState>({ turns: [], pending: [], connection: "closed" });
@@ -56,7 +57,9 @@ export class ChatLink {
 
   send(text: string): void {
     const prompt = { request: `console-${crypto.getRandomValues(new Uint32Array(3)).join("-")}`, text };
-    if (new Blob([messageOf(prompt)]).size > messageBytesMax) throw new Error("The message is longer than 1 MiB. Upload it as a file.");
+    if (new Blob([messageOf(prompt)]).size > messageBytesMax) {
+      throw new Error("The message is longer than 1 MiB. Upload it as a file.");
+    }
     if (this.latest.pending.length >= pendingMax) throw new Error(`${pendingMax} messages are waiting already.`);
     this.change({ pending: [...this.latest.pending, prompt], problem: undefined });
     if (this.socket) this.deliver(prompt);
@@ -71,7 +74,9 @@ export class ChatLink {
   private deliver(prompt: Prompt): void {
     this.socket?.send(messageOf(prompt));
     if (this.hasRecord) return;
-    this.take(entryOf({ type: "prompt", seq: this.seq + 1, time: Date.now(), request_id: prompt.request, prompt: prompt.text }));
+    this.take(
+      entryOf({ type: "prompt", seq: this.seq + 1, time: Date.now(), request_id: prompt.request, prompt: prompt.text }),
+    );
   }
 
   private change(fields: Partial<ChatState>): void {
@@ -99,7 +104,9 @@ export class ChatLink {
       this.change({ connection: "open", problem: undefined });
       for (const prompt of this.latest.pending) this.deliver(prompt);
     } catch (error) {
-      if (!signal.aborted) this.end(error instanceof ApiError && (error.code === "UNAVAILABLE" || error.status >= 500), error);
+      if (!signal.aborted) {
+        this.end(error instanceof ApiError && (error.code === "UNAVAILABLE" || error.status >= 500), error);
+      }
     }
   }
 
@@ -120,7 +127,10 @@ export class ChatLink {
       this.take({ ...entry, seq: this.seq, turn: turn?.seq ?? 0 });
     } else if (entry.seq === 0) {
       // A refusal, which is not recorded.
-      this.change({ problem: word(entry.fields.error), pending: this.latest.pending.filter((each) => each.request !== request) });
+      this.change({
+        problem: word(entry.fields.error),
+        pending: this.latest.pending.filter((each) => each.request !== request),
+      });
     } else if (entry.type === "rolled_back" && isResumed) {
       // Some of the turns that are shown have been undone.
       this.close();
@@ -135,6 +145,9 @@ export class ChatLink {
   private take(entry: Entry): void {
     this.seq = entry.seq;
     const { turns, pending } = this.latest;
-    this.change({ turns: converse(turns, entry), pending: pending.filter((each) => each.request !== entry.fields.request_id) });
+    this.change({
+      turns: converse(turns, entry),
+      pending: pending.filter((each) => each.request !== entry.fields.request_id),
+    });
   }
 }

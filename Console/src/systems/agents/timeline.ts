@@ -50,11 +50,21 @@ function describe(entry: Entry): [title: string, text: string, tone: Tone] {
 /** Newest last. A checkpoint knows only its time, which gives its place. */
 export function momentsOf(entries: readonly Entry[], checkpoints: readonly Checkpoint[]): Moment[] {
   const moments: Moment[] = [];
-  const waiting = checkpoints.map(({ name, takenAt }) => ({ name, time: Date.parse(takenAt) })).sort((a, b) => b.time - a.time);
+  const waiting = checkpoints.map(({ name, takenAt }) => ({ name, time: Date.parse(takenAt) })).sort((a, b) =>
+    b.time - a.time
+  );
   const addCheckpoints = (before: number) => {
     for (let next = waiting.at(-1); next && next.time < before; waiting.pop(), next = waiting.at(-1)) {
       const { name, time } = next;
-      moments.push({ key: `@${name}`, time, title: "Checkpoint", text: name, tone: "good", seq: moments.at(-1)?.seq ?? 0, checkpoint: name });
+      moments.push({
+        key: `@${name}`,
+        time,
+        title: "Checkpoint",
+        text: name,
+        tone: "good",
+        seq: moments.at(-1)?.seq ?? 0,
+        checkpoint: name,
+      });
     }
   };
   for (const entry of entries) {
@@ -71,7 +81,9 @@ export function momentsOf(entries: readonly Entry[], checkpoints: readonly Check
 export function turnAt(entries: readonly Entry[], seq: number): Turn | undefined {
   const id = entries.find((entry) => entry.seq === seq)?.turn;
   const own = entries.filter((entry) => entry.turn === id && entry.seq <= seq);
-  const told = own.flatMap((entry) => entry.type === "step_end" && entry.fields.text ? [{ ...entry, type: "text_delta" }, entry] : [entry]);
+  const told = own.flatMap((entry) =>
+    entry.type === "step_end" && entry.fields.text ? [{ ...entry, type: "text_delta" }, entry] : [entry]
+  );
   return told.reduce(converse, [])[0];
 }
 

@@ -10,7 +10,8 @@ type Sample = { time: number; values: Statistics };
 const samplesMax = 150;
 const perSecond = (value: number) => `${number(Math.round(value))} /s`;
 
-const levels = (samples: Sample[], name: string) => samples.map(({ time, values }) => [time, values[name] ?? 0] as const);
+const levels = (samples: Sample[], name: string) =>
+  samples.map(({ time, values }) => [time, values[name] ?? 0] as const);
 
 /** Counters begin anew with each start of the app. */
 const rates = (samples: Sample[], name: string) =>
@@ -23,9 +24,17 @@ export default function Figures({ resource }: ResourceProps) {
   const isRunning = resource.status.phase === "Running";
   const { data, error } = useFetch<Statistics>(isRunning ? routeOf(resource, "stats") : undefined, { every: 2000 });
   const [samples, setSamples] = useState<Sample[]>([]);
-  useEffect(() => data && setSamples((last) => [...last.slice(1 - samplesMax), { time: Date.now(), values: data }]), [data]);
+  useEffect(() => data && setSamples((last) => [...last.slice(1 - samplesMax), { time: Date.now(), values: data }]), [
+    data,
+  ]);
   useCommand(["app", "stats", resource.metadata.name]);
-  if (!isRunning) return <Empty title="It does not run"><p>An app has figures from its start to its end.</p></Empty>;
+  if (!isRunning) {
+    return (
+      <Empty title="It does not run">
+        <p>An app has figures from its start to its end.</p>
+      </Empty>
+    );
+  }
   if (!data) return error ? <Problem error={error} /> : <Loading />;
   const count = (label: string, name: string, isBad = false) => (
     <Figure label={label} value={number(data[name] ?? 0)} tone={isBad && data[name] ? "warn" : undefined} />
@@ -35,7 +44,12 @@ export default function Figures({ resource }: ResourceProps) {
       <Problem error={error} />
       <Section title="Now">
         <div className="charts">
-          <Chart label="CPU" points={rates(samples, "executionMicroseconds")} format={(value) => cpu(value / 1000)} fromZero />
+          <Chart
+            label="CPU"
+            points={rates(samples, "executionMicroseconds")}
+            format={(value) => cpu(value / 1000)}
+            fromZero
+          />
           <Chart label="Calls of the host" points={rates(samples, "calls")} format={perSecond} fromZero />
           <Chart label="Log lines" points={rates(samples, "logLines")} format={perSecond} fromZero />
         </div>

@@ -32,7 +32,12 @@ export default function Grants({ resource }: ResourceProps) {
                     <span>{allows(name)} {isPrivileged(name) && <Badge tone="warn">Privileged</Badge>}</span>
                     <Badge tone={isGranted ? "good" : "idle"}>{isGranted ? "Granted" : "Withheld"}</Badge>
                     {can("apply") && (
-                      <Button aria-label={`${verb} ${name}`} onClick={() => change(verb.toLowerCase(), name)}>{verb}</Button>
+                      <Button
+                        aria-label={`${verb} ${name}`}
+                        onClick={() => change(verb.toLowerCase(), name)}
+                      >
+                        {verb}
+                      </Button>
                     )}
                   </li>
                 );

@@ -50,13 +50,21 @@ export default function Install({ resource, files, onClose }: InstallProps) {
   }, []);
 
   const { granted = [], denied = [] } = (present && statusOf<AppStatus>(present).capabilities) ?? {};
-  const isChosen = (each: string) => choices[each] ?? (granted.includes(each) || !(isPrivileged(each) || denied.includes(each)));
+  const isChosen = (each: string) =>
+    choices[each] ?? (granted.includes(each) || !(isPrivileged(each) || denied.includes(each)));
   const submit = async () => {
     if (!found) return;
     // The present version keeps what it has, in case it comes back.
     const capabilities = [...new Set([...granted, ...found.capabilities])].filter(isChosen);
     setSent(0);
-    await install({ file: found.file, name, capabilities, replaces: !!present, signal: stop.signal, onProgress: setSent })
+    await install({
+      file: found.file,
+      name,
+      capabilities,
+      replaces: !!present,
+      signal: stop.signal,
+      onProgress: setSent,
+    })
       .finally(() => setSent(undefined));
     go("apps", name);
   };
@@ -71,7 +79,9 @@ export default function Install({ resource, files, onClose }: InstallProps) {
       onClose={onClose}
     >
       <DropZone className="app-drop" onFiles={open}>
-        <span className="muted">{found ? `${found.file.name}, ${bytes(found.file.size)}` : "Drop a .wasm or .akpkg file here"}</span>
+        <span className="muted">
+          {found ? `${found.file.name}, ${bytes(found.file.size)}` : "Drop a .wasm or .akpkg file here"}
+        </span>
         <FileButton accept=".wasm,.akpkg" onFiles={open}>Choose a file</FileButton>
       </DropZone>
       <Problem error={error} />
@@ -81,20 +91,35 @@ export default function Install({ resource, files, onClose }: InstallProps) {
             items={[
               ["Description", found.description],
               ["Version", found.version],
-              ["Signature", found.hasSignature ? "Present; the node checks it" : <Badge key="none" tone="warn">None</Badge>],
+              [
+                "Signature",
+                found.hasSignature ? "Present; the node checks it" : <Badge key="none" tone="warn">None</Badge>,
+              ],
             ]}
           />
           {!resource && (
             <Field label="Name">
-              <input required maxLength={31} value={name} readOnly={sent !== undefined} onChange={({ target }) => setName(target.value)} />
+              <input
+                required
+                maxLength={31}
+                value={name}
+                readOnly={sent !== undefined}
+                onChange={({ target }) => setName(target.value)}
+              />
             </Field>
           )}
           {present && <Notice>This replaces {name} in place. It keeps its files and settings.</Notice>}
           <fieldset className="app-asks">
-            <legend>{found.capabilities.length > 0 ? "It asks for these capabilities" : "It asks for no capabilities"}</legend>
+            <legend>
+              {found.capabilities.length > 0 ? "It asks for these capabilities" : "It asks for no capabilities"}
+            </legend>
             {found.capabilities.map((each) => (
               <label key={each}>
-                <input type="checkbox" checked={isChosen(each)} onChange={({ target }) => setChoices({ ...choices, [each]: target.checked })} />
+                <input
+                  type="checkbox"
+                  checked={isChosen(each)}
+                  onChange={({ target }) => setChoices({ ...choices, [each]: target.checked })}
+                />
                 <code>{each}</code>
                 <span>{allows(each)} {isPrivileged(each) && <Badge tone="warn">Privileged</Badge>}</span>
               </label>

@@ -36,7 +36,9 @@ export default function Screen({ resource }: ResourceProps) {
 
   const onKey = (event: KeyboardEvent) => {
     const isActivation = ["Enter", " "].includes(event.key);
-    const button = isActivation ? (event.target as HTMLElement).dataset.button : pad.find(({ key }) => key === event.key.toLowerCase())?.name;
+    const button = isActivation
+      ? (event.target as HTMLElement).dataset.button
+      : pad.find(({ key }) => key === event.key.toLowerCase())?.name;
     if (!button || !hasButtons) return;
     if (event.type === "keyup") return buttons.release(button);
     if (event.ctrlKey || event.metaKey || event.altKey) return;
@@ -44,19 +46,31 @@ export default function Screen({ resource }: ResourceProps) {
     event.stopPropagation();
     buttons.press(button);
   };
-  const savePicture = async () => download(`${name}.png`, await (await client.fetch("GET", routeOf(resource, "screen"))).blob());
+  const savePicture = async () =>
+    download(`${name}.png`, await (await client.fetch("GET", routeOf(resource, "screen"))).blob());
 
   return (
     <div className="sections">
       <Problem error={error ?? buttons.error} />
       {isShown === false && (
         <Empty title="The screen does not show this app">
-          <p>It has drawn nothing yet, or another app has drawn since. The screen belongs to the app that draws first, until that ends.</p>
+          <p>
+            It has drawn nothing yet, or another app has drawn since. The screen belongs to the app that draws first,
+            until that ends.
+          </p>
         </Empty>
       )}
       {isShown && !isRunning && <Notice>It does not run; this is its last picture.</Notice>}
-      <div className="app-device" hidden={!isShown} tabIndex={0} role="group" aria-label="Device" onKeyDown={onKey} onKeyUp={onKey}
-        onBlur={({ currentTarget, relatedTarget }) => currentTarget.contains(relatedTarget) || buttons.releaseAll()}>
+      <div
+        className="app-device"
+        hidden={!isShown}
+        tabIndex={0}
+        role="group"
+        aria-label="Device"
+        onKeyDown={onKey}
+        onKeyUp={onKey}
+        onBlur={({ currentTarget, relatedTarget }) => currentTarget.contains(relatedTarget) || buttons.releaseAll()}
+      >
         <canvas ref={canvas} role="img" aria-label={`Screen of ${name}`} />
         {hasButtons && (
           <div className="app-pad">
@@ -90,7 +104,8 @@ export default function Screen({ resource }: ResourceProps) {
         <div className="row app-keys">
           {hasButtons && (
             <span className="muted">
-              With the focus on the device: arrow keys, <kbd>A</kbd> <kbd>B</kbd> <kbd>X</kbd> <kbd>Y</kbd>, and <kbd>H</kbd> for Home
+              With the focus on the device: arrow keys, <kbd>A</kbd> <kbd>B</kbd> <kbd>X</kbd> <kbd>Y</kbd>, and{" "}
+              <kbd>H</kbd> for Home
             </span>
           )}
           <Button className="actions" icon={save} onClick={() => perform(command, savePicture)}>Save as PNG</Button>

@@ -28,10 +28,13 @@ export default function Summary({ resource }: ResourceProps) {
     <>
       {denied.length > 0 && (
         <Notice tone="warn">
-          It asks for <a href={hrefOf(resource, "capabilities")}>capabilities</a> that it does not have: {denied.join(", ")}.
+          It asks for <a href={hrefOf(resource, "capabilities")}>capabilities</a> that it does not have:{" "}
+          {denied.join(", ")}.
         </Notice>
       )}
-      {can("send") && resource.status.phase === "Running" && <Commands resource={resource} known={data?.commands ?? []} />}
+      {can("send") && resource.status.phase === "Running" && (
+        <Commands resource={resource} known={data?.commands ?? []} />
+      )}
       {data?.previousVersion !== undefined && (
         <div className="row">
           <span className="muted">The previous version {data.previousVersion} is kept.</span>
@@ -61,7 +64,11 @@ function Commands({ resource, known }: ResourceProps & { known: unknown[] }) {
     currentCommand.set(["app", "send", resource.metadata.name, ...words]);
     try {
       const json = { command, arguments: text || undefined };
-      const { answer, answerBase64 } = await client.request<{ answer?: unknown; answerBase64?: string }>("POST", routeOf(resource, "commands"), { json });
+      const { answer, answerBase64 } = await client.request<{ answer?: unknown; answerBase64?: string }>(
+        "POST",
+        routeOf(resource, "commands"),
+        { json },
+      );
       note(answerBase64 ? `Base64: ${answerBase64}` : typeof answer === "string" ? answer : JSON.stringify(answer));
     } catch (error) {
       note(errorText(error), true);
@@ -78,7 +85,9 @@ function Commands({ resource, known }: ResourceProps & { known: unknown[] }) {
           value={command}
           onChange={({ target }) => setInput([target.value, text])}
         />
-        <datalist id={list}>{commands.map(({ name, takes }, index) => <option key={index} value={name}>{takes}</option>)}</datalist>
+        <datalist id={list}>
+          {commands.map(({ name, takes }, index) => <option key={index} value={name}>{takes}</option>)}
+        </datalist>
         <input
           aria-label="Arguments"
           placeholder={commands.find(({ name }) => name === command)?.takes || "Arguments: text or JSON"}
@@ -91,7 +100,7 @@ function Commands({ resource, known }: ResourceProps & { known: unknown[] }) {
       <div className="app-answers mono" role="log" aria-label="Answers">
         {answers.map(({ sent, answer, isError }, index) => (
           <div key={index}>
-            <span className="muted">{sent} → </span>
+            <span className="muted">{sent} →</span>
             <span className={isError ? "bad" : undefined}>{answer}</span>
           </div>
         ))}

@@ -61,7 +61,9 @@ const otherNames = new Map(Object.entries({
   "settings.read": ["settings"],
   "settings.write": ["settings"],
 }));
-for (const prefix of "display input sensor rf storage gpio network power fs rtc settings matter mqtt mesh sync".split(" ")) {
+for (
+  const prefix of "display input sensor rf storage gpio network power fs rtc settings matter mqtt mesh sync".split(" ")
+) {
   otherNames.set(`${prefix}.*`, all.filter((name) => name.split(".")[0] === prefix));
 }
 

@@ -6,7 +6,9 @@ import { client } from "@/data/client";
 function draw(canvas: HTMLCanvasElement, message: ArrayBuffer): void {
   const [screenWidth, screenHeight, left, top, width, height] = new Uint16Array(message, 0, 6);
   // Setting a size clears the canvas.
-  if (canvas.width !== screenWidth || canvas.height !== screenHeight) [canvas.width, canvas.height] = [screenWidth, screenHeight];
+  if (canvas.width !== screenWidth || canvas.height !== screenHeight) {
+    [canvas.width, canvas.height] = [screenWidth, screenHeight];
+  }
   const image = new ImageData(width, height);
   new Uint16Array(message, 12).forEach((pixel, index) => {
     image.data[4 * index] = (pixel >> 11) * 255 / 31;

@@ -31,6 +31,7 @@ export const apps: System = {
       isWorkload: true,
       example: ["app", "install", "hello.wasm"],
       create: Install,
+      takesFiles: true,
       summary: lazy(() => import("./Summary")),
       tabs: [
         {

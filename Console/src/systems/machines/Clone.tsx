@@ -26,12 +26,21 @@ export default function Clone({ resource, onClose }: ResourceProps & { onClose: 
     go("machines", name);
   };
   return (
-    <FormDialog title={`Clone ${source}`} submit="Clone" command={["machine", "run", "--name", name || "NAME", "--from", from]} onSubmit={submit} onClose={onClose}>
+    <FormDialog
+      title={`Clone ${source}`}
+      submit="Clone"
+      command={["machine", "run", "--name", name || "NAME", "--from", from]}
+      onSubmit={submit}
+      onClose={onClose}
+    >
       <p>
-        The clone goes on with the same processes, memory and disk, keys and other secrets included. It has no ports and no network.
+        The clone goes on with the same processes, memory and disk, keys and other secrets included. It has no ports and
+        no network.
         {isMachine && " A snapshot is taken first, and kept for further clones."}
       </p>
-      <Field label="Name"><input required value={name} onChange={({ target }) => setName(target.value)} /></Field>
+      <Field label="Name">
+        <input required value={name} onChange={({ target }) => setName(target.value)} />
+      </Field>
       {isMachine && <Command words={["machine", "snapshot", source, from]} />}
     </FormDialog>
   );

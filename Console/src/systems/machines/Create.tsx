@@ -5,10 +5,20 @@ import { create, optionsOf } from "./machine";
 import "./machines.css";
 
 export default function Create({ onClose }: { onClose: () => void }) {
-  const [form, setForm] = useState({ name: "", image: "", memory: "", cpus: "", disk: "", network: "", egress: "", line: "" });
+  const [form, setForm] = useState({
+    name: "",
+    image: "",
+    memory: "",
+    cpus: "",
+    disk: "",
+    network: "",
+    egress: "",
+    line: "",
+  });
   const bind = (name: keyof typeof form) => ({
     value: form[name],
-    onChange: ({ target }: ChangeEvent<{ value: string }>) => setForm({ ...form, [name]: name === "line" ? target.value : target.value.trim() }),
+    onChange: ({ target }: ChangeEvent<{ value: string }>) =>
+      setForm({ ...form, [name]: name === "line" ? target.value : target.value.trim() }),
   });
   const { line, ...options } = form;
   const { name, image, memory, cpus, disk, network, egress } = options;
@@ -26,19 +36,37 @@ export default function Create({ onClose }: { onClose: () => void }) {
     <FormDialog
       title="New machine"
       submit="Create"
-      command={["machine", "run", ...spec.process ? ["-d"] : [], ...optionsOf(options), ...command ? ["--", ...command] : []]}
+      command={[
+        "machine",
+        "run",
+        ...spec.process ? ["-d"] : [],
+        ...optionsOf(options),
+        ...command ? ["--", ...command] : [],
+      ]}
       onSubmit={() => create("Machine", name, spec).then(() => go("machines", name))}
       onClose={onClose}
     >
-      <Field label="Name"><input required {...bind("name")} /></Field>
-      <Field label="Image"><input placeholder="Such as debian:12; without one, BusyBox" {...bind("image")} /></Field>
+      <Field label="Name">
+        <input required {...bind("name")} />
+      </Field>
+      <Field label="Image">
+        <input placeholder="Such as debian:12; without one, BusyBox" {...bind("image")} />
+      </Field>
       <div className="machine-fields">
-        <Field label="Memory"><input placeholder="512Mi" {...bind("memory")} /></Field>
-        <Field label="Processors"><input type="number" min={1} max={64} placeholder="1" {...bind("cpus")} /></Field>
-        <Field label="Disk"><input placeholder="16Gi" {...bind("disk")} /></Field>
+        <Field label="Memory">
+          <input placeholder="512Mi" {...bind("memory")} />
+        </Field>
+        <Field label="Processors">
+          <input type="number" min={1} max={64} placeholder="1" {...bind("cpus")} />
+        </Field>
+        <Field label="Disk">
+          <input placeholder="16Gi" {...bind("disk")} />
+        </Field>
       </div>
       <div className="machine-fields">
-        <Field label="Private network"><input placeholder="None" {...bind("network")} /></Field>
+        <Field label="Private network">
+          <input placeholder="None" {...bind("network")} />
+        </Field>
         <Field label="Outside access">
           <select {...bind("egress")}>
             <option value="">None</option>

@@ -12,7 +12,11 @@ export default function MachineLogs({ resource }: ResourceProps) {
   return (
     <Logs name={name} path={path`/v1/machines/${name}/logs`} query={{ console: isConsole }}>
       {!!resource.spec.process && (
-        <select aria-label="Source" value={source} onChange={({ target }) => setSource(target.value)}>
+        <select
+          aria-label="Source"
+          value={source}
+          onChange={({ target }) => setSource(target.value)}
+        >
           <option>Process</option>
           <option>Console</option>
         </select>

@@ -16,18 +16,33 @@ export default function Resize({ resource, onClose }: ResourceProps & { onClose:
   const [mayReboot, setMayReboot] = useState(false);
   const submit = async () => {
     const { labels, annotations, approval } = resource.metadata;
-    const machine = { kind: "Machine", metadata: { name, labels, annotations, approval }, spec: { ...resource.spec, memory, cpus: Number(cpus) } };
+    const machine = {
+      kind: "Machine",
+      metadata: { name, labels, annotations, approval },
+      spec: { ...resource.spec, memory, cpus: Number(cpus) },
+    };
     const [{ notice }] = (await client.apply(machine, { dryRun: true })).results;
-    if (notice && !mayReboot) throw new Error(`That is more than it booted with, so ${notice}. Allow a reboot to go on.`);
+    if (notice && !mayReboot) {
+      throw new Error(`That is more than it booted with, so ${notice}. Allow a reboot to go on.`);
+    }
     await client.apply(machine);
   };
   const command = ["machine", "resize", name, ...optionsOf({ memory, cpus }), ...mayReboot ? ["--reboot"] : []];
   return (
     <FormDialog title={`Resize ${name}`} submit="Resize" command={command} onSubmit={submit} onClose={onClose}>
       <div className="machine-fields">
-        <Field label="Memory"><input required value={memory} onChange={({ target }) => setMemory(target.value.trim())} /></Field>
+        <Field label="Memory">
+          <input required value={memory} onChange={({ target }) => setMemory(target.value.trim())} />
+        </Field>
         <Field label="Processors">
-          <input required type="number" min={1} max={64} value={cpus} onChange={({ target }) => setCpus(target.value)} />
+          <input
+            required
+            type="number"
+            min={1}
+            max={64}
+            value={cpus}
+            onChange={({ target }) => setCpus(target.value)}
+          />
         </Field>
       </div>
       <label className="check">

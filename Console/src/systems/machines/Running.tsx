@@ -10,5 +10,9 @@ export function Running({ resource, children }: ResourceProps & { children: Reac
   const { phase = "" } = resource.status;
   if (["Running", "Updating", "Degraded"].includes(phase)) return <>{children}</>;
   const remedy = remedies.get(phase);
-  return <Empty title="It does not run"><p>{remedy ? `${remedy} it to connect.` : messageOf(resource)}</p></Empty>;
+  return (
+    <Empty title="It does not run">
+      <p>{remedy ? `${remedy} it to connect.` : messageOf(resource)}</p>
+    </Empty>
+  );
 }

@@ -9,7 +9,10 @@ export default function SerialConsole({ resource }: ResourceProps) {
   const { name } = resource.metadata;
   useCommand(["machine", "console", name]);
   const open = async (options: ExecOptions) =>
-    new Exec(await client.socket(path`/v1/machines/${name}/console`, { protocols: [execProtocol], signal: options.signal }), options);
+    new Exec(
+      await client.socket(path`/v1/machines/${name}/console`, { protocols: [execProtocol], signal: options.signal }),
+      options,
+    );
   return (
     <Running resource={resource}>
       <Terminal label={`Serial console of ${name}`} open={open}>

@@ -8,7 +8,13 @@ export default function SnapshotSummary({ resource }: ResourceProps) {
   const clones = useResources("Machine").filter(({ spec }) => spec.from === resource.metadata.name);
   return (
     <Section title="Clones" actions={<a href={href("machines", machine)}>Taken of {machine}</a>}>
-      <ResourceTable label="Clones" columns="Machine" rows={clones} rowsMax={12} empty={<Empty title="No machine was cloned from it" />} />
+      <ResourceTable
+        label="Clones"
+        columns="Machine"
+        rows={clones}
+        rowsMax={12}
+        empty={<Empty title="No machine was cloned from it" />}
+      />
     </Section>
   );
 }

@@ -20,7 +20,11 @@ export default function Snapshots({ resource }: ResourceProps) {
   );
   return (
     <div className="fill">
-      {mayTake && <div className="toolbar"><Button icon={camera} onClick={() => setName("")}>Take a snapshot</Button></div>}
+      {mayTake && (
+        <div className="toolbar">
+          <Button icon={camera} onClick={() => setName("")}>Take a snapshot</Button>
+        </div>
+      )}
       <ResourceTable label="Snapshots" columns="MachineSnapshot" rows={rows} empty={empty} />
       {name !== undefined && (
         <FormDialog

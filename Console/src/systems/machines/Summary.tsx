@@ -6,16 +6,22 @@ import type { ResourceProps } from "@/shell/registry";
 import { Age, bytes, duration, Facts, Figure, Section, time } from "@/ui";
 import type { MachineStatus } from "./machine";
 
-const size = (amount: string | number) => typeof amount === "number" ? bytes(amount) : amount.replace(/(\d)([KMGT]i)$/, "$1 $2B");
+const size = (amount: string | number) =>
+  typeof amount === "number" ? bytes(amount) : amount.replace(/(\d)([KMGT]i)$/, "$1 $2B");
 
 export default function Summary({ resource }: ResourceProps) {
   const { name, revision } = resource.metadata;
   const { phase, booted, saved, process, lastLoss } = statusOf<MachineStatus>(resource);
   const spec = specOf<MachineSpec>(resource);
   const isUp = phase === "Running" || phase === "Paused";
-  const { data } = useFetch<{ items: { kind: string; name: string; cpuNanoseconds: number }[] }>(isUp ? "/v1/stats" : undefined, { version: revision, every: 15_000 });
+  const { data } = useFetch<{ items: { kind: string; name: string; cpuNanoseconds: number }[] }>(
+    isUp ? "/v1/stats" : undefined,
+    { version: revision, every: 15_000 },
+  );
   const used = data?.items.find((item) => item.kind === "Machine" && item.name === name);
-  const ports = spec.ports?.map(({ hostAddress, hostPort, port, protocol }) => `${hostAddress}:${hostPort} → ${port}/${protocol}`);
+  const ports = spec.ports?.map(({ hostAddress, hostPort, port, protocol }) =>
+    `${hostAddress}:${hostPort} → ${port}/${protocol}`
+  );
   return (
     <>
       <Section title="Cost">
@@ -34,7 +40,12 @@ export default function Summary({ resource }: ResourceProps) {
             ["Boots", !spec.from && (spec.image ?? spec.kernel?.path ?? "BusyBox")],
             ["Clone of", spec.from && <a key="from" href={href("machinesnapshots", spec.from)}>{spec.from}</a>],
             ["Command", [...spec.process?.command ?? [], ...spec.process?.args ?? []].join(" ")],
-            ["Process", process && (process.finishedAt ? `${time(process.finishedAt)}: ${process.message}` : `Started ${time(process.startedAt)}`)],
+            [
+              "Process",
+              process && (process.finishedAt
+                ? `${time(process.finishedAt)}: ${process.message}`
+                : `Started ${time(process.startedAt)}`),
+            ],
             ["Network", spec.network?.name],
             ["Published", ports?.join(", ")],
             ["Last loss", lastLoss && `${time(lastLoss.at)}: ${lastLoss.message}`],

@@ -42,7 +42,13 @@ export const machines: System = {
       summary: lazy(() => import("./Summary")),
       tabs: [
         { path: "logs", title: "Logs", needs: "logs", component: lazy(() => import("./MachineLogs")) },
-        { path: "terminal", title: "Terminal", needs: "exec", when: hasGuest, component: lazy(() => import("./Shell")) },
+        {
+          path: "terminal",
+          title: "Terminal",
+          needs: "exec",
+          when: hasGuest,
+          component: lazy(() => import("./Shell")),
+        },
         { path: "console", title: "Console", needs: "exec", component: lazy(() => import("./SerialConsole")) },
         { path: "snapshots", title: "Snapshots", when: hasGuest, component: lazy(() => import("./Snapshots")) },
       ],

@@ -14,11 +14,20 @@ export interface MachineStatus {
 export function canBeCopied(machine: Resource): boolean {
   const { kernel, disks = [], mounts = [] } = specOf<MachineSpec>(machine);
   const hasNodeFiles = !!kernel || disks.length > 0 || mounts.some((mount) => "source" in mount);
-  return !hasNodeFiles && ["Running", "Paused", "Hibernated"].includes(machine.status.phase ?? "") && can("apply", "MachineSnapshot");
+  return !hasNodeFiles && ["Running", "Paused", "Hibernated"].includes(machine.status.phase ?? "") &&
+    can("apply", "MachineSnapshot");
 }
 
-export function create(kind: "Machine" | "MachineSnapshot", name: string, spec: object, { dryRun = false } = {}): Promise<unknown> {
-  return client.request("POST", `/v1/${kind.toLowerCase()}s`, { query: { dryRun }, json: { kind, metadata: { name }, spec } });
+export function create(
+  kind: "Machine" | "MachineSnapshot",
+  name: string,
+  spec: object,
+  { dryRun = false } = {},
+): Promise<unknown> {
+  return client.request("POST", `/v1/${kind.toLowerCase()}s`, {
+    query: { dryRun },
+    json: { kind, metadata: { name }, spec },
+  });
 }
 
 /** The options of a command for the values that are given. */
