@@ -219,10 +219,10 @@ export class Simulation {
   }
 
   /**
-   * The run up to the current tick as files for `aether automaton test`: the tests, then what they refer to.
-   * They belong beside `file`, the automaton or system.
+   * The run up to the current tick as a test for `aether automaton test`. Given a name for it, the result gives the file
+   * of tests, then the files that it refers to. They belong beside `file`, the automaton or system.
    */
-  toTest(name: string, file: string): { path: string; content: Content }[] {
+  toTest(file: string): (name: string) => { path: string; content: Content }[] {
     const { about, faults } = this;
     if (about.hasFaults && faults === undefined) {
       throw new EngineError("a test needs the file of the fault schedule, which a trace does not hold");
@@ -234,7 +234,7 @@ export class Simulation {
       ...(faults === undefined ? [] : [{ key: "faults", path: `${base}.test-faults.yaml`, content: faults }]),
       ...(readings ? [{ key: "inputs", path: `${base}.test-inputs.jsonl`, content: readings }] : []),
     ];
-    const lines = [
+    const lines = (name: string) => [
       `automaton: ${JSON.stringify(subject)}`,
       "tests:",
       `  - name: ${JSON.stringify(name)}`,
@@ -245,8 +245,8 @@ export class Simulation {
       "    steps:",
       ...steps.map((step) => `      - ${step}`),
     ];
-    return [
-      { path: `${base}.test.yaml`, content: lines.join("\n") + "\n" },
+    return (name) => [
+      { path: `${base}.test.yaml`, content: lines(name).join("\n") + "\n" },
       ...others.map(({ path, content }) => ({ path, content })),
     ];
   }
