@@ -28,6 +28,8 @@ enum Operations {
       ("replay", replay),
       ("test", test),
       ("analyze", analyze),
+      ("simulation", simulation),
+      ("manifests", manifests),
     ]
   }
 

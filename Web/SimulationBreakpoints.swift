@@ -1,5 +1,6 @@
 import Automata
 import AutomatonRuns
+import AutomatonTools
 import JSON
 import Script
 

@@ -1,4 +1,6 @@
 import Automata
+import AutomatonRuns
+import AutomatonTools
 
 /// The values of one variable over time, in bounded memory: the latest changes exactly, older ones thinned.
 struct Series {

@@ -1,6 +1,7 @@
 // The operation `simulation`. Its requests and answers are typed in SDK/typescript/src/engine/simulation.ts.
 import Automata
 import AutomatonRuns
+import AutomatonTools
 import Bytes
 import JSON
 
@@ -128,7 +129,7 @@ private func describe(_ subject: RunSubject, _ about: inout JSONObject) {
       let variables: [JSON] = model.variables.enumerated().map { index, variable in
         [
           "name": JSON(name: variable.name), "type": .string(variable.type.word), "initial": variable.initial.json,
-          "direction": variable.direction == .input ? "input" : variable.direction == .output ? "output" : "internal",
+          "direction": .string(variable.direction.word),
           "wired": .bool(subject.network.wires.contains { $0.target == part && $0.input == index }),
         ]
       }

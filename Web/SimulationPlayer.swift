@@ -1,5 +1,6 @@
 import Automata
 import AutomatonRuns
+import AutomatonTools
 
 /// A command from outside, after `tick` ticks.
 struct Cue {

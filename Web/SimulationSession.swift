@@ -1,5 +1,6 @@
 import Automata
 import AutomatonRuns
+import AutomatonTools
 
 /// A run that can be paused, examined, taken back and branched.
 final class Session {

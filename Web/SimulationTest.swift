@@ -1,5 +1,6 @@
 import Automata
 import AutomatonRuns
+import AutomatonTools
 import JSON
 
 /// A run as the steps of a test (docs/reference/automata-testing.md).

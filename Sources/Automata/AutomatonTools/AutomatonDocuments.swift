@@ -12,7 +12,7 @@ public struct AutomatonDocuments {
   /// The file with the manifests blanked, so that problems keep their lines.
   public private(set) var bytes: [UInt8]
   /// The documents that have a kind.
-  private(set) var manifests: [JSON] = []
+  public private(set) var manifests: [JSON] = []
 
   public init(_ bytes: [UInt8], _ path: String, access: FileAccess) {
     self.access = access

@@ -1,5 +1,6 @@
 // The code of `aether automaton`, compiled to WebAssembly (toolchain.wasm). Calls are synchronous and do no I/O.
 import type * as T from "./types.js";
+export * from "./simulation.js";
 export type {
   Analysis,
   AnalysisReport,

@@ -130,7 +130,7 @@ export class Simulation {
   /** Starts an automaton or a system, with the options of `aether automaton run`. */
   static open(engine: Engine, source: Source, options: SimulationOptions = {}): Simulation {
     const faults = options.faults === undefined ? undefined : source.files?.[options.faults];
-    return new Simulation(engine, { ...source, ...options }, faults);
+    return new Simulation(engine, { ...source, ...options, now: Date.now() }, faults);
   }
 
   /** Opens the last run of a trace at its beginning. Its ticks are executed again, not read. */

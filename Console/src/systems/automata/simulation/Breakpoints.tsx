@@ -1,6 +1,6 @@
 import { type FormEvent, useId, useState } from "react";
 import close from "bootstrap-icons/svg/x-lg.svg";
-import type { Breakpoint } from "aether/engine/simulation";
+import type { Breakpoint } from "aether/engine";
 import { Button, Problem } from "@/ui";
 import type { Playback } from "./playback";
 import { breakpointText, qualified } from "./words";

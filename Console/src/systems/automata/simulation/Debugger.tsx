@@ -1,7 +1,7 @@
 import { type ReactNode, useCallback, useEffect, useMemo, useState } from "react";
 import downloadIcon from "bootstrap-icons/svg/download.svg";
 import check from "bootstrap-icons/svg/check2-square.svg";
-import { type Breakpoint, parseLines, type View } from "aether/engine/simulation";
+import { type Breakpoint, parseLines, type View } from "aether/engine";
 import { useSignal } from "@/data/signal";
 import { Button, download, Notice, perform, Problem, Tabs } from "@/ui";
 import type { Highlights, Part } from "../graph/highlights";

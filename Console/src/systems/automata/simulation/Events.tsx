@@ -1,5 +1,5 @@
 import { useMemo } from "react";
-import type { TraceLine } from "aether/engine/simulation";
+import type { TraceLine } from "aether/engine";
 import { type Column, Empty, number, Table } from "@/ui";
 import { clock, lineText } from "./words";
 

@@ -2,7 +2,7 @@ import { useEffect, useRef, useState } from "react";
 import restart from "bootstrap-icons/svg/arrow-repeat.svg";
 import gear from "bootstrap-icons/svg/sliders.svg";
 import type { Engine } from "aether/engine";
-import { Simulation } from "aether/engine/simulation";
+import { Simulation } from "aether/engine";
 import { Button, Empty, FileButton, Loading, Notice, Problem, readText, report, useCommand } from "@/ui";
 import { loadEngine } from "../engine";
 import type { PanelProps } from "../studio/context";

@@ -1,6 +1,6 @@
 import { useMemo, useState } from "react";
 import downloadIcon from "bootstrap-icons/svg/download.svg";
-import type { Simulation } from "aether/engine/simulation";
+import type { Simulation } from "aether/engine";
 import { Button, Command, Dialog, download, Field, number, Problem } from "@/ui";
 
 interface SaveTestProps {

@@ -1,6 +1,6 @@
 import { useState } from "react";
 import close from "bootstrap-icons/svg/x-lg.svg";
-import type { About } from "aether/engine/simulation";
+import type { About } from "aether/engine";
 import { Button, bytes, Field, FileButton, FormDialog, Problem, readText } from "@/ui";
 import type { Setup } from "./setup";
 import { span } from "./words";

@@ -1,5 +1,5 @@
 import { useMemo, useState } from "react";
-import type { Verdict } from "aether/engine/simulation";
+import type { Verdict } from "aether/engine";
 import { Badge, type Column, Empty, number, Problem, Table } from "@/ui";
 import type { Part } from "../graph/highlights";
 import type { Playback } from "./playback";

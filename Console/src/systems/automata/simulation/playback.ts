@@ -1,5 +1,5 @@
 // Drives a simulation in slices of a few milliseconds, so that the page stays responsive at any speed.
-import type { Breakpoint, Pause, Simulation, View } from "aether/engine/simulation";
+import type { Breakpoint, Pause, Simulation, View } from "aether/engine";
 import { Signal } from "@/data/signal";
 
 export interface PlaybackState {

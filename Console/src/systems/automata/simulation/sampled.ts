@@ -1,5 +1,5 @@
 import { useEffect, useState } from "react";
-import type { Simulation } from "aether/engine/simulation";
+import type { Simulation } from "aether/engine";
 import type { Playback } from "./playback";
 
 const intervalMilliseconds = 250;

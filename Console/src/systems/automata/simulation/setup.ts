@@ -1,6 +1,6 @@
 // The settings of a simulation, as options of the engine and of the command line.
 import type { Source } from "aether/engine";
-import type { SimulationOptions } from "aether/engine/simulation";
+import type { SimulationOptions } from "aether/engine";
 
 /** Empty texts stand for the defaults. */
 export interface Setup {

@@ -1,6 +1,6 @@
 // What a simulation shows, in words.
 import type { Value } from "aether/engine";
-import type { Breakpoint, TraceLine, Verdict } from "aether/engine/simulation";
+import type { Breakpoint, TraceLine, Verdict } from "aether/engine";
 import type { Tone } from "@/data/status";
 
 /** Exact, as on the command line: 2h30m5s20ms. */
