@@ -49,7 +49,8 @@ private func members(of system: Composition, _ file: String, _ read: FileReader)
       "seed": .integer(Int64(bitPattern: RunSubject.seed(system.seed, of: instance.id))),
     ]
     manifests.append([
-      "kind": "Automaton", "metadata": ["name": .string(names[index]), "labels": ["system": .string(title)]], "spec": spec,
+      "kind": "Automaton", "metadata": ["name": .string(names[index]), "labels": ["system": .string(title)]],
+      "spec": spec,
     ])
   }
   return manifests

@@ -211,7 +211,9 @@ private final class Conditions {
   }
 
   private static func compile(_ source: [UInt8], _ form: ScriptCompiler.Form) throws(Refusal) -> Program {
-    do throws(SyntaxError) { return try ScriptCompiler.compile(source, name: Array("condition".utf8), form: form) } catch {
+    do throws(SyntaxError) {
+      return try ScriptCompiler.compile(source, name: Array("condition".utf8), form: form)
+    } catch {
       throw Refusal("condition, column \(error.column): \(String(bytes: error.message))")
     }
   }

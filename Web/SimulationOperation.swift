@@ -169,7 +169,8 @@ extension Session {
     switch pause {
     case .breakpoint(let hit):
       view["pause"] = [
-        "reason": "breakpoint", "index": .integer(Int64(hit.index)), "problem": hit.problem.map { .string($0) } ?? .null,
+        "reason": "breakpoint", "index": .integer(Int64(hit.index)),
+        "problem": hit.problem.map { .string($0) } ?? .null,
       ]
     case .transition: view["pause"] = ["reason": "transition"]
     case .ended: view["pause"] = ["reason": "ended"]

@@ -99,7 +99,8 @@ final class Session {
     if player.tickCount < branch.end { try branchOff() }
     // While the player shares the list, inserting would copy it.
     player.course.cues = []
-    branch.course.cues.insert(Cue(tick: player.tickCount, part: part, command: command, time: player.time), at: player.cue)
+    branch.course.cues.insert(
+      Cue(tick: player.tickCount, part: part, command: command, time: player.time), at: player.cue)
     player.course = branch.course
     settle()
   }

@@ -55,7 +55,9 @@ struct RecordedTest {
 
   private static func course(of shown: Player, end: UInt64) throws(Refusal) -> Course {
     let old = shown.course
-    guard old.origin == nil else { throw Refusal("a test begins at the start, but this trace begins in the middle of a run") }
+    guard old.origin == nil else {
+      throw Refusal("a test begins at the start, but this trace begins in the middle of a run")
+    }
     var course = Course(subject: old.subject)
     let options = old.subject.options
     course.subject.options = RunOptions()
