@@ -237,9 +237,9 @@ def simulate_deploy_and_watch(node):
 
 @scenario
 def sessions_agree_with_the_command_line(node):
-    node.sh(f"cp {EXAMPLES}/*.yaml {EXAMPLES}/greenhouse/*.yaml {OWN}/reasons.yaml .")
+    node.sh(f"mkdir all; cp {EXAMPLES}/*.yaml {EXAMPLES}/greenhouse/*.yaml {OWN}/reasons.yaml all")
     node.sh(f"esbuild {OWN}/sessions.ts --bundle --platform=node --format=esm --log-level=warning --outfile=sessions.mjs")
-    simulated = node.sh(f"node sessions.mjs {PROJECT}/.build/web/toolchain.wasm .").split()
+    simulated = node.sh(f"node sessions.mjs {PROJECT}/.build/web/toolchain.wasm all").split()
     assert {"thermostat.yaml", "house.yaml", "greenhouse.yaml", "media-player.yaml"} <= set(simulated), simulated
 
 

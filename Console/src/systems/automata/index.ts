@@ -19,6 +19,10 @@ export const automata: System = {
       icon: diagram3,
       section: "Automate",
       isWorkload: true,
+      tabs: [
+        { path: "live", title: "Live", component: lazy(() => import("./live/Live")) },
+        { path: "timeline", title: "Timeline", needs: "logs", component: lazy(() => import("./live/Recorded")) },
+      ],
       actions: [{
         title: "Open in studio",
         icon: pencil,

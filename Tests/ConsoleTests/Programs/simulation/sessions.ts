@@ -8,10 +8,14 @@ const engine = await Engine.load(readFileSync(process.argv[2]));
 process.chdir(process.argv[3]);
 const names = readdirSync(".").filter((name) => name.endsWith(".yaml"));
 const files = Object.fromEntries(names.map((name) => [name, readFileSync(name, "utf8")]));
-const open = (file: string, options?: SimulationOptions) => Simulation.open(engine, { file, text: files[file], files }, options);
+const open = (file: string, options?: SimulationOptions) =>
+  Simulation.open(engine, { file, text: files[file], files }, options);
 
 function aether(...words: string[]): string {
-  const { status, stdout, stderr } = spawnSync("aether", ["automaton", ...words], { encoding: "utf8", maxBuffer: 1 << 28 });
+  const { status, stdout, stderr } = spawnSync("aether", ["automaton", ...words], {
+    encoding: "utf8",
+    maxBuffer: 1 << 28,
+  });
   assert.equal(status, 0, `${words.join(" ")}: ${stdout.slice(-2000)} ${stderr}`);
   return stdout;
 }
@@ -50,7 +54,13 @@ for (const file of names.filter((name) => !/test|faults|reasons/.test(name))) {
     assert.deepEqual([again.hash, again.automata], [view.hash, view.automata], file);
   }
   const flags = [...Object.entries(options), ...simulation.inputs()?.map((text) => ["input", text]) ?? []];
-  const expected = aether("run", file, `--ticks=${last.tick}`, "--trace=-", ...flags.map(([name, value]) => `--${name}=${value}`));
+  const expected = aether(
+    "run",
+    file,
+    `--ticks=${last.tick}`,
+    "--trace=-",
+    ...flags.map(([name, value]) => `--${name}=${value}`),
+  );
   assert.equal([...simulation.trace({ work: 100 })].join(""), expected, file);
   assert.equal(parseLines(expected).at(-1)?.hash, last.hash, file);
 
@@ -72,10 +82,18 @@ for (const file of names.filter((name) => !/test|faults|reasons/.test(name))) {
   simulation.set("level", 3);
   simulation.step();
   const [verdicts] = simulation.explain();
-  const named = Object.fromEntries(simulation.about.automata[0].transitions.map(({ name }, at) => [name, verdicts[at]]));
+  const named = Object.fromEntries(
+    simulation.about.automata[0].transitions.map(({ name }, at) => [name, verdicts[at]]),
+  );
   assert.deepEqual(verdicts.map(({ reason }) => reason), Object.keys(named).map((name) => name.split("_")[0]));
   assert.deepEqual(named.conditionFalse.reads, [{ name: "level", value: 3 }, { name: "seen", value: 41 }]);
-  const details = { waiting: { left: 980 }, debouncing: { left: 50 }, blocked: { by: "waiting" }, outranked: { by: "taken" }, displaced: { by: "taken_inside" } };
+  const details = {
+    waiting: { left: 980 },
+    debouncing: { left: 50 },
+    blocked: { by: "waiting" },
+    outranked: { by: "taken" },
+    displaced: { by: "taken_inside" },
+  };
   for (const [name, detail] of Object.entries(details)) assert.deepEqual(named[name], { ...named[name], ...detail });
 
   assert.throws(() => simulation.set("level", "high"), /level is "high"; accepted: a value of type int/);
@@ -84,7 +102,11 @@ for (const file of names.filter((name) => !/test|faults|reasons/.test(name))) {
   assert.throws(() => simulation.setBreakpoints([{ condition: "level >" }]), /column/);
   assert.throws(() => Simulation.ofTrace(engine, "time,temp\n"), /line 1/);
   simulation.setBreakpoints([{ condition: "math.floor(now() / 10) == 50 and active('D')" }, { state: "D2" }]);
-  assert.deepEqual([simulation.run(1000).tick, simulation.run(1000).tick, simulation.view.pause?.reason], [50, 100, "breakpoint"]);
+  assert.deepEqual([simulation.run(1000).tick, simulation.run(1000).tick, simulation.view.pause?.reason], [
+    50,
+    100,
+    "breakpoint",
+  ]);
   simulation.close();
 }
 
@@ -94,7 +116,8 @@ for (const file of names.filter((name) => !/test|faults|reasons/.test(name))) {
     states: {A: {code: "n = now() == 50000 and 999 or (n + 1) % 7"}}, transitions: {t: {from: A, to: A, condition: n < 0}}}}`;
   const simulation = open("saw.yaml");
   const early = simulation.run(1234);
-  const memory = () => (engine as unknown as { exports: { memory: WebAssembly.Memory } }).exports.memory.buffer.byteLength;
+  const memory = () =>
+    (engine as unknown as { exports: { memory: WebAssembly.Memory } }).exports.memory.buffer.byteLength;
   const runTo = (tick: number) => {
     while (simulation.view.tick < tick) simulation.run(tick, { work: 300 });
     return memory();

@@ -50,7 +50,11 @@ function Deploy({ studio }: { studio: Studio }) {
     const stop = new AbortController();
     const timer = setTimeout(async () => {
       try {
-        const deployment = await deploymentOf(await loadEngine(), { file, text, files }, isSingle ? settings : undefined);
+        const deployment = await deploymentOf(
+          await loadEngine(),
+          { file, text, files },
+          isSingle ? settings : undefined,
+        );
         const { results } = await client.apply(deployment.text, { dryRun: true, signal: stop.signal });
         if (!stop.signal.aborted) setPlan({ key, deployment, results });
       } catch (error) {
@@ -68,7 +72,11 @@ function Deploy({ studio }: { studio: Studio }) {
   useCommand([...command, "--dry-run"]);
   const adopt = (resources: Resource[]) => {
     const [{ name, revision }] = resources.map(({ metadata }) => metadata);
-    studio.setOrigin({ name, revision: String(revision), resources: resources.filter(({ kind }) => kind === "Automaton") });
+    studio.setOrigin({
+      name,
+      revision: String(revision),
+      resources: resources.filter(({ kind }) => kind === "Automaton"),
+    });
   };
   const bind = (name: keyof Settings) => ({
     value: typed[name],
@@ -98,14 +106,19 @@ function Deploy({ studio }: { studio: Studio }) {
           </>
         )}
         <div className="row actions">
-          <Button icon={downloadIcon} disabled={!deployment} onClick={() => download(manifestFile, deployment?.text ?? "")}>
+          <Button
+            icon={downloadIcon}
+            disabled={!deployment}
+            onClick={() => download(manifestFile, deployment?.text ?? "")}
+          >
             Manifest
           </Button>
           <Button
             look="primary"
             disabled={!deployment || stale.length > 0}
             onClick={() =>
-              deployment && setReviewed({ deployment, base: deployment.manifests.length === 1 ? running[0] : undefined })}
+              deployment &&
+              setReviewed({ deployment, base: deployment.manifests.length === 1 ? running[0] : undefined })}
           >
             Review and deploy
           </Button>

@@ -21,7 +21,8 @@ export interface Deployment {
 }
 
 // Seeds have 64 bits, so they pass through JavaScript as their digits.
-const parse = (text: string): unknown => JSON.parse(text.replace(/"seed": ?(-?\d{16,})(?=\s*[,}])/g, '"seed":{"$digits":"$1"}'));
+const parse = (text: string): unknown =>
+  JSON.parse(text.replace(/"seed": ?(-?\d{16,})(?=\s*[,}])/g, '"seed":{"$digits":"$1"}'));
 const write = (value: unknown) => JSON.stringify(value).replace(/\{"\$digits":"(-?\d+)"\}/g, "$1");
 
 async function running(name: string): Promise<Declared | undefined> {
@@ -34,7 +35,11 @@ async function running(name: string): Promise<Declared | undefined> {
 }
 
 /** A system's file says everything about its resources. A single automaton keeps the settings that it runs with. */
-export async function deploymentOf(engine: Engine, source: Source, settings: Settings | undefined): Promise<Deployment> {
+export async function deploymentOf(
+  engine: Engine,
+  source: Source,
+  settings: Settings | undefined,
+): Promise<Deployment> {
   const manifests = parse(engine.call<string>("manifests", source)) as Declared[];
   let isAsFile = true;
   if (settings) {
@@ -42,11 +47,18 @@ export async function deploymentOf(engine: Engine, source: Source, settings: Set
     const name = settings.name || metadata.name;
     const old = await running(name);
     const { labels, annotations, approval } = old?.metadata ?? {};
-    const chosen = { ...settings.tick ? { tick: settings.tick } : {}, ...settings.onChange ? { onChange: settings.onChange } : {} };
+    const chosen = {
+      ...settings.tick ? { tick: settings.tick } : {},
+      ...settings.onChange ? { onChange: settings.onChange } : {},
+    };
     // The form in which the old source was given stays, so that the differences are those of its lines.
     const { text } = spec?.source as { text?: string };
     const form = typeof old?.spec?.source === "string" && text ? { source: text } : spec;
-    manifests[0] = { kind: "Automaton", metadata: { name, labels, annotations, approval }, spec: { ...old?.spec, ...form, ...chosen } };
+    manifests[0] = {
+      kind: "Automaton",
+      metadata: { name, labels, annotations, approval },
+      spec: { ...old?.spec, ...form, ...chosen },
+    };
     isAsFile = !old && name === metadata.name && Object.keys(chosen).length === 0;
   }
   return { manifests, text: manifests.map(write).join("\n---\n") + "\n", isAsFile };

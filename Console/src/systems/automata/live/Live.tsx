@@ -118,11 +118,17 @@ function Watch({ resource, model, events, feed }: WatchProps) {
           )}
           <span role="status" aria-label="Execution">
             {isConnected && execution
-              ? <Badge tone={execution === "running" ? "good" : execution === "error" ? "bad" : "idle"}>{label(execution)}</Badge>
+              ? (
+                <Badge tone={execution === "running" ? "good" : execution === "error" ? "bad" : "idle"}>
+                  {label(execution)}
+                </Badge>
+              )
               : <Badge tone="busy">Connecting</Badge>}
           </span>
         </div>
-        {state?.lastError && <Notice tone={execution === "error" ? "bad" : "warn"}>Last error: {state.lastError}</Notice>}
+        {state?.lastError && (
+          <Notice tone={execution === "error" ? "bad" : "warn"}>Last error: {state.lastError}</Notice>
+        )}
         {warnings.length > 0 && <Notice tone="warn">{warnings.join("\n")}</Notice>}
         <div className="sim-body">
           <section className="sim-side" aria-label="States and inputs" tabIndex={0}>

@@ -43,7 +43,9 @@ function modelOf(engine: Engine, trace: string): Description {
 export default function Recorded({ resource }: ResourceProps) {
   const { name } = resource.metadata;
   const [{ run, round }, setWanted] = useState({ run: "", round: 0 });
-  const [{ opened, error }, setResult] = useState<{ opened?: { playback: Playback; model: Description }; error?: unknown }>({});
+  const [{ opened, error }, setResult] = useState<
+    { opened?: { playback: Playback; model: Description }; error?: unknown }
+  >({});
   const [selection, setSelection] = useState<Part>();
   const highlights = useMemo(createHighlights, []);
   const runs = useFetch<{ items: Run[] }>(path`/v1/automata/${name}/traces`, { version: round });
@@ -64,9 +66,15 @@ export default function Recorded({ resource }: ResourceProps) {
   const tools = (
     <>
       {earlier.length > 0 && (
-        <select aria-label="Recorded run" value={run} onChange={({ target }) => setWanted({ run: target.value, round })}>
+        <select
+          aria-label="Recorded run"
+          value={run}
+          onChange={({ target }) => setWanted({ run: target.value, round })}
+        >
           <option value="">Current run</option>
-          {earlier.map((each) => <option key={each.run} value={each.run}>Run {each.run}, until {time(each.writtenAt)}</option>)}
+          {earlier.map((each) => (
+            <option key={each.run} value={each.run}>Run {each.run}, until {time(each.writtenAt)}</option>
+          ))}
         </select>
       )}
       <Button icon={reload} onClick={() => setWanted({ run, round: round + 1 })}>Reload</Button>
@@ -84,9 +92,19 @@ export default function Recorded({ resource }: ResourceProps) {
   return (
     <>
       <div className="sim-graph">
-        <Graph model={opened.model} label={`States of ${name}`} {...{ highlights, selection }} onSelect={setSelection} />
+        <Graph
+          model={opened.model}
+          label={`States of ${name}`}
+          {...{ highlights, selection }}
+          onSelect={setSelection}
+        />
       </div>
-      <Debugger playback={opened.playback} file={`${name}.yaml`} {...{ highlights, selection, tools }} onSelect={setSelection}>
+      <Debugger
+        playback={opened.playback}
+        file={`${name}.yaml`}
+        {...{ highlights, selection, tools }}
+        onSelect={setSelection}
+      >
         <small className="sim-note">A copy of the recorded run: nothing that you do here reaches {name}.</small>
       </Debugger>
     </>

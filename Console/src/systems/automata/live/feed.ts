@@ -115,7 +115,8 @@ export class Feed {
       this.written.clear();
       // A failure also ends the socket, whose successor brings the state.
       await client.request<AutomatonState>("GET", path`/v1/automata/${this.name}/state`).then(
-        (state) => this.take(this.isFlat && this.isOutdated ? { ...state, states: this.next.state?.states ?? [] } : state),
+        (state) =>
+          this.take(this.isFlat && this.isOutdated ? { ...state, states: this.next.state?.states ?? [] } : state),
         () => undefined,
       );
       if (this.isOutdated || !this.isFlat) await new Promise((done) => setTimeout(done, refreshMilliseconds));

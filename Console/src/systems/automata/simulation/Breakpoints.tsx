@@ -15,14 +15,22 @@ export function Breakpoints({ playback, breakpoints }: { playback: Playback; bre
   const [text, setText] = useState("");
   const [error, setError] = useState<unknown>();
   const { automata, system } = playback.simulation.about;
-  const known = kind === "condition" ? [] : automata.flatMap(({ id, states, transitions }) =>
-    (kind === "state" ? states : transitions.map(({ name }) => name)).map((name) => qualified(id, name))
-  );
+  const known = kind === "condition"
+    ? []
+    : automata.flatMap(({ id, states, transitions }) =>
+      (kind === "state" ? states : transitions.map(({ name }) => name)).map((name) => qualified(id, name))
+    );
   const add = (event: FormEvent) => {
     event.preventDefault();
-    const automaton = system ? automata.find(({ id }) => text.startsWith(`${id}.`))?.id ?? text.split(".")[0] : undefined;
+    const automaton = system
+      ? automata.find(({ id }) => text.startsWith(`${id}.`))?.id ?? text.split(".")[0]
+      : undefined;
     const name = automaton === undefined ? text : text.slice(automaton.length + 1);
-    const added = { state: { state: name, automaton }, transition: { transition: name, automaton }, condition: { condition: text } }[kind];
+    const added = {
+      state: { state: name, automaton },
+      transition: { transition: name, automaton },
+      condition: { condition: text },
+    }[kind];
     try {
       playback.setBreakpoints([...breakpoints.filter((each) => breakpointText(each) !== breakpointText(added)), added]);
       setText("");
@@ -64,7 +72,8 @@ export function Breakpoints({ playback, breakpoints }: { playback: Playback; bre
               look="quiet"
               icon={close}
               title={`Remove: ${breakpointText(breakpoint)}`}
-              onClick={() => playback.act(() => playback.setBreakpoints(breakpoints.filter((each) => each !== breakpoint)))}
+              onClick={() =>
+                playback.act(() => playback.setBreakpoints(breakpoints.filter((each) => each !== breakpoint)))}
             />
             <code>{breakpointText(breakpoint)}</code>
           </li>

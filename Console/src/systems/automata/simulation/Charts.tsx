@@ -21,7 +21,10 @@ export function Charts({ playback }: { playback: Playback }) {
     const samples = simulation.samples(names, Math.max(0, view.time - width));
     const times = [...samples.values()].map(({ times }) => times);
     const left = Math.max(view.time - width, Math.min(view.time, ...times.map((each) => each[0])));
-    const last = Math.max(view.time + (view.end - view.tick) * about.tickLength, ...times.map((each) => each.at(-1) ?? 0));
+    const last = Math.max(
+      view.time + (view.end - view.tick) * about.tickLength,
+      ...times.map((each) => each.at(-1) ?? 0),
+    );
     return { view, samples, range: [left, width === Infinity ? last : view.time] as const };
   }, `${width} ${names.join()}`);
   if (error) return <Problem error={error} />;

@@ -94,12 +94,15 @@ export function Debugger({ playback, file, highlights, selection, onSelect, tool
 /** Active states, inputs and events of each automaton. */
 function Side({ playback, view }: { playback: Playback; view: View }) {
   const { automata } = playback.simulation.about;
-  const setters = useMemo(() =>
-    automata.map(({ id, variables }) =>
-      variables.map(({ name }) => (value: Parameters<typeof playback.simulation.set>[1]) =>
-        playback.act((simulation) => simulation.set(name, value, id))
-      )
-    ), [playback]);
+  const setters = useMemo(
+    () =>
+      automata.map(({ id, variables }) =>
+        variables.map(({ name }) => (value: Parameters<typeof playback.simulation.set>[1]) =>
+          playback.act((simulation) => simulation.set(name, value, id))
+        )
+      ),
+    [playback],
+  );
   return (
     <section className="sim-side" aria-label="States and inputs" tabIndex={0}>
       {automata.map(({ id, variables, events }, part) => {

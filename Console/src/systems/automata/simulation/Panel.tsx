@@ -108,7 +108,12 @@ export default function Panel({ studio, visible }: PanelProps) {
   const isOfDraft =
     hashes(playback.simulation.about.automata) === hashes(studio.model?.members.map((each) => each.automaton) ?? []);
   return (
-    <Debugger {...{ playback, file, tools }} highlights={studio.highlights} selection={studio.selection} onSelect={studio.select}>
+    <Debugger
+      {...{ playback, file, tools }}
+      highlights={studio.highlights}
+      selection={studio.selection}
+      onSelect={studio.select}
+    >
       {"trace" in opened
         ? (
           <Notice tone={isOfDraft ? "idle" : "warn"}>

@@ -29,12 +29,22 @@ export function SaveTest({ simulation, file, onClose }: SaveTestProps) {
           <Field label="Name of the test">
             <input value={name} onChange={({ target }) => setName(target.value)} />
           </Field>
-          <pre className="card sim-preview" tabIndex={0} role="group" aria-label="The test">{String(files[0].content)}</pre>
+          <pre
+            className="card sim-preview"
+            tabIndex={0}
+            role="group"
+            aria-label="The test"
+          >{String(files[0].content)}</pre>
           <p className="muted">Put {files.length > 1 ? "all these files" : "the file"} beside {file}, and run:</p>
           <Command words={["automaton", "test", files[0].path]} />
           <div className="row actions">
             {files.map(({ path, content }) => (
-              <Button key={path} look="primary" icon={downloadIcon} onClick={() => download(path, content)}>
+              <Button
+                key={path}
+                look="primary"
+                icon={downloadIcon}
+                onClick={() => download(path, content)}
+              >
                 {path}
               </Button>
             ))}

@@ -112,7 +112,12 @@ export function Timeline({ playback, state: { view, goal } }: Props) {
         onChange={({ target }) => playback.seek(Number(target.value))}
       />
       <time className="mono">{clock(view.time)}</time>
-      <Button icon={restoreIcon} title="Forget what came after this tick" disabled={!isPast} onClick={change("restore")}>
+      <Button
+        icon={restoreIcon}
+        title="Forget what came after this tick"
+        disabled={!isPast}
+        onClick={change("restore")}
+      >
         Restore here
       </Button>
       <Button icon={branchIcon} title="Go on from this tick, and keep the run so far" onClick={change("branch")}>

@@ -136,7 +136,9 @@ export class Playback {
     let size = 0;
     for (const part of this.simulation.trace({ work: this.work })) {
       if ((size += part.length) > bytesMax) {
-        throw new Error(`The trace has more than ${bytesMax >> 20} MiB; go to an earlier tick, or use the command line.`);
+        throw new Error(
+          `The trace has more than ${bytesMax >> 20} MiB; go to an earlier tick, or use the command line.`,
+        );
       }
       if (part) parts.push(part);
       await soon();

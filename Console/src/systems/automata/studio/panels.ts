@@ -9,9 +9,9 @@ export interface Panel {
 
 /** The tabs below graph and text, one line each: `{ title: "Analysis", load: () => import("../analysis/Panel") }`. */
 export const panels: Panel[] = [
-  // Simulation
+  { title: "Simulation", load: () => import("../simulation/Panel") },
 
   // Analysis
 
-  // Deploy
+  { title: "Deploy", load: () => import("../deploy/Panel") },
 ];
