@@ -65,7 +65,7 @@ public struct Ballot: Sendable {
 
   /// Binds a ballot to one swarm, one initiative and the very words of its proposal. A proposer does not know the id yet.
   public static func subject(swarm: ID, initiative: UInt64 = 0, proposal: String) -> String {
-    Hex.encode(Digest.sha256(Array("\(swarm.hex) \(initiative) \(proposal)".utf8)))
+    Hex.encode(Digest.sha256(ReceiptDocument.subject(swarm: swarm, initiative: initiative, proposal: proposal)))
   }
 
   public func isSigned(by key: Key) -> Bool {

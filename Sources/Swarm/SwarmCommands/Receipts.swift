@@ -1,5 +1,4 @@
 import Arguments
-import Bytes
 import Client
 import Consensus
 import Governance
@@ -27,42 +26,18 @@ enum Receipts {
     operands: [Operand("FILE", "the receipt, or - for standard input", completion: .files)]
   ) { arguments in
     let file = arguments.operand("FILE") ?? ""
-    func refusal(_ reason: String) -> APIError { APIError(.invalid, "\(file): \(reason)") }
     let content = try File.read(file) ?? []
     // YAML's reader also knows UTF-16.
-    guard let json = (try? JSON.parse(content)) ?? (try? YAML.parse(content))?.first?.value,
-      json["format"] == "aether-receipt/1"
-    else {
-      throw refusal("is not a receipt; accepted: what aether swarm receipt prints")
-    }
-    let bytes = (try? Base64.decode(json["certificate"].text)) ?? []
-    let cluster = Verifier().cluster(ID(padding: bytes))
-    guard let receipt = Receipt(bytes: bytes, in: cluster) else { throw refusal("the certificate is damaged") }
-    let finding: Receipt.Finding
-    do throws(Receipt.Flaw) { finding = try receipt.verify(in: cluster) } catch {
-      switch error {
-      case .malformed: throw refusal("the certificate is damaged")
-      case .brokenHandover: throw refusal("a change of the members is not signed by a quorum of the earlier ones")
-      case .otherResult: throw refusal("the members have signed something else")
-      case .noQuorum: throw refusal("it is not signed by members with more than two thirds of the stake")
-      }
-    }
-    guard let result = try? JSON.parse(receipt.result),
-      result.bytes(.canonical) == json["initiative"]?.bytes(.canonical),
-      json["fingerprint"].text == finding.fingerprint.hex,
-      result["subject"].text
-        == Reports.digest(result.with(["swarm": .string(cluster.id.hex), "proposal": json["proposal"]]))
-    else { throw refusal("its fields differ from what the members have signed") }
-    if let expected = arguments.value("fingerprint"), Hash(hex: expected) != finding.fingerprint {
-      throw refusal("it is from another swarm, whose fingerprint is \(finding.fingerprint.hex)")
-    }
-    let (weight, members) = (finding.signers.reduce(0) { $0 + $1.weight }, finding.configuration)
+    let json = (try? JSON.parse(content)) ?? (try? YAML.parse(content))?.first?.value
+    let receipt: ReceiptDocument
+    do throws(ReceiptDocument.Refusal) {
+      receipt = try ReceiptDocument(json, expecting: arguments.value("fingerprint"), cryptography: Verifier().cluster)
+    } catch { throw APIError(.invalid, "\(file): \(error.reason)") }
+    let (finding, result) = (receipt.finding, receipt.initiative)
+    let (weight, members) = (receipt.stake, finding.configuration)
     let votes = result["votes"]?.objectValue?.members.map { "\($0.name) \(Reports.shown($0.value))" } ?? []
     try SwarmClient.print(
-      [
-        "fingerprint": .string(finding.fingerprint.hex), "epoch": .count(members.epoch), "height": .count(finding.seq),
-        "stake": .count(weight), "totalStake": .count(members.totalWeight), "initiative": result,
-      ], arguments,
+      receipt.json, arguments,
       or: Reports.fields([
         "Valid":
           "signed by \(finding.signers.count) of \(members.members.count) members, with \(weight) of \(members.totalWeight) stake, at height \(finding.seq)",
