@@ -30,6 +30,7 @@ enum Operations {
       ("analyze", analyze),
       ("simulation", simulation),
       ("manifests", manifests),
+      ("receipt", receipt),
     ]
   }
 

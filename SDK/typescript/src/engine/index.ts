@@ -1,6 +1,7 @@
 // The code of `aether automaton`, compiled to WebAssembly (toolchain.wasm). Calls are synchronous and do no I/O.
 import type * as T from "./types.js";
 export * from "./simulation.js";
+export * from "./receipts.js";
 export type {
   Analysis,
   AnalysisReport,
