@@ -142,9 +142,8 @@ def only_view(user):
 def update_host(user):
     node, page, port = user.node, user.go("update"), free_port()
     expect(page.get_by_role("heading", name="Updates are off")).to_be_visible()
-    # The new version only passes on to the program under test, which is too large to pack quickly.
     node.sh(f"""aether app keygen key.pem; install -D key.pem.pub state/host/keys/release.pem
-        printf '#!/bin/sh\\nexec {PROGRAMS}/aetherd "$@"\\n' | install -D /dev/stdin release/bin/aetherd
+        install -D --strip {PROGRAMS}/aetherd release/bin/aetherd
         aether host pack release --key key.pem --release 99.0.0 --output package""")
     write(node.folder + "/server.py", SERVER)
     node.spawn(f"python3 server.py {port} 2>/dev/null")

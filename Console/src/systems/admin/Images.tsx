@@ -1,6 +1,6 @@
 import { useEffect, useState } from "react";
 import cloud from "bootstrap-icons/svg/cloud-download.svg";
-import { path } from "aether";
+import { linesOf, path } from "aether";
 import { client } from "@/data/client";
 import { useFetch } from "@/data/fetch";
 import { can, session } from "@/data/session";
@@ -74,8 +74,7 @@ function Upload({ file, onClose }: { file: File; onClose: () => void }) {
   const name = form.name.trim() || undefined;
   const send = () => {
     show({ text: `Sending and unpacking ${bytes(file.size)}` });
-    const headers = { "content-type": "application/octet-stream" };
-    return client.request("POST", "/v1/images", { query: { name, file: file.name }, body: file, headers, signal }).finally(() => show(undefined));
+    return client.request("POST", "/v1/images", { query: { name, file: file.name }, body: file, signal }).finally(() => show(undefined));
   };
   return (
     <FormDialog title={`Upload ${file.name}`} submit="Upload" command={["image", "import", file.name, ...name ? ["--name", name] : []]} onSubmit={send} onClose={onClose}>
@@ -100,7 +99,7 @@ function Pull({ onClose }: { onClose: () => void }) {
   const name = form.name.trim();
   const pull = async () => {
     show({ text: "Asking the registry" });
-    for await (const text of client.lines("/v1/image-pulls", { method: "POST", json: { name }, signal })) {
+    for await (const text of linesOf(await client.fetch("POST", "/v1/image-pulls", { json: { name }, signal }), signal)) {
       const { bytes: done = 0, bytesTotal, layers, layersDone, digest, error } = JSON.parse(text) as PullLine;
       if (error) throw new Error(error.message);
       if (digest) return;
