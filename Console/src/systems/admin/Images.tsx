@@ -1,6 +1,6 @@
 import { useEffect, useState } from "react";
 import cloud from "bootstrap-icons/svg/cloud-download.svg";
-import { linesOf, path } from "aether";
+import { path } from "aether";
 import { client } from "@/data/client";
 import { useFetch } from "@/data/fetch";
 import { can, session } from "@/data/session";
@@ -99,10 +99,17 @@ function Pull({ onClose }: { onClose: () => void }) {
   const name = form.name.trim();
   const pull = async () => {
     show({ text: "Asking the registry" });
-    for await (const text of linesOf(await client.fetch("POST", "/v1/image-pulls", { json: { name }, signal }), signal)) {
-      const { bytes: done = 0, bytesTotal, layers, layersDone, digest, error } = JSON.parse(text) as PullLine;
+    const { body } = await client.fetch("POST", "/v1/image-pulls", { json: { name }, signal });
+    const reader = body?.pipeThrough(new TextDecoderStream()).getReader();
+    let text = "";
+    for (let piece = await reader?.read(); piece?.value !== undefined; piece = await reader?.read()) {
+      // Only the newest whole line matters.
+      const [line, rest] = ("{}\n" + text + piece.value).split("\n").slice(-2);
+      text = rest;
+      const { bytes: done, bytesTotal, layers, layersDone, digest, error } = JSON.parse(line) as PullLine;
       if (error) throw new Error(error.message);
       if (digest) return;
+      if (done === undefined) continue;
       show({ text: `${bytes(done)}, ${layersDone} of ${layers} layers`, share: bytesTotal ? done / bytesTotal : undefined });
     }
     throw new Error("The connection ended before the image was complete; try again.");
