@@ -31,7 +31,8 @@ public struct ReceiptDocument {
       json["fingerprint"].text == finding.fingerprint.hex,
       result["subject"].text
         == cluster.hash(
-          Self.subject(swarm: cluster.id, initiative: UInt64(clamping: result["id"].whole), proposal: json["proposal"].text)
+          Self.subject(
+            swarm: cluster.id, initiative: UInt64(clamping: result["id"].whole), proposal: json["proposal"].text)
         ).hex
     else { throw Refusal(reason: "its fields differ from what the members have signed") }
     if let fingerprint, Hash(hex: fingerprint) != finding.fingerprint {

@@ -11,13 +11,17 @@ def rows(page, table):
     return page.get_by_role("table", name=table, exact=True).locator("tbody tr")
 
 
-def submit(user, button, within=None, **fields):
-    """Opens a dialog, fills it in, and sends it."""
+def submit(user, button, within=None, refusal=None, **fields):
+    """Opens a dialog, fills it in, sends it, and waits for the answer."""
     user.press(button, within=within)
     dialog = user.page.get_by_role("dialog")
     for label, text in fields.items():
         dialog.get_by_label(label, exact=True).fill(text)
     dialog.locator("[type=submit]").press("Enter")
+    if refusal:
+        expect(dialog.get_by_role("alert")).to_contain_text(refusal)
+        user.page.keyboard.press("Escape")
+    expect(dialog.locator("[type=submit]")).to_have_count(0)
 
 
 def caller(node, credentials):
@@ -26,9 +30,7 @@ def caller(node, credentials):
 
 def manage_users(user):
     node, page = user.node, user.go("users")
-    submit(user, "Add user", Name="a b")
-    expect(page.get_by_role("alert")).to_contain_text("name")
-    page.keyboard.press("Escape")
+    submit(user, "Add user", Name="a b", refusal="name")
     submit(user, "Add user", Name="ada", Team="shop")
     submit(user, "New token")
     token = page.get_by_role("textbox", name="Token").input_value()
@@ -113,9 +115,7 @@ def manage_images(user):
     user.press("Upload")
     expect(rows(page, "Images")).to_contain_text("mine:1")
     until(lambda: node.succeeds(f"skopeo copy --dest-tls-verify=false oci:oci:1 docker://{host}/box:1"))
-    submit(user, "Pull", Name=f"{host}/box:2")
-    expect(page.get_by_role("alert")).to_contain_text("box:2")
-    page.keyboard.press("Escape")
+    submit(user, "Pull", Name=f"{host}/box:2", refusal="box:2")
     submit(user, "Pull", Name=f"{host}/box:1")
     expect(rows(page, "Images")).to_have_count(2)
     user.check()

@@ -1,7 +1,22 @@
 import { useEffect, useRef, useState } from "react";
 import refresh from "bootstrap-icons/svg/arrow-clockwise.svg";
 import { client } from "@/data/client";
-import { Badge, Button, type Column, counted, Dialog, download, Empty, Facts, label, Loading, PageFrame, Problem, Table, time } from "@/ui";
+import {
+  Badge,
+  Button,
+  type Column,
+  counted,
+  Dialog,
+  download,
+  Empty,
+  Facts,
+  label,
+  Loading,
+  PageFrame,
+  Problem,
+  Table,
+  time,
+} from "@/ui";
 
 /** A request, an app's security event, or the count of lines that were left out. */
 interface Entry {
@@ -70,9 +85,16 @@ export default function Audit({ rest }: { rest: string[] }) {
     {
       title: "Status",
       width: 80,
-      cell: ({ status }) => status && <Badge tone={status >= 500 ? "bad" : status >= 400 ? "warn" : "good"}>{status}</Badge>,
+      cell: ({ status }) =>
+        status && <Badge tone={status >= 500 ? "bad" : status >= 400 ? "warn" : "good"}>{status}</Badge>,
     },
-    { title: "Time taken", width: 90, align: "right", from: 760, cell: ({ micros }) => micros !== undefined && `${(micros / 1000).toFixed(1)} ms` },
+    {
+      title: "Time taken",
+      width: 90,
+      align: "right",
+      from: 760,
+      cell: ({ micros }) => micros !== undefined && `${(micros / 1000).toFixed(1)} ms`,
+    },
     { title: "From", width: 200, from: 1100, cell: (entry) => entry.remote },
   ];
   const actions = (
@@ -85,9 +107,19 @@ export default function Audit({ rest }: { rest: string[] }) {
         value={filter.contains}
         onChange={({ target }) => setFilter({ ...filter, contains: target.value })}
       />
-      <input aria-label="User" placeholder="User" size={10} value={filter.user} onChange={({ target }) => setFilter({ ...filter, user: target.value })} />
+      <input
+        aria-label="User"
+        placeholder="User"
+        size={10}
+        value={filter.user}
+        onChange={({ target }) => setFilter({ ...filter, user: target.value })}
+      />
       <label className="check">
-        <input type="checkbox" checked={filter.strangers} onChange={({ target }) => setFilter({ ...filter, strangers: target.checked })} />
+        <input
+          type="checkbox"
+          checked={filter.strangers}
+          onChange={({ target }) => setFilter({ ...filter, strangers: target.checked })}
+        />
         Without a valid token
       </label>
       <Button icon={refresh} title="Load the newest" onClick={() => setRound(round + 1)} />

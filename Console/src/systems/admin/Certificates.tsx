@@ -3,7 +3,22 @@ import plus from "bootstrap-icons/svg/plus-lg.svg";
 import { path } from "aether";
 import { client } from "@/data/client";
 import { useFetch } from "@/data/fetch";
-import { Button, type Column, Dialog, download, Empty, Facts, Field, FormDialog, PageFrame, Problem, Section, Table, time, useCommand } from "@/ui";
+import {
+  Button,
+  type Column,
+  Dialog,
+  download,
+  Empty,
+  Facts,
+  Field,
+  FormDialog,
+  PageFrame,
+  Problem,
+  Section,
+  Table,
+  time,
+  useCommand,
+} from "@/ui";
 import { Lifetime, lifetimes, useDialog, useForm, wordsOf } from "./forms";
 import { signingRequest } from "./signingRequest";
 
@@ -44,14 +59,36 @@ export default function Certificates() {
     { title: "Expires", width: 160, cell: ({ expiresAt }) => time(expiresAt) },
     { title: "Action", width: 90, cell: (one) => <Button onClick={() => revoke(one)}>Revoke</Button> },
   ];
-  const empty = <Empty title="None is valid"><p>A certificate identifies a program as a token does, and its key never travels.</p></Empty>;
+  const empty = (
+    <Empty title="None is valid">
+      <p>A certificate identifies a program as a token does, and its key never travels.</p>
+    </Empty>
+  );
   const own = daemon.data;
   return (
-    <PageFrame title="Certificates" actions={<Button look="primary" icon={plus} onClick={() => open(<Issue onClose={close} />)}>Issue</Button>}>
+    <PageFrame
+      title="Certificates"
+      actions={
+        <Button
+          look="primary"
+          icon={plus}
+          onClick={() => open(<Issue onClose={close} />)}
+        >
+          Issue
+        </Button>
+      }
+    >
       <Problem error={issued.error ?? daemon.error} />
       {issued.data && (
         <Section title="Issued">
-          <Table label="Certificates" columns={columns} rows={issued.data.items} rowKey={({ serial }) => serial} rowsMax={15} empty={empty} />
+          <Table
+            label="Certificates"
+            columns={columns}
+            rows={issued.data.items}
+            rowKey={({ serial }) => serial}
+            rowsMax={15}
+            empty={empty}
+          />
         </Section>
       )}
       {own && (
@@ -79,7 +116,9 @@ function Issue({ onClose }: { onClose: () => void }) {
       <Dialog title={`Files of ${name}`} onClose={onClose}>
         <p>The key was made in this page and sent to nobody. It can be saved only now.</p>
         <div className="row">
-          {Object.entries(files).map(([file, text]) => <Button key={file} onClick={() => download(file, text)}>{file}</Button>)}
+          {Object.entries(files).map(([file, text]) => (
+            <Button key={file} onClick={() => download(file, text)}>{file}</Button>
+          ))}
           <Button className="actions" look="primary" onClick={onClose}>Done</Button>
         </div>
       </Dialog>
@@ -100,14 +139,20 @@ function Issue({ onClose }: { onClose: () => void }) {
       onSubmit={issue}
       onClose={() => made.current ? show(made.current) : onClose()}
     >
-      <Field label="Name" hint="Its holder is the user of this name."><input required {...bind("name")} /></Field>
+      <Field label="Name" hint="Its holder is the user of this name.">
+        <input required {...bind("name")} />
+      </Field>
       <Field label="Kind">
         <select {...bind("kind")}>
           <option value="client">client</option>
           <option value="node">node: a server</option>
         </select>
       </Field>
-      {form.kind === "node" && <Field label="Hosts" hint="Names and addresses of the server."><input {...bind("hosts")} /></Field>}
+      {form.kind === "node" && (
+        <Field label="Hosts" hint="Names and addresses of the server.">
+          <input {...bind("hosts")} />
+        </Field>
+      )}
       <Lifetime {...bind("lifetime")} />
     </FormDialog>
   );

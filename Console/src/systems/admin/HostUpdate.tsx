@@ -2,11 +2,33 @@ import { useEffect, useState } from "react";
 import { client } from "@/data/client";
 import { useFetch } from "@/data/fetch";
 import type { Tone } from "@/data/status";
-import { Button, Command, Facts, Field, FormDialog, Loading, Notice, PageFrame, perform, Problem, Section, useCommand } from "@/ui";
+import {
+  Button,
+  Command,
+  Facts,
+  Field,
+  FormDialog,
+  Loading,
+  Notice,
+  PageFrame,
+  perform,
+  Problem,
+  Section,
+  useCommand,
+} from "@/ui";
 import { useDialog, useForm } from "./forms";
 
 interface Update {
-  state: "idle" | "receiving" | "validating" | "installing" | "ready" | "onTrial" | "confirmed" | "rolledBack" | "failed";
+  state:
+    | "idle"
+    | "receiving"
+    | "validating"
+    | "installing"
+    | "ready"
+    | "onTrial"
+    | "confirmed"
+    | "rolledBack"
+    | "failed";
   running: string;
   enabled: boolean;
   release?: string;
@@ -41,9 +63,14 @@ export default function HostUpdate() {
   useEffect(() => setBusy(tone === "busy"), [tone]);
   if (!data) return <PageFrame title="Host update">{error ? <Problem error={error} /> : <Loading />}</PageFrame>;
 
-  const keep = () => perform(["host", "update", "confirm"], () => client.request("POST", `${route}/confirm`).then(reload));
+  const keep = () =>
+    perform(["host", "update", "confirm"], () => client.request("POST", `${route}/confirm`).then(reload));
   const rollBack = () =>
-    confirm("Roll back", "the daemon", "The version before runs from the daemon’s next start on.", ["host", "update", "rollback"], () => client.request("POST", `${route}/rollback`));
+    confirm("Roll back", "the daemon", "The version before runs from the daemon’s next start on.", [
+      "host",
+      "update",
+      "rollback",
+    ], () => client.request("POST", `${route}/rollback`));
   const mayRollBack = data.previous !== undefined || data.state === "ready" || data.state === "onTrial";
   const actions = tone !== "busy" && (
     <>
@@ -59,11 +86,21 @@ export default function HostUpdate() {
       <Notice tone={tone}>
         {tone === "busy" && <progress aria-label="Progress" value={data.percent} max={100} />} {text}
       </Notice>
-      <Facts items={[["Running", data.running], ["Before", data.previous === "installed" ? "the installed program" : data.previous]]} />
+      <Facts
+        items={[["Running", data.running], [
+          "Before",
+          data.previous === "installed" ? "the installed program" : data.previous,
+        ]]}
+      />
       {!data.enabled && (
         <Section title="Updates are off">
-          <p>They need a key that signs them. Make one, and put release.pem.pub into host/keys of the daemon’s state folder as release.pem.</p>
-          <div><Command words={["app", "keygen", "release.pem"]} /></div>
+          <p>
+            They need a key that signs them. Make one, and put release.pem.pub into host/keys of the daemon’s state
+            folder as release.pem.
+          </p>
+          <div>
+            <Command words={["app", "keygen", "release.pem"]} />
+          </div>
         </Section>
       )}
       {dialog}
@@ -75,8 +112,17 @@ function Fetch({ onClose }: { onClose: () => void }) {
   const [form, bind] = useForm({ url: "" });
   const url = form.url.trim();
   return (
-    <FormDialog title="Update the daemon" submit="Download" command={["host", "update", "apply", url]} onSubmit={() => client.request("POST", route, { json: { url } })} onClose={onClose}>
-      <Field label="Address of the package" hint="An https:// address of what aether host pack has written. The daemon downloads and checks it.">
+    <FormDialog
+      title="Update the daemon"
+      submit="Download"
+      command={["host", "update", "apply", url]}
+      onSubmit={() => client.request("POST", route, { json: { url } })}
+      onClose={onClose}
+    >
+      <Field
+        label="Address of the package"
+        hint="An https:// address of what aether host pack has written. The daemon downloads and checks it."
+      >
         <input required {...bind("url")} />
       </Field>
     </FormDialog>

@@ -4,7 +4,25 @@ import { path } from "aether";
 import { client } from "@/data/client";
 import { useFetch } from "@/data/fetch";
 import { can, session } from "@/data/session";
-import { Age, Button, bytes, type Column, counted, DropZone, Empty, Field, FileButton, FormDialog, Loading, Notice, PageFrame, Problem, Table, toast, useCommand } from "@/ui";
+import {
+  Age,
+  Button,
+  bytes,
+  type Column,
+  counted,
+  DropZone,
+  Empty,
+  Field,
+  FileButton,
+  FormDialog,
+  Loading,
+  Notice,
+  PageFrame,
+  Problem,
+  Table,
+  toast,
+  useCommand,
+} from "@/ui";
 import { useDialog, useForm } from "./forms";
 
 interface Image {
@@ -23,9 +41,18 @@ export default function Images() {
   const mayAdd = can("apply", "Cell");
   const upload = ([file]: File[]) => mayAdd && open(<Upload file={file} onClose={close} />);
   const remove = (name: string) =>
-    confirm("Remove", name, "Cells that use the image keep it.", ["image", "remove", name], () => client.request("DELETE", path`/v1/images/${name}`));
+    confirm(
+      "Remove",
+      name,
+      "Cells that use the image keep it.",
+      ["image", "remove", name],
+      () => client.request("DELETE", path`/v1/images/${name}`),
+    );
   const prune = () =>
-    confirm("Prune", "images", "This deletes the images of all users that have no name and that no cell uses.", ["image", "prune"], async () => {
+    confirm("Prune", "images", "This deletes the images of all users that have no name and that no cell uses.", [
+      "image",
+      "prune",
+    ], async () => {
       const gone = await client.request<{ images: number; bytes: number }>("POST", "/v1/image-prunes");
       toast(`${counted(gone.images, "image")} deleted, ${bytes(gone.bytes)} freed`);
     });
@@ -37,9 +64,15 @@ export default function Images() {
     { title: "Age", width: 100, from: 700, cell: ({ createdAt }) => <Age of={createdAt} /> },
   ];
   if (can("delete", "Cell")) {
-    columns.push({ title: "Action", width: 110, cell: ({ name }) => <Button onClick={() => remove(name)}>Remove</Button> });
+    columns.push({
+      title: "Action",
+      width: 110,
+      cell: ({ name }) => <Button onClick={() => remove(name)}>Remove</Button>,
+    });
   }
-  const rows = data?.items.flatMap((image) => image.names.length > 0 ? image.names.map((name) => ({ ...image, name })) : [image]);
+  const rows = data?.items.flatMap((image) =>
+    image.names.length > 0 ? image.names.map((name) => ({ ...image, name })) : [image]
+  );
   const actions = (
     <>
       {session.isAdministrator && <Button onClick={prune}>Prune</Button>}
@@ -47,12 +80,16 @@ export default function Images() {
       {mayAdd && <Button look="primary" icon={cloud} onClick={() => open(<Pull onClose={close} />)}>Pull</Button>}
     </>
   );
-  const empty = <Empty title="No images yet">{mayAdd && <p>Pull one from a registry, or drop an archive here.</p>}</Empty>;
+  const empty = (
+    <Empty title="No images yet">{mayAdd && <p>Pull one from a registry, or drop an archive here.</p>}</Empty>
+  );
   return (
     <DropZone className="fill" onFiles={upload}>
       <PageFrame title="Images" actions={actions} fills>
         <Problem error={error} />
-        {rows ? <Table label="Images" columns={columns} rows={rows} rowKey={({ name }) => name} empty={empty} /> : !error && <Loading />}
+        {rows
+          ? <Table label="Images" columns={columns} rows={rows} rowKey={({ name }) => name} empty={empty} />
+          : !error && <Loading />}
         {dialog}
       </PageFrame>
     </DropZone>
@@ -64,7 +101,11 @@ function useTransfer() {
   const [stop] = useState(() => new AbortController());
   const [progress, show] = useState<{ text: string; share?: number }>();
   useEffect(() => () => stop.abort(), []);
-  const notice = progress && <Notice tone="busy"><progress aria-label="Progress" value={progress.share} /> {progress.text}</Notice>;
+  const notice = progress && (
+    <Notice tone="busy">
+      <progress aria-label="Progress" value={progress.share} /> {progress.text}
+    </Notice>
+  );
   return { signal: stop.signal, show, notice };
 }
 
@@ -74,11 +115,21 @@ function Upload({ file, onClose }: { file: File; onClose: () => void }) {
   const name = form.name.trim() || undefined;
   const send = () => {
     show({ text: `Sending and unpacking ${bytes(file.size)}` });
-    return client.request("POST", "/v1/images", { query: { name, file: file.name }, body: file, signal }).finally(() => show(undefined));
+    return client.request("POST", "/v1/images", { query: { name, file: file.name }, body: file, signal }).finally(() =>
+      show(undefined)
+    );
   };
   return (
-    <FormDialog title={`Upload ${file.name}`} submit="Upload" command={["image", "import", file.name, ...name ? ["--name", name] : []]} onSubmit={send} onClose={onClose}>
-      <Field label="Name" hint="Default: the name in the archive, or that of the file."><input {...bind("name")} /></Field>
+    <FormDialog
+      title={`Upload ${file.name}`}
+      submit="Upload"
+      command={["image", "import", file.name, ...name ? ["--name", name] : []]}
+      onSubmit={send}
+      onClose={onClose}
+    >
+      <Field label="Name" hint="Default: the name in the archive, or that of the file.">
+        <input {...bind("name")} />
+      </Field>
       {notice}
     </FormDialog>
   );
@@ -110,12 +161,21 @@ function Pull({ onClose }: { onClose: () => void }) {
       if (error) throw new Error(error.message);
       if (digest) return;
       if (done === undefined) continue;
-      show({ text: `${bytes(done)}, ${layersDone} of ${layers} layers`, share: bytesTotal ? done / bytesTotal : undefined });
+      show({
+        text: `${bytes(done)}, ${layersDone} of ${layers} layers`,
+        share: bytesTotal ? done / bytesTotal : undefined,
+      });
     }
     throw new Error("The connection ended before the image was complete; try again.");
   };
   return (
-    <FormDialog title="Pull an image" submit="Pull" command={["image", "pull", name]} onSubmit={() => pull().finally(() => show(undefined))} onClose={onClose}>
+    <FormDialog
+      title="Pull an image"
+      submit="Pull"
+      command={["image", "pull", name]}
+      onSubmit={() => pull().finally(() => show(undefined))}
+      onClose={onClose}
+    >
       <Field label="Name" hint="Such as debian:12. For a registry with a login, declare a secret first.">
         <input required {...bind("name")} />
       </Field>

@@ -12,30 +12,45 @@ interface Quota {
 }
 
 const isBytes = (name: string) => ["storage", "memory", "logs", "requestBytes"].includes(name);
-const amount = (name: string, value: number) => isBytes(name) ? bytes(value) : number(name === "cpu" ? value / 1000 : value);
+const amount = (name: string, value: number) =>
+  isBytes(name) ? bytes(value) : number(name === "cpu" ? value / 1000 : value);
 const actingAs = (owner: string) => owner === session.owner ? client : new Client({ ...client.options, owner });
 
 export function Quotas({ owner }: { owner: string }) {
-  const [{ quotas, error }, setResult] = useState<{ quotas?: Record<string, Omit<Quota, "name">>; error?: unknown }>({});
-  const load = () => void actingAs(owner).request<{ quotas: typeof quotas }>("GET", "/v1/quota").then(setResult, (error) => setResult({ error }));
+  const [{ quotas, error }, setResult] = useState<{ quotas?: Record<string, Omit<Quota, "name">>; error?: unknown }>(
+    {},
+  );
+  const load = () =>
+    void actingAs(owner).request<{ quotas: typeof quotas }>("GET", "/v1/quota").then(
+      setResult,
+      (error) => setResult({ error }),
+    );
   useEffect(load, [owner]);
   const { dialog, open, close } = useDialog(load);
   const columns: Column<Quota>[] = [
     { title: "Quota", cell: ({ name }) => label(name) },
     { title: "Used", width: 80, align: "right", cell: ({ name, used }) => used !== undefined && amount(name, used) },
-    { title: "Limit", width: 90, align: "right", cell: ({ name, limit }) => limit === undefined ? "unlimited" : amount(name, limit) },
+    {
+      title: "Limit",
+      width: 90,
+      align: "right",
+      cell: ({ name, limit }) => limit === undefined ? "unlimited" : amount(name, limit),
+    },
     {
       title: "Share",
       width: 200,
       from: 640,
-      cell: ({ name, used, limit }) => used !== undefined && !!limit && <progress aria-label={label(name)} value={used} max={limit} />,
+      cell: ({ name, used, limit }) =>
+        used !== undefined && !!limit && <progress aria-label={label(name)} value={used} max={limit} />,
     },
   ];
   if (session.isAdministrator) {
     columns.push({
       title: "Action",
       width: 90,
-      cell: ({ name }) => <Button onClick={() => open(<ChangeQuota owner={owner} name={name} onClose={close} />)}>Change</Button>,
+      cell: ({ name }) => (
+        <Button onClick={() => open(<ChangeQuota owner={owner} name={name} onClose={close} />)}>Change</Button>
+      ),
     });
   }
   const rows = Object.entries(quotas ?? {}).map(([name, quota]) => ({ name, ...quota }));

@@ -42,7 +42,9 @@ export default function Settings() {
       {settings.data && (
         <Section title="Configuration in effect">
           <Facts items={leaves(settings.data).map(([path, value]) => [path, <code key="">{value}</code>])} />
-          <p className="muted">What is not listed has its default. To change it, edit the file and restart the daemon.</p>
+          <p className="muted">
+            What is not listed has its default. To change it, edit the file and restart the daemon.
+          </p>
         </Section>
       )}
     </PageFrame>

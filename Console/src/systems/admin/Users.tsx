@@ -3,10 +3,34 @@ import { path } from "aether";
 import { client } from "@/data/client";
 import { useFetch } from "@/data/fetch";
 import { go, href } from "@/data/route";
-import { Age, Button, type Column, Empty, Facts, Loading, PageFrame, perform, Problem, Section, Table, time, useCommand } from "@/ui";
+import {
+  Age,
+  Button,
+  type Column,
+  Empty,
+  Facts,
+  Loading,
+  PageFrame,
+  perform,
+  Problem,
+  Section,
+  Table,
+  time,
+  useCommand,
+} from "@/ui";
 import { useDialog } from "./forms";
 import { Quotas } from "./Quotas";
-import { AddRule, AddUser, ChangeRoles, ChangeTeam, NewToken, type Rule, ruleFields, ruleWords, type User } from "./userDialogs";
+import {
+  AddRule,
+  AddUser,
+  ChangeRoles,
+  ChangeTeam,
+  NewToken,
+  type Rule,
+  ruleFields,
+  ruleWords,
+  type User,
+} from "./userDialogs";
 
 const columns: Column<User>[] = [
   { title: "Name", cell: ({ name }) => <a href={href("users", name)}>{name}</a> },
@@ -29,9 +53,23 @@ export default function Users({ rest: [name] }: { rest: string[] }) {
     </Empty>
   );
   return (
-    <PageFrame title="Users" actions={<Button look="primary" icon={plus} onClick={() => open(<AddUser onClose={close} />)}>Add user</Button>} fills>
+    <PageFrame
+      title="Users"
+      actions={
+        <Button
+          look="primary"
+          icon={plus}
+          onClick={() => open(<AddUser onClose={close} />)}
+        >
+          Add user
+        </Button>
+      }
+      fills
+    >
       <Problem error={error} />
-      {data ? <Table label="Users" columns={columns} rows={data.items} rowKey={(user) => user.name} empty={empty} /> : !error && <Loading />}
+      {data
+        ? <Table label="Users" columns={columns} rows={data.items} rowKey={(user) => user.name} empty={empty} />
+        : !error && <Loading />}
       {dialog}
     </PageFrame>
   );
@@ -42,7 +80,13 @@ function UserPage({ user, reload }: { user: User; reload: () => void }) {
   const { dialog, open, close, confirm } = useDialog(reload);
   const base = path`/v1/users/${name}`;
   const remove = () =>
-    confirm("Remove", name, "Its tokens and certificates are revoked. Its resources stay.", ["user", "remove", name], () => client.request("DELETE", base).then(() => go("users")));
+    confirm(
+      "Remove",
+      name,
+      "Its tokens and certificates are revoked. Its resources stay.",
+      ["user", "remove", name],
+      () => client.request("DELETE", base).then(() => go("users")),
+    );
   const revoke = (id?: string) =>
     confirm(
       "Revoke",
@@ -61,7 +105,9 @@ function UserPage({ user, reload }: { user: User; reload: () => void }) {
   const ruleColumns: Column<Rule>[] = [
     ...ruleFields.map((field): Column<Rule> => ({
       title: field[0].toUpperCase() + field.slice(1),
-      cell: (rule) => <span title={rule[field]?.join(", ")}>{rule[field]?.join(", ") ?? (field === "owners" ? "own" : "all")}</span>,
+      cell: (rule) => (
+        <span title={rule[field]?.join(", ")}>{rule[field]?.join(", ") ?? (field === "owners" ? "own" : "all")}</span>
+      ),
     })),
     { title: "Action", width: 90, cell: (rule) => <Button onClick={() => removeRule(rule)}>Remove</Button> },
   ];
@@ -85,7 +131,14 @@ function UserPage({ user, reload }: { user: User; reload: () => void }) {
     </>
   );
   return (
-    <PageFrame title={<><a className="crumb" href={href("users")}>Users /</a> {name}</>} actions={actions}>
+    <PageFrame
+      title={
+        <>
+          <a className="crumb" href={href("users")}>Users /</a> {name}
+        </>
+      }
+      actions={actions}
+    >
       <Facts
         items={[
           ["Roles", user.roles.join(", ") || "none"],
@@ -95,16 +148,37 @@ function UserPage({ user, reload }: { user: User; reload: () => void }) {
         ]}
       />
       <Section title="Tokens" actions={tokenActions}>
-        <Table label="Tokens" columns={tokenColumns} rows={tokens} rowKey={({ id }) => id} rowsMax={8} empty={<Empty title="No tokens" />} />
+        <Table
+          label="Tokens"
+          columns={tokenColumns}
+          rows={tokens}
+          rowKey={({ id }) => id}
+          rowsMax={8}
+          empty={<Empty title="No tokens" />}
+        />
       </Section>
-      <Section title="Access rules" actions={<Button icon={plus} onClick={() => open(<AddRule user={user} onClose={close} />)}>Add rule</Button>}>
+      <Section
+        title="Access rules"
+        actions={
+          <Button
+            icon={plus}
+            onClick={() => open(<AddRule user={user} onClose={close} />)}
+          >
+            Add rule
+          </Button>
+        }
+      >
         <Table
           label="Access rules"
           columns={ruleColumns}
           rows={access}
           rowKey={(_, at) => at}
           rowsMax={8}
-          empty={<Empty title="No rules"><p>Only roles and the daemon’s configuration limit this user.</p></Empty>}
+          empty={
+            <Empty title="No rules">
+              <p>Only roles and the daemon’s configuration limit this user.</p>
+            </Empty>
+          }
         />
       </Section>
       <Quotas key={user.team} owner={user.team ?? name} />

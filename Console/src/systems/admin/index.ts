@@ -14,7 +14,13 @@ export const admin: System = {
   pages: [
     { path: "images", title: "Images", icon: layers, section: "Operate", component: lazy(() => import("./Images")) },
     { path: "users", title: "Users", icon: people, ...guarded, component: lazy(() => import("./Users")) },
-    { path: "certificates", title: "Certificates", icon: award, ...guarded, component: lazy(() => import("./Certificates")) },
+    {
+      path: "certificates",
+      title: "Certificates",
+      icon: award,
+      ...guarded,
+      component: lazy(() => import("./Certificates")),
+    },
     { path: "audit", title: "Audit log", icon: journal, ...guarded, component: lazy(() => import("./Audit")) },
     { path: "update", title: "Host update", icon: update, ...guarded, component: lazy(() => import("./HostUpdate")) },
     { path: "settings", title: "Settings", icon: sliders, section, component: lazy(() => import("./Settings")) },

@@ -36,12 +36,19 @@ export function AddUser({ onClose }: Pick<Props, "onClose">) {
       title="Add a user"
       submit="Add"
       command={["user", "add", name, ...roles.flatMap((role) => ["--role", role]), ...team ? ["--team", team] : []]}
-      onSubmit={() => client.request("POST", "/v1/users", { json: { name, roles, team } }).then(() => go("users", name))}
+      onSubmit={() =>
+        client.request("POST", "/v1/users", { json: { name, roles, team } }).then(() => go("users", name))}
       onClose={onClose}
     >
-      <Field label="Name"><input required {...bind("name")} /></Field>
-      <Field label="Roles" hint={rolesHint}><input {...bind("roles")} /></Field>
-      <Field label="Team" hint={teamHint}><input {...bind("team")} /></Field>
+      <Field label="Name">
+        <input required {...bind("name")} />
+      </Field>
+      <Field label="Roles" hint={rolesHint}>
+        <input {...bind("roles")} />
+      </Field>
+      <Field label="Team" hint={teamHint}>
+        <input {...bind("team")} />
+      </Field>
     </FormDialog>
   );
 }
@@ -57,7 +64,9 @@ export function ChangeRoles({ user, onClose }: Props) {
       onSubmit={() => client.request("PUT", path`/v1/users/${user.name}`, { json: { roles } })}
       onClose={onClose}
     >
-      <Field label="Roles" hint={rolesHint}><input {...bind("roles")} /></Field>
+      <Field label="Roles" hint={rolesHint}>
+        <input {...bind("roles")} />
+      </Field>
     </FormDialog>
   );
 }
@@ -70,10 +79,13 @@ export function ChangeTeam({ user, onClose }: Props) {
       title={`Team of ${user.name}`}
       submit="Save"
       command={["user", "team", user.name, team]}
-      onSubmit={() => client.request("PUT", path`/v1/users/${user.name}/team`, { json: team === "none" ? {} : { team } })}
+      onSubmit={() =>
+        client.request("PUT", path`/v1/users/${user.name}/team`, { json: team === "none" ? {} : { team } })}
       onClose={onClose}
     >
-      <Field label="Team" hint={teamHint}><input {...bind("team")} /></Field>
+      <Field label="Team" hint={teamHint}>
+        <input {...bind("team")} />
+      </Field>
     </FormDialog>
   );
 }
@@ -92,10 +104,19 @@ export function AddRule({ user, onClose }: Props) {
       onSubmit={() => client.request("POST", path`/v1/users/${user.name}/access`, { json: rule })}
       onClose={onClose}
     >
-      <Field label="Actions" hint="get, apply, delete, logs, exec, control, send"><input placeholder="all" {...bind("actions")} /></Field>
-      <Field label="Kinds" hint="Such as cells, processes"><input placeholder="all" {...bind("kinds")} /></Field>
-      <Field label="Names" hint="* stands for any text"><input placeholder="all" {...bind("names")} /></Field>
-      <Field label="Owners" hint="With owners, the rule adds access to their resources. Without, it limits the user to what such rules allow.">
+      <Field label="Actions" hint="get, apply, delete, logs, exec, control, send">
+        <input placeholder="all" {...bind("actions")} />
+      </Field>
+      <Field label="Kinds" hint="Such as cells, processes">
+        <input placeholder="all" {...bind("kinds")} />
+      </Field>
+      <Field label="Names" hint="* stands for any text">
+        <input placeholder="all" {...bind("names")} />
+      </Field>
+      <Field
+        label="Owners"
+        hint="With owners, the rule adds access to their resources. Without, it limits the user to what such rules allow."
+      >
         <input placeholder="own" {...bind("owners")} />
       </Field>
     </FormDialog>
@@ -110,7 +131,9 @@ export function NewToken({ user, onClose }: Props) {
     return (
       <Dialog title={`Token of ${user.name}`} onClose={onClose}>
         <p>It is shown only now, and valid until {time(shown.expiresAt)}.</p>
-        <Field label="Token"><input readOnly value={shown.token} onFocus={(event) => event.target.select()} /></Field>
+        <Field label="Token">
+          <input readOnly value={shown.token} onFocus={(event) => event.target.select()} />
+        </Field>
         <div className="row actions">
           <Copy text={shown.token} title="Copy the token" />
           <Button look="primary" onClick={onClose}>Done</Button>

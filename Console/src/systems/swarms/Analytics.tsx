@@ -13,11 +13,22 @@ export default function Analytics({ resource }: ResourceProps) {
     usePart<Items<Task>>(swarm, "tasks"),
   ] as const;
   useCommand(["swarm", "analytics", swarm.name]);
-  const [state, initiatives, events, tasks] = [swarm.state, parts[0].data?.items, parts[1].data?.items, parts[2].data?.items];
+  const [state, initiatives, events, tasks] = [
+    swarm.state,
+    parts[0].data?.items,
+    parts[1].data?.items,
+    parts[2].data?.items,
+  ];
   const error = swarm.error ?? parts.find((part) => part.error)?.error;
   if (!state || !initiatives || !events || !tasks) return <Pending error={error} />;
   const { proposed = 0, decided = 0, approved = 0, tasksDone = 0, discovered = 0, burned = 0 } = state.totals;
-  if (proposed === 0) return <Empty title="Nothing to count yet"><p>Figures begin with the first initiative.</p></Empty>;
+  if (proposed === 0) {
+    return (
+      <Empty title="Nothing to count yet">
+        <p>Figures begin with the first initiative.</p>
+      </Empty>
+    );
+  }
 
   const times = decisionTimes(events);
   const after = (share: number) => duration(percentile(times, share));
@@ -42,7 +53,10 @@ export default function Analytics({ resource }: ResourceProps) {
             columns={[
               { title: "Phase", width: 120, cell: (row) => <Word is={row.phase} /> },
               { title: "Initiatives", width: 90, align: "right", cell: (row) => row.count },
-              { title: "Share", cell: (row) => <Bar parts={[[toneOfWord(row.phase), row.count]]} total={initiatives.length} /> },
+              {
+                title: "Share",
+                cell: (row) => <Bar parts={[[toneOfWord(row.phase), row.count]]} total={initiatives.length} />,
+              },
             ]}
           />
         </Section>

@@ -29,7 +29,8 @@ export function Cast({ role, path, state, initiative, onClose }: CastProps) {
     value: form[name],
     onChange: (event: { target: { value: string } }) => setForm({ ...form, [name]: event.target.value }),
   });
-  const person = people.find(({ name }) => name === form.name) ?? people.find(({ name }) => !latest.has(name)) ?? people.at(0);
+  const person = people.find(({ name }) => name === form.name) ?? people.find(({ name }) => !latest.has(name)) ??
+    people.at(0);
   const given = (["reason", "feasibility", "impact"] as const).filter((key) => form[key] !== "");
 
   const submit = async () => {
@@ -50,7 +51,9 @@ export function Cast({ role, path, state, initiative, onClose }: CastProps) {
       onSubmit={submit}
       onClose={onClose}
     >
-      <p>{initiative.title} <code className="muted" title="Digest">{subject.slice(0, 16)}</code></p>
+      <p>
+        {initiative.title} <code className="muted" title="Digest">{subject.slice(0, 16)}</code>
+      </p>
       <Field label="Choice">
         <select {...bind("choice")}>{choices.map((choice) => <option key={choice}>{choice}</option>)}</select>
       </Field>
@@ -67,12 +70,22 @@ export function Cast({ role, path, state, initiative, onClose }: CastProps) {
             This browser has no key of these {role}s. Yours is NAME.pem in ~/.aether/keys; it is not sent anywhere.
           </Notice>
         )}
-      {!person && <div className="row"><ImportKey /></div>}
-      <Field label="Reason" hint="Optional; it stays in the record."><input maxLength={1000} {...bind("reason")} /></Field>
+      {!person && (
+        <div className="row">
+          <ImportKey />
+        </div>
+      )}
+      <Field label="Reason" hint="Optional; it stays in the record.">
+        <input maxLength={1000} {...bind("reason")} />
+      </Field>
       {!isVote && (
         <div className="row">
-          <Field label="Feasibility"><input type="number" min={0} max={100} {...bind("feasibility")} /></Field>
-          <Field label="Impact"><input type="number" min={0} max={100} {...bind("impact")} /></Field>
+          <Field label="Feasibility">
+            <input type="number" min={0} max={100} {...bind("feasibility")} />
+          </Field>
+          <Field label="Impact">
+            <input type="number" min={0} max={100} {...bind("impact")} />
+          </Field>
         </div>
       )}
     </FormDialog>

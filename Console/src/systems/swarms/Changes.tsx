@@ -18,7 +18,11 @@ export function Changes({ tasks }: { tasks: TaskSpec[] }) {
   const targets = tasks.flatMap((task) =>
     [
       ...task.delete ?? [],
-      ...(task.apply ?? []).map((wanted) => ({ kind: String(wanted.kind), name: String(wanted.metadata?.name), wanted })),
+      ...(task.apply ?? []).map((wanted) => ({
+        kind: String(wanted.kind),
+        name: String(wanted.metadata?.name),
+        wanted,
+      })),
     ].map((target) => ({ ...target, expected: task.expect?.[`${target.kind}/${target.name}`] }))
   );
   if (targets.length === 0) return null;
@@ -30,7 +34,9 @@ export function Changes({ tasks }: { tasks: TaskSpec[] }) {
   );
 }
 
-function Change({ kind, name, wanted, expected }: { kind: string; name: string; wanted?: Partial<Manifest>; expected?: string }) {
+function Change(
+  { kind, name, wanted, expected }: { kind: string; name: string; wanted?: Partial<Manifest>; expected?: string },
+) {
   const current = useResource(kind, name);
   const { uid, generation } = current?.metadata ?? { uid: "none" };
   const declared = (resource?: Partial<Manifest>) => {
@@ -41,7 +47,9 @@ function Change({ kind, name, wanted, expected }: { kind: string; name: string; 
   return (
     <div className="card stack">
       <div className="row">
-        <Badge tone={!wanted ? "bad" : current ? "busy" : "good"}>{!wanted ? "delete" : current ? "update" : "create"}</Badge>
+        <Badge tone={!wanted ? "bad" : current ? "busy" : "good"}>
+          {!wanted ? "delete" : current ? "update" : "create"}
+        </Badge>
         <strong>{kind} {name}</strong>
         {wanted && current && changes.length === 0 && <span className="muted">is like this already</span>}
       </div>

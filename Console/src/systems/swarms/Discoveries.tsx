@@ -41,7 +41,11 @@ export default function Discoveries({ resource }: ResourceProps) {
   ];
   const empty = (
     <Empty title="No discoveries yet">
-      <p>{hasSources ? "Its sources have had nothing so far." : "Add JSON feeds to spec.sources, and the swarm scouts them."}</p>
+      <p>
+        {hasSources
+          ? "Its sources have had nothing so far."
+          : "Add JSON feeds to spec.sources, and the swarm scouts them."}
+      </p>
     </Empty>
   );
   const rows = data.items.filter((one) => !category || one.category === category);

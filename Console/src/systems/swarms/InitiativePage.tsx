@@ -38,9 +38,16 @@ export function InitiativePage({ resource, swarm, id }: { resource: Resource; sw
           <h2 className="swarm-title">#{initiative.id} {initiative.title}</h2>
           <Word is={phase} />
           <div className="row actions">
-            {can("send") && phase === "voting" && <Button look="primary" onClick={() => setDialog("voter")}>Vote</Button>}
+            {can("send") && phase === "voting" && (
+              <Button look="primary" onClick={() => setDialog("voter")}>Vote</Button>
+            )}
             {can("send") && phase === "validating" && needsPerson && (
-              <Button look="primary" onClick={() => setDialog("validator")}>Attest</Button>
+              <Button
+                look="primary"
+                onClick={() => setDialog("validator")}
+              >
+                Attest
+              </Button>
             )}
             {can("send") && isUndecided && initiative.votes.length === 0 && initiative.proposer === session.name && (
               <Button onClick={() => setDialog("withdraw")}>Withdraw</Button>
@@ -62,14 +69,20 @@ export function InitiativePage({ resource, swarm, id }: { resource: Resource; sw
         <Section title="Vote">
           <div className="columns">
             {voting?.tally !== "stake_weighted" && <Tally label="Voters" count={tally.heads} />}
-            {voting?.tally !== "pbft" && <Tally label={voting?.quadratic ? "Root of stake" : "Stake"} count={tally.stake} />}
+            {voting?.tally !== "pbft" && (
+              <Tally label={voting?.quadratic ? "Root of stake" : "Stake"} count={tally.stake} />
+            )}
           </div>
           <Ballots label="Votes" people={initiative.electorate} ballots={initiative.votes} />
         </Section>
       )}
       {initiative.validators.length > 0 && (
         <Section title={`Validation: ${initiative.attestationsNeeded} of ${initiative.validators.length} must approve`}>
-          <Ballots label="Attestations" people={initiative.validators.map((name) => ({ name }))} ballots={initiative.attestations} />
+          <Ballots
+            label="Attestations"
+            people={initiative.validators.map((name) => ({ name }))}
+            ballots={initiative.attestations}
+          />
         </Section>
       )}
       {initiative.tasks.length > 0 && (
@@ -138,7 +151,12 @@ function Ballots({ label, people, ballots }: { label: string; people: Person[]; 
       cell: (row) => row[key]?.toLocaleString("en"),
     })),
     { title: "Reason", cell: (row) => <Cut text={row.reason} /> },
-    { title: "Signature", width: 170, from: 760, cell: (row) => <code title={row.signature}>{row.signature?.slice(0, 16)}</code> },
+    {
+      title: "Signature",
+      width: 170,
+      from: 760,
+      cell: (row) => <code title={row.signature}>{row.signature?.slice(0, 16)}</code>,
+    },
   ];
   return <Table label={label} columns={columns} rows={rows} rowKey={(row) => row.name} rowsMax={12} />;
 }

@@ -22,7 +22,14 @@ function List({ swarm }: { swarm: Swarm }) {
   const unit = swarm.state?.voting.tally === "pbft" ? "heads" : "stake";
   const columns: Column<Summary>[] = [
     { title: "Number", width: 80, from: 500, cell: (one) => <span className="muted">#{one.id}</span> },
-    { title: "Title", cell: (one) => <InitiativeLink swarm={swarm.name} id={one.id}><Cut text={one.title} /></InitiativeLink> },
+    {
+      title: "Title",
+      cell: (one) => (
+        <InitiativeLink swarm={swarm.name} id={one.id}>
+          <Cut text={one.title} />
+        </InitiativeLink>
+      ),
+    },
     { title: "Phase", width: 110, cell: (one) => <Word is={one.phase} /> },
     { title: "Tally", width: 140, from: 760, cell: ({ tally }) => tally && <Votes count={tally[unit]} /> },
     {

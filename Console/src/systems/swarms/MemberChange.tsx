@@ -24,7 +24,13 @@ async function joinToken(path: string, name: string, address: string, key: NewKe
 
 export function MemberChange({ path, state, onClose }: { path: string; state: SwarmState; onClose: () => void }) {
   const { propose, field, words } = useProposing(path, state);
-  const [form, setForm] = useState({ existing: state.members[0]?.name, added: "", stake: "", capacity: "", address: "" });
+  const [form, setForm] = useState({
+    existing: state.members[0]?.name,
+    added: "",
+    stake: "",
+    capacity: "",
+    address: "",
+  });
   const [action, setAction] = useState<Action>("change");
   const [forced, setForced] = useState(false);
   const [proposed, setProposed] = useState<{ id: number; token: string }>();
@@ -73,7 +79,9 @@ export function MemberChange({ path, state, onClose }: { path: string; state: Sw
     >
       <Field label="Action">
         <select value={action} onChange={(event) => setAction(event.target.value as Action)}>
-          {Object.entries(actions).map(([value, { title }]) => <option key={value} value={value}>{title} a member</option>)}
+          {Object.entries(actions).map(([value, { title }]) => (
+            <option key={value} value={value}>{title} a member</option>
+          ))}
         </select>
       </Field>
       <Field label="Member">
@@ -85,8 +93,12 @@ export function MemberChange({ path, state, onClose }: { path: string; state: Sw
       </Field>
       {hasSettings && (
         <>
-          <Field label="Stake"><input type="number" min={1} {...bind("stake")} /></Field>
-          <Field label="Capacity" hint="Tasks at a time."><input type="number" min={0} {...bind("capacity")} /></Field>
+          <Field label="Stake">
+            <input type="number" min={1} {...bind("stake")} />
+          </Field>
+          <Field label="Capacity" hint="Tasks at a time.">
+            <input type="number" min={0} {...bind("capacity")} />
+          </Field>
           <Field label="Address" hint="HOST:PORT at which the others reach it.">
             <input required={action === "add"} {...bind("address")} />
           </Field>

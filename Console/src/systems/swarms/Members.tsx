@@ -33,20 +33,41 @@ export default function Members({ resource }: ResourceProps) {
   const needed = Math.floor(2 * total / 3) + 1;
   const away = state.members.filter((member) => member.weight > 0 && !isPresent(member));
   const columns: Column<Member>[] = [
-    { title: "Member", cell: (one) => <>{one.name} {one.name === state.primary && <span className="muted">primary</span>}</> },
-    { title: "Mode", cell: (one) => <span title={one.mode}><Word is={one.mode} /></span> },
+    {
+      title: "Member",
+      cell: (one) => <>{one.name} {one.name === state.primary && <span className="muted">primary</span>}</>,
+    },
+    {
+      title: "Mode",
+      cell: (one) => (
+        <span title={one.mode}>
+          <Word is={one.mode} />
+        </span>
+      ),
+    },
     { title: "Stake", width: 80, align: "right", cell: (one) => number(one.stake) },
     { title: "Capacity", width: 80, align: "right", from: 900, cell: (one) => one.capacity },
     { title: "Height", width: 80, align: "right", from: 700, cell: (one) => one.height },
-    { title: "Lag", width: 50, align: "right", cell: (one) => <span className={one.lag ? "warn" : ""}>{one.lag}</span> },
+    {
+      title: "Lag",
+      width: 50,
+      align: "right",
+      cell: (one) => <span className={one.lag ? "warn" : ""}>{one.lag}</span>,
+    },
     { title: "Address", from: 700, cell: (one) => <Cut text={one.address} /> },
     { title: "Note", from: 500, cell: (one) => <Cut text={noteOn(one)} /> },
   ];
   const actions = (
     <>
-      {can("control") && state.members.filter((one) => one.local && one.mode.startsWith("halted")).map((one) => (
-        <Button key={one.name} onClick={() => control("rejoin", one.name)}>Rejoin {one.name}</Button>
-      ))}
+      {can("control") &&
+        state.members.filter((one) => one.local && one.mode.startsWith("halted")).map((one) => (
+          <Button
+            key={one.name}
+            onClick={() => control("rejoin", one.name)}
+          >
+            Rejoin {one.name}
+          </Button>
+        ))}
       {can("control") && <Button onClick={() => control("suspect")}>Ask for another primary</Button>}
       {can("send") && <Button onClick={() => setChanging(true)}>Change members</Button>}
     </>
@@ -57,7 +78,8 @@ export default function Members({ resource }: ResourceProps) {
       {!state.quorum && (
         <Notice tone="bad">Nothing can be decided: members with more than two thirds of the stake must vote.</Notice>
       )}
-      {away.length > 0 && <Notice tone="warn">Away: {away.map((one) => `${one.name} (${one.mode})`).join(", ")}</Notice>}
+      {away.length > 0 && <Notice tone="warn">Away: {away.map((one) => `${one.name} (${one.mode})`).join(", ")}
+      </Notice>}
       {state.problems.map((problem) => <Notice key={problem} tone="warn">{problem}</Notice>)}
       {state.evidence.length + state.accused.length > 0 && (
         <Notice tone="bad">
@@ -77,7 +99,8 @@ export default function Members({ resource }: ResourceProps) {
       <Section title="Members" actions={actions}>
         <Bar parts={[[state.quorum ? "good" : "bad", present]]} total={total} mark={needed} />
         <p className="muted">
-          {number(present)} of {number(total)} stake is present, as {state.seenBy} sees it; a quorum is {number(needed)}.
+          {number(present)} of {number(total)} stake is present, as {state.seenBy} sees it; a quorum is{" "}
+          {number(needed)}.
         </p>
         <Table label="Members" columns={columns} rows={state.members} rowKey={(one) => one.id} rowsMax={16} />
         <Facts

@@ -3,7 +3,25 @@ import { type ReceiptMember, type ReceiptVerdict, verifyReceipt } from "aether/e
 import { utf8 } from "@/data/bytes";
 import { client } from "@/data/client";
 import { loadEngine } from "@/systems/automata/engine";
-import { Badge, Button, type Column, Command, Dialog, download, DropZone, Empty, Facts, Field, FileButton, Notice, number, PageFrame, report, Table, useCommand } from "@/ui";
+import {
+  Badge,
+  Button,
+  type Column,
+  Command,
+  Dialog,
+  download,
+  DropZone,
+  Empty,
+  Facts,
+  Field,
+  FileButton,
+  Notice,
+  number,
+  PageFrame,
+  report,
+  Table,
+  useCommand,
+} from "@/ui";
 import { Cut, Pending, Word } from "./pieces";
 import type { SwarmState } from "./types";
 
@@ -37,7 +55,9 @@ export default function Receipts() {
 }
 
 /** Has the members sign how an initiative stands now, and checks that. */
-export function ReceiptDialog({ path, state, id, onClose }: { path: string; state: SwarmState; id: string; onClose: () => void }) {
+export function ReceiptDialog(
+  { path, state, id, onClose }: { path: string; state: SwarmState; id: string; onClose: () => void },
+) {
   const [{ content, error }, setReceipt] = useState<{ content?: Uint8Array; error?: unknown }>({});
   useEffect(() => {
     // As text, since parsing could change its numbers.
@@ -47,7 +67,9 @@ export function ReceiptDialog({ path, state, id, onClose }: { path: string; stat
   const name = `${state.name}-${id}.receipt.json`;
   return (
     <Dialog title={`Receipt of initiative ${id}`} wide onClose={onClose}>
-      {content ? <Verdict name={name} content={content} fingerprint={state.fingerprint} state={state} /> : <Pending error={error} />}
+      {content
+        ? <Verdict name={name} content={content} fingerprint={state.fingerprint} state={state} />
+        : <Pending error={error} />}
       <div className="row">
         <Command words={["swarm", "receipt", state.name, id]} />
         {content && <Button className="actions" onClick={() => download(name, content)}>Save</Button>}
@@ -74,7 +96,13 @@ function Verdict({ name, content, fingerprint, state }: VerdictProps) {
     return () => void (isWanted = false);
   }, [content, fingerprint]);
   if (!verdict) return <Pending error={error} />;
-  if (!verdict.valid) return <Notice tone="bad"><strong>Not valid.</strong> {name}: {verdict.reason}</Notice>;
+  if (!verdict.valid) {
+    return (
+      <Notice tone="bad">
+        <strong>Not valid.</strong> {name}: {verdict.reason}
+      </Notice>
+    );
+  }
 
   const { members, initiative } = verdict;
   const columns: Column<ReceiptMember>[] = [
@@ -85,14 +113,17 @@ function Verdict({ name, content, fingerprint, state }: VerdictProps) {
     },
     { title: "Public key", cell: ({ key }) => <code title={key}>{key}</code> },
     { title: "Stake", width: 70, align: "right", from: 500, cell: ({ stake }) => number(stake) },
-    { title: "Signature", width: 90, cell: ({ signed }) => <Badge tone={signed ? "good" : "idle"}>{signed ? "valid" : "none"}</Badge> },
+    {
+      title: "Signature",
+      width: 90,
+      cell: ({ signed }) => <Badge tone={signed ? "good" : "idle"}>{signed ? "valid" : "none"}</Badge>,
+    },
   ];
   return (
     <div className="stack">
       <Notice tone={fingerprint ? "good" : "warn"}>
-        <strong>Valid:</strong> signed by {members.filter(({ signed }) => signed).length} of {members.length} members, with{" "}
-        {verdict.stake} of {verdict.totalStake} stake, at height {verdict.height}.{" "}
-        {state
+        <strong>Valid:</strong> signed by {members.filter(({ signed }) => signed).length} of {members.length}{" "}
+        members, with {verdict.stake} of {verdict.totalStake} stake, at height {verdict.height}. {state
           ? `The fingerprint is the one that this daemon reports for ${state.name}.`
           : fingerprint
           ? "The fingerprint is as expected."
@@ -107,8 +138,9 @@ function Verdict({ name, content, fingerprint, state }: VerdictProps) {
         ]}
       />
       <p className="muted">
-        Checked against the keys of epoch {verdict.epoch}, which the receipt carries. The fingerprint covers the founders’
-        keys, and a quorum has signed each change of the members since.
+        Checked against the keys of epoch{" "}
+        {verdict.epoch}, which the receipt carries. The fingerprint covers the founders’ keys, and a quorum has signed
+        each change of the members since.
       </p>
       <Table label="Member keys" columns={columns} rows={members} rowKey={({ id }) => id} rowsMax={8} />
     </div>

@@ -17,7 +17,9 @@ export default function Tasks({ resource }: ResourceProps) {
   ];
   const empty = (
     <Empty title="No tasks yet">
-      <p>When an initiative with <code>tasks</code> is approved, the members carry them out.</p>
+      <p>
+        When an initiative with <code>tasks</code> is approved, the members carry them out.
+      </p>
     </Empty>
   );
   return (

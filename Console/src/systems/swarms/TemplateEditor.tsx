@@ -5,7 +5,27 @@ import { go, href } from "@/data/route";
 import { can } from "@/data/session";
 import { valueAt } from "@/data/status";
 import { CodeEditor } from "@/parts/CodeEditor";
-import { awaitsApproval, Button, counted, Dialog, download, DropZone, Empty, errorText, Facts, Field, FileButton, Notice, PageFrame, Problem, readText, report, Section, Table, useCommand } from "@/ui";
+import {
+  awaitsApproval,
+  Button,
+  counted,
+  Dialog,
+  download,
+  DropZone,
+  Empty,
+  errorText,
+  Facts,
+  Field,
+  FileButton,
+  Notice,
+  PageFrame,
+  Problem,
+  readText,
+  report,
+  Section,
+  Table,
+  useCommand,
+} from "@/ui";
 import { fromConfiguration, type Person, presets, type SwarmDocument, tallies } from "./configuration";
 import { keepKey, keyFile, type NewKey, useKeys } from "./keyring";
 import { Bar, Cut } from "./pieces";
@@ -47,7 +67,13 @@ export default function TemplateEditor() {
     };
   }, [template]);
 
-  if (!mayCreate) return <PageFrame title="New swarm"><Empty title="You may not create swarms" /></PageFrame>;
+  if (!mayCreate) {
+    return (
+      <PageFrame title="New swarm">
+        <Empty title="You may not create swarms" />
+      </PageFrame>
+    );
+  }
   const create = async () => {
     if (!template || isBusy) return;
     setBusy(true);
@@ -65,7 +91,8 @@ export default function TemplateEditor() {
   };
   const open = ([file]: File[]) => readText(file, 1 << 20).then(setText, report);
   const place = error instanceof YAMLError ? error.linePos?.[0] : undefined;
-  const problems = place && [{ line: place.line, column: place.col, severity: "error" as const, message: errorText(error) }];
+  const problems = place &&
+    [{ line: place.line, column: place.col, severity: "error" as const, message: errorText(error) }];
   const actions = (
     <>
       <FileButton onFiles={open}>Open file</FileButton>
@@ -74,20 +101,40 @@ export default function TemplateEditor() {
     </>
   );
   return (
-    <PageFrame title={<><a className="crumb" href={href("swarms")}>Swarms /</a> New</>} actions={actions}>
+    <PageFrame
+      title={
+        <>
+          <a className="crumb" href={href("swarms")}>Swarms /</a> New
+        </>
+      }
+      actions={actions}
+    >
       <div className="row">
         <Field label="Template">
-          <select onChange={({ target }) => setText(target.value in presets ? textOf(fromConfiguration(presets[target.value])) : plain)}>
+          <select
+            onChange={({ target }) =>
+              setText(target.value in presets ? textOf(fromConfiguration(presets[target.value])) : plain)}
+          >
             {["plain", ...Object.keys(presets)].map((name) => <option key={name}>{name}</option>)}
           </select>
         </Field>
         {template && !template.isConverted && (
-          <Controls swarm={template.swarm} onSet={(path, value) => setText(withField(text, path.split("."), value))} />
+          <Controls
+            swarm={template.swarm}
+            onSet={(path, value) => setText(withField(text, path.split("."), value))}
+          />
         )}
       </div>
       <div className="columns">
         <DropZone className="swarm-editor tall" onFiles={open}>
-          <CodeEditor label="Swarm" language="yaml" value={text} onChange={setText} problems={problems} onSubmit={create} />
+          <CodeEditor
+            label="Swarm"
+            language="yaml"
+            value={text}
+            onChange={setText}
+            problems={problems}
+            onSubmit={create}
+          />
         </DropZone>
         <Section title="Preview">
           {error || check?.text === text && check.error
@@ -97,8 +144,8 @@ export default function TemplateEditor() {
             : <Notice>Checking…</Notice>}
           {template?.isConverted && (
             <Notice>
-              This is a configuration of Aether Swarm. Only its name, agents, consensus and quadratic funding have an effect.{" "}
-              <Button onClick={() => setText(textOf(template.swarm))}>Edit as a Swarm</Button>
+              This is a configuration of Aether Swarm. Only its name, agents, consensus and quadratic funding have an
+              effect. <Button onClick={() => setText(textOf(template.swarm))}>Edit as a Swarm</Button>
             </Notice>
           )}
           {template && <Preview {...template} />}
@@ -119,17 +166,25 @@ function Controls({ swarm, onSet }: { swarm: SwarmDocument; onSet: (path: string
   const resize = (count: number) => founders(count).map((founder, at) => members[at] ?? founder);
   return (
     <>
-      <Field label="Name"><input size={18} {...bind("metadata.name", "")} /></Field>
+      <Field label="Name">
+        <input size={18} {...bind("metadata.name", "")} />
+      </Field>
       <Field label="Members">
         <select value={members.length} onChange={({ target }) => onSet("spec.members", resize(Number(target.value)))}>
           {[...new Set([4, 5, 6, 7, 10, 13, 16, members.length])].map((count) => <option key={count}>{count}</option>)}
         </select>
       </Field>
       <Field label="Tally">
-        <select {...bind("spec.voting.tally", "hybrid")}>{tallies.map((name) => <option key={name}>{name}</option>)}</select>
+        <select {...bind("spec.voting.tally", "hybrid")}>
+          {tallies.map((name) => <option key={name}>{name}</option>)}
+        </select>
       </Field>
-      <Field label="Threshold"><input size={5} {...bind("spec.voting.threshold", "0.7")} /></Field>
-      <Field label="Voting period"><input size={7} {...bind("spec.voting.period", "24h")} /></Field>
+      <Field label="Threshold">
+        <input size={5} {...bind("spec.voting.threshold", "0.7")} />
+      </Field>
+      <Field label="Voting period">
+        <input size={7} {...bind("spec.voting.period", "24h")} />
+      </Field>
     </>
   );
 }
@@ -150,7 +205,10 @@ function Preview({ swarm: { spec }, others }: Template) {
     <>
       <Facts
         items={[
-          ["Members", `${stakes.length}; any ${Math.max(0, fewest(stakes, sum(stakes) / 3) - 1)} of them may be faulty`],
+          [
+            "Members",
+            `${stakes.length}; any ${Math.max(0, fewest(stakes, sum(stakes) / 3) - 1)} of them may be faulty`,
+          ],
           ["Approval needs", heads !== undefined && weight !== undefined && needs.filter(Boolean).join(", and ")],
           ["A vote expires after", String(period)],
           ["Validators", (validators ?? []).map(({ name }) => name).join(", ") || "none"],
@@ -182,9 +240,13 @@ function NewKeys({ name, keys }: { name: string; keys: NewKey[] }) {
         person, for ~/.aether/keys or for “Import key”.
       </p>
       <div className="row">
-        {keys.map((key) => <Button key={key.key} onClick={() => download(`${key.name}.pem`, keyFile(key))}>{key.name}.pem</Button>)}
+        {keys.map((key) => (
+          <Button key={key.key} onClick={() => download(`${key.name}.pem`, keyFile(key))}>{key.name}.pem</Button>
+        ))}
       </div>
-      <div className="row actions"><Button look="primary" onClick={proceed}>Open the swarm</Button></div>
+      <div className="row actions">
+        <Button look="primary" onClick={proceed}>Open the swarm</Button>
+      </div>
     </Dialog>
   );
 }

@@ -38,7 +38,9 @@ export default function Trail({ resource }: ResourceProps) {
     { title: "Event", width: 110, cell: (one) => <Word is={one.kind} /> },
     { title: "Text", cell: (one) => <Cut text={one.text} /> },
   ];
-  const empty = <Empty title={text ? "Nothing fits the filter" : "Proposals, ballots and results will be recorded here"} />;
+  const empty = (
+    <Empty title={text ? "Nothing fits the filter" : "Proposals, ballots and results will be recorded here"} />
+  );
   return (
     <div className="fill">
       <div className="toolbar">
@@ -50,15 +52,25 @@ export default function Trail({ resource }: ResourceProps) {
           value={text}
           onChange={(event) => setText(event.target.value)}
         />
-        {state.evidence.length + state.accused.length === 0 && <span className="muted">No evidence against any member.</span>}
+        {state.evidence.length + state.accused.length === 0 && (
+          <span className="muted">No evidence against any member.</span>
+        )}
         <Button className="actions" onClick={() => save(`${name}-audit.json`, data)}>Save as JSON</Button>
       </div>
       <Problem error={error} />
       {state.accused.length > 0 && (
-        <Notice tone="warn">This node holds evidence against {state.accused.join(", ")} that is not recorded yet.</Notice>
+        <Notice tone="warn">
+          This node holds evidence against {state.accused.join(", ")} that is not recorded yet.
+        </Notice>
       )}
       {state.evidence.length > 0 && (
-        <Table label="Evidence" columns={evidenceColumns} rows={state.evidence} rowKey={(_, at) => at} rowsMax={5} />
+        <Table
+          label="Evidence"
+          columns={evidenceColumns}
+          rows={state.evidence}
+          rowKey={(_, at) => at}
+          rowsMax={5}
+        />
       )}
       <Table label="Audit trail" columns={columns} rows={rows} rowKey={(one) => one.number} empty={empty} />
     </div>

@@ -1,7 +1,21 @@
 import { useState } from "react";
 import { useCan } from "@/data/session";
 import type { ResourceProps } from "@/shell/registry";
-import { Badge, Button, type Column, Copy, download, Empty, Field, FormDialog, number, Problem, Section, Table, useCommand } from "@/ui";
+import {
+  Badge,
+  Button,
+  type Column,
+  Copy,
+  download,
+  Empty,
+  Field,
+  FormDialog,
+  number,
+  Problem,
+  Section,
+  Table,
+  useCommand,
+} from "@/ui";
 import { forgetKey, type HeldKey, keepKey, keyFile, makeKey, useKeys } from "./keyring";
 import { Cut, Pending } from "./pieces";
 import { ImportKey } from "./proposing";
@@ -17,7 +31,13 @@ const name: Column<{ name: string }> = { title: "Name", cell: (one) => <Cut text
 const publicKey: Column<{ key?: string }> = {
   title: "Public key",
   width: 190,
-  cell: ({ key }) => key && <div className="row"><code title={key}>{key.slice(0, 16)}</code><Copy text={key} title="Copy the public key" /></div>,
+  cell: ({ key }) =>
+    key && (
+      <div className="row">
+        <code title={key}>{key.slice(0, 16)}</code>
+        <Copy text={key} title="Copy the public key" />
+      </div>
+    ),
 };
 
 /** Voters, validators, and the keys with which this browser signs for them. */
@@ -47,7 +67,17 @@ export default function Voters({ resource }: ResourceProps) {
       <Section title="Voters">
         <Table
           label="Voters"
-          columns={[name, { title: "Stake", width: 90, align: "right", cell: (one) => number(one.stake) }, publicKey, here]}
+          columns={[
+            name,
+            {
+              title: "Stake",
+              width: 90,
+              align: "right",
+              cell: (one) => number(one.stake),
+            },
+            publicKey,
+            here,
+          ]}
           rows={state.voters}
           rowKey={(one) => one.name}
           rowsMax={12}
@@ -56,7 +86,12 @@ export default function Voters({ resource }: ResourceProps) {
       <Section title="Validators">
         <Table
           label="Validators"
-          columns={[name, { title: "Is", cell: (one) => <Cut text={roleOf(one)} /> }, { ...publicKey, from: 560 }, here]}
+          columns={[
+            name,
+            { title: "Is", cell: (one) => <Cut text={roleOf(one)} /> },
+            { ...publicKey, from: 560 },
+            here,
+          ]}
           rows={state.validators}
           rowKey={(one) => one.name}
           rowsMax={12}
@@ -64,14 +99,30 @@ export default function Voters({ resource }: ResourceProps) {
         />
       </Section>
       {can("send") && (
-        <Section title="Keys in this browser" actions={<><ImportKey /><Button onClick={() => setNewName("")}>New key</Button></>}>
+        <Section
+          title="Keys in this browser"
+          actions={
+            <>
+              <ImportKey />
+              <Button onClick={() => setNewName("")}>New key</Button>
+            </>
+          }
+        >
           <Table
             label="Keys"
-            columns={[name, publicKey, { title: "Action", width: 90, cell: (key) => <Button onClick={() => setForgetting(key)}>Forget</Button> }]}
+            columns={[name, publicKey, {
+              title: "Action",
+              width: 90,
+              cell: (key) => <Button onClick={() => setForgetting(key)}>Forget</Button>,
+            }]}
             rows={keys}
             rowKey={(one) => one.key}
             rowsMax={12}
-            empty={<Empty title="No keys"><p>To vote here, import your key from ~/.aether/keys. No daemon sees it.</p></Empty>}
+            empty={
+              <Empty title="No keys">
+                <p>To vote here, import your key from ~/.aether/keys. No daemon sees it.</p>
+              </Empty>
+            }
           />
         </Section>
       )}
@@ -84,7 +135,12 @@ export default function Voters({ resource }: ResourceProps) {
           onClose={() => setNewName(undefined)}
         >
           <Field label="Name" hint="The file is offered only now. An initiative with its public key makes you a voter.">
-            <input required pattern="[A-Za-z0-9\-]{1,63}" value={newName} onChange={(event) => setNewName(event.target.value)} />
+            <input
+              required
+              pattern="[A-Za-z0-9\-]{1,63}"
+              value={newName}
+              onChange={(event) => setNewName(event.target.value)}
+            />
           </Field>
         </FormDialog>
       )}

@@ -35,7 +35,10 @@ export const presets: Record<string, object> = {
 
 const folded = (name: string) => name.toLowerCase().replace(/[_-]/g, "");
 const slug = (text: string, length: number) =>
-  (/^[a-z\d][a-z\d-]*$/i.test(text) ? text : text.match(/[a-z\d]+/gi)?.join("-") ?? "").slice(0, length).replace(/-+$/, "");
+  (/^[a-z\d][a-z\d-]*$/i.test(text) ? text : text.match(/[a-z\d]+/gi)?.join("-") ?? "").slice(0, length).replace(
+    /-+$/,
+    "",
+  );
 
 /** Names may be in snake_case or camelCase. */
 function find(value: unknown, path: string): unknown {
@@ -51,16 +54,32 @@ export function isConfiguration(document: unknown): boolean {
 
 export function fromConfiguration(document: unknown): SwarmDocument {
   const root = find(document, "swarm_configuration") ?? document;
-  function read<Value>(path: string, accepted: string, fits: (value: unknown) => boolean, fallback?: Value | null): Value {
+  function read<Value>(
+    path: string,
+    accepted: string,
+    fits: (value: unknown) => boolean,
+    fallback?: Value | null,
+  ): Value {
     const value = find(root, path);
     if (value === undefined ? fallback !== undefined : fits(value)) return (value ?? fallback ?? undefined) as Value;
     throw new Error(`${path} is ${JSON.stringify(value)?.slice(0, 80) ?? "missing"}; accepted: ${accepted}`);
   }
   const isText = (value: unknown) => typeof value === "string";
-  const between = (low: number, high: number) => (value: unknown) => typeof value === "number" && low <= value && value <= high;
+  const between = (low: number, high: number) => (value: unknown) =>
+    typeof value === "number" && low <= value && value <= high;
   const count = read<number>("agents.count", "1 to 256", (value) => Number.isInteger(value) && between(1, 256)(value));
-  const templates = read<string[]>("agents.templates", "a list of strings", (list) => Array.isArray(list) && list.every(isText), []);
-  const budget = read("agents.resources.inference_budget", "1 to 1000000000000 for each agent", between(count, count * 1e12), 0);
+  const templates = read<string[]>(
+    "agents.templates",
+    "a list of strings",
+    (list) => Array.isArray(list) && list.every(isText),
+    [],
+  );
+  const budget = read(
+    "agents.resources.inference_budget",
+    "1 to 1000000000000 for each agent",
+    between(count, count * 1e12),
+    0,
+  );
   const algorithm = read("consensus.algorithm", "a string", isText, "hybrid");
   const timeout = read<number | string | undefined>(
     find(root, "consensus.timeout_ms") === undefined ? "consensus.timeout" : "consensus.timeout_ms",

@@ -14,7 +14,13 @@ function OpenTemplateEditor() {
 export const swarms: System = {
   pages: [
     { path: "new-swarm", title: "New swarm", icon: hexagon, component: lazy(() => import("./TemplateEditor")) },
-    { path: "receipts", title: "Receipts", icon: seal, section: "Operate", component: lazy(() => import("./Receipts")) },
+    {
+      path: "receipts",
+      title: "Receipts",
+      icon: seal,
+      section: "Operate",
+      component: lazy(() => import("./Receipts")),
+    },
   ],
   kinds: {
     Swarm: {

@@ -47,7 +47,10 @@ export const keepKey = ({ name, key, privateKey }: HeldKey) =>
   stored("readwrite", (keys) => keys.put({ name, key, privateKey })).then(load);
 
 async function fromDer(name: string, der: Uint8Array): Promise<HeldKey> {
-  const { x } = await crypto.subtle.exportKey("jwk", await crypto.subtle.importKey("pkcs8", der, ed25519, true, ["sign"]));
+  const { x } = await crypto.subtle.exportKey(
+    "jwk",
+    await crypto.subtle.importKey("pkcs8", der, ed25519, true, ["sign"]),
+  );
   const privateKey = await crypto.subtle.importKey("pkcs8", der, ed25519, false, ["sign"]);
   return { name, key: hex(fromBase64(x ?? "")), privateKey };
 }

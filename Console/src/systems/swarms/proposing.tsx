@@ -27,7 +27,9 @@ export function useProposing(path: string, state: SwarmState | undefined) {
     }, voter.held);
     return client.request<Initiative>("POST", `${path}/initiatives`, { json: { initiative, ballot } });
   };
-  const field = deposit === 0 ? null : voter
+  const field = deposit === 0
+    ? null
+    : voter
     ? (
       <Field label="Deposit from" hint={`${number(deposit)} is locked, and lost if the validators reject it.`}>
         <select value={voter.name} onChange={(event) => choose(event.target.value)}>
@@ -35,6 +37,10 @@ export function useProposing(path: string, state: SwarmState | undefined) {
         </select>
       </Field>
     )
-    : <Notice tone="warn">A voter must sign for the deposit, and this browser has no voter’s key. <ImportKey /></Notice>;
+    : (
+      <Notice tone="warn">
+        A voter must sign for the deposit, and this browser has no voter’s key. <ImportKey />
+      </Notice>
+    );
   return { propose, field, words: voter ? ["--as", voter.name] : [] };
 }

@@ -58,7 +58,9 @@ export function readTemplate(text: string): Template {
 /** Sets one field of the Swarm, and keeps the comments. */
 export function withField(text: string, path: string[], value: unknown): string {
   return [...parseAllDocuments(text)].map((document) => {
-    if (document.get("kind") === "Swarm") document.setIn(path, document.createNode(value, { flow: Array.isArray(value) }));
+    if (document.get("kind") === "Swarm") {
+      document.setIn(path, document.createNode(value, { flow: Array.isArray(value) }));
+    }
     return document.toString();
   }).join("");
 }
@@ -79,7 +81,9 @@ export async function withKeys({ swarm, others }: Template, held: HeldKey[], mad
   };
   for (const list of ["voters", "validators"] as const) {
     spec[list] &&= await Promise.all(
-      (spec[list] ?? []).map(async (person) => needsKey(person) ? { ...person, key: await keyOf(person.name) } : person),
+      (spec[list] ?? []).map(async (person) =>
+        needsKey(person) ? { ...person, key: await keyOf(person.name) } : person
+      ),
     );
   }
   return { documents: [{ ...swarm, spec }, ...others], fresh: [...fresh] };
