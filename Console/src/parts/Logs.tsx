@@ -24,8 +24,10 @@ export interface LogsProps {
   query?: Query;
   /** Several such routes, merged by time. */
   sources?: readonly LogSource[];
-  /** For any other route; it is asked once a second. */
+  /** For any other route; it is asked every 1 to 5 seconds. */
   poll?: Poll;
+  /** When this changes, such as a phase, the log is asked at once. */
+  version?: string;
   /** At the start of the toolbar. */
   children?: ReactNode;
 }
@@ -65,7 +67,7 @@ function Log(props: LogsProps) {
   const { buffer, state } = useLog(() => {
     if (path) return streamed(client, { name, path, query });
     return poll ? polled(poll) : merged(client, () => latest.current.sources ?? []);
-  });
+  }, props.version);
   const [typed, setTyped] = useState("");
   const [stream, setStream] = useState<Stream>("all");
   const [filters, setFilters] = useState(false);

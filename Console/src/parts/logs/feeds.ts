@@ -124,19 +124,23 @@ export function polled(poll: Poll): Feed {
 
 /** Runs a feed again and again until the signal, or until the daemon refuses it. */
 export async function keepFeeding(feed: Feed, sink: Sink, signal: AbortSignal) {
+  // Each request is a line in the audit log, so a log that stays silent is asked less often.
   let wait = 0;
+  const add = (lines: LogLine[]) => {
+    if (lines.length > 0) wait = 0;
+    sink.add(lines);
+  };
   while (!signal.aborted) {
     try {
-      await feed(sink, signal);
-      wait = 1000;
+      await feed({ ...sink, add }, signal);
     } catch (error) {
       if (signal.aborted) return;
       const message = error instanceof ApiError ? error.message : "the connection was lost";
       const isFinal = error instanceof ApiError && [400, 401, 403].includes(error.status);
       sink.tell({ phase: isFinal ? "refused" : "retrying", message });
       if (isFinal) return;
-      wait = Math.min(wait + 500, 5000);
     }
+    wait = Math.min(wait + 1000, 5000);
     await pause(wait);
   }
 }

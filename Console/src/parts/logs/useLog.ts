@@ -6,7 +6,7 @@ import { Feed, FeedState, keepFeeding, Sink } from "./feeds";
 const hiddenMilliseconds = 30_000;
 
 /** Fills a buffer from a feed, and renders at most once per frame. */
-export function useLog(makeFeed: () => Feed): { buffer: LogBuffer; state: FeedState } {
+export function useLog(makeFeed: () => Feed, version?: string): { buffer: LogBuffer; state: FeedState } {
   const [{ buffer, feed }] = useState(() => ({ buffer: new LogBuffer(), feed: makeFeed() }));
   const [state, setState] = useState<FeedState>({ phase: "loading" });
   const [, setEnd] = useState(0);
@@ -40,10 +40,9 @@ export function useLog(makeFeed: () => Feed): { buffer: LogBuffer; state: FeedSt
     return () => {
       document.removeEventListener("visibilitychange", followVisibility);
       clearTimeout(timer);
-      cancelAnimationFrame(frame);
       running?.abort();
     };
-  }, [buffer, feed]);
+  }, [buffer, feed, version]);
 
   return { buffer, state };
 }

@@ -27,6 +27,7 @@ export default function LogsTab({ resource, rest: [wanted] }: ResourceProps & { 
       key={one?.metadata.uid}
       name={one?.metadata.name ?? name}
       path={one && routeOf(one)}
+      version={(one ? [one] : processes).map(({ status }) => status?.phase).join()}
       sources={processes.map((process) => ({ name: short(process), path: routeOf(process) }))}
     >
       {(canMerge || processes.length > 1) && (

@@ -1,5 +1,6 @@
 import { href } from "@/data/route";
 import { specOf, statusOf } from "@/data/status";
+import { commandText } from "@/parts/commandText";
 import type { ResourceProps } from "@/shell/registry";
 import { Age, Facts, label, Section } from "@/ui";
 import { parentOf } from "./members";
@@ -31,11 +32,9 @@ interface Exit {
   finishedAt: string;
 }
 
-const line = (words: string[]) => words.map((word) => /^[^\s"']+$/.test(word) ? word : JSON.stringify(word)).join(" ");
-
 function probeText({ tcp, http, grpc, exec, port, interval = "5s", failures }: Probe): string {
   const request = http === undefined ? `gRPC health of "${grpc}"` : `GET ${http}`;
-  const check = exec ? `runs ${line(exec)}` : tcp ? `connects to port ${tcp}` : `${request} on port ${port}`;
+  const check = exec ? `runs ${commandText(exec)}` : tcp ? `connects to port ${tcp}` : `${request} on port ${port}`;
   const every = typeof interval === "number" ? `${interval}s` : interval;
   return `${check}, every ${every}${failures ? `; fails after ${failures} in a row` : ""}`;
 }
@@ -56,7 +55,7 @@ export default function ProcessSummary({ resource }: ResourceProps) {
       <Section title="Program">
         <Facts
           items={[
-            ["Command", <code key="command">{line([...command, ...args]) || "that of the image"}</code>],
+            ["Command", <code key="command">{commandText([...command, ...args]) || "that of the image"}</code>],
             ["Cell", <a key="cell" href={href("cells", cell)}>{cell}</a>],
             ["User", user],
             ["Directory", directory],

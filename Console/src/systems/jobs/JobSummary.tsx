@@ -1,6 +1,7 @@
 import { hrefOf } from "@/data/route";
 import { can } from "@/data/session";
 import { specOf, statusOf, toneOfPhase } from "@/data/status";
+import { commandText } from "@/parts/commandText";
 import type { ResourceProps } from "@/shell/registry";
 import { Age, Badge, type Column, duration, Empty, Facts, label, Section, Table } from "@/ui";
 import { type Run, runsOf } from "./runs";
@@ -39,7 +40,7 @@ export default function JobSummary({ resource }: ResourceProps) {
       <Section title="Work">
         <Facts
           items={[
-            ["Command", command && <code key="command">{command.join(" ")}</code>],
+            ["Command", command && <code key="command">{commandText(command)}</code>],
             ["Schedule", schedule ? `${schedule} in ${timeZone}` : "Once, and when its command changes"],
             ["Due", nextRunAt && <Age key="due" of={nextRunAt} />],
           ]}

@@ -13,7 +13,7 @@ export default function RunLogs({ resource, rest: [wanted] }: ResourceProps & { 
   useCommand(["job", "logs", name, ...run ? ["--run", String(run.number)] : []]);
   if (!run) return <Empty title="It has not run yet">The output of each run appears here.</Empty>;
   return (
-    <Logs name={run.process} path={path`/v1/processes/${run.process}/logs`}>
+    <Logs name={run.process} version={run.phase} path={path`/v1/processes/${run.process}/logs`}>
       <select
         aria-label="Run"
         autoFocus={wanted !== undefined}

@@ -28,9 +28,9 @@ const joined = (texts: string[]) =>
   texts.filter((text) => text.trim()).map((text) => text.replace(/^---\s*\n/, "").replace(/\n?$/, "\n")).join("---\n");
 
 function Editor({ plural }: { plural: string }) {
-  const choices = kinds().filter(({ kind }) => can("apply", kind));
+  const choices = kinds().filter(({ kind }) => can("apply", kind)).sort((a, b) => a.kind.localeCompare(b.kind));
   const first = choices.find(({ kind }) => kind === kindOf(plural)?.kind);
-  const [chosen, setChosen] = useState(first ?? choices[0]);
+  const [chosen, setChosen] = useState(first ?? choices.find(({ kind }) => kind === "Cell") ?? choices[0]);
   const { draft, setDraft, note } = useDraft(`apply/${plural}`);
   const text = draft?.text ?? (first ? skeletonOf(first, false) : "");
   useCommand(["apply", "-f", fileName]);
