@@ -188,7 +188,7 @@ function NoLines({ isFiltered, state }: { isFiltered: boolean; state: FeedState 
 
 const phases = {
   loading: ["busy", "Loading"],
-  live: ["good", "Live"],
+  live: ["good", "Streaming"],
   ended: ["idle", "Ended"],
   paused: ["idle", "Paused"],
   retrying: ["warn", "Trying again"],

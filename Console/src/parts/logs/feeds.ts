@@ -34,6 +34,8 @@ interface Entry {
 
 export const mergedSourcesMax = 16;
 export const mergedHistoryLines = 10_000;
+/** So many lines at once are taken for history that is still loading. */
+const historyBatchLines = 100;
 const workMilliseconds = 10;
 
 const pause = (milliseconds: number) => new Promise((resolve) => setTimeout(resolve, milliseconds));
@@ -85,8 +87,14 @@ export function streamed(client: Client, source: LogSource): Feed {
   const reader = new Reader(client, linesMax);
   return async (sink, signal) => {
     // The log of an ended process is asked again and again, and ends at once each time.
-    const isOpen = setTimeout(() => sink.tell({ phase: "live" }), 500);
-    await reader.read(source, true, signal, sink.add).finally(() => clearTimeout(isOpen));
+    const tellSoon = () => setTimeout(() => sink.tell({ phase: "live" }), 500);
+    let timer = tellSoon();
+    await reader.read(source, true, signal, (lines) => {
+      sink.add(lines);
+      if (lines.length < historyBatchLines) return;
+      clearTimeout(timer);
+      timer = tellSoon();
+    }).finally(() => clearTimeout(timer));
     sink.tell({ phase: "ended" });
   };
 }

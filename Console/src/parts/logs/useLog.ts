@@ -5,23 +5,28 @@ import { Feed, FeedState, keepFeeding, Sink } from "./feeds";
 /** Browsers allow six plain HTTP connections to a server for all their tabs together. */
 const hiddenMilliseconds = 30_000;
 
-/** Fills a buffer from a feed, and renders at most once per frame. */
+/** New lines are drawn this often at most; drawing each part of a long history would slow its loading down. */
+const drawMilliseconds = 150;
+
+/** Fills a buffer from a feed. */
 export function useLog(makeFeed: () => Feed, version?: string): { buffer: LogBuffer; state: FeedState } {
   const [{ buffer, feed }] = useState(() => ({ buffer: new LogBuffer(), feed: makeFeed() }));
   const [state, setState] = useState<FeedState>({ phase: "loading" });
   const [, setEnd] = useState(0);
 
   useEffect(() => {
-    let frame = 0;
+    let drawing = 0;
     let timer = 0;
     let running: AbortController | undefined;
     const sink: Sink = {
       add(lines) {
         buffer.add(lines);
-        frame ||= requestAnimationFrame(() => {
-          frame = 0;
+        if (drawing) return;
+        setEnd(buffer.end);
+        drawing = setTimeout(() => {
+          drawing = 0;
           setEnd(buffer.end);
-        });
+        }, drawMilliseconds);
       },
       tell: (next) => setState((old) => old.phase === next.phase && old.message === next.message ? old : next),
     };

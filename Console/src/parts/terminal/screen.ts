@@ -3,7 +3,7 @@ import { fit } from "xterm/lib/addons/fit/fit";
 import "xterm/lib/xterm.css";
 
 /** Output that waits to be drawn. A command that writes faster loses the oldest, which would scroll out anyway. */
-const waitingCharactersMax = 1 << 20;
+const waitingCharactersMax = 512 << 10;
 const batchCharacters = 64 << 10;
 
 /** The canvas needs plain colours, where the style sheet has variables. */
