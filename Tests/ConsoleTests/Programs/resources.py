@@ -225,6 +225,11 @@ def secrets(node, user):
     expect(page.get_by_text("Encrypted 1 secret with a new key")).to_be_visible()
     same(node.sh("aether exec shop -- base64 /run/db/salt"), "/wANCg==")
 
+    user.go("cells/shop")
+    for button, phase in [("Pause", "Paused"), ("Resume", "Running")]:
+        user.press(button)
+        expect(page.locator(".page-head .badge")).to_have_text(phase)
+
 
 def rollouts(node, user):
     ports = [{"port": 53, "hostPort": free_port(), "protocol": "udp"}]
@@ -289,6 +294,11 @@ def jobs_and_alerts(node, user):
     same([each["alerts"][0]["labels"]["alertname"] for each in notices].count("Test"), 1)
     page.keyboard.press("Escape")
 
+    node.apply("Job", "shop/slow", command=["sleep", "999"])
+    user.go("jobs/shop%2Fslow")
+    user.press("Cancel run")
+    until(lambda: node.get("job shop/slow")["status"]["lastRun"].get("reason") == "Cancelled")
+
 
 def wires(node, user):
     node.sh(f"aether apply -f {PROJECT}/Examples/automata/thermostat.yaml")
@@ -300,6 +310,29 @@ def wires(node, user):
         page.keyboard.press("Enter")
         expect(page.get_by_role("table", name="Last values")).to_contain_text(value)
     user.check()
+
+
+def approval(node, user):
+    node.sh("aether swarm create release --voter ada")
+    node.apply("Config", "site", wait=None, data={"level": "info"})
+    page = user.go("configs/site")
+    expect(page.get_by_role("region", name="Values")).to_contain_text("info")
+    user.press("YAML", "link")
+    expect(page.locator(".CodeMirror")).to_contain_text("info")
+    guarded = {"kind": "Config", "metadata": {"name": "site", "approval": "swarm/release"}, "spec": {"data": {"level": "info"}}}
+    if node.result("aether apply -f -", json.dumps(guarded)).returncode == 8:
+        node.sh("aether swarm vote release 1 approve --as ada")
+    expect(page.locator(".CodeMirror")).to_contain_text("swarm/release")
+    edit(page, "info", "debug")
+    user.press("Review and apply")
+    expect(page.get_by_role("dialog")).to_contain_text("debug")
+    user.press("Apply")
+    expect(page.get_by_role("dialog")).to_contain_text("Waits for approval")
+    number = re.search(r"initiative (\d+)", page.get_by_role("dialog").inner_text())[1]
+    user.press("Back")
+    node.sh(f"aether swarm vote release {number} approve --as ada")
+    until(lambda: node.get("config site")["spec"]["data"] == {"level": "debug"})
+    expect(page.get_by_role("button", name="Discard changes")).to_have_count(0)
 
 
 def reader(node, user):
@@ -316,7 +349,7 @@ def reader(node, user):
 @scenario
 def operating(node):
     with console(node) as user:
-        for task in [secrets, rollouts, jobs_and_alerts, wires, reader]:
+        for task in [secrets, rollouts, jobs_and_alerts, wires, approval, reader]:
             task(node, user)
 
 

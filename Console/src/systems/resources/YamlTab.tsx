@@ -1,4 +1,4 @@
-import { useMemo, useState } from "react";
+import { useEffect, useMemo, useState } from "react";
 import type { Resource } from "aether";
 import { kindOf, useCan } from "@/data/session";
 import { fileNameOf } from "@/parts/actions";
@@ -23,6 +23,11 @@ export default function YamlTab({ resource: watched }: ResourceProps) {
   ]);
   const mayApply = can("apply") && !metadata.deletedAt && !isRounded;
   useCommand(["get", kindOf(kind)?.singular ?? "", metadata.name, "-o", "yaml"]);
+
+  // Such as when a change that waited for approval has been carried out.
+  useEffect(() => {
+    if (draft?.text === declared) setDraft(undefined);
+  }, [declared]);
 
   const base = draft?.base ?? resource;
   const edit = (text: string) => setDraft(text === declared ? undefined : { text, base: { ...base, status: {} } });
