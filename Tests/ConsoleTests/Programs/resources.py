@@ -90,7 +90,9 @@ def change(node, user):
     user.press("Apply")
     expect(page.get_by_role("dialog")).to_contain_text(re.compile("changed by somebody else.*spec.limits.memory.*300Mi"))
     assert "hostname" not in node.get("cell shop")["spec"]
-    user.press("Back")
+    user.press("Compare with the current version")
+    expect(page.get_by_role("dialog")).to_contain_text(re.compile('− "300Mi". "256Mi"'))
+    user.press("Cancel")
     user.press("Merge into my text")
     expect(page.locator(".CodeMirror")).to_contain_text(re.compile("# mine.*300Mi"))
     user.press("Review and apply")
@@ -177,7 +179,7 @@ def logs(node, user):
     page.get_by_label("Stream").select_option("stderr")
     with page.expect_download() as saved:
         user.press("Download these lines")
-    same(read(saved.value.path()), "first\nsecond\n")
+    same(read(saved.value.path()), "first\nsecond")
 
     for button, phase in [("Stop", "Stopped"), ("Start", "Running")]:
         user.go("processes/shop%2Fidle")
@@ -215,11 +217,16 @@ def secrets(node, user):
     expect(page.get_by_role("table", name="Used by")).to_contain_text("spec.mounts[0]")
     same(node.sh("aether exec shop -- cat /run/db/password"), "hunter2")
     user.press("Change")
-    page.get_by_role("group", name="password").get_by_label("Value").fill("sealed:too")
-    assert "sealed:too" not in page.content()
+    value = page.get_by_role("group", name="password").get_by_label("Value")
+    value.fill("typed-secret")
+    assert "typed-secret" not in page.content()
+    page.context.grant_permissions(["clipboard-read", "clipboard-write"])
+    page.evaluate("navigator.clipboard.writeText('sealed:too\\nline 2')")
+    value.press("Control+v")
+    expect(value).to_have_attribute("placeholder", "Several pasted lines")
     keys.press("Enter")
     apply(user, "the value is not shown", "Used by cell shop")
-    until(lambda: node.sh("aether exec shop -- cat /run/db/password") == "sealed:too")
+    until(lambda: node.sh("aether exec shop -- cat /run/db/password") == "sealed:too\nline 2")
     user.press("Rotate the encryption key")
     user.press("Rotate")
     expect(page.get_by_text("Encrypted 1 secret with a new key")).to_be_visible()
@@ -320,8 +327,8 @@ def approval(node, user):
     user.press("YAML", "link")
     expect(page.locator(".CodeMirror")).to_contain_text("info")
     guarded = {"kind": "Config", "metadata": {"name": "site", "approval": "swarm/release"}, "spec": {"data": {"level": "info"}}}
-    if node.result("aether apply -f -", json.dumps(guarded)).returncode == 8:
-        node.sh("aether swarm vote release 1 approve --as ada")
+    node.sh("aether apply -f -", json.dumps(guarded), status=8)
+    node.sh("aether swarm vote release 1 approve --as ada")
     expect(page.locator(".CodeMirror")).to_contain_text("swarm/release")
     edit(page, "info", "debug")
     user.press("Review and apply")
@@ -336,11 +343,11 @@ def approval(node, user):
 
 
 def reader(node, user):
-    node.sh("aether user add ada --team root && aether user allow ada --actions get")
+    node.sh("aether user add ada --team $(id -un) --role viewer")
     user.open(node.sh("aether user token ada"))
     page = user.go("deployments/web")
     expect(page.get_by_role("table", name="Rollouts")).to_contain_text("Complete")
-    expect(page.get_by_role("navigation", name="Views").get_by_role("link")).to_have_text(["Status", "YAML"])
+    expect(page.get_by_role("navigation", name="Views").get_by_role("link")).to_have_text(["Status", "Logs", "YAML"])
     user.press("YAML", "link")
     expect(page.get_by_text("Read-only")).to_be_visible()
     expect(page.get_by_role("button", name=re.compile("Stop|Scale|apply"))).to_have_count(0)

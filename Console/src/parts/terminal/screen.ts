@@ -29,6 +29,8 @@ function themeOf(host: HTMLElement): Record<string, string> {
   for (const [name, value] of Object.entries(colours)) {
     theme[name.toLowerCase()] = theme[`bright${name}`] = resolved(value);
   }
+  // Programs write in black on coloured backgrounds.
+  theme.black = resolved("light-dark(var(--text), var(--hover))");
   probe.remove();
   return theme;
 }
