@@ -62,6 +62,8 @@ export function Terminal({ label, open, children }: TerminalProps) {
   useEffect(() => {
     localStorage.setItem(screenReaderSetting, String(isSpoken));
     screen?.terminal.setOption("screenReaderMode", isSpoken);
+    // xterm.js makes its rows list items, but leaves out the list.
+    host.current?.querySelector(".xterm-accessibility-tree")?.setAttribute("role", "list");
   }, [screen, isSpoken]);
 
   useEffect(() => {

@@ -21,13 +21,17 @@ def edit(page, old, new):
     page.keyboard.insert_text(text.replace(old, new))
 
 
+def submit(page):
+    page.keyboard.press("Enter")
+    expect(page.get_by_role("dialog")).to_have_count(0)
+
+
 def apply(user, *shown):
     dialog = user.page.get_by_role("dialog")
     for text in shown:
         expect(dialog).to_contain_text(text)
     expect(dialog.get_by_role("button", name="Apply")).to_be_focused()
-    user.page.keyboard.press("Enter")
-    expect(dialog).to_have_count(0)
+    submit(user.page)
 
 
 def create(node, user):
@@ -101,7 +105,7 @@ def change(node, user):
     same((spec["hostname"], spec["limits"]["memory"]), ("till", "300Mi"))
 
     # What is shown means the same to the daemon.
-    data = {key: value for key, value in zip("abcdefghi", ["on", "0815", "1e3", "~", "a: b", " x\n\ny\n", "0x1F", "é\t", ""])}
+    data = dict(enumerate(["on", "0815", "1e3", "~", "a: b", " x\n\ny\n", "0x1F", "é\t", ""]))
     node.apply("Config", "site", wait=None, data=data)
     user.go("configs/site/yaml")
     expect(page.locator(".CodeMirror")).to_contain_text("0815")
@@ -251,7 +255,7 @@ def rollouts(node, user):
     expect(page.get_by_role("table", name="Rollouts")).to_contain_text("3 (current)Complete")
     user.press("Scale")
     page.get_by_role("spinbutton", name="Replicas").fill("2")
-    page.keyboard.press("Enter")
+    submit(page)
     expect(page.locator(".figure").first).to_have_text("Ready2 of 2")
     user.check()
     user.press("Logs", "link")
@@ -284,7 +288,7 @@ def jobs_and_alerts(node, user):
     page.keyboard.press("Enter")
     expect(page.get_by_role("alert").filter(has_text="spec.schedule")).to_be_visible()
     page.get_by_role("textbox", name="Schedule").fill("0 0 29 2 *")
-    page.keyboard.press("Enter")
+    submit(page)
     expect(page.get_by_role("region", name="Work")).to_contain_text("0 0 29 2 *")
     user.press("Resume")
     expect(page.locator(".page-head .badge")).to_have_text("Scheduled")
@@ -314,7 +318,7 @@ def wires(node, user):
     for value in ["17.5", "22.5"]:
         user.press("Send a value")
         page.get_by_role("textbox", name="Value").fill(value)
-        page.keyboard.press("Enter")
+        submit(page)
         expect(page.get_by_role("table", name="Last values")).to_contain_text(value)
     user.check()
 

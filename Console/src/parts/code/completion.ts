@@ -50,7 +50,10 @@ export function propose(editor: CodeMirror.Editor, complete: Complete, isAsked: 
     container: editor.getWrapperElement().closest("dialog"),
     async hint() {
       const found = await hints(editor, complete, isAsked);
-      CodeMirror.on(found, "select", (_, item) => item.parentElement?.setAttribute("aria-label", "Proposals"));
+      CodeMirror.on(found, "select", (_, item) => {
+        item.parentElement?.setAttribute("aria-label", "Proposals");
+        item.parentElement?.setAttribute("tabindex", "0");
+      });
       return found;
     },
   });

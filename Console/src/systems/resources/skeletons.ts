@@ -12,7 +12,12 @@ const specs: Record<string, string[]> = {
   Secret: ["data:", '  password: ""'],
   Alert: ["webhook:", "  url: https://chat.example.org/hooks/aether"],
   Wire: ["from:", "  webhook: {}", "to:", "  automaton: thermostat/temp"],
-  Swarm: ["members: [{name: m1}, {name: m2}, {name: m3}, {name: m4}]", "voters:", "  - name: ada", "    key: # from aether swarm key"],
+  Swarm: [
+    "members: [{name: m1}, {name: m2}, {name: m3}, {name: m4}]",
+    "voters:",
+    "  - name: ada",
+    "    key: # from aether swarm key",
+  ],
   Machine: ["memory: 256Mi"],
 };
 
