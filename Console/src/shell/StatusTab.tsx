@@ -137,7 +137,7 @@ function details(status: object): [string, ReactNode][] {
     if (saidElsewhere.has(name) || value === null) return [];
     if (typeof value === "boolean") return [[label(name), value ? "Yes" : "No"]];
     if (name.endsWith("At") && typeof value === "string") return [[label(name.slice(0, -2)), time(value)]];
-    if (/bytes$/i.test(name) && typeof value === "number") return [[label(name), bytes(value)]];
+    if (/(bytes|memory)$/i.test(name) && typeof value === "number") return [[label(name), bytes(value)]];
     const values: unknown[] = Array.isArray(value) ? value : [value];
     return values.every((each) => typeof each !== "object") ? [[label(name), values.join(", ")]] : [];
   });

@@ -35,7 +35,7 @@ export function time(moment: string | number): string {
 /** `nextRetryAt` and `LAST-RUN` as "Next retry at" and "Last run". */
 export function label(name: string): string {
   const words = name.replace(/([a-z])([A-Z])/g, "$1 $2").replaceAll("-", " ").toLowerCase();
-  return /^(cpu|pid)$/.test(words) ? words.toUpperCase() : words.charAt(0).toUpperCase() + words.slice(1);
+  return words.replace(/\b(cpu|pid)(?=s?\b)|^./g, (part) => part.toUpperCase());
 }
 
 export function errorText(error: unknown): string {

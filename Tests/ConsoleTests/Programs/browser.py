@@ -81,7 +81,7 @@ def console(node, **configuration):
         own = {"listen": f"127.0.0.1:{free_port()}"} | SITE | configuration.get("console", {})
         node.start(**{"agents": {"spares": 0}} | configuration | {"console": own})
     with sync_playwright() as playwright:
-        browser = playwright.chromium.launch(executable_path="/usr/bin/chromium", args=["--disable-gpu"])
+        browser = playwright.chromium.launch(executable_path="/usr/bin/chromium-headless-shell", args=["--disable-gpu"])
         user = Console(node, browser)
         try:
             user.open()
