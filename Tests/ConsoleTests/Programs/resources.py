@@ -5,7 +5,17 @@ import json
 import re
 import threading
 
-from browser import PROJECT, console, expect, free_port, main, read, same, scenario, until
+from browser import (
+    PROJECT,
+    console,
+    expect,
+    free_port,
+    main,
+    read,
+    same,
+    scenario,
+    until,
+)
 
 LINES = 100_000
 
