@@ -20,7 +20,7 @@ export AETHER_PYTHON := $(CURDIR)/.build/venv/bin/python3
 export AETHER_INIT := $(CURDIR)/$(HELPER)
 
 .DEFAULT_GOAL := help
-.PHONY: help setup setup-test build run test soak simulate simulate-defects test-server test-server-machines check test-sanitize bench fmt clean helper guest-image sdk package install uninstall
+.PHONY: help setup setup-test build run test soak simulate simulate-defects test-server test-server-machines check test-sanitize bench fmt clean helper console guest-image sdk package install uninstall
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -35,7 +35,12 @@ helper: $(HELPER)
 $(HELPER): $(wildcard Sources/Resources/aether-init/*.c Sources/Resources/aether-init/*.h) scripts/build-init
 	@scripts/build-init $@
 
-build: setup helper ## Build everything (CONFIGURATION=release or debug)
+console: setup ## Build the console's pages, which the next build of aetherd embeds
+	@scripts/build-toolchain
+	@scripts/build-console
+	@scripts/pack-console
+
+build: setup helper console ## Build everything (CONFIGURATION=release or debug)
 	$(SWIFT) build $(BUILD_FLAGS) --product aetherd
 	$(SWIFT) build $(BUILD_FLAGS) --product aether
 	$(SWIFT) build $(BUILD_FLAGS) --product aether-agent
@@ -64,11 +69,11 @@ uninstall: ## Remove what make install installed; state and configuration stay
 
 # A system, which is a folder of Sources, stands for its modules that have tests.
 TESTED := $(patsubst Tests/%Tests,%,$(wildcard Tests/*Tests))
-SELECTED = $(foreach module,$(MODULES),$(or $(filter $(TESTED),$(notdir $(wildcard Sources/$(module)/*))),$(module)))
+SELECTED = $(foreach module,$(MODULES),$(or $(sort $(filter $(TESTED),$(notdir $(wildcard Sources/$(module) Sources/$(module)/*)))),$(module)))
 empty :=
 comma := ,
 
-test: setup-test helper ## Run every test; MODULES=Apps: only those of one system or module
+test: setup-test helper $(if $(filter Console,$(or $(MODULES),Console)),console) ## Run every test; MODULES=Apps: only those of one system or module
 ifeq ($(MODULES),)
 	$(SWIFT) build --build-tests $(TEST_BUILD_FLAGS)
 	scripts/test --server
@@ -91,7 +96,7 @@ simulate: $(SIMULATOR) ## Run the consensus simulator: SEEDS=200 [SEED=first OPE
 simulate-defects: ## Show that the consensus simulator finds each seeded defect
 	@scripts/simulate-defects
 
-test-server: setup-test helper ## Install the package on an emulated Debian server and test it there
+test-server: setup-test helper console ## Install the package on an emulated Debian server and test it there
 	$(SWIFT) build --product aetherd
 	$(SWIFT) build --product aether
 	$(SWIFT) build --product aether-agent
@@ -103,14 +108,14 @@ test-server-machines: setup-test guest-image ## The same for machines, with KVM 
 check: setup-test ## Fast subset: formatting, linters, tests of the pure modules
 	scripts/check
 
-test-sanitize: setup-test helper ## Run the tests under ThreadSanitizer and AddressSanitizer
+test-sanitize: setup-test helper console ## Run the tests under ThreadSanitizer and AddressSanitizer
 	scripts/build-apps
 	scripts/test-sanitize
 
-bench: setup-test helper ## Run all benchmarks; prints tables and writes results to bench/results/
+bench: setup-test helper console ## Run all benchmarks; prints tables and writes results to bench/results/
 	scripts/bench all
 
-bench-%: setup-test helper ## Run one benchmark: bench-agents, bench-machines, bench-net, bench-start, bench-store
+bench-%: setup-test helper console ## Run one benchmark: bench-agents, bench-machines, bench-net, bench-start, bench-store
 	scripts/bench $*
 
 fmt: ## Format all Swift and TypeScript sources

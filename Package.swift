@@ -544,6 +544,7 @@ let console: [Module] = [
       "Bytes", "CConsoleSite", "Compression", "Crypto", "Gateway", "HTTP", "HTTPClient", "HTTPServer", "Identity",
       "JSON", "Logging", "Model", "Net", "System",
     ], resources: [.embedInCode("Contract")]),
+  tests("ConsoleService", ["Gateway", "JSON", "Model"]),
   library("ConsoleCommands", in: "Sources/Console", ["Arguments", "Client", "JSON", "Model"]),
 ]
 

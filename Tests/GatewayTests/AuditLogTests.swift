@@ -22,6 +22,33 @@ import Testing
       durationMicroseconds: 1)
   }
 
+  @Test func pagesLeadThroughAllFilesWhileTheyRotate() throws {
+    let folder = Folder()
+    let log = try AuditLog(directory: folder.path, sizeMax: 200_000, fileCountMax: 8)
+    func write(_ numbers: Range<Int>) {
+      for number in numbers {
+        log.record(entry(number % 500 == 0 ? "bob" : "ada", "/Page/\(number)/" + String(repeating: "x", count: 200)))
+        if number % 100 == 0 { log.flush() }
+      }
+    }
+    func numbers(_ search: AuditSearch, meanwhile: () -> Void = {}) throws -> [Int] {
+      var (search, found) = (search, [Int]())
+      for round in 0..<100 {
+        let page = try log.page(search, ofStrangers: false)
+        found += page.items.compactMap { Int($0["path"].text.split(separator: "/")[1]) }
+        guard let next = page.next else { break }
+        search.before = AuditSearch.Position(next.description)
+        if round == 0 { meanwhile() }
+      }
+      return found
+    }
+    write(0..<1500)
+    #expect(try numbers(AuditSearch(limit: 170)) { write(1500..<2100) } == Array((0..<1500).reversed()))
+    #expect(try numbers(AuditSearch(user: "bob", bytesMax: 1)) == [2000, 1500, 1000, 500, 0])
+    #expect(try numbers(AuditSearch(contains: "pAGE/77/")) == [77])
+    #expect(try log.page(AuditSearch(user: "nobody", bytesMax: 1), ofStrangers: false).next != nil)
+  }
+
   @Test func strangersPushNobodyOut() throws {
     let folder = Folder()
     let log = try AuditLog(directory: folder.path, sizeMax: 4096, fileCountMax: 4)

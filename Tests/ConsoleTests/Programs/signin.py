@@ -9,7 +9,18 @@ import socket
 import ssl
 import sys
 
-from browser import SITE, console, expect, free_port, main, read, same, scenario, until, write
+from browser import (
+    SITE,
+    console,
+    expect,
+    free_port,
+    main,
+    read,
+    same,
+    scenario,
+    until,
+    write,
+)
 from websockets.sync.client import connect
 
 
