@@ -11,7 +11,8 @@ import Testing
   private func session(_ id: String, of user: String = "ada", at seconds: Int64 = 0) -> Session {
     Session(
       id: id, secretHash: "hash", user: user, method: .ticket, basis: .credential(.account(uid: 0)),
-      origin: "http://127.0.0.1:7480", remote: "127.0.0.1", browser: "", createdAt: time(seconds), usedAt: time(seconds),
+      origin: "http://127.0.0.1:7480", remote: "127.0.0.1", browser: "", createdAt: time(seconds),
+      usedAt: time(seconds),
       expiresAt: time(seconds + 86_400))
   }
 

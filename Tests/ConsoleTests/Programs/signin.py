@@ -115,6 +115,7 @@ def in_a_browser(node):
         page.keyboard.press("Enter")
         expect(page.get_by_role("alert")).to_contain_text("Not signed in")
         page.get_by_label("Token").fill(add_user(node, "vera", "viewer"))
+        node.sh("aether user allow vera --actions get --kinds cells --names 'shop*'")
         page.keyboard.press("Enter")
         expect_user(page, "vera")
         expect(user.go("sessions").get_by_role("table", name="Sessions").get_by_role("row")).to_have_count(2)
@@ -146,6 +147,9 @@ def in_a_browser(node):
         page.keyboard.press("Enter")
         expect(rows).to_have_count(2)
         expect(first.get_by_text("The session has ended")).to_be_visible()
+
+        link = user.link(options="--tls")
+        expect_user(user.visit(link, ignore_https_errors=True), "root")
 
         # The provider's answer is of no use in a browser that has not asked.
         attempt = ask(origin, "POST", "/v1/console/sign-in/provider")[2]
@@ -244,6 +248,12 @@ def sessions(node):
         assert node.sh("aether console --no-open").startswith(secure)
     assert node.sh("aether console --no-open").startswith(origin)
     same(ask(origin, "GET", "/v1/caller", **root)[0], 401)
+
+    # Attempts to sign in are limited by address; files are not.
+    node.kill()
+    node.start(console=SITE, rate={"requestsPerSecond": 1, "burst": 3}, **settings)
+    until(lambda: ask(origin, "POST", "/v1/console/sign-in", {"ticket": "guess"})[0] == 429)
+    check_files(origin)
 
     node.kill()
     node.start(console={"enabled": False}, **settings)
