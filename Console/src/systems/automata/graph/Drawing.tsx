@@ -56,7 +56,7 @@ export const ShapeDrawing = memo(function ShapeDrawing(props: Look & { placed: P
 
 export const LineDrawing = memo(function LineDrawing({ id, isSelected, withText, route }: Look & { route: Route }) {
   const { arrow, points, label } = route;
-  const name = arrow.part.kind === "wire" ? `Wire ${arrow.lines[0]}` : `Transition ${arrow.part.name}`;
+  const name = arrow.part.kind === "wire" ? `Wire ${arrow.lines.join(" ")}` : `Transition ${arrow.part.name}`;
   const path = curve(points);
   return (
     <g

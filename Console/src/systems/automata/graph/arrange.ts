@@ -18,7 +18,7 @@ const layeredMax = { nodes: 120, edges: 240 };
 
 function layered({ nodes, edges }: Group): Arrangement {
   const graph = new graphlib.Graph({ multigraph: true });
-  graph.setGraph({ nodesep: 36, edgesep: 16, ranksep: 44 });
+  graph.setGraph({ nodesep: 32, edgesep: 8, ranksep: 64 });
   nodes.forEach((size, index) => graph.setNode(`n${index}`, { ...size }));
   edges.forEach(({ from, to, ...size }, index) =>
     graph.setEdge(`n${from}`, `n${to}`, { ...size, labelpos: "c" }, `e${index}`)
@@ -50,15 +50,28 @@ function rows({ nodes, edges }: Group): Arrangement {
   return { centres, routes: [] };
 }
 
+/** States without arrows between them, such as regions: side by side, in rows that make up a square. */
+function shelves(nodes: readonly Size[]): Arrangement {
+  const gap = 24;
+  const room = 1.6 * Math.sqrt(nodes.reduce((area, { width, height }) => area + (width + gap) * (height + gap), 0));
+  let [x, y, bottom] = [0, 0, 0];
+  const centres = nodes.map(({ width, height }) => {
+    if (x > 0 && x + width > room) [x, y] = [0, bottom + gap];
+    x += width + gap;
+    bottom = Math.max(bottom, y + height);
+    return { x: x - gap - width / 2, y: y + height / 2 };
+  });
+  return { centres, routes: [] };
+}
+
 const recent = new Map<string, Arrangement>();
 const recentMax = 500;
 
 /** Remembers its results, since an edit changes few groups. */
 export function arrange(group: Group): Arrangement {
   const { nodes, edges } = group;
-  if (nodes.length > layeredMax.nodes || edges.length > layeredMax.edges || (nodes.length > 4 && !edges.length)) {
-    return rows(group);
-  }
+  if (edges.length === 0) return shelves(nodes);
+  if (nodes.length > layeredMax.nodes || edges.length > layeredMax.edges) return rows(group);
   const key = JSON.stringify(group);
   let result = recent.get(key);
   try {

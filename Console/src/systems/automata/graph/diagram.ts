@@ -37,10 +37,17 @@ export interface Diagram {
 
 export const keyOf = ({ kind, name }: Pick<Part, "kind" | "name">) => `${kind}:${name}`;
 
-const lineLengthMax = 34;
+/** Narrow labels keep the diagram narrow, so that it fits beside the text at a readable size. */
+const lineLengthMax = 20;
 
-export function shortened(line: string): string {
-  return line.length > lineLengthMax ? line.slice(0, lineLengthMax - 1) + "…" : line;
+export function shortened(line: string, lengthMax = 28): string {
+  return line.length > lengthMax ? line.slice(0, lengthMax - 1) + "…" : line;
+}
+
+function wrapped(lines: readonly string[]): string[] {
+  const pieces = new RegExp(`\\S.{0,${lineLengthMax - 1}}(?=\\s|$)|\\S+`, "g");
+  const all = lines.flatMap((line) => line.match(pieces) ?? []);
+  return all.slice(0, 4).map((line, index) => shortened(index === 3 && all.length > 4 ? `${line} …` : line));
 }
 
 function summary(title: string, script: string): string[] {
@@ -68,7 +75,7 @@ function ofAutomaton({ states, transitions }: AutomatonDescription, automaton: s
       part: { kind: "transition", name, automaton },
       from: stateKey(from),
       to: stateKey(to),
-      lines: [name, ...label.filter((line) => line !== name).slice(0, 3)].map(shortened),
+      lines: [shortened(name), ...wrapped(label.filter((line) => line !== name))],
       disabled: !enabled,
       dashed: internal,
     })),
@@ -92,7 +99,7 @@ function ofSystem({ members, wires }: Description, positions: Readonly<Record<st
       part: { kind: "wire", name: String(index) },
       from: memberKey(from.member),
       to: memberKey(to.member),
-      lines: [`${from.variable} → ${to.variable}`, ...transform ? [transform] : []].map(shortened),
+      lines: [from.variable, `→ ${to.variable}`, ...transform ? [`(${transform})`] : []].map((line) => shortened(line)),
       disabled: !enabled,
       dashed: feedback,
     })),

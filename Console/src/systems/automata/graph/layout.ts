@@ -35,7 +35,9 @@ interface Link {
   to: string;
 }
 
-const padding = 22;
+const padding = 20;
+/** Between the header of a state and the states inside it. */
+const headroom = 14;
 const origin = { x: 0, y: 0 };
 
 function groupBy<Item, Key>(items: readonly Item[], key: (item: Item) => Key): Map<Key, Item[]> {
@@ -52,11 +54,11 @@ const headerHeight = (shape: Shape) => text.header + (shape.lines.length && shap
 
 function sizeOf(shape: Shape, inside: Inside | undefined, loops: readonly Arrow[]): Size {
   const title = (shortened(shape.part.name).length + (shape.badge ? shape.badge.length + 2 : 0)) * text.titleWidth;
-  const content = inside ? inside.bounds : { width: 0, height: -padding - 8 };
+  const content = inside ? inside.bounds : { width: 0, height: -padding - headroom };
   return {
     width: Math.ceil(Math.max(72, title + 24, labelSize(shape.lines).width + 16, content.width + 2 * padding)),
     height: Math.max(
-      headerHeight(shape) + 8 + content.height + padding,
+      headerHeight(shape) + headroom + content.height + padding,
       loops.reduce((sum, arrow) => sum + loopHeight(arrow), 0),
     ),
   };
@@ -151,7 +153,7 @@ export function layOut({ shapes, arrows }: Diagram): Layout {
       placed.set(child.shape.key, { shape: child.shape, box, origin: at, hasChildren: !!child.inside });
       place(
         child.inside,
-        minus(plus(box, { x: padding, y: headerHeight(child.shape) + 8 }), child.inside?.bounds ?? origin),
+        minus(plus(box, { x: padding, y: headerHeight(child.shape) + headroom }), child.inside?.bounds ?? origin),
       );
     }
   }

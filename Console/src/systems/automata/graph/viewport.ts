@@ -12,7 +12,7 @@ export interface Drawn {
 const scaleMin = 0.02;
 const scaleMax = 3;
 const readableScale = 0.4;
-const margin = 28;
+const margin = 20;
 
 /** Pans and zooms by setting a transform, outside of React. */
 export class Viewport {

@@ -24,7 +24,7 @@ interface Node {
   children: Node[];
 }
 
-const read = "id key type initial states on after always onDone invoke entry exit onEntry onExit description history"
+const read = "id key type parallel initial states on after always onDone invoke entry exit onEntry onExit description history"
   .split(" ");
 /** Keys that say how XState itself is set up. */
 const settings = "context version predictableActionArguments preserveActionOrder tsTypes schema types".split(" ");
@@ -37,6 +37,7 @@ const list = (value: unknown): unknown[] =>
   value === undefined || value === null ? [] : Array.isArray(value) ? value : [value];
 const text = (value: unknown) => typeof value === "string" ? value : undefined;
 const all = (node: Node): Node[] => [node, ...node.children.flatMap(all)];
+const isParallel = ({ config }: Node) => config.type === "parallel" || config.parallel === true;
 const isHistory = (node: Node) => node.config.type === "history";
 /** An action or guard by its name, with its parameters if it has any. */
 const shown = (value: unknown) =>
@@ -154,7 +155,7 @@ function readTransitions(chart: Chart, root: Node, node: Node): void {
 
 function initialOf(chart: Chart, node: Node): string | undefined {
   const { initial } = node.config;
-  if (!initial || node.config.type === "parallel") return undefined;
+  if (!initial || isParallel(node)) return undefined;
   const key = isObject(initial) ? String(list(initial.target)[0]) : String(initial);
   if (isObject(initial) && list(initial.actions).length) {
     chart.notes.push(`${node.name}: the actions of "initial" are left out.`);
@@ -177,7 +178,7 @@ function stateOf(chart: Chart, node: Node): ChartState {
   const states = node.children.filter((child) => !isHistory(child)).map((child) => stateOf(chart, child));
   const keys = {
     description: text(config.description),
-    parallel: (config.type === "parallel" && states.length > 0) || undefined,
+    parallel: (isParallel(node) && states.length > 0) || undefined,
     initial: initialOf(chart, node),
     history: history && (history.config.history === "deep" ? "deep" : "shallow"),
     on_enter: actions(chart, config.entry ?? config.onEntry, name),

@@ -78,6 +78,7 @@ const table = {
   },
   rename: { title: "Rename", keys: ["F2"], run: asking(questions.renaming) },
   nest: { title: "Move into another state", keys: ["M"], run: asking(questions.nesting) },
+  initial: { title: "Make it the initial state", keys: ["I"], run: ({ editing }: Bench) => editing.makeInitial() },
   duplicate: { title: "Duplicate", keys: ["Mod+D"], run: ({ editing }: Bench) => editing.paste(editing.copy()) },
   delete: { title: "Delete", keys: ["Delete", "Backspace"], run: ({ editing }: Bench) => editing.delete() },
   layOut: { title: "Lay out anew", keys: ["L"], run: ({ editing }: Bench) => editing.layOut() },

@@ -4,7 +4,7 @@ import type { Point } from "../graph/geometry";
 import type { Part } from "../graph/highlights";
 import { checkName, type Place, withDeleted, withRenamed, withText } from "./edit/files";
 import { entryOf, outline } from "./edit/outline";
-import { added, copied, moved, pasted, unplaced, withKey } from "./edit/parts";
+import { added, copied, madeInitial, moved, pasted, unplaced, withKey } from "./edit/parts";
 import { parse, type Tree } from "./edit/tree";
 import type { Value } from "./edit/write";
 import type { OpenDraft } from "./OpenDraft";
@@ -64,6 +64,11 @@ export class Editing {
 
   nest(name: string, parent: string | undefined): void {
     this.apply((text) => moved(text, name, parent));
+  }
+
+  makeInitial(): void {
+    const { current } = this;
+    if (current?.kind === "state") this.apply((text) => madeInitial(text, entryOf(this.tree, current)));
   }
 
   /** Returns whether that is another position than before. */

@@ -3,7 +3,7 @@ import { entryOf, find, freeName, names, outline, snippetOf, withEntries, withEn
 import type { Entry } from "./outline";
 import { renamed, stateMentions, variableMentions, wireEnd, withoutType } from "./references";
 import { column, commentsStart, removed, spliced, withField } from "./splice";
-import { children, field, listed, parse, Refusal, textOf } from "./tree";
+import { children, field, isSet, listed, parse, Refusal, textOf } from "./tree";
 import type { Item, Path, Tree } from "./tree";
 import { shifted } from "./write";
 import type { Value } from "./write";
@@ -97,6 +97,26 @@ export function deleted(text: string, parts: readonly Part[]): string {
   return spliced(text, removed(tree, withEmptied(tree, items)));
 }
 
+/** A state and those around it, from the inside out. */
+function lineage(tree: Tree, name: string): Entry[] {
+  const states = new Set([entryOf(tree, { kind: "state", name })]);
+  for (const { parent } of states) if (parent !== undefined) states.add(entryOf(tree, { kind: "state", name: parent }));
+  return [...states];
+}
+
+/** The state that is entered with `parent`, or at the start. */
+function initialOf(tree: Tree, parent: string | undefined): string | undefined {
+  const body = parent === undefined ? field(tree.root, "automata") : entryOf(tree, { kind: "state", name: parent }).body;
+  return textOf(field(body, "initial")) ?? outline(tree, "state").find((state) => state.parent === parent)?.name;
+}
+
+export function madeInitial(text: string, { name, parent }: Entry): string {
+  if (parent === undefined) return withKey(text, undefined, ["automata", "initial_state"], name);
+  const around: Part = { kind: "state", name: parent };
+  const isParallel = isSet(textOf(field(entryOf(parse(text), around).body, "parallel")));
+  return isParallel ? text : withKey(text, around, ["initial"], name);
+}
+
 /** Moves a state, with its comments, to the end of another state or of the automaton. */
 export function moved(text: string, name: string, parent: string | undefined): string {
   const part: Part = { kind: "state", name };
@@ -105,10 +125,6 @@ export function moved(text: string, name: string, parent: string | undefined): s
   if (old === parent) return text;
   const family = withDescendants(before, [name]);
   if (parent !== undefined && family.has(parent)) throw new Refusal(`${name} cannot be moved into itself.`);
-  // The first state is the initial one unless another is named, and has to stay it.
-  if (outline(before, "state")[0]?.name === name && !field(before.root, "automata", "initial")) {
-    text = withKey(text, undefined, ["automata", "initial_state"], name);
-  }
   if (old !== undefined && textOf(field(entryOf(before, { kind: "state", name: old }).body, "initial")) === name) {
     text = withKey(text, { kind: "state", name: old }, ["initial"], undefined);
   }
@@ -123,7 +139,10 @@ export function moved(text: string, name: string, parent: string | undefined): s
   const uncommented = parse(above < start ? spliced(text, [comments]) : text);
   const gone = withEmptied(uncommented, [entryOf(uncommented, part).whole]);
   const rest = parse(spliced(uncommented.text, removed(uncommented, gone)));
-  return withEntries(rest, ...sectionOf(rest, "state", parent), [snippet]);
+  const result = withEntries(rest, ...sectionOf(rest, "state", parent), [snippet]);
+  // An automaton that began in this state still does.
+  const detours = (tree: Tree) => lineage(tree, name).filter((state) => initialOf(tree, state.parent) !== state.name);
+  return detours(before).length ? result : detours(parse(result)).reduce(madeInitial, result);
 }
 
 const copyable = ["state", "transition", "variable", "automaton"] as const;

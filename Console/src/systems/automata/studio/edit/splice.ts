@@ -163,7 +163,8 @@ export function appended(tree: Tree, owner: Item, snippets: readonly Snippet[]):
   const last = into.items[into.items.length - 1];
   const sources = (context: Context) => snippets.flatMap((snippet) => snippet(context) ?? []);
   if (!into.flow && last) {
-    const lines = sources("block").map((source) => "\n" + (into.kind === "list" ? "- " + shifted(source, 2) : source));
+    const gap = !owner.parent && text[last.start - 2] === "\n" ? "\n\n" : "\n";
+    const lines = sources("block").map((source) => gap + (into.kind === "list" ? "- " + shifted(source, 2) : source));
     return spliced(text, [insertion(extent(text, last), shifted(lines.join(""), column(text, last.start)))]);
   }
   const inBraces = sources(contextOf(tree, into));

@@ -138,6 +138,8 @@ export function textOf(of: Item | undefined): string | undefined {
   return of?.value.kind === "scalar" ? of.value.text : undefined;
 }
 
+export const isSet = (flag = "") => /^(true|yes|on|1)$/i.test(flag);
+
 /** The items of a list; a single value counts as a list of one. */
 export function listed(of: Item | undefined): Item[] {
   return of && textOf(of) !== undefined ? [of] : children(of);

@@ -1,5 +1,5 @@
 // Which keys of a part the property panel shows, and how.
-import { type Entry, names } from "../edit/outline";
+import { type Entry, names, outline } from "../edit/outline";
 import { typeOf } from "../edit/transitions";
 import { children, field, type Item, type Path, textOf, type Tree } from "../edit/tree";
 import { directions, transforms, variableTypes } from "../questions";
@@ -41,9 +41,10 @@ export function documentSpecs(tree: Tree): Spec[] {
     ];
   }
   const suggestions = [...names(tree, "state")];
+  const outermost = outline(tree, "state").filter(({ parent }) => parent === undefined).map(({ name }) => name);
   return [
     spec("Name", "config.name"),
-    spec("Initial state", "automata.initial_state", { suggestions, fallback: suggestions[0] }),
+    spec("Initial state", "automata.initial_state", { suggestions: outermost, fallback: outermost[0] }),
     description("config.description"),
     spec("After an error", "automata.error_policy", {
       choices: ["continue", "fault_state", "stop"],

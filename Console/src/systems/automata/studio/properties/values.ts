@@ -2,14 +2,14 @@ import type { Part } from "../../graph/highlights";
 import { entryOf } from "../edit/outline";
 import { withKey } from "../edit/parts";
 import { spelledOut } from "../edit/transitions";
-import { field, type Item, listed, parse, textOf } from "../edit/tree";
+import { field, isSet, type Item, listed, parse, textOf } from "../edit/tree";
 import { itemOf, type Spec } from "./specs";
 
 /** What the input of a key shows. */
 export function shownValue(body: Item, spec: Spec): string {
   const item = itemOf(body, spec);
   if (spec.type === "list") return listed(item).map(textOf).join(", ");
-  if (spec.type === "flag") return String(/^(true|yes|on|1)$/i.test(textOf(item) ?? spec.fallback ?? ""));
+  if (spec.type === "flag") return String(isSet(textOf(item) ?? spec.fallback));
   return textOf(item)?.replace(/\n$/, "") ?? (spec.choices && spec.fallback) ?? "";
 }
 
