@@ -3,6 +3,7 @@
 import glob
 import json
 import os
+from pathlib import Path
 
 from browser import PROJECT, console, expect, main, read, same, scenario, until, write
 from large_automaton import large_automaton
@@ -95,7 +96,7 @@ def build_by_keyboard(studio):
     expect(page.get_by_label("On entry")).to_be_focused()
     page.keyboard.type("print(but")
     expect(page.get_by_role("option", name="button")).to_be_visible()
-    studio.keys("Enter", [")"], "F6", "F6")
+    studio.keys("Enter", [")"], "Shift+F6", "Shift+F6")
     expect(studio.graph).to_be_focused()
     studio.keys("t", ["dark"], "Tab", "t", "Tab", ["5s"], "Enter", "n", ["warm"], "Enter", "m", ["lit"], "Enter")
     studio.select("dark")
@@ -177,7 +178,7 @@ def editing(node):
         edit_and_undo(studio)
         keep_drafts(studio)
 
-        source = read(EXAMPLES + "/thermostat.yaml")
+        source = Path(EXAMPLES, "thermostat.yaml").read_text()
         node.apply("Automaton", "hall", source=source)
         user.go("automata/hall")
         user.press("Open in studio")
@@ -195,7 +196,7 @@ def round_trips(studio):
     paths = sorted(glob.glob(EXAMPLES + "/**/*.yaml", recursive=True))
     examples = [path for path in paths if "automata:" in read(path)]
     for path in examples:
-        original = read(path)
+        original = Path(path).read_text()
         members = [other for other in examples if f"source: {os.path.basename(other)}" in original]
         studio.bring(path, *members)
         studio.keys("ArrowDown")

@@ -1,5 +1,5 @@
 import type { Part } from "../../graph/highlights";
-import { column, commentsStart, extent, memberSnippet, removed, spliced, withField, withMembers } from "./splice";
+import { column, extent, memberSnippet, removed, spliced, withField, withMembers } from "./splice";
 import type { Snippet } from "./splice";
 import { again, children, field, parse, Refusal, textOf } from "./tree";
 import type { Item, Path, Scalar, Tree } from "./tree";
@@ -116,13 +116,12 @@ export function plain(item: Item): Value | undefined {
   return Object.fromEntries(value.items.map((inner) => [inner.key?.text ?? "", plain(inner) ?? {}]));
 }
 
-/** An entry as `NAME: …` with its comments, to be put somewhere else. */
-export function snippetOf(tree: Tree, entry: Entry): Snippet {
+/** An entry as `NAME: …` to be put somewhere else, with the comments in it and those from `start` on. */
+export function snippetOf(tree: Tree, entry: Entry, start = entry.whole.start): Snippet {
   const { text } = tree;
   const { body, whole } = entry;
-  const cut = (item: Item, start: number) => shifted(text.slice(start, extent(text, item)), -column(text, item.start));
-  const above = shifted(text.slice(commentsStart(text, whole), whole.start), -column(text, whole.start));
-  let source = cut(body, body.start);
+  const above = shifted(text.slice(start, whole.start), -column(text, whole.start));
+  let source = shifted(text.slice(body.start, extent(text, body)), -column(text, body.start));
   if (!body.key) {
     const keys = shifted(text.slice(body.value.start, extent(text, body)), -column(text, body.value.start));
     const inner = parse(`${keyText(entry.name, "block")}:${keys.startsWith("{") ? " " : "\n  "}${shifted(keys, 2)}`);

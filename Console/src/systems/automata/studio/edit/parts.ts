@@ -135,7 +135,7 @@ export function moved(text: string, name: string, parent: string | undefined): s
   const { start } = entry.whole;
   const above = commentsStart(text, entry.whole);
   const comments = { start: above - column(text, above) - 1, end: start - column(text, start) - 1, text: "" };
-  const snippet = snippetOf(tree, entry);
+  const snippet = snippetOf(tree, entry, above);
   const uncommented = parse(above < start ? spliced(text, [comments]) : text);
   const gone = withEmptied(uncommented, [entryOf(uncommented, part).whole]);
   const rest = parse(spliced(uncommented.text, removed(uncommented, gone)));
