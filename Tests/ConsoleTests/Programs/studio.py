@@ -219,7 +219,7 @@ def wire_a_system(studio, node):
     studio.valid()
     studio.select("bedroom")
     studio.keys("t", "Tab")
-    studio.page.get_by_role("dialog").get_by_label("To").select_option("bell.in.ring")
+    studio.page.get_by_role("combobox", name="To", exact=True).select_option("bell.in.ring")
     studio.user.press("Add")
     studio.select("bell")
     studio.keys("o")

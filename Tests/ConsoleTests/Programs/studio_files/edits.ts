@@ -70,7 +70,8 @@ function exercise(engine: Engine, original: string) {
     if (!part.parent) assert.equal(model(inside).initial, part.name === before.initial ? "box" : before.initial);
     const back = parts.deleted(parts.moved(inside, part.name, part.parent), [{ kind: "state", name: "box" }]);
     // A state that comes back is the last of its siblings.
-    const states = (text: string) => model(text).states.map((s) => [s.name, s.parent, s.onEnter, s.body, s.onExit]).sort();
+    const states = (text: string) =>
+      model(text).states.map((s) => [s.name, s.parent, s.onEnter, s.body, s.onExit]).sort();
     assert.deepEqual(states(back), states(original));
     assert.deepEqual(comments(back), comments(original));
     model(parts.deleted(box, [part]));

@@ -71,8 +71,8 @@ export function Graph(props: GraphProps) {
   const route = shown?.routes.find(({ arrow }) => arrow.key === currentKey || arrow.key.startsWith(`${currentKey}@`));
   const current = shape?.shape.key ?? route?.arrow.key;
 
-  const hasLayout = !!layout;
-  useLayoutEffect(() => layout && viewport.fit(layout.bounds), [hasLayout]);
+  const subject = layout && `of ${layout.shapes[0]?.shape.part.automaton}`;
+  useLayoutEffect(() => layout && viewport.fit(layout.bounds), [subject]);
   useLayoutEffect(() => layout && viewport.refresh(layout.bounds), [layout]);
   useEffect(() => {
     const box = shape?.box ?? route?.label;

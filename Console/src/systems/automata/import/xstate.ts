@@ -24,8 +24,9 @@ interface Node {
   children: Node[];
 }
 
-const read = "id key type parallel initial states on after always onDone invoke entry exit onEntry onExit description history"
-  .split(" ");
+const read =
+  "id key type parallel initial states on after always onDone invoke entry exit onEntry onExit description history"
+    .split(" ");
 /** Keys that say how XState itself is set up. */
 const settings = "context version predictableActionArguments preserveActionOrder tsTypes schema types".split(" ");
 const readInTransitions = "event target guard cond actions description reenter internal".split(" ");

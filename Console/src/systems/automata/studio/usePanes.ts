@@ -4,7 +4,7 @@ import type { Pane } from "./commands";
 const order: Pane[] = ["Graph", "Text", "Properties", "Panel"];
 const entrances: Record<Pane, string> = {
   Graph: "[role=listbox]",
-  Text: "textarea",
+  Text: "textarea, [contenteditable=true]",
   Properties: "input, select",
   Panel: "[role=tab][aria-selected=true]",
 };

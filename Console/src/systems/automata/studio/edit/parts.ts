@@ -106,7 +106,9 @@ function lineage(tree: Tree, name: string): Entry[] {
 
 /** The state that is entered with `parent`, or at the start. */
 function initialOf(tree: Tree, parent: string | undefined): string | undefined {
-  const body = parent === undefined ? field(tree.root, "automata") : entryOf(tree, { kind: "state", name: parent }).body;
+  const body = parent === undefined
+    ? field(tree.root, "automata")
+    : entryOf(tree, { kind: "state", name: parent }).body;
   return textOf(field(body, "initial")) ?? outline(tree, "state").find((state) => state.parent === parent)?.name;
 }
 
