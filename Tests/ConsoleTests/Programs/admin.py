@@ -89,7 +89,7 @@ def read_audit_log(user):
     page.get_by_role("group", name="Audit log").press("End")
     expect(page.get_by_text("230 entries")).to_be_visible()
     page.get_by_label("Contains").fill("")
-    page.get_by_label("User", exact=True).fill("ci")
+    page.get_by_label("User", exact=True).fill("ada")
     expect(rows(page, "Audit log")).to_have_count(1)
     user.check()
     user.press("GET /v1/caller", "link")
@@ -115,7 +115,7 @@ def manage_images(user):
     user.press("Upload")
     expect(rows(page, "Images")).to_contain_text("mine:1")
     until(lambda: node.succeeds(f"skopeo copy --dest-tls-verify=false oci:oci:1 docker://{host}/box:1"))
-    submit(user, "Pull", Name=f"{host}/box:2", refusal="box:2")
+    submit(user, "Pull", Name=f"{host}/box:2", refusal="not in the registry")
     submit(user, "Pull", Name=f"{host}/box:1")
     expect(rows(page, "Images")).to_have_count(2)
     user.check()
@@ -142,9 +142,9 @@ def only_view(user):
 def update_host(user):
     node, page, port = user.node, user.go("update"), free_port()
     expect(page.get_by_role("heading", name="Updates are off")).to_be_visible()
-    node.sh(f"""aether app keygen key.pem; install -D key.pem.pub state/host/keys/release.pem
+    node.sh(f"""aether app keygen release.pem; install -D release.pem.pub state/host/keys/release.pem
         install -D --strip {PROGRAMS}/aetherd release/bin/aetherd
-        aether host pack release --key key.pem --release 99.0.0 --output package""")
+        aether host pack release --key release.pem --release 99.0.0 --output package""")
     write(node.folder + "/server.py", SERVER)
     node.spawn(f"python3 server.py {port} 2>/dev/null")
     until(lambda: node.succeeds(f"curl -sk https://127.0.0.1:{port}/"))

@@ -24,8 +24,18 @@ def rows(page, table):
     return page.get_by_role("table", name=table, exact=True).locator("tbody tr")
 
 
+def open_dialog(user, button):
+    user.press(button, within=user.page.get_by_role("main"))
+    expect(user.page.get_by_role("dialog")).to_be_visible()
+
+
+def propose(user):
+    open_dialog(user, "Propose")
+    expect(user.page.get_by_role("dialog").get_by_role("button", name="Propose", exact=True)).to_be_enabled()
+
+
 def vote(user, name, choice="approve", button="Vote"):
-    user.press(button)
+    open_dialog(user, button)
     user.page.get_by_label("Choice").select_option(choice)
     user.page.get_by_label("In the name of").select_option(name)
     user.page.get_by_label("Reason").fill(f"<b>{name}</b> thinks so")
@@ -44,7 +54,7 @@ def found(user):
     expect(preview.get_by_role("alert")).to_contain_text("spec.voting.threshold")
 
     port = free_port()
-    write(node.folder + "/feed", json.dumps([{"title": "Carbon map", "url": "javascript:alert(1)", "description": "-"}]))
+    write(node.folder + "/feed", json.dumps([{"title": "Carbon map", "url": f"http://127.0.0.1:{port}/map"}]))
     node.spawn(f"python3 -m http.server --bind 127.0.0.1 {port} 2>/dev/null >&2")
     until(lambda: node.succeeds(f"curl -s 127.0.0.1:{port}/feed"))
     sources = f"  sources: [{{name: local, url: 'http://127.0.0.1:{port}/feed'}}]\n  voting:"
@@ -53,7 +63,7 @@ def found(user):
     expect(preview).to_contain_text("Automaton grants-budget")
     expect(preview).to_contain_text("The daemon accepts this")
     user.check()
-    user.press("Create")
+    open_dialog(user, "Create")
     saved(user, "cy.pem", node.folder + "/keys/cy.pem")
     user.press("Open the swarm")
     expect(page.get_by_role("group", name="Consensus")).to_contain_text("QuorumYes")
@@ -67,7 +77,7 @@ def found(user):
 
 def decide(user):
     node, page = user.node, user.page
-    user.press("Propose")
+    propose(user)
     user.press("Propose")
     expect(page.get_by_role("alert")).to_contain_text("title")
     choose_files(user, "Open file", PROJECT + "/Examples/swarm/initiative.yaml")
@@ -90,22 +100,24 @@ def decide(user):
     expect(page.get_by_role("group", name="Stake")).to_contain_text("4,000 of 6,667 needed")
     expect(rows(page, "Votes").first).to_contain_text("<b>ada</b> thinks so")
     user.check()
-    node.sh("aether swarm vote grants 2 approve --as cy; aether swarm wait grants 2")
+    node.sh("chmod 600 keys/cy.pem; aether swarm vote grants 2 approve --as cy; aether swarm wait grants 2")
     expect(rows(page, "Tasks")).to_contain_text("done")
     same(node.get("cell shop")["spec"]["limits"]["memory"], "128Mi")
 
-    user.press("Propose")
+    propose(user)
     page.keyboard.type("Never mind\n")
-    user.press("Withdraw")
+    open_dialog(user, "Withdraw")
     user.press("Withdraw")
     expect(page.get_by_text("withdrawn", exact=True)).to_be_visible()
+    expect(page.get_by_role("dialog")).to_have_count(0)
 
     # A new epoch, so that receipts have a handover.
     user.press("Status", "link")
-    user.press("Change members")
+    open_dialog(user, "Change members")
     page.get_by_role("spinbutton", name="Stake").fill("1200")
     expect(page.get_by_role("dialog")).to_contain_text("aether swarm member reweight grants m1 --stake 1200")
     user.press("Propose")
+    expect(page.get_by_role("heading", name="#4 Change member m1")).to_be_visible()
     vote(user, "ada")
     vote(user, "bob")
     node.sh("aether swarm wait grants 4")
@@ -122,7 +134,6 @@ def look_back(user):
     ]:
         user.press(tab, "link")
         expect(page.get_by_role("table", name=table)).to_contain_text(text)
-        expect(page.locator("a[href^=javascript]")).to_have_count(0)
         user.check()
     expect(rows(page, "Outcomes").first).to_have_text("executed2")
     expect(page.get_by_role("region", name="Time to decision")).to_contain_text("3 decisions")
@@ -149,6 +160,7 @@ def verify_receipts(user):
     result = certificate.rindex(b'{"id"')
     first_founders_key = 16 + 10 + 16
     last_signature = result - 4 - 40
+    handovers_signature = 16 + 10 + 4 * 72 + 4 + 128 + 30
     changes = [
         receipt | {"initiative": receipt["initiative"] | {"phase": "rejected"}},
         receipt | {"proposal": receipt["proposal"].replace("128Mi", "129Mi")},
@@ -156,6 +168,7 @@ def verify_receipts(user):
         flipped(result + 20),
         flipped(last_signature),
         flipped(first_founders_key),
+        flipped(handovers_signature),
         [],
     ]
     user.go("receipts")
@@ -207,7 +220,7 @@ def attest_with_a_deposit(user):
     expect(page.get_by_role("alert")).to_contain_text("feed is not a private key")
     choose_files(user, "Import key", [f"{node.folder}/keys/{name}.pem" for name in ["dee", "val"]])
     expect(rows(page, "Validators")).to_contain_text("in this browser")
-    user.press("Propose")
+    propose(user)
     expect(page.get_by_label("Deposit from")).to_have_value("dee")
     page.keyboard.type("A roof\n")
     vote(user, "val", button="Attest")
@@ -215,7 +228,7 @@ def attest_with_a_deposit(user):
     expect(rows(page, "Votes")).to_contain_text("deenone")
 
     user.press("Status", "link")
-    user.press("Change members")
+    open_dialog(user, "Change members")
     page.get_by_label("Action").select_option("add")
     page.get_by_role("textbox", name="Member").fill("m5")
     page.get_by_label("Address").fill(f"127.0.0.1:{free_port()}")

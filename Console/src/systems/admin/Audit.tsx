@@ -16,6 +16,7 @@ import {
   Problem,
   Table,
   time,
+  useCommand,
 } from "@/ui";
 
 /** A request, an app's security event, or the count of lines that were left out. */
@@ -74,6 +75,12 @@ export default function Audit({ rest }: { rest: string[] }) {
   const [round, setRound] = useState(0);
   const [opened, open] = useState<Entry>();
   const { entries, next, error, more } = useEntries(filter, round);
+  useCommand([
+    "audit",
+    ...filter.user ? ["--user", filter.user] : [],
+    ...filter.contains ? ["--contains", filter.contains] : [],
+    ...filter.strangers ? ["--strangers"] : [],
+  ]);
   const columns: Column<Entry>[] = [
     { title: "Time", width: 180, from: 560, cell: (entry) => entry.time && time(entry.time) },
     { title: "User", width: 100, cell: (entry) => entry.user },

@@ -237,7 +237,7 @@ function NewKeys({ name, keys }: { name: string; keys: NewKey[] }) {
     <Dialog title="Save the new keys" onClose={proceed}>
       <p>
         They are in this browser, so whoever uses it decides alone. The files are offered only now: give each to its
-        person, for ~/.aether/keys or for “Import key”.
+        person, for ~/.aether/keys (with mode 600) or for “Import key”.
       </p>
       <div className="row">
         {keys.map((key) => (
