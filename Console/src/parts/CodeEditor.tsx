@@ -71,10 +71,18 @@ function keysOf(latest: Latest): CodeMirror.KeyMap {
 
 /** Tab indents, so Escape before it hands it back to the browser. */
 function letTabLeave(editor: CodeMirror.Editor) {
+  // The input lies beside the text that scrolls, which must be reachable too. Together they are one stop.
+  const scroller = editor.getScrollerElement();
+  scroller.tabIndex = 0;
+  scroller.addEventListener("focus", () => editor.focus());
   let isLeaving = false;
   editor.on("keydown", (_, event) => {
     const leaves = event.key === "Tab" && (isLeaving || editor.isReadOnly());
-    if (leaves) Object.assign(event, { codemirrorIgnore: true });
+    if (leaves) {
+      Object.assign(event, { codemirrorIgnore: true });
+      scroller.tabIndex = -1;
+      setTimeout(() => scroller.tabIndex = 0);
+    }
     if (event.key !== "Shift") isLeaving = event.key === "Escape";
   });
 }

@@ -96,7 +96,13 @@ def create(node, user):
 def change(node, user):
     page = user.go("cells/shop/yaml")
     expect(page.locator(".CodeMirror")).to_contain_text("256Mi")
-    edit(page, "spec:\n", "spec:\n  hostname: till # mine\n")
+    edit(page, "spec:\n", "spec:\n  hostname: till # mine\n" + "  # long enough to scroll\n" * 60)
+    for key in ["Escape", "Tab"]:
+        page.keyboard.press(key)
+    expect(page.get_by_role("button", name="Copy the command")).to_be_focused()
+    page.keyboard.press("Shift+Tab")
+    expect(page.get_by_role("textbox", name="YAML of")).to_be_focused()
+    user.check()
     page.keyboard.press("Control+Enter")
     expect(page.get_by_role("dialog")).to_contain_text("Restarts with it: process shop/idle")
     user.check()
@@ -108,7 +114,7 @@ def change(node, user):
     expect(page.get_by_role("dialog")).to_contain_text(re.compile('− "300Mi". "256Mi"'))
     user.press("Cancel")
     user.press("Merge into my text")
-    expect(page.locator(".CodeMirror")).to_contain_text(re.compile("# mine.*300Mi"))
+    until(lambda: re.search("# mine.*300Mi", text_of(page), re.DOTALL))
     user.press("Review and apply")
     apply(user, "spec.hostname")
     spec = node.get("cell shop")["spec"]
