@@ -15,7 +15,7 @@ paths:
               type: object
               additionalProperties: false
               properties:
-                loopback: {type: boolean, description: "For callers on the daemon's machine: an address without TLS"}
+                loopback: {type: boolean, nullable: true, description: "For callers on the daemon's machine: an address without TLS"}
       responses:
         "201": {description: "The address", content: {application/json: {schema: {$ref: "#/components/schemas/ConsoleTicket"}}}}
   /v1/console/sign-in:

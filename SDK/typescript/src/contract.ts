@@ -922,7 +922,7 @@ export interface Operations {
   "POST /v1/automata/{name}/control": { params: { name: string }; json: Schemas["AutomatonControl"]; answer: Schemas["AutomatonState"] };
   "POST /v1/processes/{name}/control": { params: { name: string }; json: { action: "start" | "stop" | "restart" | "reload" }; answer: Record<string, unknown> };
   "POST /v1/deployments/{name}/control": { params: { name: string }; json: { action: "start" | "stop" | "restart" | "reload" }; answer: Record<string, unknown> };
-  "POST /v1/console/tickets": { json: { loopback?: boolean }; answer: Schemas["ConsoleTicket"] };
+  "POST /v1/console/tickets": { json: { loopback?: boolean | null }; answer: Schemas["ConsoleTicket"] };
   "GET /v1/console/sign-in": { answer: { provider?: string } };
   "POST /v1/console/sign-in": { json: Schemas["ConsoleSignIn"]; answer: { proof: string; session: Schemas["ConsoleSession"] } };
   "POST /v1/console/sign-in/provider": { answer: { url: string; attempt: string } };

@@ -269,7 +269,7 @@ ContinueUploadQuery = TypedDict("ContinueUploadQuery", {"offset": Required[int]}
 CommitUploadQuery = TypedDict("CommitUploadQuery", {"install": str}, total=False)
 AutomatonEventsQuery = TypedDict("AutomatonEventsQuery", {"kinds": str}, total=False)
 ControlProcessJson = TypedDict("ControlProcessJson", {"action": Required[Literal["start", "stop", "restart", "reload"]]}, total=False)
-IssueConsoleTicketJson = TypedDict("IssueConsoleTicketJson", {"loopback": bool}, total=False)
+IssueConsoleTicketJson = TypedDict("IssueConsoleTicketJson", {"loopback": bool | None}, total=False)
 DescribeSignInAnswer = TypedDict("DescribeSignInAnswer", {"provider": str}, total=False)
 SignInAnswer = TypedDict("SignInAnswer", {"proof": Required[str], "session": Required[ConsoleSession]}, total=False)
 BeginSignInAtProviderAnswer = TypedDict("BeginSignInAtProviderAnswer", {"url": Required[str], "attempt": Required[str]}, total=False)
