@@ -19,9 +19,10 @@ THERMOSTAT = PROJECT + "/Examples/automata/thermostat.yaml"
 def install(node):
     """Returns the folders of the npm package from its file and from git, and of Python's from the wheel and the sdist."""
     node.sh(f"{PROJECT}/scripts/build-sdk packages")
-    node.environment |= {"npm_config_cache": node.folder + "/cache/npm", "XDG_CACHE_HOME": node.folder + "/cache"}
+    # Wasmtime's cache outlasts the test, since compiling the engine takes seconds.
+    node.environment |= {"npm_config_cache": node.folder + "/npm", "XDG_CACHE_HOME": PROJECT + "/.build/cache"}
     npm = "npm install --offline --no-audit --no-fund --prefix"
-    pip = f"{sys.executable} -m pip install -q --no-index --no-build-isolation --no-compile --disable-pip-version-check --prefix"
+    pip = f"{sys.executable} -m pip install -q --no-cache-dir --no-index --no-build-isolation --no-compile --disable-pip-version-check --prefix"
     commands = [
         f"{npm} file ./packages/aether-*.tgz",
         f"{npm} git git+file://$PWD/packages/aether.git",

@@ -229,6 +229,7 @@ class Connection:
                     address,
                     sock=self._open(),
                     ssl=self._tls,
+                    unix=self._tls is None,
                     additional_headers=self._credentials,
                     subprotocols=[Subprotocol(name) for name in protocols] or None,
                     compression=None,

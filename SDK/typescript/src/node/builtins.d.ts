@@ -30,6 +30,7 @@ declare module "node:http" {
     readonly reusedSocket: boolean;
     end(body?: Uint8Array): void;
     destroy(error?: unknown): void;
+    on(event: "close", listener: () => void): void;
     on(event: "response", listener: (message: IncomingMessage) => void): void;
     on(event: "upgrade", listener: (message: IncomingMessage, socket: Socket, head: Uint8Array) => void): void;
     on(event: "error", listener: (error: Error & { code?: string }) => void): void;
@@ -43,7 +44,7 @@ declare module "node:https" {
 
 declare module "node:stream" {
   export const Readable: {
-    from(source: unknown): { pipe(target: unknown): void; on(event: "error", listener: (error: Error) => void): void };
+    from(source: unknown): { pipe(target: unknown): void; destroy(): void; on(event: "error", listener: (error: Error) => void): void };
   };
 }
 

@@ -3,7 +3,7 @@ import * as http from "node:http";
 import * as https from "node:https";
 import { Readable } from "node:stream";
 import { type Body, isStream, type Transport } from "../connection.js";
-import { refusal } from "../errors.js";
+import { ApiError, refusal } from "../errors.js";
 import { bytesOf } from "../streams.js";
 import { NodeSocket } from "./socket.js";
 
@@ -36,7 +36,8 @@ export function transport(route: Route): Transport {
           });
           if (!content.stream) return sent.end(content.bytes);
           const source = Readable.from(content.stream);
-          source.on("error", (error) => sent.destroy(error));
+          source.on("error", (error) => sent.destroy(new ApiError(400, "INVALID", `cannot read the body: ${error.message}`)));
+          sent.on("close", () => source.destroy());
           source.pipe(sent);
         };
         start();

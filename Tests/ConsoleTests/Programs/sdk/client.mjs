@@ -57,6 +57,7 @@ terminal.write("\n");
 assert.deepEqual(await terminal.exit, { signal: 15 });
 
 // Uploads
+await assert.rejects(client.loadImage(createReadStream("none.tar")), /cannot read the body: ENOENT/);
 assert.equal((await client.loadImage(createReadStream("root.tar"), { name: "mine:1" })).layers, 1);
 const progress = [];
 const large = readFileSync("large.wasm");
