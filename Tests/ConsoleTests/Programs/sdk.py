@@ -1,5 +1,6 @@
 """Both SDKs as users get them: packed, installed without a network, and run against a daemon."""
 
+import base64
 import glob
 import hashlib
 import json
@@ -9,7 +10,7 @@ import shutil
 import subprocess
 import sys
 
-from browser import PROJECT, main, read, same, scenario
+from browser import PROJECT, main, read, same, scenario, write
 from playwright.sync_api import sync_playwright
 
 HERE = os.path.dirname(os.path.abspath(__file__))
@@ -60,6 +61,22 @@ def run_examples(node, command):
     size = os.path.getsize(node.folder + "/artifact")
     expected = f"4 states, 7 transitions, 7 variables; compiled: {size} bytes\ntrace {digest}, replays: yes\nheating at tick 11"
     same(node.sh(f"{command.format('automaton')} {THERMOSTAT}"), expected)
+
+
+def verify_receipts(node, commands):
+    node.sh(f"aether swarm create -f {PROJECT}/Examples/swarm/grants.yaml --members 4")
+    node.sh(f"aether swarm propose grants -f {PROJECT}/Examples/swarm/initiative.yaml")
+    receipt = json.loads(node.sh("aether swarm receipt grants 1 | tee receipt.json"))
+    fingerprint = json.loads(node.sh("aether swarm status grants -o json"))["fingerprint"]
+    node.sh("aether delete swarm grants")
+    # One bit of a signature, which only the host's Ed25519 can notice.
+    proof = bytearray(base64.b64decode(receipt["certificate"]))
+    proof[proof.rindex(b"SWPBFT01") + 130] ^= 1
+    write(node.folder + "/forged.json", json.dumps(receipt | {"certificate": base64.b64encode(proof).decode()}))
+    for command in commands:
+        verify = command.format("receipt")
+        same(node.sh(f"{verify} receipt.json {fingerprint}"), "valid: Publish the air quality readings")
+        assert "not signed by" in node.sh(f"{verify} forged.json {fingerprint}")
 
 
 def run_clients(node, commands):
@@ -116,8 +133,10 @@ def installed_packages_work(node):
         shutil.copy(f"{HERE}/sdk/{name}", node.folder + "/file")
     node.sh("cd file; tsc --noEmit --strict --target es2022 --module es2022 --moduleResolution node types.ts")
     python = f"{sys.executable} -B -W error"
-    run_examples(node, "node git/node_modules/aether/examples/{}.mjs")
-    run_examples(node, f"PYTHONPATH={sdist} {python} examples/{{}}.py")
+    examples = ["node git/node_modules/aether/examples/{}.mjs", f"PYTHONPATH={sdist} {python} examples/{{}}.py"]
+    for command in examples:
+        run_examples(node, command)
+    verify_receipts(node, examples)
     run_clients(
         node, {"typescript": "node file/client.mjs", "python": f"PYTHONPATH={wheel} {python} {HERE}/sdk/client.py"}
     )

@@ -14,9 +14,11 @@ from typing_extensions import NotRequired, Required, TypedDict
 
 try:
     import wasmtime
+    from cryptography.exceptions import InvalidSignature
+    from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
 except ModuleNotFoundError as missing:
     raise ModuleNotFoundError(
-        "the engine needs the package wasmtime: install this one with its extra [engine]"
+        f"the engine needs the package {missing.name}: install this one with its extra [engine]"
     ) from missing
 
 # Text, or the bytes of a file in any encoding or binary format.
@@ -104,6 +106,24 @@ class Replay(TypedDict):
     now: NotRequired[str | None]
 
 
+class ValidReceipt(TypedDict):
+    valid: Literal[True]
+    # Anybody can found a swarm: the receipt is worth something only if this is the expected one.
+    fingerprint: str
+    epoch: int
+    height: int
+    # Of those who have signed.
+    stake: int
+    totalStake: int
+    members: list[dict[str, Any]]
+    initiative: dict[str, Any]
+
+
+class InvalidReceipt(TypedDict):
+    valid: Literal[False]
+    reason: str
+
+
 class EngineError(Exception):
     """Refused input, or with `trapped` a failure of the module itself, after which it starts afresh."""
 
@@ -118,6 +138,15 @@ def encoded(value: object) -> object:
     if isinstance(value, Mapping):
         return dict(value)
     raise TypeError(f"the engine takes JSON and bytes, not {type(value).__name__}")
+
+
+def is_signed(claim: Mapping[str, str]) -> bool:
+    key, message, signature = (bytes.fromhex(claim[name]) for name in ("key", "message", "signature"))
+    try:
+        Ed25519PublicKey.from_public_bytes(key).verify(signature, message)
+    except (InvalidSignature, ValueError):
+        return False
+    return True
 
 
 class Engine:
@@ -201,3 +230,12 @@ class Engine:
     def analyze(self, source: Source, options: Mapping[str, object] | None = None) -> dict[str, Any]:
         """What `aether automaton analyze -o json` prints, with the Petri net. Options: invariants, goals, maxMarkings."""
         return dict(self.call("analyze", {**source, **(options or {})}))
+
+    def verify_receipt(self, receipt: Content, *, fingerprint: str | None = None) -> ValidReceipt | InvalidReceipt:
+        """`receipt` is what `aether swarm receipt` prints. With `fingerprint`, that of another swarm is not valid."""
+        request = {"receipt": receipt, "fingerprint": fingerprint}
+        verdict = self.call("receipt", request)
+        # The module has the rules, and asks its host about the signatures.
+        if "signatures" in verdict:
+            verdict = self.call("receipt", {**request, "checked": list(map(is_signed, verdict["signatures"]))})
+        return cast(ValidReceipt | InvalidReceipt, verdict)

@@ -49,6 +49,7 @@ declare module "node:stream" {
 }
 
 declare module "node:crypto" {
+  export const webcrypto: Crypto;
   export function randomBytes(count: number): Uint8Array & { toString(encoding: "base64"): string };
   export function createHash(name: "sha1"): { update(text: string): { digest(encoding: "base64"): string } };
 }

@@ -1,4 +1,5 @@
 // "aether/node": what needs Node's modules, and so is not in the entry that pages import.
+import { webcrypto } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import * as process from "node:process";
 import { Client } from "../client.js";
@@ -37,6 +38,8 @@ export function connect(options: ConnectOptions = {}): Client {
 
 /** The engine, from the module in this package. */
 export function loadEngine(): Promise<Engine> {
+  // Receipts need WebCrypto, which Node 18 does not make global.
+  if (typeof crypto === "undefined") Object.assign(globalThis, { crypto: webcrypto });
   return Engine.load(readFileSync(new URL("../../toolchain.wasm", import.meta.url)));
 }
 
