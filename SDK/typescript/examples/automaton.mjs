@@ -1,7 +1,7 @@
 // node automaton.mjs thermostat.yaml: checks, compiles, runs and replays an automaton, without a daemon.
 import { readFileSync } from "node:fs";
 import { argv } from "node:process";
-import { Simulation } from "aether/engine/simulation";
+import { Simulation } from "aether/engine";
 import { loadEngine } from "aether/node";
 
 const engine = await loadEngine();

@@ -44,7 +44,9 @@ declare module "node:https" {
 
 declare module "node:stream" {
   export const Readable: {
-    from(source: unknown): { pipe(target: unknown): void; destroy(): void; on(event: "error", listener: (error: Error) => void): void };
+    from(
+      source: unknown,
+    ): { pipe(target: unknown): void; destroy(): void; on(event: "error", listener: (error: Error) => void): void };
   };
 }
 

@@ -36,8 +36,10 @@ export function transport(route: Route): Transport {
           });
           if (!content.stream) return sent.end(content.bytes);
           const source = Readable.from(content.stream);
-          source.on("error", (error) => sent.destroy(new ApiError(400, "INVALID", `cannot read the body: ${error.message}`)));
-          sent.on("close", () => source.destroy());
+          source.on("error", (error) =>
+            sent.destroy(new ApiError(400, "INVALID", `cannot read the body: ${error.message}`)));
+          sent.on("close", () =>
+            source.destroy());
           source.pipe(sent);
         };
         start();

@@ -1,7 +1,6 @@
 // Compiled against the installed package: what is right is accepted, and each mistake is an error.
 import type { Cell, Client } from "aether";
-import type { Report } from "aether/engine";
-import type { View } from "aether/engine/simulation";
+import type { Report, View } from "aether/engine";
 import { connect, loadEngine } from "aether/node";
 
 const client: Client = connect();
@@ -19,11 +18,10 @@ await client.apply(cell);
 (await client.list("cells"))[0].spec.command;
 // @ts-expect-error: not a field of limits
 await client.apply({ kind: "Cell", metadata: { name: "a" }, spec: { limits: { memry: "1Gi" } } });
-// @ts-expect-error: not a list
-await client.apply([{ kind: "Cell", metadata: { name: "a" } }, {
-  kind: "Process",
-  metadata: { name: "a/b" },
-  spec: { args: 1 },
-}]);
+await client.apply([
+  { kind: "Cell", metadata: { name: "a" } },
+  // @ts-expect-error: not a list
+  { kind: "Process", metadata: { name: "a/b" }, spec: { args: 1 } },
+]);
 // @ts-expect-error: the path needs a name
 await client.call("DELETE /v1/users/{name}");
