@@ -96,7 +96,7 @@ export default function Audit({ rest }: { rest: string[] }) {
         status && <Badge tone={status >= 500 ? "bad" : status >= 400 ? "warn" : "good"}>{status}</Badge>,
     },
     {
-      title: "Time taken",
+      title: "Took",
       width: 90,
       align: "right",
       from: 760,
@@ -104,8 +104,8 @@ export default function Audit({ rest }: { rest: string[] }) {
     },
     { title: "From", width: 200, from: 1100, cell: (entry) => entry.remote },
   ];
-  const actions = (
-    <>
+  const filters = (
+    <div className="toolbar">
       <input
         type="search"
         aria-label="Contains"
@@ -129,12 +129,13 @@ export default function Audit({ rest }: { rest: string[] }) {
         />
         Without a valid token
       </label>
-      <Button icon={refresh} title="Load the newest" onClick={() => setRound(round + 1)} />
-    </>
+      <Button className="actions" icon={refresh} title="Load the newest" onClick={() => setRound(round + 1)} />
+    </div>
   );
   const save = () => download("audit.jsonl", entries?.map((entry) => JSON.stringify(entry) + "\n").join("") ?? "");
   return (
-    <PageFrame title="Audit log" actions={actions} fills>
+    <PageFrame title="Audit log" fills>
+      {filters}
       <Problem error={error} />
       {!entries ? !error && <Loading /> : (
         <>

@@ -97,8 +97,19 @@ function UserPage({ user, reload }: { user: User; reload: () => void }) {
     );
   const removeRule = (rule: Rule) => {
     const kept = access.filter((each) => each !== rule);
-    const command = ["user", "allow", name, "--reset", ...ruleWords(kept[0] ?? {})];
-    const run = () => client.request("PUT", `${base}/access`, { json: { access: kept } });
+    // No single command leaves several rules.
+    const command = kept.length > 1
+      ? ["user", "show", name]
+      : ["user", "allow", name, "--reset", ...ruleWords(kept[0] ?? {})];
+    const run = async () => {
+      // The route replaces all rules, and must not undo what somebody else has changed meanwhile.
+      const { items } = await client.request<{ items: User[] }>("GET", "/v1/users");
+      if (JSON.stringify(items.find((each) => each.name === name)?.access) !== JSON.stringify(access)) {
+        reload();
+        throw new Error(`The rules of ${name} have changed meanwhile; look at them again.`);
+      }
+      await client.request("PUT", `${base}/access`, { json: { access: kept } });
+    };
     if (rule.owners || kept.some((each) => !each.owners)) perform(command, () => run().then(reload));
     else confirm("Remove", "the last limit", `Then only roles and the configuration limit ${name}.`, command, run);
   };

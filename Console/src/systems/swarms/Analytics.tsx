@@ -2,14 +2,14 @@ import type { ResourceProps } from "@/shell/registry";
 import { counted, duration, Empty, Facts, Figure, number, Problem, Section, Table, useCommand } from "@/ui";
 import { decisionTimes, outcomes, participation, percentile, workOfMembers } from "./figures";
 import { Bar, Cut, Pending, toneOfWord, Votes, Word } from "./pieces";
-import type { Items, Summary, SwarmEvent, Task } from "./types";
-import { usePart, useSwarm } from "./useSwarm";
+import type { Items, Summary, Task } from "./types";
+import { useEvents, usePart, useSwarm } from "./useSwarm";
 
 export default function Analytics({ resource }: ResourceProps) {
   const swarm = useSwarm(resource);
   const parts = [
     usePart<Items<Summary>>(swarm, "initiatives"),
-    usePart<Items<SwarmEvent>>(swarm, "audit"),
+    useEvents(swarm),
     usePart<Items<Task>>(swarm, "tasks"),
   ] as const;
   useCommand(["swarm", "analytics", swarm.name]);

@@ -1,20 +1,20 @@
 import { useEffect, useMemo, useState } from "react";
-import { YAMLError } from "yaml";
+import { ApiError } from "aether";
 import { client } from "@/data/client";
 import { go, href } from "@/data/route";
-import { can } from "@/data/session";
+import { can, session } from "@/data/session";
 import { valueAt } from "@/data/status";
-import { CodeEditor } from "@/parts/CodeEditor";
+import { CodeEditor, type Complete } from "@/parts/CodeEditor";
+import { parse, problemsOf, refusalIn } from "@/systems/resources/checks";
+import { proposalsAt } from "@/systems/resources/proposals";
+import type { KindSchema } from "@/systems/resources/schema";
 import {
   awaitsApproval,
   Button,
-  counted,
   Dialog,
   download,
   DropZone,
   Empty,
-  errorText,
-  Facts,
   Field,
   FileButton,
   Notice,
@@ -23,13 +23,19 @@ import {
   readText,
   report,
   Section,
-  Table,
   useCommand,
 } from "@/ui";
-import { fromConfiguration, type Person, presets, type SwarmDocument, tallies } from "./configuration";
+import { fromConfiguration, presets, type SwarmDocument, tallies } from "./configuration";
+import { Join } from "./Join";
 import { keepKey, keyFile, type NewKey, useKeys } from "./keyring";
-import { Bar, Cut } from "./pieces";
-import { fewest, founders, least, plain, readTemplate, type Template, textOf, withField, withKeys } from "./template";
+import { founders, plain, readTemplate, type Template, textOf, withField, withKeys } from "./template";
+import { TemplatePreview } from "./TemplatePreview";
+
+const templates = [
+  { name: "plain", text: plain },
+  ...Object.entries(presets).map(([name, preset]) => ({ name, text: textOf(fromConfiguration(preset)) })),
+];
+const complete: Complete = (cursor, text) => proposalsAt(session.kinds as KindSchema[], cursor, text);
 
 function tryReading(text: string): { template?: Template; error?: unknown } {
   try {
@@ -47,6 +53,13 @@ export default function TemplateEditor() {
   const [check, setCheck] = useState<{ text: string; error?: unknown }>();
   const [created, setCreated] = useState<{ name: string; keys: NewKey[] }>();
   const [isBusy, setBusy] = useState(false);
+  const [isJoining, setJoining] = useState(false);
+  // A readable text is judged by the daemon, since the schema would ask for the keys that this page adds.
+  const problems = useMemo(() => {
+    if (!template) return problemsOf(parse(text), session.kinds as KindSchema[]);
+    const refusal = check?.text === text && !template.isConverted ? check.error : undefined;
+    return refusal instanceof ApiError ? [refusalIn(parse(text), refusal)] : [];
+  }, [text, check]);
   const mayCreate = can("apply", "Swarm");
   useCommand(["swarm", "create", "-f", "swarm.yaml"]);
 
@@ -90,11 +103,9 @@ export default function TemplateEditor() {
     setBusy(false);
   };
   const open = ([file]: File[]) => readText(file, 1 << 20).then(setText, report);
-  const place = error instanceof YAMLError ? error.linePos?.[0] : undefined;
-  const problems = place &&
-    [{ line: place.line, column: place.col, severity: "error" as const, message: errorText(error) }];
   const actions = (
     <>
+      <Button onClick={() => setJoining(true)}>Join another</Button>
       <FileButton onFiles={open}>Open file</FileButton>
       <Button onClick={() => download("swarm.yaml", text)}>Save file</Button>
       <Button look="primary" disabled={!template} aria-busy={isBusy} onClick={create}>Create</Button>
@@ -112,10 +123,11 @@ export default function TemplateEditor() {
       <div className="row">
         <Field label="Template">
           <select
-            onChange={({ target }) =>
-              setText(target.value in presets ? textOf(fromConfiguration(presets[target.value])) : plain)}
+            value={templates.find((each) => each.text === text)?.name ?? "edited"}
+            onChange={({ target }) => setText(templates.find(({ name }) => name === target.value)?.text ?? text)}
           >
-            {["plain", ...Object.keys(presets)].map((name) => <option key={name}>{name}</option>)}
+            {templates.map(({ name }) => <option key={name}>{name}</option>)}
+            <option hidden>edited</option>
           </select>
         </Field>
         {template && !template.isConverted && (
@@ -133,6 +145,7 @@ export default function TemplateEditor() {
             value={text}
             onChange={setText}
             problems={problems}
+            complete={complete}
             onSubmit={create}
           />
         </DropZone>
@@ -148,9 +161,10 @@ export default function TemplateEditor() {
               effect. <Button onClick={() => setText(textOf(template.swarm))}>Edit as a Swarm</Button>
             </Notice>
           )}
-          {template && <Preview {...template} />}
+          {template && <TemplatePreview {...template} />}
         </Section>
       </div>
+      {isJoining && <Join onClose={() => setJoining(false)} />}
       {created && <NewKeys {...created} />}
     </PageFrame>
   );
@@ -185,48 +199,6 @@ function Controls({ swarm, onSet }: { swarm: SwarmDocument; onSet: (path: string
       <Field label="Voting period">
         <input size={7} {...bind("spec.voting.period", "24h")} />
       </Field>
-    </>
-  );
-}
-
-function Preview({ swarm: { spec }, others }: Template) {
-  const { members = [], voters = [], validators = [] } = spec;
-  const { tally = "hybrid", threshold = 0.7, period = "24h", quadratic } = spec.voting ?? {};
-  const stakeOf = (person: Person) => Number(person.stake ?? 1000);
-  const weightOf = (person: Person) => quadratic === true ? Math.floor(Math.sqrt(stakeOf(person))) : stakeOf(person);
-  const sum = (values: number[]) => values.reduce((a, b) => a + b, 0);
-  const [stakes, weights] = [(members ?? []).map(stakeOf), (voters ?? []).map(weightOf)];
-  const [heads, weight] = [least(weights.length, threshold), least(sum(weights), threshold)];
-  const needs = [
-    tally !== "stake_weighted" && `${heads} of ${counted(weights.length, "voter")}`,
-    tally !== "pbft" && `${weight} of ${sum(weights)} in ${quadratic === true ? "square roots of " : ""}stake`,
-  ];
-  return (
-    <>
-      <Facts
-        items={[
-          [
-            "Members",
-            `${stakes.length}; any ${Math.max(0, fewest(stakes, sum(stakes) / 3) - 1)} of them may be faulty`,
-          ],
-          ["Approval needs", heads !== undefined && weight !== undefined && needs.filter(Boolean).join(", and ")],
-          ["A vote expires after", String(period)],
-          ["Validators", (validators ?? []).map(({ name }) => name).join(", ") || "none"],
-          ["Also applied", others.map((other) => `${other.kind} ${other.metadata?.name}`).join(", ")],
-        ]}
-      />
-      <Table
-        label="Voters"
-        rows={voters ?? []}
-        rowKey={(_, at) => at}
-        rowsMax={12}
-        columns={[
-          { title: "Voter", cell: (voter) => <Cut text={voter.name} /> },
-          { title: "Stake", width: 90, align: "right", cell: (voter) => String(stakeOf(voter)) },
-          { title: "Weight", cell: (voter) => <Bar parts={[["busy", weightOf(voter)]]} total={sum(weights)} /> },
-          { title: "Key", width: 120, from: 420, cell: (voter) => voter.key ? "given" : "in this browser" },
-        ]}
-      />
     </>
   );
 }

@@ -2,8 +2,8 @@ import { useState } from "react";
 import type { ResourceProps } from "@/shell/registry";
 import { Button, type Column, download, Empty, Notice, number, Problem, Table, time, useCommand } from "@/ui";
 import { Cut, InitiativeLink, Pending, Word } from "./pieces";
-import type { Conviction, Items, SwarmEvent } from "./types";
-import { usePart, useSwarm } from "./useSwarm";
+import type { Conviction, SwarmEvent } from "./types";
+import { useEvents, useSwarm } from "./useSwarm";
 
 const save = (name: string, value: unknown) => download(name, JSON.stringify(value, null, 2) + "\n");
 
@@ -24,7 +24,7 @@ const evidenceColumns: Column<Conviction>[] = [
 export default function Trail({ resource }: ResourceProps) {
   const swarm = useSwarm(resource);
   const { name, state } = swarm;
-  const { data, error = swarm.error } = usePart<Items<SwarmEvent>>(swarm, "audit");
+  const { data, error = swarm.error } = useEvents(swarm);
   const [text, setText] = useState("");
   useCommand(["swarm", "audit", name]);
   if (!data || !state) return <Pending error={error} />;

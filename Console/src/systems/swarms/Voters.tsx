@@ -64,40 +64,42 @@ export default function Voters({ resource }: ResourceProps) {
   return (
     <div className="sections" tabIndex={0} role="group" aria-label="Voters and validators">
       <Problem error={error} />
-      <Section title="Voters">
-        <Table
-          label="Voters"
-          columns={[
-            name,
-            {
-              title: "Stake",
-              width: 90,
-              align: "right",
-              cell: (one) => number(one.stake),
-            },
-            publicKey,
-            here,
-          ]}
-          rows={state.voters}
-          rowKey={(one) => one.name}
-          rowsMax={12}
-        />
-      </Section>
-      <Section title="Validators">
-        <Table
-          label="Validators"
-          columns={[
-            name,
-            { title: "Is", cell: (one) => <Cut text={roleOf(one)} /> },
-            { ...publicKey, from: 560 },
-            here,
-          ]}
-          rows={state.validators}
-          rowKey={(one) => one.name}
-          rowsMax={12}
-          empty={<Empty title="None: initiatives go straight to the vote" />}
-        />
-      </Section>
+      <div className="columns">
+        <Section title="Voters">
+          <Table
+            label="Voters"
+            columns={[
+              name,
+              {
+                title: "Stake",
+                width: 90,
+                align: "right",
+                cell: (one) => number(one.stake),
+              },
+              publicKey,
+              here,
+            ]}
+            rows={state.voters}
+            rowKey={(one) => one.name}
+            rowsMax={12}
+          />
+        </Section>
+        <Section title="Validators">
+          <Table
+            label="Validators"
+            columns={[
+              name,
+              { title: "Is", cell: (one) => <Cut text={roleOf(one)} /> },
+              { ...publicKey, from: 560 },
+              here,
+            ]}
+            rows={state.validators}
+            rowKey={(one) => one.name}
+            rowsMax={12}
+            empty={<Empty title="None: initiatives go straight to the vote" />}
+          />
+        </Section>
+      </div>
       {can("send") && (
         <Section
           title="Keys in this browser"
