@@ -6,8 +6,8 @@ from pathlib import Path
 from browser import PROJECT, console, expect, main, same, scenario, until, write
 
 APPS = PROJECT + "/.build/apps"
-HAS_COLOUR = """([red, green, blue]) => {
-    const { data } = document.querySelector("[aria-label=Device] canvas").getContext("2d").getImageData(0, 0, 320, 240);
+HAS_COLOUR = """(canvas, [red, green, blue]) => {
+    const { data } = canvas.getContext("2d").getImageData(0, 0, 320, 240);
     return data.some((_, at) => at % 4 == 0 && data[at] == red && data[at + 1] == green && data[at + 2] == blue);
 }"""
 GAME_OVER = [255, 255, 0]
@@ -15,7 +15,7 @@ GAME_OVER = [255, 255, 0]
 
 def choose(user, file):
     with user.page.expect_file_chooser() as chooser:
-        user.press("Choose a file")
+        user.press("Choose a file", within=user.page.get_by_role("dialog"))
     chooser.value.set_files(file)
 
 
@@ -39,12 +39,13 @@ def apps(node):
         for file, signature in [(APPS + "/snake.wasm", "None"), (node.folder + "/foreign.akpkg", "Present")]:
             choose(user, file)
             expect(dialog).to_contain_text("Signature" + signature)
-            with page.expect_response(lambda response: response.request.method == "DELETE"):
-                user.press("Install")
+            user.press("Install")
             expect(dialog.get_by_role("alert")).to_contain_text("The node does not trust this app")
             until(lambda: not node.get("apps")["items"])
         drop(page, dialog.get_by_text("foreign.akpkg,"), node.folder + "/snake.akpkg")
         expect(dialog).to_contain_text("aether app install snake.akpkg")
+        expect(dialog.get_by_role("alert")).to_have_count(0)
+        expect(dialog.get_by_label("Name")).to_be_focused()
         expect(dialog.get_by_role("checkbox", name="Draw on the screen")).to_be_checked()
         expect(dialog.get_by_role("checkbox", name="settings")).not_to_be_checked()
         user.check()
@@ -60,10 +61,12 @@ def apps(node):
         user.press("Start")
 
         user.press("Screen", "link")
-        page.wait_for_function(HAS_COLOUR, arg=GAME_OVER)
+        until(lambda: page.get_by_role("img", name="Screen of snake").evaluate(HAS_COLOUR, GAME_OVER))
         user.check()
         page.get_by_role("group", name="Device").press("a")
         until(lambda: node.sh("aether app logs snake").count("snake: score") == 2)
+        node.sh("aether app press snake a")
+        until(lambda: node.sh("aether app logs snake").count("snake: score") == 3)
         user.command("aether app press snake a")
         with page.expect_download() as download:
             user.press("Save as PNG")
@@ -104,22 +107,28 @@ def apps(node):
         page.keyboard.press("Enter")
         user.command("aether app send misbehave trap")
         user.press("Crashes and audit", "link")
-        expect(body.get_by_role("region", name="Crashes")).to_contain_text("unreachable")
+        expect(body.get_by_role("region", name="Crashes")).to_contain_text("memory access out of bounds")
         expect(body.get_by_role("table", name="Security events")).to_contain_text("SIGNATURE_OK")
         user.check()
 
-        node.sh("aether app install counter.akpkg || true; aether app grant counter settings; aether app start counter")
-        user.go("apps/counter")
+        before = node.get("app misbehave")["status"]["sha256"]
+        user.press("Update")
+        choose(user, node.folder + "/counter.akpkg")
+        dialog.get_by_role("checkbox", name="settings").press("Space")
+        user.press("Update")
+        expect(dialog).to_have_count(0)
         body.get_by_label("Command", exact=True).fill("add")
         body.get_by_label("Arguments").fill("70000")
         page.keyboard.press("Enter")
-        expect(body.get_by_role("log", name="Answers")).to_contain_text("add 70000 → 70")
+        expect(body.get_by_role("log", name="Answers")).to_contain_text("add 70000 → count 70")
         user.check()
+        user.press("Roll back")
+        until(lambda: node.get("app misbehave")["status"]["sha256"] == before)
         user.press("Capabilities", "link")
-        user.press("Revoke app.info")
-        until(lambda: node.get("app counter")["status"]["capabilities"]["denied"] == ["app.info"])
+        user.press("Revoke timer")
+        until(lambda: "timer" in node.get("app misbehave")["status"]["capabilities"]["denied"])
         user.press("Stop")
-        until(lambda: node.get("app counter")["status"]["phase"] in ["Stopped", "Failed"])
+        until(lambda: node.get("app misbehave")["status"]["phase"] == "Stopped")
 
         token = node.sh("aether user add vi >&2; aether user allow vi --actions get,logs >&2; aether user token vi")
         node.sh(

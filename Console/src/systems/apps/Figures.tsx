@@ -52,8 +52,6 @@ export default function Figures({ resource }: ResourceProps) {
           />
           <Chart label="Calls of the host" points={rates(samples, "calls")} format={perSecond} fromZero />
           <Chart label="Log lines" points={rates(samples, "logLines")} format={perSecond} fromZero />
-        </div>
-        <div className="charts">
           <Chart label="Memory" points={levels(samples, "memoryBytes")} format={bytes} fromZero />
           <Chart label="Storage" points={levels(samples, "storageBytes")} format={bytes} fromZero />
           <Chart label="Handles" points={levels(samples, "handles")} stepped fromZero />

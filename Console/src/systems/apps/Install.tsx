@@ -1,4 +1,4 @@
-import { useEffect, useMemo, useState } from "react";
+import { useEffect, useMemo, useRef, useState } from "react";
 import type { Resource } from "aether";
 import { go } from "@/data/route";
 import { statusOf } from "@/data/status";
@@ -24,6 +24,10 @@ export default function Install({ resource, files, onClose }: InstallProps) {
   const [name, setName] = useState(resource?.metadata.name ?? "");
   const [choices, setChoices] = useState<Record<string, boolean>>({});
   const [sent, setSent] = useState<number>();
+  // Each file gets a new dialog, without the error of the one before.
+  const [fileCount, setFileCount] = useState(0);
+  const nameField = useRef<HTMLInputElement>(null);
+  useEffect(() => nameField.current?.focus(), [fileCount]);
   const stored = useResource("App", name);
   const stop = useMemo(() => new AbortController(), []);
   // The app that is being installed appears in the store, and is not one that it replaces.
@@ -43,6 +47,7 @@ export default function Install({ resource, files, onClose }: InstallProps) {
       setFound(undefined);
       setError(`${file.name}: ${failure instanceof Error ? failure.message : failure}`);
     }
+    setFileCount((count) => count + 1);
   };
   useEffect(() => {
     open(files ?? []);
@@ -71,6 +76,7 @@ export default function Install({ resource, files, onClose }: InstallProps) {
 
   return (
     <FormDialog
+      key={fileCount}
       title={resource ? `Update ${name}` : "Install an app"}
       submit={present ? "Update" : "Install"}
       disabled={!found}
@@ -97,17 +103,16 @@ export default function Install({ resource, files, onClose }: InstallProps) {
               ],
             ]}
           />
-          {!resource && (
             <Field label="Name">
               <input
                 required
                 maxLength={31}
                 value={name}
-                readOnly={sent !== undefined}
+                ref={nameField}
+readOnly={!!resource || sent !== undefined}
                 onChange={({ target }) => setName(target.value)}
               />
             </Field>
-          )}
           {present && <Notice>This replaces {name} in place. It keeps its files and settings.</Notice>}
           <fieldset className="app-asks">
             <legend>

@@ -100,7 +100,7 @@ function Commands({ resource, known }: ResourceProps & { known: unknown[] }) {
       <div className="app-answers mono" role="log" aria-label="Answers">
         {answers.map(({ sent, answer, isError }, index) => (
           <div key={index}>
-            <span className="muted">{sent} →</span>
+            <span className="muted">{`${sent} → `}</span>
             <span className={isError ? "bad" : undefined}>{answer}</span>
           </div>
         ))}

@@ -41,5 +41,5 @@ export async function install({ file, name, capabilities, replaces, signal, onPr
   const refusal = refusals.get(status.reason ?? "");
   if (!refusal) return;
   await (present ? put(present.spec) : client.delete("apps", name));
-  throw new Error(`${refusal}\nNothing was installed. The node says: ${status.message}`);
+  throw new Error(`${refusal}\nNothing was installed. The node says: ${status.message?.replace(/^applyApp: /, "")}`);
 }
