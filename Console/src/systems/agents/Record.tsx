@@ -136,7 +136,7 @@ export default function Record({ resource }: ResourceProps) {
                   </div>
                 )
                 : <p className="muted">An agent can go back to checkpoints, and there is none up to this moment.</p>}
-              {turn && <TurnView turn={turn} />}
+              {turn && <TurnView key={turn.seq} turn={turn} partsMax={4} />}
             </section>
           </div>
         )}

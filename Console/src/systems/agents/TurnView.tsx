@@ -1,5 +1,5 @@
-import { memo } from "react";
-import { Badge, time } from "@/ui";
+import { memo, useState } from "react";
+import { Badge, Button, counted, time } from "@/ui";
 import { isOpen, type Part, subject, type ToolCall, type Turn } from "./conversation";
 import { Markdown } from "./Markdown";
 import "./agents.css";
@@ -32,11 +32,22 @@ const PartView = memo(function PartView({ part }: { part: Part }) {
   );
 });
 
-export const TurnView = memo(function TurnView({ turn }: { turn: Turn }) {
+const partsAtOnce = 100;
+
+/** A turn can have a thousand tool calls; it begins with its last `partsMax` parts. */
+export const TurnView = memo(function TurnView({ turn, partsMax = 30 }: { turn: Turn; partsMax?: number }) {
+  const [opened, setOpened] = useState(Infinity);
+  const isLong = turn.prompt.length > 600 || turn.prompt.split("\n").length > 10;
+  const first = Math.max(0, Math.min(opened, turn.parts.length - partsMax));
   return (
     <article className="agent-turn">
-      <p className="agent-prompt">{turn.prompt}</p>
-      {turn.parts.map((part, index) => <PartView key={index} part={part} />)}
+      <p className="agent-prompt" tabIndex={isLong ? 0 : undefined}>{turn.prompt}</p>
+      {first > 0 && (
+        <Button look="quiet" onClick={() => setOpened(first - partsAtOnce)}>
+          Show more of {counted(first, "earlier step")}
+        </Button>
+      )}
+      {turn.parts.slice(first).map((part, index) => <PartView key={first + index} part={part} />)}
       <small className={turn.state === "failed" ? "bad" : undefined}>
         {isOpen(turn)
           ? <Badge tone="busy">{turn.state === "waiting" ? "Waiting" : "Working"}</Badge>

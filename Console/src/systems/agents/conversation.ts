@@ -47,6 +47,15 @@ export function entryOf(value: unknown): Entry {
   return { seq, time, type: word(fields.type), turn: Number(fields.turn) || seq, fields };
 }
 
+/** What is not JSON, as an image's own runtime may send, is an entry without a type. */
+export function parseEntry(line: string): Entry {
+  try {
+    return entryOf(JSON.parse(line));
+  } catch {
+    return entryOf({});
+  }
+}
+
 export const isOpen = (turn: Turn): boolean => turn.state === "waiting" || turn.state === "running";
 
 export const tokens = ({ fields }: Entry): string =>

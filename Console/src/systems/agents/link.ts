@@ -3,7 +3,7 @@
 import { ApiError } from "aether";
 import { client } from "@/data/client";
 import { Signal } from "@/data/signal";
-import { converse, type Entry, entryOf, type Turn, turnsMax, word } from "./conversation";
+import { converse, type Entry, entryOf, parseEntry, type Turn, turnsMax, word } from "./conversation";
 
 export interface Prompt {
   request: string;
@@ -19,6 +19,7 @@ export interface ChatState {
 }
 
 const messageBytesMax = 1 << 20;
+const drawMilliseconds = 50;
 const pendingMax = 64;
 const attemptsMax = 60;
 /** Close codes after which the conversation goes on: the connection broke, or the agent or the daemon restarts. */
@@ -30,9 +31,9 @@ const messageOf = ({ request, text }: Prompt) =>
 
 export class ChatLink {
   readonly state = new Signal<ChatState>({ turns: [], pending: [], connection: "closed" });
-  /** Ahead of `state`, which changes at most once a frame. */
+  /** Ahead of `state`, so that a long history is not drawn entry by entry. */
   private latest = this.state.get();
-  private frame?: number;
+  private timer?: number;
   private socket?: WebSocket;
   private attempt = new AbortController();
   private failures = 0;
@@ -81,11 +82,11 @@ export class ChatLink {
 
   private change(fields: Partial<ChatState>): void {
     this.latest = { ...this.latest, ...fields };
-    if (this.frame !== undefined) return;
-    this.frame = requestAnimationFrame(() => {
-      this.frame = undefined;
+    if (this.timer !== undefined) return;
+    this.timer = setTimeout(() => {
+      this.timer = undefined;
       this.state.set(this.latest);
-    });
+    }, drawMilliseconds);
   }
 
   private async connect(): Promise<void> {
@@ -119,7 +120,7 @@ export class ChatLink {
   }
 
   private receive(text: string, isResumed: boolean): void {
-    const entry = entryOf(JSON.parse(text));
+    const entry = parseEntry(text);
     const request = entry.fields.request_id;
     this.failures = 0;
     if (!this.hasRecord) {

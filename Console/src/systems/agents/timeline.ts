@@ -4,7 +4,7 @@ import { useEffect, useRef, useState } from "react";
 import { client } from "@/data/client";
 import type { Tone } from "@/data/status";
 import type { Checkpoint } from "./agent";
-import { converse, type Entry, entryOf, subject, tokens, type Turn, word } from "./conversation";
+import { converse, type Entry, parseEntry, subject, tokens, type Turn, word } from "./conversation";
 
 export interface Moment {
   key: string;
@@ -106,12 +106,12 @@ export function useRecord(route: string | undefined, version: string): RecordSta
       const after = record.seq;
       for await (const line of client.lines(route, { query: { after }, signal: stop.signal })) {
         if (stop.signal.aborted) return;
-        const entry = entryOf(JSON.parse(line));
+        const entry = parseEntry(line);
         if (entry.type === "rolled_back" && after > 0) {
           kept.current = { entries: [], sizes: [], characters: 0, seq: 0, isCut: false };
           return read();
         }
-        record.seq = entry.seq;
+        record.seq = Math.max(record.seq, entry.seq);
         if (pieces.includes(entry.type)) continue;
         record.entries.push(entry);
         record.sizes.push(line.length);

@@ -103,16 +103,16 @@ export default function Install({ resource, files, onClose }: InstallProps) {
               ],
             ]}
           />
-            <Field label="Name">
-              <input
-                required
-                maxLength={31}
-                value={name}
-                ref={nameField}
-readOnly={!!resource || sent !== undefined}
-                onChange={({ target }) => setName(target.value)}
-              />
-            </Field>
+          <Field label="Name">
+            <input
+              required
+              maxLength={31}
+              value={name}
+              ref={nameField}
+              readOnly={!!resource || sent !== undefined}
+              onChange={({ target }) => setName(target.value)}
+            />
+          </Field>
           {present && <Notice>This replaces {name} in place. It keeps its files and settings.</Notice>}
           <fieldset className="app-asks">
             <legend>
