@@ -19,7 +19,7 @@ export const ShapeDrawing = memo(function ShapeDrawing(props: Look & { placed: P
   const { kind, name } = shape.part;
   const isPlain = !hasChildren && shape.lines.length === 0;
   const classes = ["graph-shape", hasChildren && "compound", shape.region && "region", isTarget && "target"];
-  const lineAt = (index: number) => text.header + 14 + index * text.lineHeight;
+  const lineAt = (index: number) => text.header + 16 + index * text.lineHeight;
   return (
     <g
       id={id}

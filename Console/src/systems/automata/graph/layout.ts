@@ -50,7 +50,7 @@ function groupBy<Item, Key>(items: readonly Item[], key: (item: Item) => Key): M
   return groups;
 }
 
-const headerHeight = (shape: Shape) => text.header + (shape.lines.length && shape.lines.length * text.lineHeight + 6);
+const headerHeight = (shape: Shape) => text.header + (shape.lines.length && shape.lines.length * text.lineHeight + 11);
 
 function sizeOf(shape: Shape, inside: Inside | undefined, loops: readonly Arrow[]): Size {
   const title = (shortened(shape.part.name).length + (shape.badge ? shape.badge.length + 2 : 0)) * text.titleWidth;

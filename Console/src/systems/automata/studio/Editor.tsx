@@ -15,7 +15,7 @@ import { field, tryParse } from "./edit/tree";
 import { Editing } from "./editing";
 import { ExportDialog } from "./ExportDialog";
 import { GraphPane } from "./GraphPane";
-import { importFiles } from "./importing";
+import { importFiles, shownNotes } from "./importing";
 import { KeySheet } from "./KeySheet";
 import type { OpenDraft } from "./OpenDraft";
 import { PanelArea } from "./PanelArea";
@@ -66,6 +66,7 @@ export function Editor({ open }: { open: OpenDraft }) {
   const root = useRef<HTMLDivElement>(null);
   const panes = usePanes(root);
   const [highlights] = useState(createHighlights);
+  const notes = useSignal(shownNotes);
   const [dialog, setDialog] = useState<Question | "export" | "keys">();
   useCommand(["automaton", "validate", main]);
 
@@ -114,7 +115,7 @@ export function Editor({ open }: { open: OpenDraft }) {
   });
   useEffect(() => {
     if (model && document.activeElement?.matches("main, body")) panes.focus("Graph");
-  }, [!model]);
+  }, [!model, notes]);
 
   const valid = check.valid && check.files === files;
   const studio = useMemo((): Studio => ({

@@ -5,7 +5,7 @@ import { filesOf, readFiles, relocated } from "../import/read";
 import { Refusal } from "./edit/tree";
 import { createDraft, type OpenDraft } from "./OpenDraft";
 
-const shownNotes = new Signal<readonly string[]>([]);
+export const shownNotes = new Signal<readonly string[]>([]);
 const notesMax = 500;
 
 /** Each automaton or system becomes a draft. With `into`, the files join that draft instead, unless they hold a system. */
@@ -45,7 +45,7 @@ export function ImportNotes() {
   const notes = useSignal(shownNotes);
   if (notes.length === 0) return null;
   return (
-    <Dialog title="Not carried over as it was" wide onClose={() => shownNotes.set([])}>
+    <Dialog title="Differences from the original" wide onClose={() => shownNotes.set([])}>
       <ul className="studio-notes" tabIndex={0} aria-label="Differences">
         {notes.slice(0, notesMax).map((note, index) => <li key={index}>{note}</li>)}
         {notes.length > notesMax && <li>And {notes.length - notesMax} more.</li>}
