@@ -37,7 +37,9 @@ class Studio:
         expect(status).to_contain_text("Valid")
 
     def text(self):
-        return self.page.evaluate("document.querySelector('[data-pane=Text] .CodeMirror').CodeMirror.getValue()")
+        return self.page.evaluate(
+            "document.querySelector('[data-pane=Text] .CodeMirror').CodeMirror.getValue()"
+        )
 
     def shows(self, text):
         until(lambda: text in self.text())
@@ -90,15 +92,42 @@ def build_by_keyboard(studio):
     studio.keys(["lamp"], "Enter")
     expect(studio.graph).to_be_focused()
     expect(studio.part("State idle")).to_be_visible()
-    studio.keys("ArrowDown", "F2", ["dark"], "Enter", "v", ["button"], "Enter", "n", ["dark"], "Enter")
-    expect(page.get_by_role("alert")).to_have_text("Another state is already named dark.")
+    studio.keys(
+        "ArrowDown",
+        "F2",
+        ["dark"],
+        "Enter",
+        "v",
+        ["button"],
+        "Enter",
+        "n",
+        ["dark"],
+        "Enter",
+    )
+    expect(page.get_by_role("alert")).to_have_text(
+        "Another state is already named dark."
+    )
     studio.keys("Control+a", ["lit"], "Enter", "Enter", "Tab", "Tab")
     expect(page.get_by_label("On entry")).to_be_focused()
     page.keyboard.type("print(but")
     expect(page.get_by_role("option", name="button")).to_be_visible()
     studio.keys("Enter", [")"], "Shift+F6", "Shift+F6")
     expect(studio.graph).to_be_focused()
-    studio.keys("t", ["dark"], "Tab", "t", "Tab", ["5s"], "Enter", "n", ["warm"], "Enter", "m", ["lit"], "Enter")
+    studio.keys(
+        "t",
+        ["dark"],
+        "Tab",
+        "t",
+        "Tab",
+        ["5s"],
+        "Enter",
+        "n",
+        ["warm"],
+        "Enter",
+        "m",
+        ["lit"],
+        "Enter",
+    )
     studio.select("dark")
     studio.keys("t", ["lit"], "Tab", "Tab", ["button"], "Enter")
     studio.select("button")
@@ -106,7 +135,9 @@ def build_by_keyboard(studio):
     studio.select("lit")
     expect(studio.part("Transition dark_to_lit from dark to lit")).to_be_visible()
     studio.keys(".")
-    expect(studio.part("Transition lit_to_dark from lit to dark")).to_have_attribute("aria-selected", "true")
+    expect(studio.part("Transition lit_to_dark from lit to dark")).to_have_attribute(
+        "aria-selected", "true"
+    )
     studio.keys("Enter", "Tab", "Tab", "Tab", "Tab", "t")
     expect(page.get_by_label("Mode")).to_have_value("timeout")
     studio.valid()
@@ -138,7 +169,11 @@ def edit_and_undo(studio):
     studio.valid()
 
     page.locator(".graph-handle").drag_to(studio.part("State warm"))
-    expect(page.get_by_role("dialog", name="New transition from dark").get_by_label("To", exact=True)).to_have_value("warm")
+    expect(
+        page.get_by_role("dialog", name="New transition from dark").get_by_label(
+            "To", exact=True
+        )
+    ).to_have_value("warm")
     studio.keys("Escape")
     studio.part("State dark").drag_to(studio.graph, target_position={"x": 60, "y": 30})
     studio.shows("position: {x: ")
@@ -162,14 +197,28 @@ def keep_drafts(studio):
     studio.graph.focus()
     studio.keys("n", ["mine_" + "x" * 100], "Enter")
     expect(page.get_by_role("alert")).to_contain_text("storage is full")
-    page.evaluate("Object.keys(localStorage).filter((key) => /^filler/.test(key)).forEach((key) => localStorage.removeItem(key))")
-    until(lambda: other.page.evaluate("!Object.keys(localStorage).some((key) => /^filler/.test(key))"))
+    page.evaluate(
+        "Object.keys(localStorage).filter((key) => /^filler/.test(key)).forEach((key) => localStorage.removeItem(key))"
+    )
+    until(
+        lambda: other.page.evaluate(
+            "!Object.keys(localStorage).some((key) => /^filler/.test(key))"
+        )
+    )
     other.keys("n", ["later"], "Enter")
-    until(lambda: page.evaluate("Object.values(localStorage).some((draft) => draft.includes('later'))"))
+    until(
+        lambda: page.evaluate(
+            "Object.values(localStorage).some((draft) => draft.includes('later'))"
+        )
+    )
     studio.user.press("Save again")
     expect(page.get_by_text("Your version is now a draft of its own")).to_be_visible()
     studio.shows("mine_")
-    assert "later" in other.text() and "mine_" not in other.text() and page.url != other.page.url
+    assert (
+        "later" in other.text()
+        and "mine_" not in other.text()
+        and page.url != other.page.url
+    )
     other.page.close()
 
 
@@ -200,12 +249,18 @@ def round_trips(studio):
     examples = [path for path in paths if "automata:" in read(path)]
     for path in examples:
         original = Path(path).read_text()
-        members = [other for other in examples if f"source: {os.path.basename(other)}" in original]
+        members = [
+            other
+            for other in examples
+            if f"source: {os.path.basename(other)}" in original
+        ]
         studio.bring(path, *members)
         studio.keys("ArrowDown")
         name = studio.page.get_by_label("Name", exact=True).input_value()
         studio.keys("F2", ["renamed"], "Enter")
-        expect(studio.part("Automaton renamed" if members else "State renamed")).to_be_visible()
+        expect(
+            studio.part("Automaton renamed" if members else "State renamed")
+        ).to_be_visible()
         studio.keys("Control+d", "Delete")
         studio.select("renamed")
         studio.keys("F2", [name], "Enter")
@@ -222,7 +277,9 @@ def wire_a_system(studio, node):
     studio.valid()
     studio.select("bedroom")
     studio.keys("t", "Tab")
-    studio.page.get_by_role("combobox", name="To", exact=True).select_option("bell.in.ring")
+    studio.page.get_by_role("combobox", name="To", exact=True).select_option(
+        "bell.in.ring"
+    )
     studio.user.press("Add")
     studio.select("bell")
     studio.keys("o")
@@ -233,9 +290,13 @@ def wire_a_system(studio, node):
     studio.user.check()
     studio.page.set_viewport_size({"width": 1440, "height": 900})
     studio.export("source", node.folder + "/house.tar")
-    node.sh("tar xf house.tar && grep bell.in.chime house.yaml && aether automaton validate house.yaml")
+    node.sh(
+        "tar xf house.tar && grep bell.in.chime house.yaml && aether automaton validate house.yaml"
+    )
     studio.bring(studio.export("project", node.folder + "/home.aeth"))
-    expect(studio.page.get_by_role("dialog")).to_contain_text("an export as a project keeps them")
+    expect(studio.page.get_by_role("dialog")).to_contain_text(
+        "an export as a project keeps them"
+    )
     studio.keys("Escape")
     expect(studio.part("Automaton bell")).to_be_visible()
 
@@ -246,39 +307,66 @@ def convert(studio, node):
     for form in ["yaml", "json", "model", "device"]:
         node.sh(f"aether automaton convert {player} -o {form} --output expected")
         node.sh("cmp expected " + studio.export(form, f"{node.folder}/player.{form}"))
-    for path in [studio.export(form, f"{node.folder}/{name}") for form, name in [("artifact", "a.aeth"), ("folder", "f.tar")]]:
+    for path in [
+        studio.export(form, f"{node.folder}/{name}")
+        for form, name in [("artifact", "a.aeth"), ("folder", "f.tar")]
+    ]:
         studio.bring(path)
         expect(studio.part("State muted")).to_be_visible()
     studio.select("playing")
     studio.keys("F2", ["sounding"], "Enter")
     studio.valid()
-    node.sh(f"tar xOf {studio.export('source', node.folder + '/f.tar')} --wildcards '*sounding.lua' | grep 'played + 1'")
+    node.sh(
+        f"tar xOf {studio.export('source', node.folder + '/f.tar')} --wildcards '*sounding.lua' | grep 'played + 1'"
+    )
 
     def imported(name, note, inputs):
         studio.bring(f"{FILES}/{name}")
         expect(studio.page.get_by_role("dialog")).to_contain_text(note)
         studio.keys("Escape")
         write(node.folder + "/imported.yaml", studio.text())
-        node.sh(f"aether automaton run imported.yaml --ticks 40 {inputs} --trace trace.jsonl")
+        node.sh(
+            f"aether automaton run imported.yaml --ticks 40 {inputs} --trace trace.jsonl"
+        )
         lines = map(json.loads, read(node.folder + "/trace.jsonl").splitlines())
         return [line["to"] for line in lines if line.get("kind") == "transition"]
 
-    same(imported("door.scxml", "<script> is left out", "--input 1:push! --input 20:push!"), ["open", "shut"] * 2 + ["worn"])
-    same(imported("kettle.json", "beep is left out", "--input 1:hasWater=true --input 2:press!"), ["on", "on_off", "ready"])
+    same(
+        imported(
+            "door.scxml", "<script> is left out", "--input 1:push! --input 20:push!"
+        ),
+        ["open", "shut"] * 2 + ["worn"],
+    )
+    same(
+        imported(
+            "kettle.json",
+            "beep is left out",
+            "--input 1:hasWater=true --input 2:press!",
+        ),
+        ["on", "on_off", "ready"],
+    )
 
     dropped = studio.page.evaluate_handle("""() => {
       const transfer = new DataTransfer();
-      transfer.items.add(new File(["<scxml><state>"], "broken.scxml"));
+      transfer.items.add(new File(["<svg/>"], "broken.scxml"));
       return transfer; }""")
     studio.graph.dispatch_event("drop", {"dataTransfer": dropped})
-    expect(studio.page.get_by_role("alert")).to_contain_text("broken.scxml cannot be imported. It is not well-formed XML")
+    expect(studio.page.get_by_role("alert")).to_contain_text(
+        "broken.scxml cannot be imported. Its root is <svg>"
+    )
 
 
 @scenario
 def files(node):
-    node.sh(f"NODE_PATH=/usr/share/nodejs esbuild {FILES}/edits.ts --bundle --platform=node --outfile=edits.js")
-    node.sh(f"aether automaton convert {EXAMPLES}/media-player.yaml -o json --output player.json")
-    node.sh(f"node edits.js {PROJECT}/.build/web/toolchain.wasm {FILES}/*.yaml player.json {EXAMPLES}/thermostat.yaml")
+    node.sh(
+        f"NODE_PATH=/usr/share/nodejs esbuild {FILES}/edits.ts --bundle --platform=node --outfile=edits.js"
+    )
+    node.sh(
+        f"aether automaton convert {EXAMPLES}/media-player.yaml -o json --output player.json"
+    )
+    node.sh(
+        f"node edits.js {PROJECT}/.build/web/toolchain.wasm {FILES}/*.yaml player.json {EXAMPLES}/thermostat.yaml"
+    )
     with console(node) as user:
         studio = Studio(user)
         round_trips(studio)

@@ -3,7 +3,7 @@ import { shortened } from "./diagram";
 import type { Arrow, Diagram, Shape } from "./diagram";
 import { around, border, grown, minus, overlaps, plus, shift, union } from "./geometry";
 import type { Box, Point, Size } from "./geometry";
-import { direct, labelSize, loop, loopHeight, loopReach, routed, text } from "./routes";
+import { clear, labelSize, loop, loopHeight, loopReach, routed, text } from "./routes";
 import type { Route } from "./routes";
 
 export interface Placed {
@@ -35,6 +35,7 @@ interface Link {
   to: string;
 }
 
+const obstaclesMax = 2000;
 const padding = 20;
 /** Between the header of a state and the states inside it. */
 const headroom = 14;
@@ -159,6 +160,9 @@ export function layOut({ shapes, arrows }: Diagram): Layout {
   }
   place(insideOf(undefined), origin);
 
+  const leaves = [...placed.values()].flatMap(({ box, hasChildren }) => hasChildren ? [] : [box]);
+  // Avoiding them takes quadratic time.
+  const obstacles = leaves.length <= obstaclesMax ? leaves : undefined;
   const pairs = groupBy(arrows, ({ from, to }) => JSON.stringify([from, to].sort()));
   const routes = [...pairs.values()].flatMap((pair) => {
     let top = 0;
@@ -172,7 +176,7 @@ export function layOut({ shapes, arrows }: Diagram): Layout {
       const { through = [], label } = paths.get(arrow.key) ?? {};
       const [first, last] = [through[0], through[through.length - 1]];
       const lane = index - (pair.length - 1) / 2;
-      if (!first || !last || !label) return { ...direct(arrow, from, to, lane), lane };
+      if (!first || !last || !label) return clear(arrow, from, to, lane, obstacles);
       return { ...routed(arrow, [border(from, first), ...through, border(to, last)], label), lane };
     });
   });

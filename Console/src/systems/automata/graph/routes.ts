@@ -1,5 +1,5 @@
 import type { Arrow } from "./diagram";
-import { around, border, centre, contains, length, middle, minus, plus, times, union } from "./geometry";
+import { around, border, centre, contains, length, middle, minus, overlaps, plus, times, union } from "./geometry";
 import type { Box, Point, Size } from "./geometry";
 
 /** Measures of the monospaced text in graph.css. */
@@ -53,4 +53,15 @@ export function direct(arrow: Arrow, from: Box, to: Box, lane = 0): Route {
   const label = plus(middle(start, end), aside);
   const control = plus(label, aside);
   return routed(arrow, lane ? [border(from, control), control, border(to, control)] : [start, end], label);
+}
+
+/** A direct route, bent if its label would cover one of `obstacles`. The label then becomes one of them. */
+export function clear(arrow: Arrow, from: Box, to: Box, lane: number, obstacles: Box[] = []): Route {
+  const tries = [0, -0.6, 0.6, -1.4, 1.4].map((aside) => ({
+    ...direct(arrow, from, to, lane + aside),
+    lane: lane + aside,
+  }));
+  const route = tries.find(({ label }) => !obstacles.some((box) => overlaps(box, label))) ?? tries[0];
+  obstacles.push(route.label);
+  return route;
 }

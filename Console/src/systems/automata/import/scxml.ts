@@ -182,7 +182,9 @@ function readStates(reading: Reading, parent: Element, depth: number): ChartStat
     const name = names.get(element) ?? "";
     const [history, second] = within(element, "history");
     for (const { name: attribute } of element.attributes) {
-      if (!/^(id|initial|xmlns.*)$/.test(attribute)) chart.notes.push(`${name}: the attribute ${attribute} is left out.`);
+      if (!/^(id|initial|xmlns.*)$/.test(attribute)) {
+        chart.notes.push(`${name}: the attribute ${attribute} is left out.`);
+      }
     }
     if (history) chart.notes.push(`${name} restores its history at every entry, and else begins in its initial state.`);
     if (second) chart.notes.push(`${name}: only the first of its histories counts.`);
