@@ -266,7 +266,7 @@ extension SignalTrigger {
     case .onChange: name
     case .onRise: "\(name) to rise"
     case .onFall: "\(name) to fall"
-    case .onThreshold: "\(name) to \(isOneShot ? "cross" : "change") to \(sign) \(threshold.json.text())"
+    case .onThreshold: "\(name) to \(isOneShot ? "become" : "change and be") \(sign) \(threshold.json.text())"
     case .onMatch: "\(name) to change to \"\(String(bytes: pattern))\""
     case .onWrite: "\(name) to be written"
     case .onSilence: "\(name) to fall silent"

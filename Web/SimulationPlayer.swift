@@ -118,7 +118,8 @@ final class Player {
     var last = limit
     if cue < course.cues.count { last = min(last, course.cues[cue].tick) }
     if moment < course.moments.count { last = min(last, course.moments[moment].tick) }
-    if last > tickCount + 1 { run.skipIdleTicks(upTo: last - 1) }
+    // Looking at one engine first spares most ticks of a busy run the search for idle ones.
+    if last > tickCount + 1, engines[0].restsUntil > engines[0].now { run.skipIdleTicks(upTo: last - 1) }
     let time = nextTime
     if time != nil { moment += 1 }
     run.tick(at: time)

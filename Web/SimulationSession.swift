@@ -13,6 +13,7 @@ final class Session {
 
   private static let branchesMax = 16
   private static let cuesMax = 2_000_000
+  private static let eventStart = Array(#"{"seq":"#.utf8)
   private static let linesBytesMax = 16 << 10
   /// A snapshot is taken at the end of a call after the lower number of executed ticks, and within one after the upper.
   private static let checkpointTicks = 256...65_536
@@ -190,6 +191,8 @@ final class Session {
     branch.sample(player)
     _ = takeLines()
     trimLines()
+    // The header holds the models, which would be sent with every view.
+    while !lines.starts(with: Session.eventStart), let end = lines.firstIndex(of: 10) { lines.removeFirst(end + 1) }
   }
 
   private func takeLines() -> [UInt8] {
@@ -201,7 +204,8 @@ final class Session {
 
   private func trimLines() {
     guard lines.count > Session.linesBytesMax else { return }
-    lines = Array(lines.suffix(Session.linesBytesMax).drop { $0 != 10 }.dropFirst())
+    let end = lines[(lines.count - Session.linesBytesMax)...].firstIndex(of: 10) ?? lines.count - 1
+    lines = Array(lines[(end + 1)...])
   }
 
   private func checkpoint() {

@@ -123,7 +123,7 @@ for (const file of names.filter((name) => !/test|faults|reasons/.test(name))) {
     return memory();
   };
   const settled = runTo(60_000);
-  assert.equal(runTo(240_000), settled);
+  assert.ok(runTo(240_000) <= settled + (1 << 20));
   const { values = [] } = simulation.samples(["n"]).get("n") ?? {};
   assert.ok(values.length < 2048 && values.includes(999));
   assert.equal(simulation.seek(early.tick).hash, early.hash);

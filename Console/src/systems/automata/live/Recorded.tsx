@@ -77,7 +77,7 @@ export default function Recorded({ resource }: ResourceProps) {
           ))}
         </select>
       )}
-      <Button icon={reload} onClick={() => setWanted({ run, round: round + 1 })}>Reload</Button>
+      <Button icon={reload} title="Load the trace again" onClick={() => setWanted({ run, round: round + 1 })}>Reload</Button>
     </>
   );
   if (error) {

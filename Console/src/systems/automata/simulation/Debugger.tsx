@@ -1,7 +1,7 @@
 import { type ReactNode, useCallback, useEffect, useMemo, useState } from "react";
 import downloadIcon from "bootstrap-icons/svg/download.svg";
 import check from "bootstrap-icons/svg/check2-square.svg";
-import { type Breakpoint, parseLines, type View } from "aether/engine";
+import { type Breakpoint, parseLines, type Value, type View } from "aether/engine";
 import { useSignal } from "@/data/signal";
 import { Button, download, Notice, perform, Problem, Tabs } from "@/ui";
 import type { Highlights, Part } from "../graph/highlights";
@@ -9,7 +9,7 @@ import { Breakpoints } from "./Breakpoints";
 import { Charts } from "./Charts";
 import { Events } from "./Events";
 import { EventButton, Input } from "./Inputs";
-import type { Playback, PlaybackState } from "./playback";
+import type { Playback } from "./playback";
 import { SaveTest } from "./SaveTest";
 import { Controls, Timeline, toggle } from "./Transport";
 import { Verdicts } from "./Verdicts";
@@ -42,7 +42,7 @@ export function Debugger({ playback, file, highlights, selection, onSelect, tool
   useKeys(playback, selection);
 
   const { view, since = view.tick - 1, breakpoints } = state;
-  const { automata, notes } = playback.simulation.about;
+  const { automata, notes, recordedHash } = playback.simulation.about;
   const active = automata.flatMap(({ id }, part) =>
     view.automata[part].states.map((name) => ({ name, automaton: id || undefined }))
   );
@@ -63,15 +63,15 @@ export function Debugger({ playback, file, highlights, selection, onSelect, tool
     <div className="sim">
       <div className="toolbar">
         <Controls playback={playback} state={state} />
-        <div className="row actions">
+        <div className="row actions sim-tools">
           {tools}
-          <Button icon={downloadIcon} onClick={exportTrace}>Export trace</Button>
-          <Button icon={check} onClick={saveTest}>Save as test</Button>
+          <Button icon={downloadIcon} title="Export the trace up to this tick" onClick={exportTrace}>Export trace</Button>
+          <Button icon={check} title="Save the run up to this tick as a test" onClick={saveTest}>Save as test</Button>
         </div>
       </div>
       <Timeline playback={playback} state={state} />
       {children}
-      <Replayed state={state} recordedHash={playback.simulation.about.recordedHash} />
+      {recordedHash && <Replayed key={recordedHash} view={view} recordedHash={recordedHash} />}
       {notes.length > 0 && <Notice tone="warn">{notes.join("\n")}</Notice>}
       <Problem error={state.problem} />
       <div className="sim-body">
@@ -97,7 +97,7 @@ function Side({ playback, view }: { playback: Playback; view: View }) {
   const setters = useMemo(
     () =>
       automata.map(({ id, variables }) =>
-        variables.map(({ name }) => (value: Parameters<typeof playback.simulation.set>[1]) =>
+        variables.map(({ name }) => (value: Value) =>
           playback.act((simulation) => simulation.set(name, value, id))
         )
       ),
@@ -142,12 +142,11 @@ function Side({ playback, view }: { playback: Playback; view: View }) {
 }
 
 /** Says whether a trace has come out the same, once its last tick was reached. */
-function Replayed({ state: { view }, recordedHash }: { state: PlaybackState; recordedHash?: string }) {
-  const [result, setResult] = useState<{ recordedHash: string; isSame: boolean }>();
-  if (recordedHash && result?.recordedHash !== recordedHash && view.tick === view.end) {
-    setResult({ recordedHash, isSame: view.hash === recordedHash });
-  }
-  if (!result || result.recordedHash !== recordedHash || result.isSame) return null;
+function Replayed({ view, recordedHash }: { view: View; recordedHash: string }) {
+  const [end] = useState(view.end);
+  const [isSame, setSame] = useState<boolean>();
+  if (isSame === undefined && view.tick === end && view.branch === 1) setSame(view.hash === recordedHash);
+  if (isSame !== false) return null;
   return (
     <Notice tone="warn">
       Run again, this trace does not come out as it was recorded; aether automaton replay shows the first difference.

@@ -80,9 +80,11 @@ export default function Panel({ studio, visible }: PanelProps) {
   if (!visible) return null;
   const tools = (
     <>
-      <Button icon={restart} disabled={!valid} onClick={() => attempt(false)}>Restart</Button>
-      <Button icon={gear} disabled={!valid} onClick={() => setSetting(true)}>Settings</Button>
-      <FileButton onFiles={(chosen) => importTrace(chosen).catch(report)}>Import trace</FileButton>
+      <Button icon={restart} title="Start again" disabled={!valid} onClick={() => attempt(false)}>Restart</Button>
+      <Button icon={gear} title="Seed, tick, faults and readings" disabled={!valid} onClick={() => setSetting(true)}>Settings</Button>
+      <span title="Import a trace">
+        <FileButton onFiles={(chosen) => importTrace(chosen).catch(report)}>Import trace</FileButton>
+      </span>
     </>
   );
   const dialog = isSetting && (

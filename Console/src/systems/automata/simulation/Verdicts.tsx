@@ -20,7 +20,7 @@ interface VerdictsProps {
   onSelect: (part: Part) => void;
 }
 
-/** Why each transition was or was not taken in the current tick. The selected one comes first. */
+/** Why each transition was or was not taken in the current tick. That of the selected one is shown in full. */
 export function Verdicts({ playback, selection, onSelect }: VerdictsProps) {
   const [showsAll, setShowsAll] = useState(false);
   const { value, error } = useSampled(playback, (simulation) => ({
@@ -30,7 +30,7 @@ export function Verdicts({ playback, selection, onSelect }: VerdictsProps) {
   const columns = useMemo((): Column<Row>[] => [
     {
       title: "Transition",
-      width: 170,
+      width: 160,
       cell: ({ automaton, name }) => (
         <button
           type="button"
@@ -44,7 +44,7 @@ export function Verdicts({ playback, selection, onSelect }: VerdictsProps) {
     { title: "States", width: 170, from: 820, cell: ({ from, to }) => `${from} → ${to}` },
     {
       title: "Verdict",
-      width: 160,
+      width: 140,
       cell: ({ verdict, from }) => {
         const [tone, title] = verdictText(verdict, from);
         return <Badge tone={tone}>{title}</Badge>;
@@ -70,10 +70,8 @@ export function Verdicts({ playback, selection, onSelect }: VerdictsProps) {
   const all = playback.simulation.about.automata.flatMap(({ id, transitions }, part) =>
     transitions.map((transition, at) => ({ ...transition, automaton: id, verdict: value.verdicts[part][at] }))
   );
-  const rows = [
-    ...all.filter(isSelected),
-    ...all.filter((row) => !isSelected(row) && (showsAll || row.verdict.reason !== "sourceInactive")),
-  ];
+  const rows = all.filter((row) => showsAll || row.verdict.reason !== "sourceInactive");
+  const selected = rows.find(isSelected) ?? all.find(isSelected);
   return (
     <>
       <div className="row sim-note">
@@ -83,6 +81,12 @@ export function Verdicts({ playback, selection, onSelect }: VerdictsProps) {
           Also from inactive states
         </label>
       </div>
+      {selected && (
+        <p className="sim-note" role="note">
+          <strong>{qualified(selected.automaton, selected.name)}</strong>:{" "}
+          {verdictText(selected.verdict, selected.from).slice(1).filter(Boolean).join(": ")}
+        </p>
+      )}
       <Table label="Verdicts" columns={columns} rows={rows} rowKey={(row) => qualified(row.automaton, row.name)} />
     </>
   );

@@ -49,7 +49,7 @@ export function verdictText(verdict: Verdict, from: string): [tone: Tone, title:
     case "notRunning":
       return ["idle", "Not running", "the automaton is paused or has stopped"];
     case "sourceInactive":
-      return ["idle", "Source not active", `${from} was not active`];
+      return ["idle", "Source inactive", `${from} was not active`];
     case "notTriggered":
       return ["idle", "No trigger", read(`waits for ${verdict.signals?.join(verdict.requiresAll ? " and " : " or ")}`)];
     case "debouncing":
@@ -71,7 +71,7 @@ export function verdictText(verdict: Verdict, from: string): [tone: Tone, title:
     case "notDrawn":
       return ["warn", "Lost by chance", `${verdict.by} was drawn`];
     case "displaced":
-      return ["warn", "Lost to another state", `${verdict.by} was taken in a nested state or another region`];
+      return ["warn", "Displaced", `${verdict.by} was taken in a nested state or another region`];
     case "blocked":
       return ["warn", "Blocked", `the timer of ${verdict.by} holds back lower priorities`];
     case "passedOver":
