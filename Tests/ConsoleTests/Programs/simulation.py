@@ -157,9 +157,9 @@ def deploy(user):
 
     # Somebody else changes it, and gives it a seed that a number of JavaScript does not hold.
     theirs = read(EXAMPLES + "/thermostat.yaml").replace("after: 2m", "after: 3m")
-    node.apply("Automaton", "thermostat", source=theirs, seed=2**62 + 1, tick="20ms")
+    node.apply("Automaton", "thermostat", source=theirs, seed=2**62 + 1, tick="200ms")
     expect(page.get_by_role("alert")).to_contain_text("deploying is refused")
-    expect(page.get_by_role("main")).to_contain_text("after: 3m")
+    expect(page.locator(".diff-added").first).to_contain_text("after: 3m")
     expect(page.get_by_role("button", name="Review and deploy")).to_be_disabled()
     user.check()
     user.press("Go on from the current version")
@@ -168,7 +168,7 @@ def deploy(user):
     user.press("Apply")
     expect(effect).to_contain_text("is deployed as it is here")
     spec = node.get("automaton thermostat")["spec"]
-    same([spec["seed"], spec["tick"], "after: 2m" in json.dumps(spec["source"])], [2**62 + 1, "20ms", True])
+    same([spec["seed"], spec["tick"], "after: 2m" in json.dumps(spec["source"])], [2**62 + 1, "200ms", True])
     until(lambda: (each := node.get("automaton thermostat"))["status"]["observedGeneration"] == each["metadata"]["generation"])
 
 
@@ -203,6 +203,7 @@ def watch(user):
     user.go("automata/thermostat/timeline")
     expect(page.locator("[data-hash]")).to_have_attribute("data-hash", hashlib.sha256(trace.encode()).hexdigest())
     user.press("Events", role="tab")
+    page.get_by_role("group", name="Events").press("End")
     page.get_by_role("row", name="idle → heating").get_by_role("button").press("Enter")
     shows(page, "heating")
     user.press("Branch off")

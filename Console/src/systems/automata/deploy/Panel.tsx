@@ -1,6 +1,6 @@
 import { useEffect, useState } from "react";
 import downloadIcon from "bootstrap-icons/svg/download.svg";
-import type { ApplyResult, Resource } from "aether";
+import type { ApplyResult, Manifest, Resource } from "aether";
 import { client } from "@/data/client";
 import { hrefOf } from "@/data/route";
 import { can } from "@/data/session";
@@ -125,21 +125,21 @@ function Deploy({ studio }: { studio: Studio }) {
         </div>
       </div>
       {!valid && <Notice tone="warn">Correct the errors in the text first.</Notice>}
-      {stale.map(({ base, current }) => (
-        <div key={base.metadata.name} className="section">
-          <Notice tone="bad">
-            {base.metadata.name} was changed since this draft was made from it, so deploying is refused.
-            {base.metadata.uid !== current.metadata.uid && " It was deleted and created again."} What changed meanwhile:
-          </Notice>
-          <Changes changes={changesBetween(manifestOf(base), manifestOf(current))} />
-        </div>
-      ))}
       {stale.length > 0 && (
         <div className="row">
           <Button onClick={() => adopt(running)}>Go on from the current version</Button>
           <small>Your text then replaces theirs; the review shows the differences.</small>
         </div>
       )}
+      {stale.map(({ base, current }) => (
+        <div key={base.metadata.name} className="section">
+          <Notice tone="bad">
+            {base.metadata.name} was changed since this draft was made from it, so deploying is refused.
+            {base.metadata.uid !== current.metadata.uid && " It was deleted and created again."} What changed meanwhile:
+          </Notice>
+          <Changes changes={changesBetween(comparable(base), comparable(current))} />
+        </div>
+      ))}
       {valid && <Problem error={plan?.error} />}
       {valid && stale.length === 0 && plan?.results && (
         <ul className="sim-list stack" aria-label="Effect">
@@ -161,6 +161,12 @@ function Deploy({ studio }: { studio: Studio }) {
       )}
     </div>
   );
+}
+
+/** With the source as plain text, whichever form it was given in, so that it is compared line by line. */
+function comparable(resource: Resource): Manifest {
+  const { source } = resource.spec;
+  return { ...manifestOf(resource), spec: { ...resource.spec, source: (source as { text?: string }).text ?? source } };
 }
 
 /** The change in meaning for one resource. */

@@ -19,6 +19,7 @@ interface Run {
 }
 
 const traceBytesMax = 64 << 20;
+const commandOf = (name: string, run: string) => ["automaton", "trace", name, ...run ? ["--run", run] : []];
 
 async function fetchTrace(name: string, run: string, signal: AbortSignal): Promise<string> {
   const query = { run: run || undefined };
@@ -49,7 +50,7 @@ export default function Recorded({ resource }: ResourceProps) {
   const [selection, setSelection] = useState<Part>();
   const highlights = useMemo(createHighlights, []);
   const runs = useFetch<{ items: Run[] }>(path`/v1/automata/${name}/traces`, { version: round });
-  useCommand(["automaton", "trace", name, ...run ? ["--run", run] : []]);
+  useCommand(commandOf(name, run));
   useEffect(() => () => opened?.playback.close(), [opened]);
   useEffect(() => {
     const stop = new AbortController();
@@ -77,7 +78,9 @@ export default function Recorded({ resource }: ResourceProps) {
           ))}
         </select>
       )}
-      <Button icon={reload} title="Load the trace again" onClick={() => setWanted({ run, round: round + 1 })}>Reload</Button>
+      <Button icon={reload} title="Load the trace again" onClick={() => setWanted({ run, round: round + 1 })}>
+        Reload
+      </Button>
     </>
   );
   if (error) {

@@ -65,7 +65,9 @@ export function Debugger({ playback, file, highlights, selection, onSelect, tool
         <Controls playback={playback} state={state} />
         <div className="row actions sim-tools">
           {tools}
-          <Button icon={downloadIcon} title="Export the trace up to this tick" onClick={exportTrace}>Export trace</Button>
+          <Button icon={downloadIcon} title="Export the trace up to this tick" onClick={exportTrace}>
+            Export trace
+          </Button>
           <Button icon={check} title="Save the run up to this tick as a test" onClick={saveTest}>Save as test</Button>
         </div>
       </div>
@@ -97,9 +99,7 @@ function Side({ playback, view }: { playback: Playback; view: View }) {
   const setters = useMemo(
     () =>
       automata.map(({ id, variables }) =>
-        variables.map(({ name }) => (value: Value) =>
-          playback.act((simulation) => simulation.set(name, value, id))
-        )
+        variables.map(({ name }) => (value: Value) => playback.act((simulation) => simulation.set(name, value, id)))
       ),
     [playback],
   );

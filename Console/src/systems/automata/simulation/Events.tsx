@@ -5,7 +5,7 @@ import { clock, lineText } from "./words";
 
 const tones: Partial<Record<string, string>> = { error: "bad", fault: "warn", fault_state: "warn", silent: "warn" };
 
-/** The latest lines of a trace, newest first. With `onSeek`, their ticks lead there. */
+/** The latest lines of a trace, newest first, without the jumps of a node's clock. With `onSeek`, their ticks lead there. */
 export function Events({ lines, onSeek }: { lines: readonly TraceLine[]; onSeek?: (tick: number) => void }) {
   const columns = useMemo((): Column<TraceLine>[] => [
     {
@@ -24,7 +24,7 @@ export function Events({ lines, onSeek }: { lines: readonly TraceLine[]; onSeek?
     <Table
       label="Events"
       columns={columns}
-      rows={[...lines].reverse()}
+      rows={lines.filter(({ kind }) => kind !== "clock").reverse()}
       rowKey={(_, index) => index}
       empty={<Empty title="Nothing has happened yet">Transitions, values, logs and errors appear here.</Empty>}
     />

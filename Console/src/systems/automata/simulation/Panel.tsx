@@ -81,7 +81,9 @@ export default function Panel({ studio, visible }: PanelProps) {
   const tools = (
     <>
       <Button icon={restart} title="Start again" disabled={!valid} onClick={() => attempt(false)}>Restart</Button>
-      <Button icon={gear} title="Seed, tick, faults and readings" disabled={!valid} onClick={() => setSetting(true)}>Settings</Button>
+      <Button icon={gear} title="Seed, tick, faults and readings" disabled={!valid} onClick={() => setSetting(true)}>
+        Settings
+      </Button>
       <span title="Import a trace">
         <FileButton onFiles={(chosen) => importTrace(chosen).catch(report)}>Import trace</FileButton>
       </span>

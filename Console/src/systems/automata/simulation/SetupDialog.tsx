@@ -60,7 +60,7 @@ export function SetupDialog({ about, onApply, onClose, ...props }: SetupDialogPr
       title="Simulation settings"
       wide
       submit="Start again"
-      onSubmit={async () => onApply(setup, keepsInputs)}
+      onSubmit={() => Promise.resolve(onApply(setup, keepsInputs))}
       onClose={onClose}
     >
       <div className="sim-fields">

@@ -60,7 +60,9 @@ export function Values({ shown, points, range, cursor }: ValuesProps) {
           )
         )}
       </div>
-      {texts.length > 0 && <Facts items={texts.map(({ name, value }) => [name, <code>{valueText(value)}</code>])} />}
+      {texts.length > 0 && (
+        <Facts items={texts.map(({ name, value }) => [name, <code key={name}>{valueText(value)}</code>])} />
+      )}
     </div>
   );
 }
