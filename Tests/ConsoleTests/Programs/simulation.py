@@ -92,7 +92,7 @@ def debug(user):
     # An input in the past begins a branch; the first is kept.
     page.get_by_role("slider", name="Timeline").press("Home")
     shows(page, "idle", 0)
-    enter(page, "Tick", "100")
+    enter(page, "Go to tick", "100")
     shows(page, "heating", 100)
     page.get_by_role("switch", name="window_open").press("Space")
     page.get_by_role("slider", name="temp slider").press("ArrowRight")
@@ -123,7 +123,7 @@ def debug(user):
     user.check()
     enter(page, "Seed", "7")
     shows(page, "idle", 0)
-    enter(page, "Tick", "300")
+    enter(page, "Go to tick", "300")
     expect(status).to_have_text("Breakpoint: idle is entered")
     shows(page, "idle", 201)
     page.keyboard.press("F8")
@@ -145,13 +145,18 @@ def debug(user):
     same(shown_hash(page), last)
 
 
+def review_and_apply(user):
+    expect(user.page.get_by_role("button", name="Review and deploy")).to_be_enabled()
+    user.press("Review and deploy")
+    user.press("Apply", within=user.page.get_by_role("dialog"))
+
+
 def deploy(user):
     node, page = user.node, user.page
     user.press("Deploy", role="tab")
     effect = page.get_by_role("list", name="Effect")
     expect(effect).to_contain_text("is created")
-    user.press("Review and deploy")
-    user.press("Apply")
+    review_and_apply(user)
     expect(effect).to_contain_text("is deployed as it is here")
     node.sh("aether wait automaton thermostat --for phase=Running --timeout 60s")
 
@@ -164,8 +169,7 @@ def deploy(user):
     user.check()
     user.press("Go on from the current version")
     expect(effect).to_contain_text(re.compile("stays in state idle.*changes timers rested"))
-    user.press("Review and deploy")
-    user.press("Apply")
+    review_and_apply(user)
     expect(effect).to_contain_text("is deployed as it is here")
     spec = node.get("automaton thermostat")["spec"]
     same([spec["seed"], spec["tick"], "after: 2m" in json.dumps(spec["source"])], [2**62 + 1, "200ms", True])
@@ -219,6 +223,44 @@ def import_files(user, *names):
     choose(user, "Import", *names)
 
 
+def system(user):
+    node = user.node
+    node.sh(f"cp {EXAMPLES}/thermostat.yaml .")
+    import_files(user, "house.yaml", "thermostat.yaml", "boiler.yaml")
+    user.press("Simulation", role="tab")
+    enter(user.page, "bedroom.temp", "12")
+    enter(user.page, "Go to tick", "50")
+    shows(user.page, tick=50)
+    same_as_its_command(user, 50)
+    user.press("Deploy", role="tab")
+    review_and_apply(user)
+    expect(user.page.get_by_role("list", name="Effect").get_by_text("is deployed as it is here")).to_have_count(3)
+    same(node.sh("aether apply -f house.yaml").count("unchanged"), 3)
+
+
+def nested(user):
+    """Runs in real time, follows an edit, and is watched with its regions."""
+    node, page = user.node, user.page
+    node.sh(f"cp {OWN}/reasons.yaml .; aether apply -f reasons.yaml")
+    user.go("studio/resource/reasons")
+    user.press("Simulation", role="tab")
+    user.press("Run")
+    shows(page, "A, B, C, D2, E")
+    user.press("Pause")
+    page.get_by_role("textbox", name="Name", exact=True).fill("causes")
+    page.keyboard.press("Enter")
+    tick, before = page.get_by_label("Go to tick").input_value(), shown_hash(page)
+    user.press("Repeat the run with it")
+    expect(page.locator("[data-hash]")).not_to_have_attribute("data-hash", before)
+    shows(page, "A, B, C, D2, E", tick)
+    user.go("automata/reasons/live")
+    shows(page, "A, B, C, D2, E")
+    enter(page, "level", "3")
+    shows(page, re.compile("B2, C2, D2, E2"))
+    user.press("Raise ring")
+    user.command("aether automaton control reasons raise ring")
+
+
 @scenario
 def simulate_deploy_and_watch(node):
     node.sh(f"cp {EXAMPLES}/*.yaml .")
@@ -227,19 +269,8 @@ def simulate_deploy_and_watch(node):
         debug(user)
         deploy(user)
         watch(user)
-
-        node.sh(f"cp {EXAMPLES}/thermostat.yaml .")
-        import_files(user, "house.yaml", "thermostat.yaml", "boiler.yaml")
-        user.press("Simulation", role="tab")
-        enter(user.page, "bedroom.temp", "12")
-        enter(user.page, "Tick", "50")
-        shows(user.page, tick=50)
-        same_as_its_command(user, 50)
-        user.press("Deploy", role="tab")
-        user.press("Review and deploy")
-        user.press("Apply")
-        expect(user.page.get_by_role("list", name="Effect").get_by_text("is deployed as it is here")).to_have_count(3)
-        same(node.sh("aether apply -f house.yaml").count("unchanged"), 3)
+        system(user)
+        nested(user)
 
 
 @scenario

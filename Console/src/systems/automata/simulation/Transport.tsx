@@ -92,8 +92,8 @@ export function Timeline({ playback, state: { view, goal } }: Props) {
         }}
       >
         <input
-          aria-label="Tick"
-          title="A tick to go to; the run goes on to it if need be"
+          aria-label="Go to tick"
+          title="Type a tick; the run goes on to it if need be"
           inputMode="numeric"
           pattern="[0-9]{1,15}"
           value={typed ?? tick}
