@@ -64,8 +64,8 @@ export const Properties = memo(function Properties({ editing, tree, onOpen, onFi
   const hasScripts = entry && (entry.kind === "state" || entry.kind === "transition") && !field(entry.body, "file");
   const file = hasScripts ? scriptPath(tree, editing.path, entry.name) : undefined;
   return (
-    // Keyed by position, so that the focus stays when a part is renamed.
-    <div className="studio-form" key={entry ? outline(tree).indexOf(entry) : editing.path}>
+    // Parts of a kind share their inputs: the focus stays at a rename, and selecting makes no new editors.
+    <div className="studio-form" key={entry?.kind}>
       <div className="row wide">
         <h2>{entry ? titled(entry.kind) : isSystem ? "System" : "Automaton"}</h2>
         {editing.selected.length > 1 && <small>one of {editing.selected.length} selected</small>}
