@@ -260,6 +260,13 @@ def nested(user):
     user.press("Raise ring")
     user.command("aether automaton control reasons raise ring")
 
+    node.sh("aether user add ada --team $(id -un) --role viewer")
+    user.open(node.sh("aether user token ada"))
+    page = user.go("automata/reasons/live")
+    expect(page.get_by_label("level", exact=True)).to_have_value("3")
+    expect(page.get_by_label("level", exact=True)).not_to_be_editable()
+    expect(page.get_by_role("button", name=re.compile("Pause|Reset|Raise"))).to_have_count(0)
+
 
 @scenario
 def simulate_deploy_and_watch(node):
@@ -275,7 +282,7 @@ def simulate_deploy_and_watch(node):
 
 @scenario
 def sessions_agree_with_the_command_line(node):
-    node.sh(f"mkdir all; cp {EXAMPLES}/*.yaml {EXAMPLES}/greenhouse/*.yaml {OWN}/reasons.yaml all")
+    node.sh(f"mkdir all; cp {EXAMPLES}/*.yaml {EXAMPLES}/greenhouse/*.yaml {OWN}/*.yaml all")
     node.sh(f"esbuild {OWN}/sessions.ts --bundle --platform=node --format=esm --log-level=warning --outfile=sessions.mjs")
     simulated = node.sh(f"node sessions.mjs {PROJECT}/.build/web/toolchain.wasm all").split()
     assert {"thermostat.yaml", "house.yaml", "greenhouse.yaml", "media-player.yaml"} <= set(simulated), simulated

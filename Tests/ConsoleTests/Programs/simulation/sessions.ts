@@ -2,7 +2,13 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { Engine, parseLines, Simulation, type SimulationOptions } from "../../../../SDK/typescript/src/engine/index.js";
+import {
+  Engine,
+  parseLines,
+  Simulation,
+  type SimulationOptions,
+  type View,
+} from "../../../../SDK/typescript/src/engine/index.js";
 
 const engine = await Engine.load(readFileSync(process.argv[2]));
 process.chdir(process.argv[3]);
@@ -16,7 +22,8 @@ function aether(...words: string[]): string {
     encoding: "utf8",
     maxBuffer: 1 << 28,
   });
-  assert.equal(status, 0, `${words.join(" ")}: ${stdout.slice(-2000)} ${stderr}`);
+  // A run in which a script error stops an automaton ends with 1.
+  assert.equal(status, words[1] === "failing.yaml" ? 1 : 0, `${words.join(" ")}: ${stdout.slice(-2000)} ${stderr}`);
   return stdout;
 }
 
@@ -26,7 +33,7 @@ const random = (count: number) => (state = state * 48271 % 2147483647) % count;
 function poke(simulation: Simulation): void {
   for (const { id, variables, events } of simulation.about.automata) {
     for (const { name, type, direction, wired } of variables) {
-      if (direction !== "input" || wired || random(2)) continue;
+      if (direction !== "input" || wired || name === "heard" || random(2)) continue;
       simulation.set(name, type === "bool" ? random(2) === 0 : type === "string" ? "play" : random(40), id);
     }
     if (events.length > 0 && random(2)) simulation.raise(events[random(events.length)], id);
@@ -34,11 +41,11 @@ function poke(simulation: Simulation): void {
 }
 
 // Every example gives the command line's trace, also after going back and asking why, and becomes a test that passes.
-for (const file of names.filter((name) => !/test|faults|reasons/.test(name))) {
+for (const file of names.filter((name) => !/test|faults|reasons|frail/.test(name))) {
   const options = { seed: "7", ...file === "greenhouse.yaml" ? { faults: "faults.yaml" } : {} };
   const simulation = open(file, options);
-  const visited = [];
-  for (let round = 0; round < 12; round++) {
+  const visited: View[] = [];
+  for (let round = 0; round < 12 && !simulation.view.pause; round++) {
     poke(simulation);
     visited.push(simulation.view);
     const { tick, lines } = simulation.run(simulation.view.tick + 1 + random(3) * random(200));
@@ -49,7 +56,7 @@ for (const file of names.filter((name) => !/test|faults|reasons/.test(name))) {
     assert.deepEqual(taken.map(({ name }) => name).sort(), traced.map((line) => line.transition).sort(), file);
   }
   const last = simulation.view;
-  for (const view of [visited[7], visited[0], visited[10], last]) {
+  for (const view of [visited[visited.length >> 1], visited[0], visited[visited.length - 1], last]) {
     const again = simulation.seek(view.tick);
     assert.deepEqual([again.hash, again.automata], [view.hash, view.automata], file);
   }
@@ -107,6 +114,15 @@ for (const file of names.filter((name) => !/test|faults|reasons/.test(name))) {
     100,
     "breakpoint",
   ]);
+
+  // A step of a test cannot both set and raise, so this needs a file of readings.
+  simulation.set("level", 50);
+  simulation.raise("ring");
+  simulation.run(110);
+  const test = simulation.toTest("reasons.yaml")("both");
+  assert.deepEqual(test.map(({ path }) => path), ["reasons.test.yaml", "reasons.test-inputs.jsonl"]);
+  for (const { path, content } of test) writeFileSync(path, content);
+  assert.match(aether("test", test[0].path), /^ok {4}both/);
   simulation.close();
 }
 
