@@ -4,7 +4,18 @@ import base64
 import json
 import re
 
-from browser import PROJECT, console, expect, free_port, main, read, same, scenario, until, write
+from browser import (
+    PROJECT,
+    console,
+    expect,
+    free_port,
+    main,
+    read,
+    same,
+    scenario,
+    until,
+    write,
+)
 
 
 def choose_files(user, button, files):
