@@ -74,20 +74,23 @@ export default function Members({ resource }: ResourceProps) {
   );
   return (
     <>
-      <Problem error={error} />
-      {!state.quorum && (
-        <Notice tone="bad">Nothing can be decided: members with more than two thirds of the stake must vote.</Notice>
-      )}
-      {away.length > 0 && <Notice tone="warn">Away: {away.map((one) => `${one.name} (${one.mode})`).join(", ")}
-      </Notice>}
-      {state.problems.map((problem) => <Notice key={problem} tone="warn">{problem}</Notice>)}
-      {state.evidence.length + state.accused.length > 0 && (
-        <Notice tone="bad">
-          There is evidence against{" "}
-          {[...new Set([...state.evidence.map((one) => one.member), ...state.accused])].join(", ")}.{" "}
-          {can("logs") && <a href={hrefOf(resource, "audit")}>Show it</a>}
-        </Notice>
-      )}
+      <div className="section swarm-notices">
+        <Problem error={error} />
+        {!state.quorum && (
+          <Notice tone="bad">Nothing can be decided: members with more than two thirds of the stake must vote.</Notice>
+        )}
+        {away.length > 0 && (
+          <Notice tone="warn">Away: {away.map((one) => `${one.name} (${one.mode})`).join(", ")}</Notice>
+        )}
+        {state.problems.map((problem) => <Notice key={problem} tone="warn">{problem}</Notice>)}
+        {state.evidence.length + state.accused.length > 0 && (
+          <Notice tone="bad">
+            There is evidence against{" "}
+            {[...new Set([...state.evidence.map((one) => one.member), ...state.accused])].join(", ")}.{" "}
+            {can("logs") && <a href={hrefOf(resource, "audit")}>Show it</a>}
+          </Notice>
+        )}
+      </div>
       <div className="figures" role="group" aria-label="Consensus">
         <Figure label="Quorum" value={state.quorum ? "Yes" : "No"} tone={state.quorum ? "good" : "bad"} />
         <Figure label="Primary" value={state.primary} />
