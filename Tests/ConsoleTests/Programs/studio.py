@@ -261,8 +261,6 @@ def round_trips(studio):
         expect(
             studio.part("Automaton renamed" if members else "State renamed")
         ).to_be_visible()
-        studio.keys("Control+d", "Delete")
-        studio.select("renamed")
         studio.keys("F2", [name], "Enter")
         same(studio.text(), original)
 
@@ -273,6 +271,11 @@ def wire_a_system(studio, node):
     expect(studio.part("Automaton boiler")).to_be_visible()
     studio.keys("n", ["bell"], "Enter")
     expect(studio.part("Automaton bell")).to_be_visible()
+    studio.keys("Control+d")
+    expect(studio.part("Automaton bell_2")).to_be_visible()
+    studio.keys("Delete")
+    expect(studio.part("Automaton bell_2")).to_have_count(0)
+    studio.select("bell")
     studio.keys("o", "v", ["ring"], "Enter", "u")
     studio.valid()
     studio.select("bedroom")
