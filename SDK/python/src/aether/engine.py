@@ -171,7 +171,9 @@ class Engine:
 
     def call(self, op: str, request: Mapping[str, object] | None = None) -> Any:
         """Runs any operation of the module; `bytes` anywhere in the request are sent as Base64."""
-        text = json.dumps({**(request or {}), "op": op}, default=encoded).encode()
+        # None is an option that is not set, except as the value of a variable.
+        members = {name: given for name, given in (request or {}).items() if given is not None or name == "value"}
+        text = json.dumps(members | {"op": op}, default=encoded).encode()
         with self._lock:
             answer = json.loads(self._exchange(op, text))
         if "error" in answer:
