@@ -143,7 +143,7 @@ export class Engine {
 
   /** Runs with the virtual clock. */
   run(source: T.Source, options: T.RunOptions = {}): T.RunResult {
-    return this.call("run", { ...source, ...options });
+    return this.call("run", { now: Date.now(), ...source, ...options });
   }
 
   /** Runs a trace again and compares. `automaton` is for traces that do not hold theirs. */

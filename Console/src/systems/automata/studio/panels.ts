@@ -12,6 +12,7 @@ export const panels: Panel[] = [
   { title: "Simulation", load: () => import("../simulation/Panel") },
 
   // Analysis
+  { title: "Analysis", load: () => import("../analysis/Panel") },
 
   { title: "Deploy", load: () => import("../deploy/Panel") },
 ];
