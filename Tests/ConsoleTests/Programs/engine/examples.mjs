@@ -3,7 +3,8 @@ import { readdirSync, readFileSync } from "node:fs";
 import { Engine } from "../../../../SDK/typescript/src/engine/index.ts";
 
 export const project = process.argv[2];
-export const engine = await Engine.load(readFileSync(`${project}/.build/web/toolchain.wasm`));
+export const moduleBytes = readFileSync(`${project}/.build/web/toolchain.wasm`);
+export const engine = await Engine.load(moduleBytes);
 
 function pathsIn(folder) {
   return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {

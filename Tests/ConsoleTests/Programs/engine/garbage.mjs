@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { engine, example, examples } from "./examples.mjs";
+import { Engine } from "../../../../SDK/typescript/src/engine/index.ts";
+import { engine, example, examples, moduleBytes } from "./examples.mjs";
 
 const rounds = Number(process.env.AETHER_SEEDS ?? 0) * 20 || 200;
 let state = 18;
@@ -59,15 +60,20 @@ assert.throws(() => engine.call("nothing"), /"op" is "nothing"; accepted: check,
 assert.throws(() => engine.run(thermostat, { ticks: -1 }), /ticks is "-1"; accepted: 0 to/);
 assert.equal(engine.generation, 0);
 
-// A call that starts near the end of the host's stack traps in the middle of its work.
-function overflow() {
-  try {
-    overflow();
-  } catch (error) {
-    if (engine.generation === 0) engine.check({ text: "[".repeat(60) + "]".repeat(60) + "\n" });
-    throw error;
+/** The module with at most 16 MiB of memory: its memory section (5) is replaced. */
+function withLittleMemory(bytes) {
+  for (let start = 8, at = 8;; start = at) {
+    const id = bytes[at++];
+    let size = 0;
+    for (let shift = 0, more = true; more; shift += 7) [size, more] = [size | (bytes[at] & 127) << shift, bytes[at++] > 127];
+    at += size;
+    if (id === 5) return Buffer.concat([bytes.subarray(0, start), Buffer.from([5, 5, 1, 1, 64, 0x80, 2]), bytes.subarray(at)]);
   }
 }
-assert.throws(overflow);
-assert.ok(engine.generation > 0);
-assert.ok(engine.check(thermostat).valid);
+
+const small = await Engine.load(withLittleMemory(moduleBytes));
+for (const generation of [1, 2]) {
+  assert.throws(() => small.check({ text: `[${"a, ".repeat(1_000_000)}]` }), { name: "EngineError", trapped: true });
+  assert.equal(small.generation, generation);
+  assert.ok(small.check(thermostat).valid);
+}
