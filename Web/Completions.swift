@@ -78,6 +78,7 @@ private let library = """
   math.modf(x)|Gives the whole and the fractional part.
   math.max(x, ...)|Gives the largest number.
   math.min(x, ...)|Gives the smallest number.
+  math.pow(x, y)|Gives x to the power of y.
   math.sqrt(x)|Gives the square root.
   math.exp(x)|Gives e to the power of x.
   math.log(x, base)|Gives the logarithm; natural by default.

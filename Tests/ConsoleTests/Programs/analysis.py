@@ -38,7 +38,7 @@ def a_deadlock_is_found_and_played(node):
         expect(panel).to_contain_text("ann is stuck in waiting: take_second needs right, held by bob.waiting")
         expect(net).to_have_accessible_name("Petri net of 8 places and 6 transitions; tokens in ann.waiting, bob.waiting")
         # The command that is shown finds the same.
-        assert "FAILS    deadlock-free" in node.sh(panel.locator("code").inner_text(), status=1)
+        assert "FAILS    deadlock-free" in node.sh(page.get_by_role("contentinfo").locator("code").inner_text(), status=1)
         user.check()
 
         def shows(*states):

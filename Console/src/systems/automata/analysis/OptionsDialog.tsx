@@ -15,10 +15,7 @@ export function OptionsDialog({ file, options, onSubmit, onClose }: OptionsDialo
     value: typed[flag] ?? "",
     onChange: ({ target }: { target: { value: string } }) => setTyped({ ...typed, [flag]: target.value }),
   });
-  const submit = async () => {
-    optionsOf(typed);
-    onSubmit(typed);
-  };
+  const submit = () => Promise.resolve(typed).then(optionsOf).then(() => onSubmit(typed));
   return (
     <FormDialog title="Options of the analysis" submit="Analyze" command={commandOf(file, typed)} onSubmit={submit} onClose={onClose}>
       {lists.map(({ flag, label, hint }) => (

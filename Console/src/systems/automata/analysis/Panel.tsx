@@ -1,6 +1,6 @@
 import { useMemo, useState } from "react";
 import slidersIcon from "bootstrap-icons/svg/sliders.svg";
-import { Button, Command, counted, Empty, Problem } from "@/ui";
+import { Button, counted, Empty, Problem, useCommand } from "@/ui";
 import type { PanelProps } from "../studio/context";
 import { commandOf, storedOptions, storeOptions, type Typed } from "./options";
 import { OptionsDialog } from "./OptionsDialog";
@@ -11,8 +11,8 @@ import "./analysis.css";
 
 function extentOf({ analysis: { exhaustive, explored, places, steps } }: Answer): string {
   const markings = counted(explored, "marking");
-  const extent = exhaustive ? `Explored all of ${markings}` : `Explored only the first ${markings}`;
-  return `${extent}; ${counted(places, "place")}, ${counted(steps, "transition")}`;
+  const extent = exhaustive ? `Explored completely: ${markings}` : `Explored in part: ${markings}`;
+  return `${extent}, ${counted(places, "place")}, ${counted(steps, "transition")}`;
 }
 
 /** Analyses the draft while the panel is shown, again after each change. */
@@ -26,6 +26,7 @@ export default function Panel({ studio, visible }: PanelProps) {
   const { task: done, answer, error } = useAnalysis(isWanted ? task : undefined);
   const isCurrent = done === task;
   const isBusy = isWanted && !isCurrent;
+  useCommand(visible ? commandOf(file, options) : undefined);
   const change = (typed: Typed) => {
     storeOptions(draft, typed);
     setOptions({ ...typed });
@@ -43,7 +44,6 @@ export default function Panel({ studio, visible }: PanelProps) {
         </Button>
         <Button icon={slidersIcon} onClick={() => setAsking(true)}>Options</Button>
         <span className="muted" role="status">{status}</span>
-        <Command words={commandOf(file, options)} />
       </div>
       <Problem error={isCurrent && error} />
       {answer && <Results {...answer} studio={studio} visible={visible} />}

@@ -39,7 +39,7 @@ export function Results({ analysis, layout, studio, visible }: Answer & PanelPro
         </button>
       ),
     },
-    { title: "Result", width: 116, cell: ({ tone, verdict }) => <Badge tone={tone}>{verdict}</Badge> },
+    { title: "Result", width: 108, cell: ({ tone, verdict }) => <Badge tone={tone}>{verdict}</Badge> },
   ];
   return (
     <div className="analysis-results">
