@@ -41,8 +41,8 @@ for (const source of broken) {
   assert.throws(() => engine.describe(source), (error) => !error.trapped && error.problems.length > 0, source.file);
 }
 
-// Traces, artifacts and analyses.
-for (const source of all.filter((_, index) => reports[index].valid)) {
+// Traces, artifacts and analyses. Of the corpus, whose traces TargetsTests compares, a sample.
+for (const source of all.filter((_, index) => reports[index].valid && (index < examples.length || index % 8 === 0))) {
   const { trace, traceHash } = engine.run(source, { seed: 7, ticks: 300, trace: true });
   assert.equal(traceHash, sha256(trace));
   sameBytes(trace, ["run", source.file, "--seed", "7", "--ticks", "300", "--trace", "-"]);

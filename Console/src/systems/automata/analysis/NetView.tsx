@@ -32,7 +32,12 @@ export function NetView({ net, layout, marking, fired, flagged }: NetViewProps) 
   useLayoutEffect(() => {
     const { bounds, places: [first] } = layout;
     const [width, height] = [Math.min(bounds.width, 800), Math.min(bounds.height, 340)];
-    viewport.fit({ x: bounds.x, y: Math.max(bounds.y, Math.min(first.y - height / 2, bounds.y + bounds.height - height)), width, height });
+    viewport.fit({
+      x: bounds.x,
+      y: Math.max(bounds.y, Math.min(first.y - height / 2, bounds.y + bounds.height - height)),
+      width,
+      height,
+    });
   }, [layout]);
   useLayoutEffect(() => {
     if (fired !== undefined) viewport.show(around(layout.transitions[fired], { width: 160, height: 80 }));

@@ -17,7 +17,13 @@ export function OptionsDialog({ file, options, onSubmit, onClose }: OptionsDialo
   });
   const submit = () => Promise.resolve(typed).then(optionsOf).then(() => onSubmit(typed));
   return (
-    <FormDialog title="Options of the analysis" submit="Analyze" command={commandOf(file, typed)} onSubmit={submit} onClose={onClose}>
+    <FormDialog
+      title="Options of the analysis"
+      submit="Analyze"
+      command={commandOf(file, typed)}
+      onSubmit={submit}
+      onClose={onClose}
+    >
       {lists.map(({ flag, label, hint }) => (
         <Field key={flag} label={label} hint={hint}>
           <textarea className="mono" rows={2} spellCheck={false} placeholder="One per line" {...input(flag)} />

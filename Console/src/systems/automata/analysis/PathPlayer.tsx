@@ -35,7 +35,13 @@ export function PathPlayer({ steps, taken, setTaken, visible }: PathPlayerProps)
   const columns: Column<typeof rows[number]>[] = [{
     title: "Path",
     cell: ({ text, count }) => (
-      <button type="button" className="analysis-row" aria-current={count === taken} title={text} onClick={() => go(count)}>
+      <button
+        type="button"
+        className="analysis-row"
+        aria-current={count === taken}
+        title={text}
+        onClick={() => go(count)}
+      >
         {count > 0 && <span className="muted">{count}.</span>} {text}
       </button>
     ),
@@ -43,7 +49,12 @@ export function PathPlayer({ steps, taken, setTaken, visible }: PathPlayerProps)
   return (
     <>
       <div className="analysis-player">
-        <Button look="quiet" icon={isPlaying ? pauseIcon : playIcon} title={isPlaying ? "Pause the path" : "Play the path"} onClick={play} />
+        <Button
+          look="quiet"
+          icon={isPlaying ? pauseIcon : playIcon}
+          title={isPlaying ? "Pause the path" : "Play the path"}
+          onClick={play}
+        />
         <Button look="quiet" icon={backIcon} title="Previous step" onClick={() => go(taken - 1)} />
         <Button look="quiet" icon={nextIcon} title="Next step" onClick={() => go(taken + 1)} />
         <input

@@ -34,7 +34,13 @@ export function Results({ analysis, layout, studio, visible }: Answer & PanelPro
     {
       title: "Finding",
       cell: ({ key, title }) => (
-        <button type="button" className="analysis-row" aria-current={key === finding.key} title={title} onClick={() => choose({ key })}>
+        <button
+          type="button"
+          className="analysis-row"
+          aria-current={key === finding.key}
+          title={title}
+          onClick={() => choose({ key })}
+        >
           {title}
         </button>
       ),

@@ -65,7 +65,13 @@ export function findingsOf(analysis: Analysis, isSystem: boolean): Finding[] {
     const path = paths.bounds[name];
     const rest = { path, steps: path.map((step) => net.transitions[step].name), places: placesOf(name) };
     if (tokens === "unbounded") add("bad", "unbounded", `Bound of ${name}`, "its tokens can grow without limit", rest);
-    else add("idle", `at most ${tokens}`, `Bound of ${name}`, `the most tokens in any explored marking: ${tokens}`, rest);
+    else {add(
+        "idle",
+        `at most ${tokens}`,
+        `Bound of ${name}`,
+        `the most tokens in any explored marking: ${tokens}`,
+        rest,
+      );}
   }
   for (const sum of analysis.placeInvariants) add("idle", "constant", sum, "no step changes this sum of tokens");
   for (const steps of analysis.transitionInvariants) {

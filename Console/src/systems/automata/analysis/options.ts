@@ -5,7 +5,11 @@ import type { AnalyzeOptions } from "aether/engine";
 export const lists = [
   { flag: "invariant", label: "Invariants", hint: "Must hold in every marking: not (ann.eating and bob.eating)" },
   { flag: "goal", label: "Goals", hint: "Must hold in some marking: bob.eating" },
-  { flag: "resource", label: "Shared resources", hint: "Renames a resource so that automata share it: ann.first_fork=left" },
+  {
+    flag: "resource",
+    label: "Shared resources",
+    hint: "Renames a resource so that automata share it: ann.first_fork=left",
+  },
   { flag: "capacity", label: "Capacities", hint: "How many automata may hold a resource at once: left=2" },
   { flag: "wire", label: "Further wires", hint: "From an output to an input: A.out.x->B.in.y" },
 ] as const;
