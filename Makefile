@@ -20,7 +20,7 @@ export AETHER_PYTHON := $(CURDIR)/.build/venv/bin/python3
 export AETHER_INIT := $(CURDIR)/$(HELPER)
 
 .DEFAULT_GOAL := help
-.PHONY: help setup setup-test build run test soak simulate simulate-defects test-server test-server-machines check test-sanitize bench fmt clean helper console guest-image sdk package install uninstall
+.PHONY: help setup setup-test build run test soak simulate simulate-defects test-server test-server-machines check test-sanitize bench fmt clean helper console screenshots guest-image sdk package install uninstall
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -111,6 +111,10 @@ check: setup-test ## Fast subset: formatting, linters, tests of the pure modules
 test-sanitize: setup-test helper console ## Run the tests under ThreadSanitizer and AddressSanitizer
 	scripts/build-apps
 	scripts/test-sanitize
+
+screenshots: setup-test build ## Take the pictures of the console in docs/images anew
+	@scripts/build-apps
+	AETHER_PROGRAMS=$(BIN) $(AETHER_PYTHON) -B scripts/screenshots
 
 bench: setup-test helper console ## Run all benchmarks; prints tables and writes results to bench/results/
 	scripts/bench all
