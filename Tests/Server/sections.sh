@@ -37,12 +37,11 @@ run_work() {
     aether apply -f $examples/automata/thermostat.yaml
     aether wait automaton thermostat --for phase=Running --timeout 60s && aether automaton set thermostat temp=17.5'
   check "the console is served, and its address signs in once" '
-    link=$(aether console --no-open) && origin=${link%%/console/*}
-    curl -fsS --compressed "$origin/console/" | grep -o "/console/assets/main-[A-Z0-9]*.js" >/srv/script
-    curl -fsS -o /srv/main.js "$origin$(cat /srv/script)"
     enter() { curl -fsS -c /srv/cookies --json "{\"ticket\": \"${link#*ticket=}\"}" "$origin/v1/console/sign-in"; }
-    proof=$(enter | grep -oP "\"proof\": *\"\K[^\"]+")
-    curl -fsS -b /srv/cookies -H "Aether-Proof: $proof" "$origin/v1/cells" | grep hello && ! enter'
+    link=$(aether console --no-open) && origin=${link%%/console/*} &&
+      script=$(curl -fsS --compressed "$origin/console/" | grep -o "/console/assets/main-[A-Z0-9]*.js") &&
+      curl -fsS -o /srv/main.js "$origin$script" && proof=$(enter | grep -oP "\"proof\": *\"\K[^\"]+") &&
+      curl -fsS -b /srv/cookies -H "Aether-Proof: $proof" "$origin/v1/cells" | grep hello && ! enter'
   web=$(pid hello/web)
 }
 

@@ -103,7 +103,7 @@ def run_in_browser(node):
     """With a token, which the console does not use. Bundling fails if the entry imports a module of Node."""
     bundle = node.sh("cd file; esbuild --bundle --global-name=sdk --log-level=error", 'export * from "aether"')
     with sync_playwright() as playwright:
-        browser = playwright.chromium.launch(executable_path="/usr/bin/chromium", args=["--disable-gpu"])
+        browser = playwright.chromium.launch(executable_path="/usr/bin/chromium-headless-shell", args=["--disable-gpu"])
         page = browser.new_page(ignore_https_errors=True)
         page.goto(f"https://127.0.0.1:{node.port}/healthz")
         found = page.evaluate(
