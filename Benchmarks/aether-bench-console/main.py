@@ -230,7 +230,11 @@ def many_workloads(user: Console) -> None:
     for batch in range(WORKLOADS // BATCH):
         apply(batch)
     user.node.sh(f"aether wait automaton a{WORKLOADS - 1:05} --for phase=Running --timeout 120s")
-    loads = [timed(lambda: (page.reload(), appears(page, ".kinds", "10,000"))) for _ in range(RUNS)]
+    loads = []
+    for _ in range(RUNS):
+        page.reload()
+        appears(page, ".kinds", "10,000")
+        loads.append(page.evaluate("performance.now()"))
     report("10,000 workloads: loading the overview", "ms", loads)
     report("  frames dropped of 600, scrolling", "frames", dropped(page, 10, ".table", "scroll"), "0")
     rates: list[float] = []
