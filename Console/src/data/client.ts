@@ -1,12 +1,21 @@
 import { Client } from "aether";
 
+/** A browser that blocks cookies throws at any use of its storage. */
+export const hasStorage = (() => {
+  try {
+    return Boolean(localStorage && sessionStorage);
+  } catch {
+    return false;
+  }
+})();
+
 /** The owner for whom this tab acts, if it is not the caller's own. */
-export const actingFor = sessionStorage.getItem("aether.owner") ?? undefined;
+export const actingFor = hasStorage && sessionStorage.getItem("aether.owner") || undefined;
 
 /** The daemon that served the page. Signing in or out, and acting for another owner, reload the page. */
 export const client = new Client({
   url: "",
-  proof: localStorage.getItem("aether.proof") ?? undefined,
+  proof: hasStorage && localStorage.getItem("aether.proof") || undefined,
   owner: actingFor,
 });
 

@@ -46,6 +46,7 @@ function shelf(kind: string): Shelf {
 
 /** `loading` until the first complete listing. */
 export const connection = new Signal<"loading" | "live" | "lost" | "signedOut">("loading");
+const isListed = new Signal(false);
 /** Counts the publications. */
 export const changes = new Signal(0);
 
@@ -69,6 +70,7 @@ function replaceAll(resources: Resource[]): void {
   for (const each of shelves.values()) [each.items, each.isChanged] = [[], true];
   for (const resource of resources) shelf(resource.kind).set(resource.metadata.name, resource);
   publish();
+  isListed.set(true);
   connection.set("live");
 }
 
@@ -126,7 +128,7 @@ export async function follow(): Promise<void> {
   while (true) {
     try {
       if (mayWatch) await watch();
-      else if (!document.hidden || connection.get() === "loading") await poll();
+      else if (!document.hidden || !isListed.get()) await poll();
     } catch (error) {
       const status = error instanceof ApiError ? error.status : 0;
       if (status === 401) return connection.set("signedOut");
@@ -156,6 +158,5 @@ export function useResource(kind: string, name: string): Resource | undefined {
 
 /** Until the first complete listing. */
 export function useLoading(): boolean {
-  const state = useSignal(connection);
-  return state === "loading";
+  return !useSignal(isListed);
 }

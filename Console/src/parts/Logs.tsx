@@ -4,7 +4,7 @@ import down from "bootstrap-icons/svg/chevron-down.svg";
 import up from "bootstrap-icons/svg/chevron-up.svg";
 import save from "bootstrap-icons/svg/download.svg";
 import { client } from "@/data/client";
-import { Badge, Button, Copy, counted, Dialog, download, Empty, number } from "@/ui";
+import { Badge, Button, Copy, counted, Dialog, download, Empty, isComposing, number } from "@/ui";
 import { LineTest, LogBuffer, Rows } from "./logs/buffer";
 import { FeedState, LogSource, merged, Poll, polled, streamed } from "./logs/feeds";
 import { localTime, painted } from "./logs/LogRow";
@@ -103,7 +103,8 @@ function Log(props: LogsProps) {
     goToMatch(wantedStep);
     setWantedStep(undefined);
   });
-  const onSearchKey = (event: KeyboardEvent) => event.key === "Enter" && setWantedStep(event.shiftKey ? -1 : 1);
+  const onSearchKey = (event: KeyboardEvent) =>
+    event.key === "Enter" && !isComposing(event.nativeEvent) && setWantedStep(event.shiftKey ? -1 : 1);
 
   const toggle = (title: string, isOn: boolean, set: (isOn: boolean) => void) => (
     <Button

@@ -1,5 +1,6 @@
 import { ReactNode, useEffect, useRef, useState } from "react";
 import type { Exec, ExecOptions, Exit } from "aether";
+import { prefer, preference } from "@/data/preferences";
 import type { Tone } from "@/data/status";
 import { Badge, Button, errorText } from "@/ui";
 import { Screen } from "./terminal/screen";
@@ -22,7 +23,7 @@ interface State {
   text: string;
 }
 
-const screenReaderSetting = "aether.terminal.screenReader";
+const screenReaderSetting = "terminal.screenReader";
 
 function ending({ code, signal, message }: Exit): State {
   const how = signal === undefined ? `Exited with code ${code ?? 0}` : `Ended by signal ${signal}`;
@@ -37,7 +38,7 @@ export function Terminal({ label, open, children }: TerminalProps) {
   const [screen, setScreen] = useState<Screen>();
   const [state, setState] = useState<State>({ tone: "busy", text: "Connecting" });
   const [round, setRound] = useState(0);
-  const [isSpoken, setSpoken] = useState(() => localStorage.getItem(screenReaderSetting) === "true");
+  const [isSpoken, setSpoken] = useState(() => preference(screenReaderSetting) === "true");
   const leave = () => toolbar.current?.querySelector<HTMLElement>(".actions button")?.focus();
 
   useEffect(() => {
@@ -49,7 +50,7 @@ export function Terminal({ label, open, children }: TerminalProps) {
     document.fonts.load(`1em ${getComputedStyle(element).fontFamily}`).catch(() => undefined).then(() => {
       if (!isWanted) return;
       created = new Screen(element, label, leave);
-      created.terminal.on("data", (text) => exec.current?.write(text));
+      created.onInput((text) => exec.current?.write(text));
       created.terminal.on("resize", ({ cols, rows }) => exec.current?.resize(cols, rows));
       setScreen(created);
     });
@@ -60,7 +61,7 @@ export function Terminal({ label, open, children }: TerminalProps) {
   }, []);
 
   useEffect(() => {
-    localStorage.setItem(screenReaderSetting, String(isSpoken));
+    prefer(screenReaderSetting, String(isSpoken));
     screen?.terminal.setOption("screenReaderMode", isSpoken);
     // xterm.js makes its rows list items, but leaves out the list.
     host.current?.querySelector(".xterm-accessibility-tree")?.setAttribute("role", "list");
@@ -93,7 +94,7 @@ export function Terminal({ label, open, children }: TerminalProps) {
       tell(ending(await started.exit));
     };
     // What the last command printed stays; its modes, such as an editor's screen, do not.
-    if (round > 0) screen.write("\x1b[?1047l\x1b[?1000l\x1b[!p\r\n");
+    if (round > 0) screen.write("\x1b[?1047l\x1b[?1000l\x1b[?1004l\x1b[?2004l\x1b[!p\r\n");
     run().catch((error) => tell({ tone: "bad", text: errorText(error) })).then(() => {
       if (!stop.signal.aborted && document.activeElement === terminal.textarea) leave();
     });

@@ -2,20 +2,21 @@ import { useState } from "react";
 import contrast from "bootstrap-icons/svg/circle-half.svg";
 import person from "bootstrap-icons/svg/person.svg";
 import { actFor, actingFor, client } from "@/data/client";
+import { prefer, preference } from "@/data/preferences";
 import { session } from "@/data/session";
 import { useSignal } from "@/data/signal";
 import { connection } from "@/data/store";
 import { Badge, Button, Command, currentCommand, Field, FormDialog } from "@/ui";
 
 const root = document.documentElement;
-root.dataset.theme = localStorage.getItem("aether.theme") ?? "";
+root.dataset.theme = preference("theme") ?? "";
 
 function changeTheme(): void {
   const system = matchMedia("(prefers-color-scheme: dark)").matches ? "dark" : "light";
   const next = (root.dataset.theme || system) === "dark" ? "light" : "dark";
   // Back at the system's choice, the console follows it again.
   root.dataset.theme = next === system ? "" : next;
-  localStorage.setItem("aether.theme", root.dataset.theme);
+  prefer("theme", root.dataset.theme);
 }
 
 export function Foot() {

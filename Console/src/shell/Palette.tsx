@@ -1,7 +1,7 @@
 import { type KeyboardEvent, useState } from "react";
 import { href, hrefOf } from "@/data/route";
 import { resourcesOf } from "@/data/store";
-import { Dialog, Icon } from "@/ui";
+import { Dialog, Icon, isComposing } from "@/ui";
 import { places, readableKinds, viewOf } from "./places";
 
 const matchesMax = 50;
@@ -32,6 +32,7 @@ export function Palette({ onClose }: { onClose: () => void }) {
     onClose();
   };
   const onKeyDown = (event: KeyboardEvent) => {
+    if (isComposing(event.nativeEvent)) return;
     const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
     if (event.key === "Enter") open(chosen);
     else if (step && found.length > 0) setChosen((chosen + step + found.length) % found.length);

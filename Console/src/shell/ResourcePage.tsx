@@ -1,4 +1,4 @@
-import { Suspense, useState } from "react";
+import { Suspense, useEffect, useState } from "react";
 import trash from "bootstrap-icons/svg/trash3.svg";
 import type { Resource } from "aether";
 import { client } from "@/data/client";
@@ -19,7 +19,10 @@ export function ResourcePage({ kind, name, rest }: { kind: Kind; name: string; r
   return (
     <PageFrame title={name}>
       <Empty title={`There is no ${kind.singular} of this name`}>
-        <p>It was deleted, or belongs to another owner. It appears here when it is created.</p>
+        <p>
+          It was deleted, belongs to another owner, or is not among those that you may read. It appears here when it is
+          created.
+        </p>
         <a href={href(kind.plural)}>Go to all {viewOf(kind).title.toLowerCase()}</a>
       </Empty>
     </PageFrame>
@@ -66,6 +69,10 @@ function Found({ kind, resource, rest }: { kind: Kind; resource: Resource; rest:
       {action.title}
     </Button>
   ));
+  // A button such as Stop goes once it has worked, and the focus with it.
+  useEffect(() => {
+    if (document.activeElement === document.body) document.querySelector("main")?.focus();
+  }, [buttons.map(({ key }) => key).join()]);
   return (
     <PageFrame title={title} beside={<Phase resource={resource} />} actions={buttons} fills>
       <nav className="tabs" aria-label="Views">

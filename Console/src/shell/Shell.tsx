@@ -1,10 +1,11 @@
 import { Component, type ReactNode, Suspense, useEffect, useRef, useState } from "react";
 import close from "bootstrap-icons/svg/x-lg.svg";
+import { actFor, actingFor } from "@/data/client";
 import { useRoute } from "@/data/route";
-import { kindOf, loadSession } from "@/data/session";
+import { can, kindOf, loadSession } from "@/data/session";
 import { useSignal } from "@/data/signal";
 import { connection, follow } from "@/data/store";
-import { Button, dismiss, Empty, errorText, Loading, Notice, PageFrame, toasts } from "@/ui";
+import { Button, dismiss, Empty, errorText, letterOf, Loading, Notice, PageFrame, toasts } from "@/ui";
 import { Foot } from "./Foot";
 import { KindList } from "./KindList";
 import { Navigation } from "./Navigation";
@@ -33,7 +34,7 @@ function Frame() {
     const onKey = (event: KeyboardEvent) => {
       if (event.defaultPrevented || document.querySelector("dialog[open]")) return;
       const isTyping = (event.target as HTMLElement).matches("input, textarea, select, [contenteditable]");
-      if (event.key === "k" && (event.ctrlKey || event.metaKey)) setSearching(true);
+      if ((event.ctrlKey || event.metaKey) && letterOf(event) === "k") setSearching(true);
       else if (event.key === "/" && !isTyping) main.current?.querySelector<HTMLElement>("[type=search]")?.focus();
       else return;
       event.preventDefault();
@@ -75,6 +76,14 @@ function Content({ route: [first = "", ...rest] }: { route: string[] }) {
   const page = pages().find((each) => each.path === first);
   if (page) return <page.component rest={rest} />;
   const kind = kindOf(first);
+  if (kind && !can("get", kind.kind)) {
+    const { title } = viewOf(kind);
+    return (
+      <PageFrame title={title}>
+        <Empty title={`You may not read ${title.toLowerCase()}`}>An administrator can give you the right.</Empty>
+      </PageFrame>
+    );
+  }
   if (kind && rest.length === 0) return <KindList key={first} kind={kind} />;
   if (kind) return <ResourcePage key={`${first}/${rest[0]}`} kind={kind} name={rest[0]} rest={rest.slice(1)} />;
   return (
@@ -106,6 +115,7 @@ function Failure({ error }: { error: unknown }) {
     <Empty title="This page cannot be shown">
       <p role="alert">{isOutdated ? "The daemon was updated, or does not answer." : errorText(error)}</p>
       <Button onClick={() => location.reload()}>Reload</Button>
+      {actingFor && <Button onClick={() => actFor(undefined)}>Stop acting for {actingFor}</Button>}
     </Empty>
   );
 }

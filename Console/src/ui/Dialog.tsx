@@ -3,6 +3,7 @@ import { createPortal } from "react-dom";
 import close from "bootstrap-icons/svg/x-lg.svg";
 import { Button, Problem } from "./basics";
 import { awaitsApproval, Command, currentCommand, report } from "./command";
+import { isComposing } from "./keys";
 
 interface DialogProps {
   title: string;
@@ -25,7 +26,13 @@ export function Dialog({ title, onClose, wide, children }: DialogProps) {
       ref={element}
       className={wide ? "dialog wide" : "dialog"}
       aria-label={title}
-      onKeyDown={(event) => event.stopPropagation()}
+      onKeyDown={(event) => {
+        event.stopPropagation();
+        if (event.key !== "Escape" || event.defaultPrevented || isComposing(event.nativeEvent)) return;
+        // Left to the browser, a repeated Escape closes the dialog even if `onClose` keeps it.
+        event.preventDefault();
+        onClose();
+      }}
       onCancel={(event) => {
         // A dismissed file chooser sends the same event.
         if (event.target !== event.currentTarget) return;

@@ -4,5 +4,6 @@ export * from "./command";
 export * from "./Dialog";
 export * from "./files";
 export * from "./format";
+export * from "./keys";
 export * from "./ResourceTable";
 export * from "./Table";

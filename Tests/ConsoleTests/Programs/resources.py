@@ -141,6 +141,15 @@ def terminal(node, user):
     typing.focus()
     keys.type("echo $(hostname)-$((6*7)); stty size >/tmp/wide\n")
     expect(page.locator(".xterm-accessibility-tree")).to_contain_text("till-42")
+    # An input method, and text that comes without a key.
+    keys.type("echo ")
+    composed = {"text": "にほ", "selectionStart": 2, "selectionEnd": 2}
+    page.context.new_cdp_session(page).send("Input.imeSetComposition", composed)
+    keys.insert_text("日本")
+    expect(page.locator(".xterm-accessibility-tree")).to_contain_text("日")
+    keys.insert_text("😀")
+    keys.type(" >/tmp/typed\n")
+    same(until(lambda: node.result("aether exec shop -- cat /tmp/typed").stdout), "日本😀\n")
     user.check()
     page.set_viewport_size({"width": 1000, "height": 700})
     keys.type("until [ \"$(stty size)\" != \"$(cat /tmp/wide)\" ]; do sleep 0.1; done; exit 3\n")

@@ -11,7 +11,10 @@ const controls =
   // deno-lint-ignore no-control-regex
   /\x1b\[([0-?]*)[ -/]*([@-~])|\x1b\][^\x07\x1b]*(?:\x07|\x1b\\)?|\x1b[ -/]*[0-~]|[\x00-\x08\x0a-\x1f\x7f]/g;
 
-export const withoutControls = (line: string) => line.replace(controls, "");
+/** A progress bar returns to the start of its line for each step; here the steps stand side by side. */
+const spaced = (line: string) => line.replace(/\r(?=[^\r])/g, " ");
+
+export const withoutControls = (line: string) => spaced(line).replace(controls, "");
 
 /** The closest of the eight colours, which are readable in both themes. */
 function closest(channels: number[]): number {
@@ -40,7 +43,8 @@ function restyled(span: Span, parameters: string): Span {
 }
 
 /** The texts of the spans add up to `withoutControls(line)`. */
-export function spansOf(line: string): Span[] {
+export function spansOf(raw: string): Span[] {
+  const line = spaced(raw);
   let span: Span = { text: "" };
   const spans = [span];
   let offset = 0;

@@ -1,6 +1,7 @@
 import { Terminal } from "xterm";
 import { fit } from "xterm/lib/addons/fit/fit";
 import "xterm/lib/xterm.css";
+import { letterOf } from "@/ui";
 
 /** Output that waits to be drawn. A command that writes faster loses the oldest, which would scroll out anyway. */
 const waitingCharactersMax = 512 << 10;
@@ -55,7 +56,7 @@ export class Screen {
         onLeave();
         return false;
       }
-      return !(event.ctrlKey && event.key === "c" && terminal.hasSelection());
+      return !(event.ctrlKey && letterOf(event) === "c" && terminal.hasSelection());
     });
     fit(terminal);
 
@@ -67,6 +68,27 @@ export class Screen {
     choice.observe(document.documentElement, { attributeFilter: ["data-theme"] });
     matchMedia("(prefers-color-scheme: dark)").addEventListener("change", paint, { signal });
     signal.addEventListener("abort", () => [size, choice].forEach((observer) => observer.disconnect()));
+  }
+
+  /** What the user types or pastes. */
+  onInput(send: (text: string) => void) {
+    const { textarea } = this.terminal;
+    this.terminal.on("data", send);
+    // xterm.js misses text that comes without a key: from an emoji picker, dictation or a keyboard on the screen.
+    let hasKey = false;
+    const noteKey = () => {
+      hasKey = true;
+      setTimeout(() => hasKey = false);
+    };
+    textarea.addEventListener("keypress", noteKey);
+    textarea.addEventListener("keydown", (event) => event.keyCode === 229 && noteKey());
+    textarea.addEventListener("beforeinput", (event) => {
+      if (event.inputType === "insertText" && event.data && !hasKey) {
+        event.preventDefault();
+        send(event.data);
+      }
+      hasKey = false;
+    });
   }
 
   write(text: string) {

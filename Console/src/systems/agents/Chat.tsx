@@ -2,7 +2,7 @@ import { type KeyboardEvent, useEffect, useLayoutEffect, useMemo, useRef, useSta
 import { hrefOf } from "@/data/route";
 import { useSignal } from "@/data/signal";
 import type { ResourceProps } from "@/shell/registry";
-import { Badge, Button, Empty, errorText, Notice, report, useCommand } from "@/ui";
+import { Badge, Button, Empty, errorText, isComposing, Notice, report, useCommand } from "@/ui";
 import { hasOwnRuntime, isAwake, routeOf } from "./agent";
 import { Awake } from "./Awake";
 import { isOpen } from "./conversation";
@@ -46,7 +46,7 @@ export default function Chat({ resource }: ResourceProps) {
   };
   const working = turns.find(isOpen) ?? pending[0];
   const onKeyDown = (event: KeyboardEvent) => {
-    if (event.nativeEvent.isComposing) return;
+    if (isComposing(event.nativeEvent)) return;
     if (event.key === "Escape" && working) link.cancel(working.request);
     if (event.key !== "Enter" || event.shiftKey) return;
     event.preventDefault();
