@@ -168,6 +168,14 @@ def edit_and_undo(studio):
     studio.keys("Escape", "Control+z")
     studio.valid()
 
+    # What has been entered in a property is undone from there too.
+    page.get_by_label("Description").fill("no light")
+    studio.keys("Enter")
+    studio.shows("no light")
+    studio.keys("Control+z")
+    until(lambda: studio.text() == built)
+    studio.valid()
+
     page.locator(".graph-handle").drag_to(studio.part("State warm"))
     expect(
         page.get_by_role("dialog", name="New transition from dark").get_by_label(

@@ -19,6 +19,8 @@ export class Viewport {
   readonly drawn = new Signal<Drawn>({ area: { x: 0, y: 0, width: 0, height: 0 }, withText: true });
   /** What is kept in view, also when the size changes, until the user pans or zooms. */
   private fitted: Box | undefined;
+  private bounds: Box | undefined;
+  private lastScreen: Box | undefined;
   private offset: Point = { x: 0, y: 0 };
   private scale = 1;
 
@@ -29,7 +31,10 @@ export class Viewport {
   }
 
   private get seen(): Box {
-    const { width, height } = this.screen;
+    return this.inDiagram(this.screen);
+  }
+
+  private inDiagram({ width, height }: Box): Box {
     return { ...times(this.offset, -1 / this.scale), width: width / this.scale, height: height / this.scale };
   }
 
@@ -81,10 +86,22 @@ export class Viewport {
     this.fitted = undefined;
   }
 
-  /** After a change of size, or of the diagram's bounds. */
-  refresh(bounds = this.fitted): void {
-    if (this.fitted && bounds) this.fit(bounds);
+  /** After a change of the diagram. */
+  refresh(bounds: Box): void {
+    this.bounds = bounds;
+    if (this.fitted) this.fit(bounds);
     else this.set(this.offset, this.scale);
+  }
+
+  /** A diagram that was seen whole stays so; else what was in the middle stays there. */
+  resize(): void {
+    const { screen, lastScreen = screen } = this;
+    const bounds = this.fitted ?? this.bounds;
+    if (screen.width === 0 || screen.height === 0) return;
+    this.lastScreen = screen;
+    const wasWhole = bounds && contains(this.inDiagram(lastScreen), bounds);
+    if (!this.fitted) this.pan(minus(centre(screen), centre(lastScreen)));
+    if (bounds && (this.fitted || (wasWhole && !contains(this.seen, bounds)))) this.fit(bounds);
   }
 
   /** Brings a box into view, large enough to be read. */
@@ -105,7 +122,7 @@ export function useViewport(frame: RefObject<HTMLElement>, world: RefObject<SVGE
   useLayoutEffect(() => {
     const element = frame.current;
     if (!element) return;
-    const observer = new ResizeObserver(() => viewport.refresh());
+    const observer = new ResizeObserver(() => viewport.resize());
     observer.observe(element);
     const onWheel = (event: WheelEvent) => {
       event.preventDefault();

@@ -40,17 +40,25 @@ export function packed(entries: readonly Entry[]): Blob {
 const textAt = (bytes: Uint8Array, at: number, length: number) =>
   new TextDecoder().decode(bytes.subarray(at, at + length)).split("\0")[0];
 
+/** What macOS, Windows and Git keep in a folder for themselves. */
+const clutter = /(^|\/)(\._[^/]*|\.DS_Store|Thumbs\.db|desktop\.ini|\.git\/.*)$/;
+
 /** The regular files of an archive; undefined for anything but an archive. */
 export function unpacked(bytes: Uint8Array): Entry[] | undefined {
   if (textAt(bytes, 257, 5) !== "ustar") return undefined;
   const entries: Entry[] = [];
+  let longPath: string | undefined;
   for (let at = 0; bytes[at];) {
     const size = parseInt(textAt(bytes, at + 124, 12), 8);
     if (!(size >= 0 && at + block + size <= bytes.length)) throw new Error("The archive is damaged.");
-    const path = [textAt(bytes, at + 345, 155), textAt(bytes, at, 100)].join("/");
-    if (/^0?$/.test(textAt(bytes, at + 156, 1))) {
+    const path = longPath ?? [textAt(bytes, at + 345, 155), textAt(bytes, at, 100)].join("/");
+    const type = textAt(bytes, at + 156, 1);
+    if (/^0?$/.test(type) && !clutter.test(path)) {
       entries.push({ path, bytes: bytes.subarray(at + block, at + block + size) });
     }
+    // GNU tar and pax put a path that the header cannot hold in an entry before it.
+    const extension = type === "L" || type === "x" ? textAt(bytes, at + block, size) : "";
+    longPath = type === "L" ? extension : /^\d+ path=(.*)$/m.exec(extension)?.[1];
     at += block + padded(size);
   }
   return entries;

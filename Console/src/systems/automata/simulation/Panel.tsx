@@ -3,7 +3,7 @@ import restart from "bootstrap-icons/svg/arrow-repeat.svg";
 import gear from "bootstrap-icons/svg/sliders.svg";
 import type { Engine } from "aether/engine";
 import { Simulation } from "aether/engine";
-import { Button, Empty, FileButton, Loading, Notice, Problem, readText, report, useCommand } from "@/ui";
+import { Button, Empty, errorText, FileButton, Loading, Notice, Problem, readText, report, useCommand } from "@/ui";
 import { loadEngine } from "../engine";
 import type { PanelProps } from "../studio/context";
 import { Debugger } from "./Debugger";
@@ -57,7 +57,12 @@ export default function Panel({ studio, visible }: PanelProps) {
     try {
       start(setup, keepsInputs);
     } catch (refusal) {
-      setError(refusal);
+      const input = /^--input "(.*?)" /.exec(errorText(refusal))?.[1];
+      setError(
+        input
+          ? new Error(`The input ${input} of this run does not fit the new text. Restart begins without inputs.`)
+          : refusal,
+      );
     }
   };
   const importTrace = async ([chosen]: File[]) => {

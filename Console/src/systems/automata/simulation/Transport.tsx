@@ -1,5 +1,5 @@
 // The controls of time: run, step, speed, the timeline and its branches.
-import { useState } from "react";
+import { useRef, useState } from "react";
 import restoreIcon from "bootstrap-icons/svg/arrow-counterclockwise.svg";
 import back from "bootstrap-icons/svg/chevron-left.svg";
 import forward from "bootstrap-icons/svg/chevron-right.svg";
@@ -67,6 +67,7 @@ export function Controls({ playback, state }: Props) {
 
 export function Timeline({ playback, state: { view, goal } }: Props) {
   const [typed, setTyped] = useState<string>();
+  const slider = useRef<HTMLInputElement>(null);
   const tick = goal ?? view.tick;
   const isPast = view.tick < view.end;
   const change = (name: "restore" | "branch") => () => {
@@ -81,6 +82,8 @@ export function Timeline({ playback, state: { view, goal } }: Props) {
       simulation.removeBranch(view.branch);
     });
     playback.selectBranch(other.id);
+    // The button goes with the last branch but one.
+    slider.current?.focus();
   };
   return (
     <div className="toolbar sim-timeline">
@@ -102,6 +105,7 @@ export function Timeline({ playback, state: { view, goal } }: Props) {
         />
       </form>
       <input
+        ref={slider}
         className="sim-grow"
         type="range"
         aria-label="Timeline"

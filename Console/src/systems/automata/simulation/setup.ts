@@ -21,7 +21,7 @@ const pairs = (setup: Setup) => setup.map.split("\n").map((line) => line.trim())
 
 export function requestOf(source: Source, setup: Setup): [Source, SimulationOptions] {
   // Apart from the draft's files, which may have the same names.
-  const path = (name: string) => `simulation/${name}`;
+  const path = (name: string) => name in (source.files ?? {}) ? `simulation/${name}` : name;
   const hasFaults = setup.faults.trim() !== "";
   const files = Object.fromEntries(setup.readings.map(({ name, bytes }) => [path(name), bytes]));
   const map = pairs(setup).map((pair) => {

@@ -101,7 +101,8 @@ export function Editor({ open }: { open: OpenDraft }) {
       const command = commandFor(event);
       const isInGraph = target.matches(".graph-frame, main, body") && panes.focused() !== "Panel";
       // An input has its own undo for what is typed but not yet entered.
-      const isOwnUndo = target.matches("input:not([type=checkbox]), textarea, [contenteditable=true]") &&
+      const isOwnUndo =
+        target.matches("input:not([type=checkbox], [data-entered]), textarea, [contenteditable=true]") &&
         /^[zy]$/i.test(event.key);
       if (event.key === "Escape" && panes.focused() === "Properties" && !target.closest(".code-editor")) {
         panes.focus("Graph");

@@ -46,9 +46,12 @@ export function TextPane({ bench: { editing, isSystem }, file, tree, problems, o
   }, [cursor, tree]);
   const reveal = useMemo(() => {
     const entry = file === editing.path && tree && current && find(tree, current);
-    return entry
-      ? { from: positionAt(tree.text, entry.whole.start), to: positionAt(tree.text, entry.whole.value.end) }
-      : undefined;
+    if (!entry) return undefined;
+    // With its indentation, or a long line would scroll that of all lines out of view.
+    const { start, value } = entry.whole;
+    const lineStart = start - column(tree.text, start);
+    const from = /^[ -]*$/.test(tree.text.slice(lineStart, start)) ? lineStart : start;
+    return { from: positionAt(tree.text, from), to: positionAt(tree.text, value.end) };
   }, [file, tree, current]);
 
   const isScript = file.endsWith(".lua");

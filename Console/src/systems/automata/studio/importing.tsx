@@ -1,12 +1,21 @@
 import { go } from "@/data/route";
 import { Signal, useSignal } from "@/data/signal";
-import { counted, Dialog, report, toast } from "@/ui";
+import { counted, Dialog, errorText, report, toast } from "@/ui";
 import { filesOf, readFiles, relocated } from "../import/read";
 import { Refusal } from "./edit/tree";
 import { createDraft, type OpenDraft } from "./OpenDraft";
 
 export const shownNotes = new Signal<readonly string[]>([]);
 const notesMax = 500;
+
+/** A statechart with a slip in its syntax is not recognised as one, so the slip is the cause to name. */
+function checkJson(path: string, text: string): void {
+  try {
+    if (/\.json$/i.test(path)) JSON.parse(text);
+  } catch (error) {
+    throw new Refusal(`${path} cannot be imported. It is not valid JSON: ${errorText(error)}`);
+  }
+}
 
 /** Each automaton or system becomes a draft. With `into`, the files join that draft instead, unless they hold a system. */
 export async function importFiles(chosen: readonly File[], into?: OpenDraft): Promise<void> {
@@ -24,6 +33,7 @@ export async function importFiles(chosen: readonly File[], into?: OpenDraft): Pr
         }.`,
       );
     } else if (mains.length === 0) {
+      Object.entries(files).forEach(([path, text]) => checkJson(path, text));
       throw new Refusal(
         `${
           chosen.map(({ name }) => name).join(", ")

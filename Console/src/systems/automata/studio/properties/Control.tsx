@@ -23,6 +23,7 @@ function TextControl({ spec, value, onValue }: ControlProps) {
     <>
       <input
         value={typed ?? value}
+        data-entered={typed === undefined || undefined}
         placeholder={spec.fallback}
         list={spec.suggestions && id}
         autoComplete="off"
