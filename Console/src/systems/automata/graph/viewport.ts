@@ -40,8 +40,14 @@ export class Viewport {
 
   private set(offset: Point, scale: number, fitted?: Box): void {
     Object.assign(this, { offset, scale, fitted });
-    this.world.current?.setAttribute("transform", `translate(${offset.x},${offset.y}) scale(${scale})`);
     const { seen } = this;
+    const world = this.world.current;
+    // Moving the whole picture is left to the compositor; only another scale paints it again.
+    if (world?.ownerSVGElement) {
+      const scaled = `scale(${scale})`;
+      if (world.getAttribute("transform") !== scaled) world.setAttribute("transform", scaled);
+      world.ownerSVGElement.style.transform = `translate(${Math.round(offset.x)}px, ${Math.round(offset.y)}px)`;
+    }
     const { area, withText } = this.drawn.get();
     const spare = Math.max(seen.width, seen.height) / 2;
     if (contains(area, seen) && area.width < 10 * spare && withText === scale >= readableScale) return;
