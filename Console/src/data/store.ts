@@ -5,7 +5,7 @@ import { can, session } from "./session";
 import { Signal, useSignal } from "./signal";
 
 /** Pages are drawn at most this often, however many changes arrive. */
-const publishMilliseconds = 100;
+const publishMilliseconds = 250;
 const pollMilliseconds = 2000;
 
 /** The resources of one kind, sorted by name. */
@@ -51,7 +51,9 @@ const isListed = new Signal(false);
 export const changes = new Signal(0);
 
 let timer: number | undefined;
+let publishedAt = -Infinity;
 function publish(): void {
+  publishedAt = performance.now();
   clearTimeout(timer);
   timer = undefined;
   for (const each of shelves.values()) {
@@ -63,7 +65,7 @@ function publish(): void {
 
 function change(kind: string, name: string, resource: Resource | undefined): void {
   shelf(kind).set(name, resource);
-  timer ??= setTimeout(publish, publishMilliseconds);
+  timer ??= setTimeout(publish, Math.max(20, publishedAt + publishMilliseconds - performance.now()));
 }
 
 function replaceAll(resources: Resource[]): void {

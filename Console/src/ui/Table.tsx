@@ -26,6 +26,8 @@ interface TableProps<Row> {
 /** As in ui.css. */
 const rowHeight = 30;
 const spareRows = 4;
+/** Rows are added in groups, so that most frames of scrolling render nothing. */
+const groupRows = 12;
 
 function PlainLine<Row>({ row, columns, index }: { row: Row; columns: readonly Column<Row>[]; index: number }) {
   return (
@@ -43,7 +45,7 @@ export function Table<Row>({ label, columns, rows, rowKey, empty, rowsMax, onSho
   const measure = () => {
     if (!box.current) return;
     const { scrollTop, clientHeight, clientWidth: width } = box.current;
-    const [top, count] = [Math.floor(scrollTop / rowHeight), Math.ceil(clientHeight / rowHeight)];
+    const [top, count] = [Math.floor(scrollTop / rowHeight / groupRows) * groupRows, Math.ceil(clientHeight / rowHeight) + groupRows];
     setView((last) => last.top === top && last.count === count && last.width === width ? last : { top, count, width });
   };
   const isEmpty = rows.length === 0 && empty !== undefined;

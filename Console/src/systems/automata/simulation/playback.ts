@@ -1,4 +1,4 @@
-// Drives a simulation in slices of a few milliseconds, so that the page stays responsive at any speed.
+// Drives a simulation in short slices, so that the page stays responsive at any speed.
 import type { Breakpoint, Pause, Simulation, View } from "aether/engine";
 import { Signal } from "@/data/signal";
 
@@ -20,9 +20,9 @@ export interface PlaybackState {
 
 /** Even an automaton that does nothing goes no faster, or it would be at the end of time at once. */
 export const fullSpeed = 1e6;
-const sliceMilliseconds = 8;
+const sliceMilliseconds = 25;
 /** While the engine needs all the time, the page is drawn this rarely. */
-const busyFrameMilliseconds = 100;
+const busyFrameMilliseconds = 250;
 
 /** Runs the next slice as soon as the browser has handled its events; timers would add 4 ms to each. */
 function soon(): Promise<unknown> {
