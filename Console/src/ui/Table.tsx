@@ -45,7 +45,10 @@ export function Table<Row>({ label, columns, rows, rowKey, empty, rowsMax, onSho
   const measure = () => {
     if (!box.current) return;
     const { scrollTop, clientHeight, clientWidth: width } = box.current;
-    const [top, count] = [Math.floor(scrollTop / rowHeight / groupRows) * groupRows, Math.ceil(clientHeight / rowHeight) + groupRows];
+    const [top, count] = [
+      Math.floor(scrollTop / rowHeight / groupRows) * groupRows,
+      Math.ceil(clientHeight / rowHeight) + groupRows,
+    ];
     setView((last) => last.top === top && last.count === count && last.width === width ? last : { top, count, width });
   };
   const isEmpty = rows.length === 0 && empty !== undefined;
