@@ -30,8 +30,13 @@ final class FileQueue: Sendable {
   func isRemoving(_ id: String) -> Bool { removals.withLock { $0[id] != nil } }
 
   func removing(_ id: String, _ body: @escaping @Sendable () -> Void) async {
-    removals.withLock { $0[id, default: 0] += 1 }
-    await writing(body)
+    await withCheckedContinuation { (continuation: CheckedContinuation<Void, Never>) in
+      // Queued under the lock, so that a read that finds the removal pending is queued after it.
+      removals.withLock {
+        $0[id, default: 0] += 1
+        writer.async { continuation.resume(returning: body()) }
+      }
+    }
     removals.withLock { removals in
       let rest = (removals[id] ?? 1) - 1
       removals[id] = rest == 0 ? nil : rest
