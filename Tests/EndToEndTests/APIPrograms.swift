@@ -64,7 +64,7 @@ enum APIPrograms {
       refused('not Bearer', 401, 'UNAUTHENTICATED', 'GET', '/v1/cells', headers={'Authorization': 'Basic YTpi'})
 
       # Where is that?
-      for path in ['/', '/v1', '/v1/', '/v2/cells', '/v1/nothing', '/v1/cells/a/b/c', '/etc/passwd', '/v1/../etc/passwd']:
+      for path in ['/nothing', '/v1', '/v1/', '/v2/cells', '/v1/nothing', '/v1/cells/a/b/c', '/etc/passwd', '/v1/../etc/passwd']:
         refused(path, 404, 'NOT_FOUND', 'GET', path, token=ada)
       for method in ['DELETE', 'PATCH', 'PUT']:
         response = refused(method, 405, 'METHOD_NOT_ALLOWED', method, '/v1/apply', token=ada)
