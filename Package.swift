@@ -74,6 +74,24 @@ let core: [Module] = [
   library("Automata", in: "Sources/Core", ["Bytes", "Calendar", "Script"]),
   tests("Automata", ["Bytes", "PythonPeer", "Script"]),
   library("Runner", in: "Sources/Core", ["Automata", "Bytes", "Script"]),
+  library("DataItems", in: "Sources/Core", ["Bytes"]),
+  library("DeviceProtocol", in: "Sources/Core", ["Automata", "Bytes", "DataItems"]),
+  tests("DeviceProtocol", ["Automata", "Bytes", "DataItems", "DeviceCrypto", "PythonPeer"]),
+  library("Flash", in: "Sources/Core", ["Bytes"]),
+  library("Update", in: "Sources/Core", ["Bytes", "Flash"]),
+  tests("Update", ["Bytes", "Crypto", "Flash", "PythonPeer"]),
+  library("MicroWasm", in: "Sources/Core"), tests("MicroWasm", ["JSON", "PythonPeer"]),
+  library("Mesh", in: "Sources/Core", ["Bytes"]), tests("Mesh", ["Bytes", "Crypto", "PythonPeer"]),
+  library(
+    "DeviceRuntime", in: "Sources/Core", ["Automata", "Bytes", "DataItems", "DeviceProtocol", "Flash", "Script"]),
+  tests("DeviceRuntime", ["Automata", "AutomatonFiles", "DataItems", "DeviceCrypto", "DeviceProtocol", "Flash"]),
+  library(
+    "DeviceApps", in: "Sources/Core", ["Bytes", "DataItems", "DeviceProtocol", "DeviceRuntime", "Flash", "MicroWasm"]),
+  tests("DeviceApps", ["AppABI", "AppFormat", "DataItems", "DeviceProtocol", "DeviceRuntime", "Flash", "PythonPeer"]),
+  library(
+    "DeviceUpdates", in: "Sources/Core", ["Bytes", "DataItems", "DeviceProtocol", "DeviceRuntime", "Flash", "Update"]),
+  library(
+    "DeviceRadios", in: "Sources/Core", ["Bytes", "DataItems", "DeviceProtocol", "DeviceRuntime", "Flash", "Mesh"]),
   library("Consensus", in: "Sources/Core", ["Bytes"]),
   tests("Consensus", ["Bytes", "Crypto", "PythonPeer", "Simulator", "aether-simulate"]),
   library("Simulator", in: "Tests", ["Consensus"]),
@@ -461,7 +479,7 @@ let host: [Module] = [
     "HostUpdate", in: "Sources/Host",
     [
       "Bytes", "Crypto", "HTTPClient", "HostPackages", "JSON", "Linux", "Logging", "Packages", "Records", "Signing",
-      "System",
+      "System", "Update",
     ]),
   tests(
     "HostUpdate",
@@ -534,6 +552,50 @@ let wires: [Module] = [
     ], resources: [.embedInCode("Contract")]),
 ]
 
+// MARK: Devices: microcontrollers and small computers
+
+/// What every service of the system needs.
+let deviceServing = [
+  "Automata", "Bytes", "Control", "Crypto", "DataItems", "DeviceModel", "DeviceProtocol", "Gateway", "HTTP",
+  "HTTPServer", "JSON", "Logging", "Model", "Net", "Store", "System", "Telemetry",
+]
+/// What a device consists of.
+let deviceParts = [
+  "Automata", "Bytes", "DataItems", "DeviceApps", "DeviceCrypto", "DeviceProtocol", "DeviceRadios", "DeviceRuntime",
+  "DeviceUpdates", "Flash", "Mesh", "Update",
+]
+
+let devices: [Module] = [
+  library("DeviceCrypto", in: "Sources/Devices", ["Crypto", "DeviceProtocol"]),
+  library("DeviceModel", in: "Sources/Devices", ["Automata", "Bytes", "DataItems", "DeviceProtocol", "JSON", "Model"]),
+  library(
+    "DeviceService", in: "Sources/Devices",
+    deviceServing + ["Arguments", "DeviceCrypto", "Mosquitto", "Secrets", "WebSocket"],
+    resources: [.embedInCode("Contract")]),
+  library(
+    "DeviceTelemetry", in: "Sources/Devices", deviceServing + ["HTTPClient", "Mosquitto"],
+    resources: [.embedInCode("Contract")]),
+  library(
+    "PlacementService", in: "Sources/Devices", deviceServing + ["Wiring"], resources: [.embedInCode("Contract")]),
+  library("FirmwareFiles", in: "Sources/Devices", ["Bytes", "Crypto", "Flash", "JSON", "System", "Update"]),
+  library(
+    "RolloutService", in: "Sources/Devices", deviceServing + ["FirmwareFiles", "Update"],
+    resources: [.embedInCode("Contract")]),
+  library("AetheriumAPI", in: "Sources/Devices", deviceServing + ["WebSocket", "Wiring"]),
+  library(
+    "DeviceAgent", in: "Sources/Devices",
+    deviceParts + ["Crypto", "HTTP", "JSON", "Linux", "Mosquitto", "Net", "System", "Version", "WebSocket"]),
+  library(
+    "DeviceCommands", in: "Sources/Devices",
+    deviceParts + [
+      "Arguments", "Client", "Crypto", "DeviceAgent", "DeviceModel", "FirmwareFiles", "HTTPClient", "JSON", "Linux",
+      "Model", "Net", "System", "Version",
+    ]),
+  Module(
+    name: "DeviceScenarioTests", path: "Tests/DeviceScenarioTests", kind: .test,
+    dependencies: ["PythonPeer", "aether", "aetherd"]),
+]
+
 // MARK: Console: the pages in the browser, and their sessions
 
 let console: [Module] = [
@@ -559,6 +621,7 @@ let programs: [Module] = [
       "Gateway", "Guest", "HTTPServer", "HostService", "Identity", "ImageService", "JSON", "Linux", "Logging",
       "MachineService", "Model", "Net", "SecretService", "Store", "SwarmService", "System",
       "Telemetry", "Version", "YAML", "AlertService", "JobService", "WireService", "ConsoleService",
+      "AetheriumAPI", "DeviceService", "DeviceTelemetry", "PlacementService", "RolloutService",
     ]),
   executable(
     "aether", in: "Sources",
@@ -566,6 +629,7 @@ let programs: [Module] = [
       + [
         "AgentCommands", "AppCommands", "AutomatonCommands", "CellCommands", "HostCommands", "ImageCommands",
         "MachineCommands", "SecretCommands", "SwarmCommands", "AlertCommands", "JobCommands", "ConsoleCommands",
+        "DeviceCommands",
       ]),
   tests(
     "aether",
@@ -615,7 +679,7 @@ let tools: [Module] = [
 let modules =
   core + base + platform + resources + fleet + gateway + cells + machines + agents + swarm + automata + apps + host
   + images
-  + secrets + jobs + alerts + wires + console
+  + secrets + jobs + alerts + wires + devices + console
   + programs
   + tools
 

@@ -6,6 +6,7 @@ import AutomatonCommands
 import CellCommands
 import Client
 import ConsoleCommands
+import DeviceCommands
 import HostCommands
 import ImageCommands
 import JobCommands
@@ -16,4 +17,5 @@ import SwarmCommands
 let systems: [CommandSet] = [
   CellCommands.all, MachineCommands.all, AgentCommands.all, AutomatonCommands.all, AppCommands.all, ImageCommands.all,
   SwarmCommands.all, SecretCommands.all, HostCommands.all, JobCommands.all, AlertCommands.all, ConsoleCommands.all,
+  DeviceCommands.all,
 ]

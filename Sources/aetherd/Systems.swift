@@ -1,3 +1,4 @@
+import AetheriumAPI
 import AgentService
 import AlertService
 import MachineService
@@ -7,11 +8,15 @@ import AuraeAPI
 import AutomatonService
 import CellService
 import ConsoleService
+import DeviceService
+import DeviceTelemetry
 import Discovery
 import Gateway
 import HostService
 import ImageService
 import JobService
+import PlacementService
+import RolloutService
 import SecretService
 import SwarmService
 import WireService
@@ -21,8 +26,10 @@ let systems: [any ServicePlan] = [
   Planned<SecretService>(), Planned<ImageService>(), Planned<HostService>(), Planned<CellService>(),
   Planned<DeploymentService>(), Planned<MachineService>(), Planned<DiscoveryService>(), Planned<AuraeService>(),
   Planned<GuestService>(),
+  Planned<DeviceService>(), Planned<DeviceTelemetryService>(), Planned<PlacementService>(), Planned<RolloutService>(),
   Planned<AutomatonService>(), Planned<AppService>(), Planned<AgentService>(), Planned<SwarmService>(),
   Planned<JobService<CellService>>(), Planned<AlertService>(), Planned<ConsoleService>(),
+  Planned<AetheriumService>(),
   // Last, and so stopped first: wires deliver safe values to apps and cells that still run.
   Planned<WireService>(),
 ]

@@ -1,0 +1,5 @@
+import Arguments
+
+enum BoardCommands {
+  static let all: [Command] = []
+}

@@ -1,0 +1,5 @@
+import Arguments
+
+enum FirmwareCommands {
+  static let all: [Command] = []
+}

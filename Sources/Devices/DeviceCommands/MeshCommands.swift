@@ -1,0 +1,5 @@
+import Arguments
+
+enum MeshCommands {
+  static let all: [Command] = []
+}

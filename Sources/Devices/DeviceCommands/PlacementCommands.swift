@@ -1,0 +1,5 @@
+import Arguments
+
+enum PlacementCommands {
+  static let all: [Command] = []
+}

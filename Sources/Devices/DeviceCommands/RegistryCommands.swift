@@ -1,0 +1,5 @@
+import Arguments
+
+enum RegistryCommands {
+  static let all: [Command] = []
+}

@@ -1,0 +1,5 @@
+import Arguments
+
+enum RunCommands {
+  static let all: [Command] = []
+}

@@ -1,0 +1,5 @@
+import Arguments
+
+enum TelemetryCommands {
+  static let all: [Command] = []
+}

@@ -1,0 +1,5 @@
+import Arguments
+
+enum UpdateCommands {
+  static let all: [Command] = []
+}
