@@ -1,0 +1,57 @@
+import DataItems
+import DeviceProtocol
+
+/// Texts in firmware are UTF-8 in arrays.
+extension [UInt8] {
+  public func spells(_ text: StaticString) -> Bool { text.withUTF8Buffer { elementsEqual($0) } }
+
+  /// The number that up to 18 decimal digits spell.
+  public var decimal: UInt64? {
+    guard !isEmpty, count <= 18, allSatisfy({ $0 &- 48 < 10 }) else { return nil }
+    return reduce(0) { $0 * 10 + UInt64($1 - 48) }
+  }
+
+  public mutating func add(_ text: StaticString) { text.withUTF8Buffer { append(contentsOf: $0) } }
+
+  public mutating func add(decimal number: UInt64) {
+    if number >= 10 { add(decimal: number / 10) }
+    append(UInt8(number % 10) + 48)
+  }
+
+  public mutating func add(hex bytes: [UInt8]) {
+    for byte in bytes {
+      for digit in [byte >> 4, byte & 15] { append(digit < 10 ? 0x30 + digit : 0x57 + digit) }
+    }
+  }
+
+  /// Replaces each `%` of the pattern with the next argument.
+  public static func text(_ pattern: StaticString, _ arguments: [UInt8]...) -> [UInt8] {
+    var text: [UInt8] = []
+    var next = 0
+    for byte in [UInt8](pattern) {
+      if byte == UInt8(ascii: "%"), next < arguments.count {
+        text += arguments[next]
+        next += 1
+      } else {
+        text.append(byte)
+      }
+    }
+    return text
+  }
+
+  public static func digits(_ number: some BinaryInteger) -> [UInt8] {
+    var text: [UInt8] = number < 0 ? [UInt8(ascii: "-")] : []
+    text.add(decimal: UInt64(number.magnitude))
+    return text
+  }
+}
+
+extension DataItem.Member {
+  public init(named name: StaticString, _ value: DataItem) { self.init([UInt8](name), value) }
+}
+
+extension Outcome {
+  public static func refused(_ code: FailureCode, _ reason: StaticString) -> Outcome {
+    .failed(code, reason: [UInt8](reason))
+  }
+}
