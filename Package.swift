@@ -570,8 +570,13 @@ let devices: [Module] = [
   library("DeviceModel", in: "Sources/Devices", ["Automata", "Bytes", "DataItems", "DeviceProtocol", "JSON", "Model"]),
   library(
     "DeviceService", in: "Sources/Devices",
-    deviceServing + ["Arguments", "DeviceCrypto", "Mosquitto", "Secrets", "WebSocket"],
+    deviceServing + [
+      "Arguments", "Calendar", "CoAP", "Compression", "DeviceCrypto", "Mosquitto", "Node", "Secrets", "TimeZones",
+      "WebSocket",
+    ],
     resources: [.embedInCode("Contract")]),
+  tests("DeviceService", ["CoAP", "DataItems", "JSON", "Model"]),
+  library("CoAP", in: "Sources/Devices"),
   library(
     "DeviceTelemetry", in: "Sources/Devices", deviceServing + ["HTTPClient", "Mosquitto"],
     resources: [.embedInCode("Contract")]),

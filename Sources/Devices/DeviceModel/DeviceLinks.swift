@@ -3,11 +3,11 @@ import DeviceProtocol
 import JSON
 import Model
 
-public enum DeviceTransport: String, Sendable, CaseIterable { case serial, udp, websocket, mqtt, tcp }
+public enum DeviceTransport: String, Sendable, CaseIterable { case serial, udp, websocket, mqtt, tcp, coap }
 
 /// A device that is online.
 public struct DeviceConnection: Sendable, Equatable {
-  /// The version of the protocol: 1 or 2.
+  /// The version of the protocol: 1 or 2; 0 for a client of CoAP, which only reports metrics and can be sent nothing.
   public var version: Int
   public var transport: DeviceTransport
   public var address: String
