@@ -3,7 +3,7 @@ import DeviceProtocol
 import JSON
 import Model
 
-public enum DeviceTransport: String, Sendable, CaseIterable { case serial, udp, websocket, mqtt, tcp, coap }
+public enum DeviceTransport: String, Sendable, CaseIterable { case serial, udp, websocket, mqtt, tcp, coap, ddi }
 
 /// A device that is online.
 public struct DeviceConnection: Sendable, Equatable {
@@ -65,4 +65,10 @@ public protocol DeviceLinks: Sendable {
   ) async throws(APIError) -> DataItem
   /// - Returns: `now` if a maintenance window of the device is open or it has none; otherwise the next start of one.
   func maintenance(of device: Resource, from now: Timestamp) -> Timestamp
+}
+
+/// Takes the status of devices that another service hears from. They have no connection in ``DeviceLinks``.
+public protocol PolledDevices: Sendable {
+  /// Has no effect on a device that has a key or a session.
+  func note(_ connection: DeviceConnection, isOnline: Bool, of device: ResourceKey) async
 }
