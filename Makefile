@@ -20,7 +20,7 @@ export AETHER_PYTHON := $(CURDIR)/.build/venv/bin/python3
 export AETHER_INIT := $(CURDIR)/$(HELPER)
 
 .DEFAULT_GOAL := help
-.PHONY: help setup setup-test build run test soak simulate simulate-defects test-server test-server-machines check test-sanitize bench fmt clean helper console screenshots guest-image sdk package install uninstall
+.PHONY: help setup setup-test build run test soak simulate simulate-defects test-wasm test-server test-server-machines check test-sanitize bench fmt clean helper console screenshots guest-image sdk package install uninstall
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -95,6 +95,9 @@ simulate: $(SIMULATOR) ## Run the consensus simulator: SEEDS=200 [SEED=first OPE
 
 simulate-defects: ## Show that the consensus simulator finds each seeded defect
 	@scripts/simulate-defects
+
+test-wasm: setup-test ## Run the official WebAssembly tests on MicroWasm: SUITE=FOLDER
+	@scripts/test-wasm "$(SUITE)"
 
 test-server: setup-test helper console ## Install the package on an emulated Debian server and test it there
 	$(SWIFT) build --product aetherd

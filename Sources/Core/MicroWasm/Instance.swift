@@ -1,0 +1,152 @@
+// The objects of a store. They live in its heap, and the public handles are valid as long as the store.
+
+/// The arguments of a host function, which it replaces by its results. A value is in the low bits of its slot.
+public typealias Slots = UnsafeMutablePointer<UInt64>
+
+/// A function of the host. It is a plain function pointer, so that a call involves no reference counting.
+public struct HostFunction {
+  /// - Returns: one of the four constants of this type.
+  public typealias Body = @convention(c) (_ context: UnsafeMutableRawPointer?, _ slots: Slots, _ tag: UInt32) -> UInt8
+
+  /// The results are written.
+  @inlinable public static var done: UInt8 { 0 }
+  /// The results are written, and ``Store/run(fuel:)`` returns.
+  @inlinable public static var suspend: UInt8 { 1 }
+  /// The arguments are unchanged, ``Store/run(fuel:)`` returns, and the next run repeats the call.
+  @inlinable public static var retry: UInt8 { 2 }
+  @inlinable public static var trap: UInt8 { 3 }
+
+  let body: Body
+  let context: UnsafeMutableRawPointer?
+  let tag: UInt32
+
+  /// - Parameters:
+  ///   - context: passed to `body`, as is `tag`.
+  ///   - body: may grow memories, but must not call or run its store.
+  public init(context: UnsafeMutableRawPointer?, tag: UInt32, body: Body) {
+    self.body = body
+    self.context = context
+    self.tag = tag
+  }
+}
+
+struct FunctionRecord {
+  var type: UnsafeMutablePointer<FunctionType>
+  /// `nil` for a function of the host.
+  var instance: UnsafeMutablePointer<InstanceRecord>?
+  /// The first instruction, or the ``HostFunction``.
+  var entry: UnsafeRawPointer
+  var frameBytes: Int32 = 0
+  /// The fuel for a call.
+  var cost: Int32 = 0
+  /// Whether `ref.func` may name it.
+  var isDeclared = false
+}
+
+struct MemoryRecord {
+  var base: UnsafeMutableRawPointer?
+  var size: UInt = 0
+  var minimum: UInt32 = 0
+  var maximum: UInt32?
+
+  var pages: UInt32 { UInt32(truncatingIfNeeded: size >> 16) }
+}
+
+/// An element is 0 for null, the address of a ``FunctionRecord``, or an external reference.
+struct TableRecord {
+  var elements: UnsafeMutablePointer<UInt>?
+  var count: UInt32 = 0
+  var minimum: UInt32
+  var maximum: UInt32?
+  var type: ValueType
+}
+
+struct GlobalRecord {
+  var bits: UInt64 = 0
+  var type: ValueType
+  var isMutable: Bool
+}
+
+/// The elements of a table or bytes of a memory that a module brings along.
+struct Segment {
+  var start: UnsafeRawPointer?
+  var count: UInt32 = 0
+  var type = ValueType.funcref
+  /// The table or memory that an active segment is copied to, and where.
+  var target: Int?
+  var offset: UInt32 = 0
+}
+
+struct InstanceRecord {
+  /// Empty if the module has none.
+  var memory: UnsafeMutablePointer<MemoryRecord>
+  var elements = Vector<Segment>()
+  var data = Vector<Segment>()
+  var exports = Vector<(name: UnsafeRawBufferPointer, item: External)>()
+  var start: Function?
+}
+
+public struct Function {
+  let record: UnsafeMutablePointer<FunctionRecord>
+
+  public var type: FunctionType { record.pointee.type.pointee }
+}
+
+public struct Memory {
+  let record: UnsafeMutablePointer<MemoryRecord>
+
+  /// Valid until the memory grows.
+  public var bytes: UnsafeMutableRawBufferPointer {
+    UnsafeMutableRawBufferPointer(start: record.pointee.base, count: Int(bitPattern: record.pointee.size))
+  }
+}
+
+public struct Table {
+  let record: UnsafeMutablePointer<TableRecord>
+}
+
+public struct Global {
+  let record: UnsafeMutablePointer<GlobalRecord>
+
+  public var type: ValueType { record.pointee.type }
+  public var bits: UInt64 { type.isWide ? record.pointee.bits : record.pointee.bits & 0xFFFF_FFFF }
+}
+
+/// What is imported or exported. All but host functions must belong to the importing store.
+public enum External {
+  case function(Function)
+  case table(Table)
+  case memory(Memory)
+  case global(Global)
+  /// Takes the type that the module asks for: the host compares ``Import/type`` with its own.
+  case host(HostFunction)
+}
+
+/// The names are valid as long as the bytes of the module.
+public struct Import {
+  public let module: UnsafeRawBufferPointer
+  public let name: UnsafeRawBufferPointer
+  /// `nil` unless a function is imported.
+  public let type: FunctionType?
+}
+
+public struct Instance {
+  let record: UnsafeMutablePointer<InstanceRecord>
+
+  /// Its memory, exported or not; empty and unable to grow if it has none.
+  public var memory: Memory { Memory(record: record.pointee.memory) }
+  /// The host calls it before any other function. It is not run by instantiation, since it may be suspended.
+  public var start: Function? { record.pointee.start }
+
+  public func export(_ name: UnsafeRawBufferPointer) -> External? {
+    let exports = record.pointee.exports
+    for index in 0..<exports.count where exports[index].name.count == name.count {
+      if exports[index].name.elementsEqual(name) { return exports[index].item }
+    }
+    return nil
+  }
+
+  public func export(_ name: StaticString) -> External? {
+    name.withUTF8Buffer { export(UnsafeRawBufferPointer($0)) }
+  }
+}
