@@ -567,7 +567,9 @@ let deviceParts = [
 
 let devices: [Module] = [
   library("DeviceCrypto", in: "Sources/Devices", ["Crypto", "DeviceProtocol"]),
-  library("DeviceModel", in: "Sources/Devices", ["Automata", "Bytes", "DataItems", "DeviceProtocol", "JSON", "Model"]),
+  library(
+    "DeviceModel", in: "Sources/Devices",
+    ["Automata", "Bytes", "DataItems", "DeviceProtocol", "JSON", "Model", "Mosquitto", "System"]),
   library(
     "DeviceService", in: "Sources/Devices",
     deviceServing + [
@@ -578,7 +580,7 @@ let devices: [Module] = [
   tests("DeviceService", ["CoAP", "DataItems", "JSON", "Model"]),
   library("CoAP", in: "Sources/Devices"),
   library(
-    "DeviceTelemetry", in: "Sources/Devices", deviceServing + ["HTTPClient", "Mosquitto"],
+    "DeviceTelemetry", in: "Sources/Devices", deviceServing + ["HTTPClient", "Mosquitto", "RocksDB"],
     resources: [.embedInCode("Contract")]),
   library(
     "PlacementService", in: "Sources/Devices", deviceServing + ["Wiring"], resources: [.embedInCode("Contract")]),

@@ -18,6 +18,7 @@ import YAML
     ("Agents/AgentService", "agents"), ("Swarm/SwarmService", "swarms"),
     ("Jobs/JobService", "jobs"), ("Alerts/AlertService", "alerts"), ("Wires/WireService", "wires"),
     ("Console/ConsoleService", "console"),
+    ("Devices/DeviceTelemetry", "device-telemetry"),
   ])
   func routesAndContractAgree(_ module: String, _ part: String) throws {
     let folder = ContractTests.root.appendingPathComponent("Sources/\(module)").path

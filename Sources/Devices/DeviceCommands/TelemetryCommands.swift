@@ -1,5 +1,86 @@
 import Arguments
+import Client
+import JSON
+import Model
 
 enum TelemetryCommands {
-  static let all: [Command] = []
+  static let all = [logs, metrics, timeline]
+
+  private static let name = Operand("NAME", "name of the device")
+  private static let since = Option.value("since", nil, "TIME", "Only from then on: an age such as 10m, or a time")
+  private static let output = Option.value("output", "o", "FORM", "Print JSON instead", choices: ["json"])
+
+  private static let logs = Command(
+    "logs", "Print the log of a device, with that of its automata and apps",
+    options: [
+      .flag("follow", "f", "Keep printing new lines"), .value("tail", "n", "LINES", "Print only the last LINES lines"),
+      since, .flag("timestamps", "t", "Put the time before each line"), output,
+    ], operands: [name]
+  ) { arguments in
+    if arguments.flag("follow") { Output.endWithReader() }
+    let query =
+      ["follow", "timestamps"].filter(arguments.flag).map { "\($0)=true" }
+      + [arguments.value("tail")].compactMap { $0.map { "tail=" + APIClient.segment($0) } }
+    let form = arguments.value("output") == nil ? "text/plain" : "application/x-ndjson"
+    let response = try await APIClient(arguments).open(
+      "GET", try path(arguments, "logs", query), headers: ["accept": form])
+    try await Output.write(response.body, PlainStream())
+    return 0
+  }
+
+  private static let metrics = Command(
+    "metrics", "Print the figures of a device and the outputs of its automata",
+    discussion: "MIN and MAX are those of the last 1000 reports; -o json has every point.",
+    options: [since, output], operands: [name]
+  ) { arguments in
+    try await show(arguments, "metrics", ["NAME", "VALUE", "MIN", "MAX", "AGE"]) { series in
+      let points = series["points"].items.map { JSON?.some($0).items }
+      let values = points.compactMap { $0.last?.doubleValue }
+      let age = Timestamp.now() - Timestamp(milliseconds: points.last?.first?.integerValue ?? 0)
+      return [[series["automaton"], series["name"]].compactMap { $0?.stringValue }.joined(separator: "/")]
+        + [values.last, values.min(), values.max()].map { $0.map(text) ?? "" } + [Readable.age(age)]
+    }
+  }
+
+  private static let timeline = Command(
+    "timeline", "Print the last 1000 events of a device and its automata", options: [since, output], operands: [name]
+  ) { arguments in
+    try await show(arguments, "timeline", ["TIME", "SOURCE", "EVENT", "WHAT"]) { record in
+      guard record["series"] == "events", let fields = record["fields"] else { return nil }
+      let what =
+        fields["message"]?.stringValue ?? fields["value"].map { "\(fields["name"].text) = \($0.text())" }
+        ?? fields["to"].map { "\(fields["from"].text) → \($0.stringValue ?? "")" }
+      return [record["time"].text, record["source"].text, fields["type"].text, what ?? ""]
+    }
+  }
+
+  private static func show(
+    _ arguments: ParsedArguments, _ route: String, _ titles: [String], _ row: (JSON) -> [String]?
+  ) async throws -> Int32 {
+    let answer = try await APIClient(arguments).call("GET", try path(arguments, route, []))
+    let rows = answer["items"].items.compactMap(row)
+    if arguments.value("output") != nil {
+      try Output.write(answer.text(.pretty) + "\n")
+    } else if rows.isEmpty {
+      Output.error(
+        "\(arguments.operand("NAME") ?? "") has reported nothing\(arguments.isGiven("since") ? " since then" : " yet")")
+    } else {
+      try Output.write(rows.reduce(into: Table(titles)) { $0.add($1.map(Readable.whole)) }.text)
+    }
+    return 0
+  }
+
+  private static func path(_ arguments: ParsedArguments, _ route: String, _ query: [String]) throws -> String {
+    var query = query
+    if let text = arguments.value("since") {
+      guard let time = Moment.parse(text) else {
+        throw UsageError("--since is \"\(text)\"; accepted: \(Moment.accepted)")
+      }
+      query.append("since=" + APIClient.segment(time.description))
+    }
+    return "/v1/devices/\(APIClient.segment(arguments.operand("NAME") ?? ""))/\(route)"
+      + (query.isEmpty ? "" : "?" + query.joined(separator: "&"))
+  }
+
+  private static func text(_ value: Double) -> String { Int64(exactly: value).map(String.init) ?? "\(Float(value))" }
 }

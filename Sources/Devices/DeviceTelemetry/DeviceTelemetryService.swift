@@ -1,19 +1,110 @@
+import DeviceModel
 import Gateway
 import HTTPServer
 import JSON
+import Logging
 import Model
+import Store
 
-public struct DeviceTelemetryService: Service {
-  public struct Settings: ServiceSettings {
-    public static let section = "deviceTelemetry"
-
-    public init() {}
-    public mutating func read(_ section: JSON) throws(APIError) { throw .invalid(Self.section, "has no settings") }
-  }
-
+/// Keeps what devices report as time series, and exports it.
+public struct DeviceTelemetryService: Service, DeviceHistory {
   public static var contract: [UInt8] { PackageResources.device_telemetry_yaml }
 
-  public init(_ settings: Settings, _ context: ServiceContext) async throws {}
-  public func routes(_ gateway: Gateway) -> [Route] { [] }
-  public func stop(endsWork: Bool) async {}
+  private let recorder: Recorder
+  private let latest: Latest
+  private let broker: MQTTExporter?
+  private let work: Task<Void, Never>
+
+  public init(_ settings: TelemetrySettings, _ context: ServiceContext) async throws {
+    let dropped = context.metrics.counters(
+      "aether_device_records_dropped_total", help: "Records of devices that did not reach a destination.",
+      labels: ["destination"])
+    let series = SeriesStore(path: context.folders.state + "/device-telemetry", retention: settings.retention)
+    let recorder = try await Recorder(series, metrics: context.metrics, dropped: dropped["disk"])
+    let latest = Latest()
+    let collector = try settings.otlp.map { try OTLPExporter($0, dropped: dropped["otlp"]) }
+    let broker = try settings.mqtt.map { try MQTTExporter($0, dropped: dropped["mqtt"]) }
+    (self.recorder, self.latest, self.broker) = (recorder, latest, broker)
+
+    recorder.observe { device, record in
+      let readings = latest.note(record, of: device)
+      collector?.take(record, of: device)
+      broker?.take(record, readings: readings, of: device)
+    }
+    context.service((any DeviceLinks).self)?.observe { device, event in
+      let now = Timestamp.now()
+      let records =
+        switch event {
+        case .online(let connection): latest.note(connection, of: device, now: now)
+        case .offline: latest.note(nil, of: device, now: now)
+        case .received(let message): DeviceRecord(message, now: now).map { [$0] } ?? []
+        }
+      for record in records { recorder.append(record, to: device) }
+    }
+    work = Task { [store = context.store] in
+      await withDiscardingTaskGroup { group in
+        group.addTask { await recorder.run() }
+        group.addTask { await collector?.run() }
+        group.addTask {
+          await Self.repeatedly("removing old records") {
+            try await series.sweep(now: .now())
+            try await Task.sleep(for: min(settings.retention.age, .seconds(3600)))
+          }
+        }
+        group.addTask {
+          await Self.repeatedly("removing records of deleted devices") {
+            try await Self.followDeletions(store, known: await series.devices) { device in
+              latest.forget(device)
+              broker?.forget(device)
+              recorder.forget(device)
+            }
+          }
+        }
+      }
+    }
+  }
+
+  public func routes(_ gateway: Gateway) -> [Route] {
+    TelemetryRoutes(gateway: gateway, recorder: recorder, latest: latest).all
+  }
+
+  public func stop(endsWork: Bool) async {
+    work.cancel()
+    await work.value
+    broker?.close()
+    await recorder.store.close()
+  }
+
+  @discardableResult public func append(_ record: DeviceRecord, to device: ResourceKey) -> Int64 {
+    recorder.append(record, to: device)
+  }
+
+  public func records(
+    of device: ResourceKey, _ series: Set<DeviceRecord.Series>, from: Timestamp?, through: Timestamp?, limit: Int
+  ) async throws(APIError) -> [DeviceRecord] {
+    try await recorder.records(of: device, series, from: from, through: through, limit: limit)
+  }
+
+  public func observe(_ observer: @escaping @Sendable (ResourceKey, DeviceRecord) -> Void) {
+    recorder.observe(observer)
+  }
+
+  /// - Parameter known: devices that may have been deleted unnoticed.
+  private static func followDeletions(
+    _ store: ResourceStore, known: Set<ResourceKey>, _ forget: (ResourceKey) -> Void
+  ) async throws {
+    let changes = try store.changes(since: store.revision, filter: ChangeFilter(kind: "Device"))
+    if !known.isEmpty { known.subtracting(try await store.all(kind: "Device").map(\.key)).forEach(forget) }
+    for try await change in changes where change.type == .deleted { forget(change.resource.key) }
+  }
+
+  private static func repeatedly(_ what: String, _ work: () async throws -> Void) async {
+    while !Task.isCancelled {
+      do { try await work() } catch {
+        guard !Task.isCancelled else { return }
+        Logger("devices").warning("\(what) has failed", ["error": .string("\(error)")])
+        try? await Task.sleep(for: .seconds(5))
+      }
+    }
+  }
 }

@@ -65,7 +65,7 @@ enum RouteAccess: Sendable, Equatable {
     "POST /v1/{kind}-tokens": .every(.apply), "GET /v1/{kind}-tokens": .every(.apply),
     "DELETE /v1/{kind}-tokens/{id}": .every(.apply), "GET /v1/{kind}-discoveries": .every(.get),
     "GET /v1/{kind}-connections": .every(.get), "GET /v1/{kind}-timeline": .every(.logs),
-    "POST /v1/{kind}-rewinds": .every(.control),
+    "POST /v1/{kind}-rewinds": .every(.control), "GET /v1/{kind}-metrics": .every(.get),
     "GET /v1/{kind}-events": .every(.get),
     "GET /v1/{kind}-artifacts": .some(.apply), "POST /v1/{kind}-artifacts": .some(.apply),
     "POST /v1/{kind}-uploads": .some(.apply), "GET /v1/{kind}-uploads/{id}": .some(.apply),

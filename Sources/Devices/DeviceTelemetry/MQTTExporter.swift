@@ -1,0 +1,143 @@
+import DeviceModel
+import JSON
+import Logging
+import Model
+import Mosquitto
+import Synchronization
+import Telemetry
+
+/// Publishes records on a broker, keeps the latest readings there as retained messages, and announces them to Home
+/// Assistant.
+final class MQTTExporter: Sendable {
+  struct Settings: Sendable {
+    var client: MosquittoClient.Options
+    var prefix = "aether/telemetry"
+    /// Home Assistant's discovery prefix; `nil`: nothing is announced.
+    var discovery: String?
+  }
+
+  private struct State {
+    var client: MosquittoClient?
+    /// What the broker is to retain, by topic. An empty payload removes a message.
+    var retained: [String: [UInt8]] = [:]
+    var unsent: Set<String> = []
+    var topics: [ResourceKey: [String]] = [:]
+    var inFlight = 0
+  }
+
+  /// libmosquitto queues without a limit for a slow broker.
+  private static let inFlightMax = 10_000
+
+  private let settings: Settings
+  private let state = Mutex(State())
+  private let dropped: Counter
+
+  private var nodeTopic: String { settings.prefix + "/status" }
+
+  init(_ settings: Settings, dropped: Counter) throws {
+    self.settings = settings
+    self.dropped = dropped
+    var options = settings.client
+    options.will = .init(topic: nodeTopic, payload: Array("offline".utf8), isRetained: true)
+    try state.withLock { state in
+      state.retained[nodeTopic] = Array("online".utf8)
+      state.client = try MosquittoClient(options) { [self] in handle($0) }
+    }
+  }
+
+  func close() {
+    let client = state.withLock { $0.client.take() }
+    try? client?.publish(Array("offline".utf8), to: nodeTopic, quality: 0, isRetained: true)
+    client?.close()
+  }
+
+  func take(_ record: DeviceRecord, readings: [(name: ReadingName, value: JSON)], of device: ResourceKey) {
+    let base = topic(of: device)
+    let type = record.series == .events && record.source.isEmpty ? record.fields["type"].text : ""
+    state.withLock { state in
+      if !publish(record.json.bytes(), to: "\(base)/\(record.series)", isRetained: false, &state) {
+        dropped.increment()
+      }
+      if type == "online" || type == "offline" { retain(Array(type.utf8), on: base + "/status", of: device, &state) }
+      for (name, value) in readings {
+        let topic = base + (name.automaton.map { "/outputs/\(Self.level($0))/" } ?? "/metrics/") + Self.level(name.name)
+        if let discovery = settings.discovery, state.retained[topic] == nil {
+          let entity = HomeAssistantEntity(device: device, reading: name, isBinary: value.boolValue != nil)
+          let configuration = entity.configuration(state: topic, availability: [nodeTopic, base + "/status"])
+          retain(configuration.bytes(), on: entity.topic(discovery), of: device, &state)
+        }
+        retain(Array((value.stringValue ?? value.text()).utf8.prefix(255)), on: topic, of: device, &state)
+      }
+      sendRetained(&state)
+    }
+  }
+
+  /// Removes the retained messages of a deleted device, and so its entities.
+  func forget(_ device: ResourceKey) {
+    state.withLock { state in
+      for topic in state.topics.removeValue(forKey: device) ?? [] {
+        state.retained[topic] = nil
+        state.unsent.insert(topic)
+      }
+      sendRetained(&state)
+    }
+  }
+
+  private func handle(_ event: MosquittoClient.Event) {
+    state.withLock { state in
+      switch event {
+      case .connected:
+        // The broker may have lost its messages.
+        state.inFlight = 0
+        state.unsent.formUnion(state.retained.keys)
+      case .delivered: state.inFlight = max(0, state.inFlight - 1)
+      case .failed(let reason):
+        Logger("devices").warning("the broker for telemetry is unreachable", ["error": .string(reason)])
+      case .lost, .message: break
+      }
+      sendRetained(&state)
+    }
+  }
+
+  private func retain(_ payload: [UInt8], on topic: String, of device: ResourceKey, _ state: inout State) {
+    let before = state.retained.updateValue(payload, forKey: topic)
+    if before == nil { state.topics[device, default: []].append(topic) }
+    if before != payload { state.unsent.insert(topic) }
+  }
+
+  private func sendRetained(_ state: inout State) {
+    // Each round goes through all of them, so it waits for room for many.
+    guard !state.unsent.isEmpty, state.inFlight < Self.inFlightMax / 2, state.client?.isConnected == true else {
+      return
+    }
+    let topics = state.unsent
+    let left = topics.filter { !publish(state.retained[$0] ?? [], to: $0, isRetained: true, &state) }
+    state.unsent = left.isEmpty ? [] : left
+  }
+
+  private func publish(_ payload: [UInt8], to topic: String, isRetained: Bool, _ state: inout State) -> Bool {
+    guard state.inFlight < Self.inFlightMax,
+      (try? state.client?.publish(payload, to: topic, quality: 0, isRetained: isRetained)) != nil
+    else { return false }
+    state.inFlight += 1
+    return true
+  }
+
+  private func topic(of device: ResourceKey) -> String {
+    "\(settings.prefix)/\(Self.level(device.owner))/\(Self.level(device.name))"
+  }
+
+  /// Any text as one level of a topic.
+  private static func level(_ text: String) -> String { text.escaping(with: "%", keeping: "-_.@") }
+}
+
+extension String {
+  /// Writes all bytes but ASCII letters, digits and `kept` as the marker and two hexadecimal digits.
+  func escaping(with marker: String, keeping kept: String) -> String {
+    utf8.map { byte in
+      let character = Character(Unicode.Scalar(byte))
+      let isKept = character.isASCII && (character.isLetter || character.isNumber || kept.contains(character))
+      return isKept ? String(character) : marker + (byte < 16 ? "0" : "") + String(byte, radix: 16, uppercase: true)
+    }.joined()
+  }
+}
