@@ -74,7 +74,7 @@ let core: [Module] = [
   library("Automata", in: "Sources/Core", ["Bytes", "Calendar", "Script"]),
   tests("Automata", ["Bytes", "PythonPeer", "Script"]),
   library("Runner", in: "Sources/Core", ["Automata", "Bytes", "Script"]),
-  library("DataItems", in: "Sources/Core", ["Bytes"]),
+  library("DataItems", in: "Sources/Core", ["Bytes", "Script"]),
   library("DeviceProtocol", in: "Sources/Core", ["Automata", "Bytes", "DataItems"]),
   tests("DeviceProtocol", ["Automata", "Bytes", "DataItems", "DeviceCrypto", "PythonPeer"]),
   library("Flash", in: "Sources/Core", ["Bytes"]),
