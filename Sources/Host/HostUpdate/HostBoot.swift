@@ -5,6 +5,7 @@ import Crypto
 import Glibc
 import HostPackages
 import Linux
+import Update
 
 /// The first step of the daemon's program: replaces it by the release that is selected in the record.
 public struct HostBoot: Sendable {

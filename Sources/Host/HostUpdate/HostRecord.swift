@@ -2,6 +2,7 @@ import Records
 import Packages
 import Bytes
 import JSON
+import Update
 
 /// An installed release of the host below `versions/`.
 public struct HostRelease: Sendable, Hashable, CustomStringConvertible {
@@ -23,53 +24,19 @@ public struct HostRelease: Sendable, Hashable, CustomStringConvertible {
 }
 
 /// A version that a host can run.
-public enum HostSlot: Sendable, Equatable, CustomStringConvertible {
-  /// The program installed on the machine, such as by its package manager.
-  case installed
-  case release(HostRelease)
+public typealias HostSlot = UpdateSlot<HostRelease>
+/// Determines which version of the host starts next.
+public typealias HostRecord = UpdateRecord<HostRelease>
 
-  public var release: HostRelease? {
-    if case .release(let release) = self { release } else { nil }
-  }
-
+extension HostSlot: CustomStringConvertible {
   public var description: String { release?.description ?? "the installed one" }
 }
 
-/// Determines which version starts next: stored on disk and read before anything else. A pure value; its callers carry
-/// out the decisions.
-public struct HostRecord: Sendable, Equatable {
-  /// A release that has not been confirmed yet.
-  public struct Trial: Sendable, Equatable {
-    public var release: HostRelease
-    /// Remaining starts without confirmation.
-    public var startsLeft: Int
-
-    public init(_ release: HostRelease, startsLeft: Int) {
-      self.release = release
-      self.startsLeft = startsLeft
-    }
-  }
-
-  /// The result of the last trial.
-  public enum Outcome: Sendable, Equatable {
-    case confirmed(HostRelease)
-    case rolledBack(HostRelease, reason: String)
-  }
-
-  public var current = HostSlot.installed
-  /// The version before `current` was confirmed.
-  public var previous: HostSlot?
-  public var trial: Trial?
-  public var outcome: Outcome?
-
-  public init() {}
-
+extension HostRecord {
   /// Releases that must be kept on disk.
   public var releases: Set<HostRelease> {
     Set([current.release, previous?.release, trial?.release].compactMap { $0 })
   }
-
-  // MARK: Start
 
   /// The version to start now. A start of a release on trial is counted: the record must be stored before the release
   /// is started.
@@ -83,60 +50,7 @@ public struct HostRecord: Sendable, Equatable {
       previous = nil
     }
     if let release = previous?.release, release.version < installed { previous = nil }
-    guard var trial else { return current }
-    guard trial.startsLeft > 0 else {
-      giveUp(trial.release, "it was started but not confirmed")
-      return current
-    }
-    trial.startsLeft -= 1
-    self.trial = trial
-    return .release(trial.release)
-  }
-
-  /// The version to start instead of a release that cannot be started.
-  public mutating func nextStart(insteadOf release: HostRelease, _ reason: String) -> HostSlot {
-    if trial?.release == release {
-      giveUp(release, reason)
-    } else {
-      outcome = .rolledBack(release, reason: reason)
-      if previous == .release(release) { previous = nil }
-      if current == .release(release) {
-        current = previous ?? .installed
-        previous = nil
-      }
-    }
-    return current
-  }
-
-  private mutating func giveUp(_ release: HostRelease, _ reason: String) {
-    trial = nil
-    outcome = .rolledBack(release, reason: reason)
-  }
-
-  // MARK: Decisions
-
-  /// Puts a release on trial from the next start on.
-  mutating func stage(_ release: HostRelease, starts: Int) { trial = Trial(release, startsLeft: starts) }
-
-  mutating func confirmTrial() {
-    guard let trial else { return }
-    if current != .release(trial.release) { previous = current }
-    current = .release(trial.release)
-    self.trial = nil
-    outcome = .confirmed(trial.release)
-  }
-
-  /// Returns to the version that was confirmed before the current one.
-  mutating func goBack(to slot: HostSlot, _ reason: String) {
-    if let release = current.release { outcome = .rolledBack(release, reason: reason) }
-    current = slot
-    previous = nil
-  }
-
-  mutating func dropTrial(_ reason: String?) {
-    guard let trial else { return }
-    self.trial = nil
-    if let reason { outcome = .rolledBack(trial.release, reason: reason) }
+    return nextStart()
   }
 }
 
@@ -164,6 +78,7 @@ extension HostRecord {
   }
 
   public init(encoded bytes: [UInt8]) throws(RecordError) {
+    self.init()
     let fields = try CheckedDocument.decode(Self.kind, bytes)
     current = try HostSlot(fields.reader("current"))
     if fields.has("previous") { previous = try HostSlot(fields.reader("previous")) }

@@ -6,6 +6,7 @@ import HostPackages
 import HTTPClient
 import Logging
 import Synchronization
+import Update
 
 /// Updates the host: downloads packages, verifies them, and prepares them for the next start. Restarts nothing.
 ///
@@ -266,7 +267,7 @@ public final class HostUpdate: Sendable {
         return step(isThere ? .stored : .notStored(HostUpdateProblem(error)))
       }
     case .discardDownload: download.discard()
-    case .keepReleases(let kept): releases.keep(kept)
+    case .keepReleases(let kept): releases.keep(Set(kept))
     case .done: problem = nil
     case .refuse(let refusal): problem = refusal
     case .download, .validate, .install: break
