@@ -34,6 +34,7 @@ public struct BoardTraits: Sendable {
   public var profile: [UInt8]
   /// See `Hello.deviceType`.
   public var deviceType: UInt8 = 0
+  public var layout = FlashLayout.standard
   /// The longest frame that its links carry.
   public var frameSizeMax = 1200
   /// How much of the reports is kept while the server is away.
@@ -47,6 +48,8 @@ public struct BoardTraits: Sendable {
   public var tickInstructionsMax: Int64 = 200_000
   /// The longest time in milliseconds between two calls of ``Board/feedWatchdog()``; `nil` without a watchdog.
   public var watchdogInterval: UInt64?
+  /// Whether the device repeats what is typed on its console, as a serial terminal expects.
+  public var echoesConsole = true
 
   public init(name: [UInt8], profile: [UInt8]) {
     self.name = name

@@ -19,12 +19,18 @@ public protocol DevicePart: AnyObject {
   func handle(_ operation: DeviceOperation, _ arguments: DataItem, reply: @escaping (Outcome) -> Void) -> Bool
   /// - Returns: `nil` unless this part takes transfers with that `purpose`.
   func sink(for arguments: DataItem) -> (any TransferSink)?
-  /// - Returns: the exit status; `nil` if the command is not one of this part.
+  /// - Returns: the exit status, ``Shell/misused`` to have the usage shown; `nil` if the command is not one of this part.
   func shell(_ words: [[UInt8]], output: inout [UInt8]) -> Int32?
   /// Does what is due.
   ///
   /// - Returns: when to be called again; `nil`: only after something has happened.
   func advance(now: UInt64) -> UInt64?
+  /// - Returns: the answers to a message of version 1; `nil` if it is not for this part.
+  func answer(_ message: Message, id: UInt32) -> [Message]?
+  /// The server may have missed reports: a session has begun, or some were dropped.
+  func reportState()
+  /// The device is about to reset or to shut down.
+  func prepareForReset()
 }
 
 /// Takes the bytes of one transfer, in order.
@@ -44,4 +50,7 @@ extension DevicePart {
   public var usage: [StaticString] { [] }
   public func sink(for arguments: DataItem) -> (any TransferSink)? { nil }
   public func shell(_ words: [[UInt8]], output: inout [UInt8]) -> Int32? { nil }
+  public func answer(_ message: Message, id: UInt32) -> [Message]? { nil }
+  public func reportState() {}
+  public func prepareForReset() {}
 }

@@ -1,0 +1,210 @@
+import Automata
+import Bytes
+import DataItems
+import DeviceProtocol
+
+/// Runs automata, and keeps them in flash.
+public final class AutomataPart: DevicePart {
+  let device: Device
+  private(set) var automata: [LoadedAutomaton] = []
+  /// The chunks of version 1 so far.
+  var chunks: LoadAssembler
+  /// What an unfinished transfer has brought.
+  fileprivate var received: (sha256: [UInt8], bytes: [UInt8]) = ([], [])
+  /// Files that this firmware cannot run; a new automaton may take their place.
+  private var unreadable: [(slot: Int, problem: [UInt8])] = []
+  private var hasReadFlash = false
+  private var telemetryAt: UInt64 = 0
+
+  public init(_ device: Device) {
+    self.device = device
+    chunks = LoadAssembler(sizeLimit: min(device.board.traits.automatonBytesMax, 128 << 10))
+  }
+
+  public var description: [DataItem.Member] {
+    let items: [DataItem] = automata.map {
+      ["run": .integer(Int64($0.run)), "name": .text($0.name), "sha256": .bytes($0.sha256)]
+    }
+    return [DataItem.Member(named: "automata", .list(items))]
+  }
+
+  public var problems: [[UInt8]] {
+    unreadable.map { $0.problem }
+      + automata.filter { $0.engine.execution == .error }.map { .text("automaton % has failed", $0.name) }
+  }
+
+  public var metrics: [DataItem.Member] { [DataItem.Member(named: "automata", .integer(Int64(automata.count)))] }
+
+  public func advance(now: UInt64) -> UInt64? {
+    if !hasReadFlash { readFlash() }
+    var deadline: UInt64?
+    for automaton in automata {
+      if let due = automaton.advance() { deadline = min(deadline ?? due, due) }
+    }
+    guard device.isOnline, automata.contains(where: { $0.isActive }) else { return deadline }
+    if now >= telemetryAt {
+      for automaton in automata where automaton.isActive { device.post(automaton.telemetry) }
+      telemetryAt = now + device.metricsInterval
+    }
+    return min(deadline ?? .max, telemetryAt)
+  }
+
+  public func reportState() {
+    for automaton in automata { device.post(automaton.status) }
+  }
+
+  public func prepareForReset() {
+    for automaton in automata where automaton.isActive {
+      automaton.engine.makeSafe(at: automaton.time)
+      automaton.reportEvents()
+    }
+  }
+
+  // MARK: Operations
+
+  public func handle(_ operation: DeviceOperation, _ arguments: DataItem, reply: @escaping (Outcome) -> Void) -> Bool {
+    guard operation == .unloadAutomaton || operation == .saveAutomaton || operation == .restoreAutomaton else {
+      return false
+    }
+    guard let automaton = automata.first(where: { Int64($0.run) == arguments["run"].integer }) else {
+      reply(operation == .unloadAutomaton ? .done([:]) : .refused(.notLoaded, "no automaton has this run"))
+      return true
+    }
+    do throws(EngineError) {
+      if operation == .unloadAutomaton {
+        reply(unload(automaton))
+      } else if operation == .saveAutomaton {
+        reply(.done(["snapshot": .bytes(try automaton.engine.snapshot().bytes)]))
+      } else {
+        try automaton.restore(arguments["snapshot"].bytes ?? [])
+        remember(automaton)
+        device.post(automaton.status)
+        reply(.done([:]))
+      }
+    } catch {
+      reply(.failed(error.refusal.code, reason: error.refusal.reason))
+    }
+    return true
+  }
+
+  public func sink(for arguments: DataItem) -> (any TransferSink)? {
+    arguments["purpose"] == "automaton" ? AutomatonSink(self, arguments) : nil
+  }
+
+  // MARK: Loading
+
+  /// Replaces the automaton of the same name or run, if there is one. After a refusal, that one runs on.
+  func load(_ stored: StoredAutomaton, keepsVariables: Bool) throws(StoredAutomaton.Refusal) -> LoadedAutomaton {
+    let compiled = try stored.compile()
+    var stored = stored
+    if stored.name.isEmpty { stored.name = compiled.name }
+    // Version 1 has one automaton for each device.
+    let replaced = automata.filter { $0.name == stored.name || $0.run == stored.run || device.speaksVersion1 }
+    let most = device.board.traits.automataMax
+    guard let slot = replaced.first?.slot ?? (0..<most).first(where: { slot in !automata.contains { $0.slot == slot } })
+    else {
+      throw .init(code: .outOfMemory, reason: .text("this device runs at most % automata", .digits(most)))
+    }
+    if case .failed(let code, let reason) = device.writeFile(Self.record(slot), stored.encoded) {
+      throw .init(code: code, reason: reason)
+    }
+    unreadable.removeAll { $0.slot == slot }
+    let automaton = LoadedAutomaton(stored, compiled, slot: slot, on: device)
+    if keepsVariables, let old = replaced.first { automaton.keepVariables(of: old.engine) }
+    for old in replaced {
+      if old.slot == slot { retire(old) } else { _ = unload(old) }
+    }
+    automata.append(automaton)
+    _ = device.keep(Self.record(slot), nil)
+    device.describedChanged(self)
+    if stored.starts { automaton.begin(.running) }
+    return automaton
+  }
+
+  func unload(_ automaton: LoadedAutomaton) -> Outcome {
+    let outcome = device.removeFile(Self.record(automaton.slot))
+    guard case .done = outcome else { return outcome }
+    retire(automaton)
+    device.describedChanged(self)
+    return outcome
+  }
+
+  private func retire(_ automaton: LoadedAutomaton) {
+    try? automaton.engine.stop(at: automaton.time)
+    automaton.reportEvents()
+    automata.removeAll { $0 === automaton }
+  }
+
+  /// Notes whether it was told to run, for the time after a reset.
+  func remember(_ automaton: LoadedAutomaton) {
+    let wanted = automaton.awaited ?? automaton.engine.execution
+    _ = device.keep(Self.record(automaton.slot), [wanted.rawValue])
+  }
+
+  private func readFlash() {
+    hasReadFlash = true
+    for slot in 0..<device.board.traits.automataMax {
+      guard let stored = (try? device.files.read(Self.record(slot))).flatMap({ StoredAutomaton(encoded: $0) }) else {
+        continue
+      }
+      do throws(StoredAutomaton.Refusal) {
+        let automaton = LoadedAutomaton(stored, try stored.compile(), slot: slot, on: device)
+        automata.append(automaton)
+        let told = device.kept(Self.record(slot))?.first.flatMap {
+          ExecutionState(rawValue: $0)
+        }
+        if !device.isInSafeMode { automaton.begin(told ?? (stored.starts ? .running : .loaded)) }
+      } catch {
+        unreadable.append((slot, .text("automaton % cannot be loaded: %", stored.name, error.reason)))
+      }
+    }
+  }
+
+  /// The name of an automaton's file, and of the entry that tells whether it runs.
+  private static func record(_ slot: Int) -> [UInt8] { .text("sys.automaton.%", .digits(slot)) }
+}
+
+/// Collects an automaton in memory, where it has to be for compiling.
+private final class AutomatonSink: TransferSink {
+  private let part: AutomataPart
+  private let arguments: DataItem
+
+  init(_ part: AutomataPart, _ arguments: DataItem) {
+    self.part = part
+    self.arguments = arguments
+  }
+
+  func begin(size: Int, sha256: [UInt8]) -> Outcome {
+    do throws(StoredAutomaton.Refusal) { _ = try StoredAutomaton(arguments: arguments) } catch {
+      return .failed(error.code, reason: error.reason)
+    }
+    let most = part.device.board.traits.automatonBytesMax
+    guard size <= most else { return .failed(.noSpace, reason: .text("an automaton may have % bytes", .digits(most))) }
+    if part.received.sha256 != sha256 || part.received.bytes.count > size { part.received = (sha256, []) }
+    part.received.bytes.reserveCapacity(size)
+    return .done(.integer(Int64(part.received.bytes.count)))
+  }
+
+  func write(_ bytes: [UInt8]) -> Outcome {
+    part.received.bytes += bytes
+    return .done([:])
+  }
+
+  func finish() -> Outcome {
+    let (sha256, bytes) = part.received
+    abort()
+    guard SHA256.digest(bytes) == sha256 else { return .refused(.invalidMessage, "the bytes do not have this sha256") }
+    do throws(StoredAutomaton.Refusal) {
+      var stored = try StoredAutomaton(arguments: arguments)
+      stored.bytes = bytes
+      let automaton = try part.load(stored, keepsVariables: arguments["keep"].bool ?? false)
+      automaton.reportEvents()
+      if !automaton.isActive { part.device.post(automaton.status) }
+      return .done(["run": .integer(Int64(stored.run))])
+    } catch {
+      return .failed(error.code, reason: error.reason)
+    }
+  }
+
+  func abort() { part.received = ([], []) }
+}
