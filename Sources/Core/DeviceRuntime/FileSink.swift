@@ -51,3 +51,8 @@ final class FileSink: TransferSink {
 
   func abort() { writer = nil }
 }
+
+extension Device {
+  /// - Returns: `nil` if users may write a file of that name.
+  public static func refusal(ofFile name: [UInt8]) -> Outcome? { FileSink.refusal(of: name) }
+}

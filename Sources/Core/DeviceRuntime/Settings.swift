@@ -62,14 +62,16 @@ extension Device {
     if name.spells("encoding"), Uplink.encoding(named: value) == nil { accepted = "binary, cbor, msgpack or json" }
     if name.spells("token"), Credentials.credential(ofToken: value) == nil { accepted = "a token for enrolment" }
     if name.spells("log.level"), LogSeverity(name: value) == nil { accepted = "trace, debug, info, warning or error" }
-    if name.spells("metrics.interval") || name.spells("server.trial"), milliseconds(value) == nil {
+    if name.spells("smp.udp"), !value.spells("on"), !value.spells("off") { accepted = "on or off" }
+    let durations: [StaticString] = ["metrics.interval", "server.trial", "ota.confirm", "ota.deadline"]
+    if durations.contains(where: { name.spells($0) }), milliseconds(value) == nil {
       accepted = "a duration from 100ms to 24h, such as 30s"
     }
     return accepted.map { .text("% must be %", name, .text($0)) }
   }
 
   /// A number without a unit is seconds.
-  static func milliseconds(_ text: [UInt8]) -> UInt64? {
+  public static func milliseconds(_ text: [UInt8]) -> UInt64? {
     let digits = Array(text.prefix { $0 &- 48 < 10 })
     let unit = Array(text[digits.count...])
     let units: [(name: StaticString, factor: UInt64)] = [

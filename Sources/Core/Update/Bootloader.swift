@@ -33,11 +33,13 @@ public struct Bootloader {
     let image = try FirmwareImage(capacity: bytes.count) { Array(bytes[$0]) }
     guard image.size <= layout.imageBytesMax else { throw .tooLarge }
     guard keys.count <= Slots.keysMax, keys.allSatisfy({ $0.count == 32 }) else { throw .unsupported }
-    try onFlash { () throws(FlashError) in
+    do {
       for region in [layout.keys, layout.record, layout.primary, layout.secondary] { try flash.erase(region) }
       for (index, key) in keys.enumerated() { try flash.write(padding: key, at: layout.keys.offset + 32 * index) }
       try flash.write(padding: image.release.digest, at: layout.keys.end - 32)
       try flash.write(padding: Array(bytes[..<image.size]), at: layout.primary.offset)
+    } catch {
+      throw .flash
     }
   }
 

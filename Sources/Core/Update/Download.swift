@@ -1,7 +1,7 @@
 import Bytes
 import Flash
 
-/// A transfer into the secondary slot, which is erased and written one sector at a time.
+/// A transfer into a slot, which is erased and written one sector at a time.
 struct Download {
   let source: [UInt8]
   let size: Int
@@ -28,7 +28,7 @@ struct Download {
   }
 
   /// - Returns: whether ``sector`` is full.
-  mutating func fillSector(_ slots: Slots, base: FirmwareImage) throws(FirmwareError) -> Bool {
+  mutating func fillSector(_ slots: Slots, base: FirmwareImage?) throws(FirmwareError) -> Bool {
     let before = pending
     sector.reserveCapacity(slots.layout.sectorSize)
     try decoder.decode(&pending, into: &sector, limit: slots.layout.sectorSize, base: base) {
@@ -38,13 +38,13 @@ struct Download {
     return sector.count == slots.layout.sectorSize
   }
 
-  mutating func writeSector(_ slots: Slots) throws(FirmwareError) {
-    guard written < slots.layout.secondary.size else { throw .tooLarge }
+  mutating func writeSector(_ slots: Slots, to slot: FlashRegion) throws(FirmwareError) {
+    guard written < slot.size else { throw .tooLarge }
     // What lies beyond can only be the padding and trailer of `imgtool sign --pad`.
     if written < slots.layout.imageBytesMax {
       do {
-        try slots.flash.erase(sectorAt: slots.layout.secondary.offset + written)
-        try slots.flash.write(padding: sector, at: slots.layout.secondary.offset + written)
+        try slots.flash.erase(sectorAt: slot.offset + written)
+        try slots.flash.write(padding: sector, at: slot.offset + written)
       } catch {
         throw .flash
       }
@@ -59,7 +59,7 @@ struct Download {
     guard decoder.isComplete else { throw .malformed }
   }
 
-  /// Valid right after ``writeSector(_:)``.
+  /// Valid right after ``writeSector(_:to:)``.
   var checkpoint: [UInt8] {
     var writer = ByteWriter()
     writer.put16(source)

@@ -117,8 +117,3 @@ public enum FirmwareError: Error, Sendable, Equatable {
     }
   }
 }
-
-/// Runs an operation on flash for a caller that throws ``FirmwareError``.
-func onFlash<Value>(_ body: () throws(FlashError) -> Value) throws(FirmwareError) -> Value {
-  do { return try body() } catch { throw .flash }
-}

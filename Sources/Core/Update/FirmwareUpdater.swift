@@ -2,7 +2,7 @@ import Flash
 
 /// Updates the firmware that is running. ``UpdateCore`` makes the decisions; this class carries them out on flash. It
 /// resets nothing.
-public final class FirmwareUpdater {
+public final class FirmwareUpdater: ImageReceiver {
   public typealias Core = UpdateCore<FirmwareRelease>
 
   /// After so many sectors, a download notes where it can continue.
@@ -162,7 +162,7 @@ public final class FirmwareUpdater {
       _ = try FirmwareImage.Header(download.sector, capacity: slots.layout.imageBytesMax)
       try vacateSecondary()
     }
-    try download.writeSector(slots)
+    try download.writeSector(slots, to: slots.layout.secondary)
   }
 
   private func vacateSecondary() throws(FirmwareError) {

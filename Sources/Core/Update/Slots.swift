@@ -96,7 +96,7 @@ public struct Slots {
     try set(.magic, layout.secondary)
   }
 
-  public func eraseTrailer(of slot: FlashRegion) throws(FlashError) { try flash.erase(layout.trailer(of: slot)) }
+  func eraseTrailer(of slot: FlashRegion) throws(FlashError) { try flash.erase(layout.trailer(of: slot)) }
 
   /// A flag counts as set as soon as any bit of it is: it is only written when it is true, and cannot be written twice.
   private func isSet(_ field: Field, _ slot: FlashRegion) throws(FlashError) -> Bool {
