@@ -170,7 +170,7 @@ let resources: [Module] = [
     "Images", in: "Sources/Resources",
     ["Archive", "Bytes", "Compression", "Crypto", "HTTPClient", "JSON", "Logging", "Model", "Records", "System"]),
   tests("Images", ["Archive", "Bytes", "Compression", "Crypto", "JSON", "Model", "PythonPeer", "System"]),
-  library("Wiring", in: "Sources/Resources", ["JSON", "Model"]),
+  library("Wiring", in: "Sources/Resources", ["Automata", "Control", "JSON", "Model"]),
   library("Secrets", in: "Sources/Resources", ["Bytes", "Crypto", "JSON", "Model"]),
   tests(
     "Secrets",

@@ -9,6 +9,7 @@ paths:
       summary: "State of an installed app"
       parameters:
         - {$ref: "#/components/parameters/Name"}
+        - {name: device, in: query, description: "For work with spec.device: which device, if there are several", schema: {type: string, maxLength: 253}}
       responses:
         "200":
           description: "State of the app"
@@ -111,6 +112,7 @@ paths:
       summary: "Start, stop, restart or roll back an app"
       parameters:
         - {$ref: "#/components/parameters/Name"}
+        - {name: device, in: query, description: "For work with spec.device: which device, if there are several", schema: {type: string, maxLength: 253}}
       requestBody:
         required: true
         content:
@@ -130,6 +132,7 @@ paths:
       description: "The app receives the command and, after a space, the arguments. 422 - it does not accept commands. 408 - it did not answer in time."
       parameters:
         - {$ref: "#/components/parameters/Name"}
+        - {name: device, in: query, description: "For work with spec.device: which device, if there are several", schema: {type: string, maxLength: 253}}
       requestBody:
         required: true
         content:
@@ -615,6 +618,7 @@ components:
       properties:
         name: {type: string}
         version: {type: string}
+        device: {type: string}
         state: {type: string}
         sha256: {type: string}
         size: {type: integer}

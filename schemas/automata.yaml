@@ -8,6 +8,7 @@ paths:
       summary: "The state of an automaton"
       parameters:
         - {$ref: "#/components/parameters/Name"}
+        - {name: device, in: query, description: "For work with spec.device: which device, if there are several", schema: {type: string, maxLength: 253}}
       responses:
         "200":
           description: "The full state of the automaton"
@@ -69,6 +70,7 @@ paths:
       summary: "Set inputs atomically"
       parameters:
         - {$ref: "#/components/parameters/Name"}
+        - {name: device, in: query, description: "For work with spec.device: which device, if there are several", schema: {type: string, maxLength: 253}}
       requestBody:
         required: true
         content:
@@ -86,6 +88,7 @@ paths:
       summary: "Set outputs and internal variables atomically"
       parameters:
         - {$ref: "#/components/parameters/Name"}
+        - {name: device, in: query, description: "For work with spec.device: which device, if there are several", schema: {type: string, maxLength: 253}}
       requestBody:
         required: true
         content:
@@ -103,6 +106,7 @@ paths:
       summary: "Pause, resume, step, stop, start, reset, force a state, raise an event"
       parameters:
         - {$ref: "#/components/parameters/Name"}
+        - {name: device, in: query, description: "For work with spec.device: which device, if there are several", schema: {type: string, maxLength: 253}}
       requestBody:
         required: true
         content:
@@ -124,6 +128,7 @@ components:
       required: [name, execution, state, states, inputs, outputs, variables, ticks, transitions, errors]
       properties:
         name: {type: string}
+        device: {type: string}
         execution: {type: string, enum: [loaded, running, paused, stopped, error]}
         state: {type: string}
         states: {type: array, items: {type: string}}

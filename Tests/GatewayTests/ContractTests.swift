@@ -19,6 +19,7 @@ import YAML
     ("Jobs/JobService", "jobs"), ("Alerts/AlertService", "alerts"), ("Wires/WireService", "wires"),
     ("Console/ConsoleService", "console"),
     ("Devices/DeviceTelemetry", "device-telemetry"),
+    ("Devices/PlacementService", "placements"),
   ])
   func routesAndContractAgree(_ module: String, _ part: String) throws {
     let folder = ContractTests.root.appendingPathComponent("Sources/\(module)").path

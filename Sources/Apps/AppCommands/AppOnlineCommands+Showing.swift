@@ -13,7 +13,7 @@ extension AppOnlineCommands {
   }
 
   static let info = Command(
-    "info", "Print the details of an installed app", options: [outputOption], operands: [nameOperand]
+    "info", "Print the details of an installed app", options: [deviceOption, outputOption], operands: [nameOperand]
   ) { arguments in
     let state = try await APIClient(arguments).call("GET", path(arguments, "state"))
     try Output.write(arguments.value("output") == "json" ? state.text(.pretty) + "\n" : text(of: state))
@@ -26,7 +26,7 @@ extension AppOnlineCommands {
       return Readable.line(value.stringValue ?? value.text())
     }
     var restart = word(state["restart"]?["policy"])
-    if restart != "never" { restart += ", up to \(word(state["restart"]?["maxRetries"])) times" }
+    if restart == "onFailure" { restart += ", up to \(word(state["restart"]?["maxRetries"])) times" }
     var lines: [(String, String)] = [
       ("Name", word(state["name"])), ("Version", word(state["version"])), ("State", word(state["state"])),
       ("Signed", state["signed"] == true ? "yes" : "no"), ("SHA-256", word(state["sha256"])),
@@ -36,6 +36,8 @@ extension AppOnlineCommands {
       ("Restart", restart),
       ("Autostart", state["autostart"] == true ? "yes" : "no"),
     ]
+    if let device = state["device"] { lines.append(("Device", word(device))) }
+    if let message = state["message"] { lines.append(("Message", word(message))) }
     if let previous = state["previousVersion"] { lines.append(("Previous", word(previous))) }
     for command in state["commands"]?.arrayValue ?? [] { lines.append(("Command", word(command))) }
     return lines.map { "\($0.0):" + String(repeating: " ", count: 11 - $0.0.count) + "\($0.1)\n" }.joined()

@@ -15,10 +15,13 @@ enum AppOnlineCommands {
   static let nameOperand = Operand("NAME", "name of the app", completion: .dynamic("apps"))
   static let outputOption = Option.value(
     "output", "o", "FORMAT", "Output format", default: "text", choices: ["text", "json"])
+  static let deviceOption = Option.value(
+    "device", nil, "DEVICE", "On which device, if it is placed on several", completion: .dynamic("devices"))
   private static let timeoutOption = Option.value("timeout", nil, "TIME", "How long to wait", default: "60s")
 
   static func path(_ arguments: ParsedArguments, _ rest: String = "") -> String {
     "/v1/apps/\(APIClient.segment(arguments.operand("NAME") ?? ""))" + (rest.isEmpty ? "" : "/\(rest)")
+      + (arguments.value("device").map { "?device=" + APIClient.segment($0) } ?? "")
   }
 
   // MARK: Installing
@@ -144,7 +147,8 @@ enum AppOnlineCommands {
   // MARK: Running
 
   private static func control(_ action: String, _ summary: String, _ discussion: String = "") -> Command {
-    Command(action, summary, discussion: discussion, options: [outputOption], operands: [nameOperand]) { arguments in
+    Command(action, summary, discussion: discussion, options: [deviceOption, outputOption], operands: [nameOperand]) {
+      arguments in
       let client = try APIClient(arguments)
       var state = try await client.call("POST", path(arguments, "control"), body: ["action": .string(action)])
       for _ in 0..<steadyLooks where state["state"]?.stringValue == "running" {
@@ -158,7 +162,8 @@ enum AppOnlineCommands {
         try Output.write(Readable.line("app \(arguments.operand("NAME") ?? "") \(words.joined(separator: " "))") + "\n")
       }
       let hasFailed = ["error", "failed"].contains(state["state"]?.stringValue ?? "")
-      if hasFailed { Output.error("\"aether app crashes \(arguments.operand("NAME") ?? "")\" shows why") }
+      let hint = "\"aether app crashes \(arguments.operand("NAME") ?? "")\" shows why"
+      if hasFailed { Output.error(state["message"]?.stringValue.map(Readable.line) ?? hint) }
       return hasFailed ? 1 : 0
     }
   }
@@ -178,7 +183,9 @@ enum AppOnlineCommands {
         aether app send counter add 5
         aether app send thermostat set '{"target": 21}'
       """,
-    options: [.value("timeout", nil, "SECONDS", "How long to wait for the answer, 1 to 60", default: "5")],
+    options: [
+      .value("timeout", nil, "SECONDS", "How long to wait for the answer, 1 to 60", default: "5"), deviceOption,
+    ],
     operands: [nameOperand, Operand("COMMAND", "such as set"), Operand("ARGUMENTS", "text or JSON", .optional)]
   ) { arguments in
     guard let seconds = Int64(arguments.value("timeout") ?? "") else {

@@ -71,6 +71,8 @@ public struct AppImage: Sendable, Equatable {
   public let moduleSHA256: [UInt8]
   let files: Members
 
+  public var module: [UInt8] { files.module }
+
   /// Validates a module or a package.
   ///
   /// - Parameters:

@@ -1,5 +1,6 @@
 import Control
 import Model
+import Wiring
 
 /// Connects the control loop to the apps of this node.
 public struct AppDriver: Driver {
@@ -8,7 +9,9 @@ public struct AppDriver: Driver {
   public init(_ apps: NodeApps) { self.apps = apps }
 
   public static let kinds = [
-    ControlledKind(AppKind.definition, counters: ["restarts", "crashes"]) { AppControlCore(resource: $0) }
+    ControlledKind(AppKind.definition, counters: PlacementObservation.counters.union(["restarts", "crashes"])) {
+      PlaceableCore<AppControlCore>(resource: $0)
+    }
   ]
 
   public func perform(_ command: AppCommand) async -> Result<(any WorkloadObservation)?, NodeFailure> {

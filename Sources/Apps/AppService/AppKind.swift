@@ -3,6 +3,7 @@ import AppFormat
 import AppManager
 import JSON
 import Model
+import Wiring
 
 /// A WebAssembly app that runs on a node.
 enum AppKind {
@@ -15,7 +16,8 @@ enum AppKind {
 
   private static let embedded = KindDefinition.embedded(
     "App", plural: "apps", singular: "app", shortNames: ["wasm"],
-    summary: "A WebAssembly app that runs on a node, in a sandbox with the capabilities that it was granted.",
+    summary:
+      "A WebAssembly app that runs on a node or on devices, in a sandbox with the capabilities that it was granted.",
     schema: PackageResources.app_json,
     columns: [
       PrinterColumn("NAME", "metadata.name"),
@@ -29,7 +31,7 @@ enum AppKind {
       PrinterColumn("DENIED", "status.capabilities.denied", .list, isWide: true),
       PrinterColumn("MESSAGE", "status.message", isWide: true),
     ],
-    validate: validate)
+    validate: validate, consequence: { DeviceTarget.move($0, from: $1) })
 
   /// All fields can be changed after creation.
   @Sendable static func validate(_ resource: Resource, _ previous: Resource?) throws(APIError) {
@@ -40,5 +42,6 @@ enum AppKind {
         accepted: "1 to \(AppName.bytesMax) of a-z, A-Z, 0-9, - and _, not starting or ending with -")
     }
     _ = try AppSpec(resource.spec)
+    try DeviceTarget.check(resource.spec, schema: definition.schema, nodeOnly: DeviceAppCompiler.nodeOnlyFields)
   }
 }

@@ -9,6 +9,7 @@ import JSON
 import Model
 import Store
 import WebSocket
+import Wiring
 
 /// The API routes of apps beyond the resources themselves: state, logs, metrics, commands, capabilities, and uploads.
 struct AppRoutes: Sendable {
@@ -16,6 +17,7 @@ struct AppRoutes: Sendable {
   let apps: InstalledApps
   /// The uploaded modules and packages.
   let artifacts: ArtifactStore
+  let placements: (any Placements)?
 
   var all: [Route] { appRoutes + uploadRoutes + akiraRoutes }
 
@@ -44,14 +46,17 @@ struct AppRoutes: Sendable {
 
   // MARK: Reading
 
-  private func plain(_ request: HTTPRequest) throws {
-    try request.checkQuery([])
+  private func plain(_ request: HTTPRequest, query: Set<String> = []) throws {
+    try request.checkQuery(query)
     try request.requireAccept("application/json")
   }
 
   @Sendable private func appState(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
-    try plain(request)
-    return .json(try await apps.state(of: try await app(context)))
+    try plain(request, query: ["device"])
+    let app = try await app(context)
+    let device = try app.device(named: request.query("device"))
+    if let placements, app.isPlaced { return .json(try await placements.state(of: app, on: device)) }
+    return .json(try await apps.state(of: app))
   }
 
   @Sendable private func appStatistics(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
@@ -124,7 +129,7 @@ struct AppRoutes: Sendable {
   // MARK: Changing
 
   @Sendable private func controlApp(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
-    try plain(request)
+    try plain(request, query: ["device"])
     let key = try gateway.key(kind: "App", context)
     var reader = try FieldReader(try await request.document(), path: "")
     let word = try reader.string("action")
@@ -133,13 +138,24 @@ struct AppRoutes: Sendable {
       throw APIError.invalid(
         "action", "is \"\(word.prefix(80))\"", accepted: AppAction.allCases.map(\.rawValue).joined(separator: ", "))
     }
-    return .json(try await apps.perform(action, on: try await gateway.find(key)))
+    let app = try await gateway.find(key)
+    let device = try app.device(named: request.query("device"))
+    guard let placements, app.isPlaced else { return .json(try await apps.perform(action, on: app)) }
+    let placed: PlacedAction =
+      switch action {
+      case .start: .start
+      case .stop: .stop
+      case .restart: .reset
+      case .rollback:
+        throw APIError(.failedPrecondition, "devices keep one version of an app; apply the previous one again")
+      }
+    return .json(try await placements.perform(placed, on: app, device: device))
   }
 
   /// The app receives the command and, after a space, its arguments: a string as it is, any other value as JSON.
   /// Returns the app's answer.
   @Sendable private func commandApp(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
-    try plain(request)
+    try plain(request, query: ["device"])
     let key = try gateway.key(kind: "App", context)
     let document = try await request.document()
     var reader = try FieldReader(document, path: "")
@@ -165,7 +181,14 @@ struct AppRoutes: Sendable {
       throw APIError.invalid(
         "arguments", "make a message of \(bytes.count) bytes", accepted: "up to \(AppRoutes.commandBytesMax)")
     }
-    let answer = try await apps.send(bytes, timeout: .seconds(seconds), to: try await gateway.find(key))
+    let app = try await gateway.find(key)
+    let device = try app.device(named: request.query("device"))
+    let answer =
+      if let placements, app.isPlaced {
+        try await placements.send(command: bytes, timeout: .seconds(seconds), to: app, on: device)
+      } else {
+        try await apps.send(bytes, timeout: .seconds(seconds), to: app)
+      }
     if let json = try? JSON.parse(answer) { return .json(["answer": json]) }
     if let text = String(validating: answer, as: UTF8.self) { return .json(["answer": .string(text)]) }
     return .json(["answerBase64": .string(Base64.encode(answer))])
@@ -204,6 +227,7 @@ struct AppRoutes: Sendable {
     }
     for _ in 0..<5 {
       var app = try await gateway.find(key)
+      try authorizeDevices(of: app, by: try context.caller())
       var spec = app.spec.objectValue ?? [:]
       spec["capabilities"] = .array(
         capabilityList(spec["capabilities"] ?? app.status["capabilities"]?["granted"], grant: granted, revoke: revoked)

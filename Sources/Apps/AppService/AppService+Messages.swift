@@ -34,6 +34,7 @@ extension AppService: AppMessages {
   }
 
   private func bus(of app: Resource) throws(APIError) -> MessageBus {
+    try app.requireOnNode()
     guard let runtime = installed.runtimes[app.metadata.owner] else {
       throw APIError(.failedPrecondition, "app \(app.metadata.name) is not installed yet")
     }

@@ -10,6 +10,7 @@ import HTTPServer
 import JSON
 import Logging
 import Model
+import Wiring
 
 /// Runs WebAssembly apps in the daemon.
 public struct AppService: Service {
@@ -19,6 +20,7 @@ public struct AppService: Service {
   private let apps: NodeApps
   let installed: InstalledApps
   private let artifacts: ArtifactStore
+  private let placements: (any Placements)?
 
   public init(_ settings: AppServiceSettings, _ context: ServiceContext) async throws {
     let folder = context.folders.state + "/apps"
@@ -31,8 +33,11 @@ public struct AppService: Service {
           time: Timestamp(milliseconds: entry.time), user: owner, kind: "app", name: entry.app, event: entry.event.name,
           detail: entry.detail))
     }
+    let options = try settings.managerOptions(folder)
+    placements = context.service((any Placements).self)
+    placements?.register(apps: DeviceAppCompiler(rules: options.rules, artifacts: artifacts))
     apps = NodeApps(
-      NodeApps.Options(root: folder, manager: try settings.managerOptions(folder)) { owner, folder in
+      NodeApps.Options(root: folder, manager: options) { owner, folder in
         try runtimes.make(owner: owner, folder: folder)
       }, artifacts: artifacts)
     installed = InstalledApps(apps: apps, runtimes: runtimes, allowsUnsigned: settings.allowsUnsigned)
@@ -43,12 +48,16 @@ public struct AppService: Service {
     context.metrics.addApps(apps, runtimes)
   }
 
+  public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] {
+    resource.kind == "App" ? DeviceTarget.accesses(of: resource) : []
+  }
+
   public var driver: (any Driver)? { AppDriver(apps) }
   public var bodyBytesMax: Int { artifacts.limits.artifactBytesMax }
 
   public func routes(_ gateway: Gateway) -> [Route] {
     installed.runtimes.gateway.withLock { $0 = gateway }
-    return AppRoutes(gateway: gateway, apps: installed, artifacts: artifacts).all
+    return AppRoutes(gateway: gateway, apps: installed, artifacts: artifacts, placements: placements).all
   }
 
   public func stop(endsWork: Bool) async {

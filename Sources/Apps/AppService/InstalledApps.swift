@@ -6,6 +6,7 @@ import Bytes
 import Control
 import JSON
 import Model
+import Wiring
 
 /// The apps installed on this node, as the API presents them.
 struct InstalledApps: Sendable {
@@ -19,6 +20,7 @@ struct InstalledApps: Sendable {
   let battery = Battery(DeviceOptions().battery)
 
   private func find(_ app: Resource) async throws(APIError) -> (tenant: NodeApps.Tenant, name: String) {
+    try app.requireOnNode()
     guard let found = await apps.find(app.metadata.uid) else {
       throw APIError(.failedPrecondition, "app \(app.metadata.name) is not installed yet")
     }

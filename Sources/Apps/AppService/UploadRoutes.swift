@@ -5,6 +5,7 @@ import HTTP
 import HTTPServer
 import JSON
 import Model
+import Wiring
 
 /// Uploads of apps: in one request, or in chunks that can resume.
 extension AppRoutes {
@@ -170,7 +171,15 @@ extension AppRoutes {
     var spec = app.spec.objectValue ?? [:]
     spec["source"] = ["artifact": .string("sha256:\(artifact.digest)")]
     app.spec = .object(spec)
+    try authorizeDevices(of: app, by: caller)
     return try await gateway.declare(app)
+  }
+
+  /// A change of a placed app needs the right to its devices, whichever route makes it.
+  func authorizeDevices(of app: Resource, by caller: Caller) throws(APIError) {
+    for access in DeviceTarget.accesses(of: app) {
+      try gateway.authorize(access.action, kind: access.kind, name: access.name, by: caller)
+    }
   }
 
   // MARK: Parsing and errors

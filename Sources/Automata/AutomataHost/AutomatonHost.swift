@@ -54,6 +54,8 @@ public actor AutomatonHost {
   private var names: [Qualified: String] = [:]
   /// Ids of automata with connections from an automaton, by the name of that automaton.
   private var readers: [Qualified: Set<String>] = [:]
+  /// Automata that run on devices.
+  private var elsewhere: Set<Qualified> = []
   private var rounds: Task<Void, Never>?
   private var halting: Task<Void, Never>?
   private var forwarding: (queue: AsyncStream<[HostedAutomaton.Delivery]>.Continuation, task: Task<Void, Never>)?
@@ -348,6 +350,13 @@ public actor AutomatonHost {
     await shard(of: id).connect(id, outgoing, fresh: fresh)
   }
 
+  /// Connections from an automaton that runs elsewhere are carried by others, and so are not broken.
+  public func note(_ name: String, of owner: String, runsElsewhere: Bool) async {
+    let source = Qualified(owner: owner, name: name)
+    if runsElsewhere { elsewhere.insert(source) } else { elsewhere.remove(source) }
+    for id in (readers[source] ?? []).sorted() { await shard(of: id).setLinkProblems(id, linkProblems(of: id)) }
+  }
+
   /// Updates the list of inactive connections of an automaton and of the automata that it is connected to.
   private func noteLinkProblems(around spec: HostedSpec, _ before: [Link]) async {
     let own = Qualified(owner: spec.owner, name: spec.name)
@@ -366,7 +375,7 @@ public actor AutomatonHost {
       if let source = specs[names[Qualified(owner: spec.owner, name: link.source)] ?? ""]?.spec {
         guard let problem = link.problem(from: source.automaton.model, to: spec.automaton.model) else { continue }
         problems.append("\(link): \(problem)")
-      } else {
+      } else if !elsewhere.contains(Qualified(owner: spec.owner, name: link.source)) {
         problems.append("\(link): there is no automaton \(link.source)")
       }
     }

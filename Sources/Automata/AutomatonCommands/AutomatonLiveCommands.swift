@@ -5,23 +5,26 @@ import JSON
 import Model
 import WebSocket
 
-/// Commands for automata that run on a node.
+/// Commands for automata that run on a node or on devices.
 enum AutomatonLiveCommands {
   static let all = [state, set, control, trace, events]
 
   private static let nameOperand = Operand("NAME", "which", completion: .dynamic("automata"))
   private static let outputOption = Option.value(
     "output", "o", "FORMAT", "Output format", default: "text", choices: ["text", "json"])
+  private static let deviceOption = Option.value(
+    "device", nil, "DEVICE", "On which device, if it is placed on several", completion: .dynamic("devices"))
   private static let kindsOption = Option.value(
     "kinds", nil, "KINDS",
     "Only these kinds of events, comma-separated: state, transitions, outputs, inputs, variables, logs, errors")
 
   private static func path(_ arguments: ParsedArguments, _ rest: String) -> String {
     "/v1/automata/\(APIClient.segment(arguments.operand("NAME") ?? ""))/\(rest)"
+      + (arguments.value("device").map { "?device=" + APIClient.segment($0) } ?? "")
   }
 
   static let state = Command(
-    "state", "Print the state of a running automaton", options: [outputOption], operands: [nameOperand]
+    "state", "Print the state of a running automaton", options: [deviceOption, outputOption], operands: [nameOperand]
   ) { arguments in
     try show(try await APIClient(arguments).call("GET", path(arguments, "state")), arguments)
     return 0
@@ -34,7 +37,7 @@ enum AutomatonLiveCommands {
         aether automaton set thermostat temp=17.5 window_open=false
         aether automaton set thermostat --variables cycles=0
       """,
-    options: [.flag("variables", nil, "Set outputs and internal variables instead"), outputOption],
+    options: [.flag("variables", nil, "Set outputs and internal variables instead"), deviceOption, outputOption],
     operands: [nameOperand, Operand("INPUT=VALUE", "such as temp=17.5", .atLeastOne)]
   ) { arguments in
     var values: JSONObject = [:]
@@ -60,7 +63,7 @@ enum AutomatonLiveCommands {
         aether automaton control thermostat force idle
         aether automaton control thermostat raise reset
       """,
-    options: [outputOption],
+    options: [deviceOption, outputOption],
     operands: [
       nameOperand,
       Operand(
@@ -163,6 +166,8 @@ enum AutomatonLiveCommands {
   private static func text(_ state: JSON) -> String {
     func word(_ value: JSON?) -> String { value.map { Readable.line($0.stringValue ?? $0.text()) } ?? "-" }
     var text = "State:        \(word(state["state"]))\nExecution:    \(word(state["execution"]))\n"
+    if let device = state["device"] { text += "Device:       \(word(device)) (\(word(state["phase"])))\n" }
+    if let message = state["message"] { text += "Message:      \(word(message))\n" }
     for (title, name) in [("Ticks", "ticks"), ("Transitions", "transitions"), ("Errors", "errors")] {
       text += "\(title):" + String(repeating: " ", count: 13 - title.count) + word(state[name]) + "\n"
     }

@@ -2,18 +2,23 @@ import AutomataHost
 import Control
 import JSON
 import Model
+import Wiring
 
 /// Executes commands about automata on the host.
 public struct AutomatonDriver: Driver {
   private let host: AutomatonHost
+  private let placements: (any Placements)?
 
-  public init(_ host: AutomatonHost) { self.host = host }
+  public init(_ host: AutomatonHost, placements: (any Placements)? = nil) {
+    self.host = host
+    self.placements = placements
+  }
 
   public static let kinds = [
     ControlledKind(
       AutomatonKind.definition,
-      counters: ["restarts", "state", "states", "outputs", "ticks", "transitions", "errors", "lastError"]
-    ) { AutomatonCore(resource: $0) }
+      counters: PlacementObservation.counters.union(["restarts", "states", "ticks", "lastError"])
+    ) { PlaceableCore<AutomatonCore>(resource: $0) }
   ]
 
   public func perform(_ command: AutomatonCommand) async -> Result<(any WorkloadObservation)?, NodeFailure> {
@@ -23,7 +28,11 @@ public struct AutomatonDriver: Driver {
       do throws(APIError) { hosted = try spec.hosted(id, key, compile: host.compiled) } catch {
         return .failure(NodeFailure(.node, code: "InvalidSpec", message: error.message))
       }
-      do throws(HostError) { return .success(AutomatonObservation(try await host.apply(hosted))) } catch {
+      do throws(HostError) {
+        let status = try await host.apply(hosted)
+        await placements?.connect(key, spec.connections(to: hosted.automaton.model))
+        return .success(AutomatonObservation(status))
+      } catch {
         return .failure(NodeFailure(.node, code: error.code, message: error.description))
       }
     case .restartAutomaton(let id):
@@ -37,6 +46,9 @@ public struct AutomatonDriver: Driver {
       }
     case .removeAutomaton(let id):
       do throws(HostError) {
+        if let spec = await host.spec(of: id) {
+          await placements?.connect(ResourceKey(owner: spec.owner, kind: "Automaton", name: spec.name), [])
+        }
         try await host.remove(id)
         return .success(nil)
       } catch {

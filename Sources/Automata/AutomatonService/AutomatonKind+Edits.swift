@@ -3,10 +3,12 @@ import AutomataHost
 import AutomatonRuns
 import JSON
 import Model
+import Wiring
 
 extension AutomatonKind {
   /// What an edit keeps and loses (docs/reference/automata-node.md, "Edits"); `nil` if the meaning stays the same.
   @Sendable static func consequence(_ resource: Resource, _ previous: Resource) -> String? {
+    if resource.isPlaced || previous.isPlaced { return DeviceTarget.move(resource, from: previous) }
     guard let spec = try? AutomatonSpec(resource.spec), let before = try? AutomatonSpec(previous.spec),
       spec.fingerprint != before.fingerprint, let new = try? spec.automaton(), let old = try? before.automaton(),
       spec.behaviour(of: new) != before.behaviour(of: old)

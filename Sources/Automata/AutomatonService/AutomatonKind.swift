@@ -3,12 +3,13 @@ import Automata
 import AutomataHost
 import JSON
 import Model
+import Wiring
 
 /// A state machine that runs on a node.
 enum AutomatonKind {
   static let definition = KindDefinition.embedded(
     "Automaton", plural: "automata", singular: "automaton", shortNames: ["a", "fsm"],
-    summary: "A state machine that runs on a node.",
+    summary: "A state machine that runs on a node or on devices.",
     schema: PackageResources.automaton_json,
     columns: [
       PrinterColumn("NAME", "metadata.name"),
@@ -31,6 +32,10 @@ enum AutomatonKind {
 
   @Sendable static func validate(_ resource: Resource, _ previous: Resource?) throws(APIError) {
     let spec = try AutomatonSpec(resource.spec)
+    try DeviceTarget.check(resource.spec, schema: definition.schema, nodeOnly: AutomatonSpec.nodeOnlyFields)
+    if resource.isPlaced, spec.isInLockstep {
+      throw .invalid("spec.lockstep", "has no effect on a device", accepted: "only without spec.device")
+    }
     let automaton = try spec.automaton()
     _ = try spec.inputs(of: automaton)
     let inputs = automaton.variables.filter { $0.direction == .input }.map(\.name)

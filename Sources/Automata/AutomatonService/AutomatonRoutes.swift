@@ -7,11 +7,13 @@ import HTTPServer
 import JSON
 import Model
 import WebSocket
+import Wiring
 
 /// API routes of running automata: state, trace, inputs, control.
 struct AutomatonRoutes: Sendable {
   let gateway: Gateway
   let host: AutomatonHost
+  let placements: (any Placements)?
 
   var all: [Route] {
     [
@@ -30,14 +32,20 @@ struct AutomatonRoutes: Sendable {
   /// Maximum number of values in a request.
   static let valuesMax = 1024
 
+  /// One that runs on the node.
   private func automaton(_ context: HTTPContext) async throws -> Resource {
-    try await gateway.find(try gateway.key(kind: "Automaton", context))
+    let automaton = try await gateway.find(try gateway.key(kind: "Automaton", context))
+    try automaton.requireOnNode()
+    return automaton
   }
 
   @Sendable private func automatonState(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
-    try request.checkQuery([])
+    try request.checkQuery(["device"])
     try request.requireAccept("application/json")
-    return .json(try await state(of: try await automaton(context)))
+    let automaton = try await gateway.find(try gateway.key(kind: "Automaton", context))
+    let device = try automaton.device(named: request.query("device"))
+    if let placements, automaton.isPlaced { return .json(try await placements.state(of: automaton, on: device)) }
+    return .json(try await state(of: automaton))
   }
 
   @Sendable private func automatonTrace(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
@@ -128,7 +136,7 @@ struct AutomatonRoutes: Sendable {
   ) async throws -> HTTPResponse { try await set(areInputs: false, request, context) }
 
   private func set(areInputs: Bool, _ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
-    try request.checkQuery([])
+    try request.checkQuery(["device"])
     try request.requireAccept("application/json")
     let key = try gateway.key(kind: "Automaton", context)
     let document = try await request.document()
@@ -139,17 +147,39 @@ struct AutomatonRoutes: Sendable {
       throw APIError.invalid("body", "has \(values.count) values", accepted: "1 to \(AutomatonRoutes.valuesMax)")
     }
     let automaton = try await gateway.find(key)
+    let device = try automaton.device(named: request.query("device"))
+    if let placements, automaton.isPlaced {
+      return .json(try await placements.perform(.set(values, areInputs: areInputs), on: automaton, device: device))
+    }
     let inputs = try HostedSpec.Input.read(values, of: try await model(of: automaton), areInputs: areInputs)
     return try await perform(.set(inputs), on: automaton)
   }
 
   @Sendable private func controlAutomaton(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
-    try request.checkQuery([])
+    try request.checkQuery(["device"])
     try request.requireAccept("application/json")
     let key = try gateway.key(kind: "Automaton", context)
     let document = try await request.document()
     let automaton = try await gateway.find(key)
+    let device = try automaton.device(named: request.query("device"))
+    if let placements, automaton.isPlaced {
+      return .json(try await placements.perform(try Self.action(document), on: automaton, device: device))
+    }
     return try await perform(try await command(document, for: automaton), on: automaton)
+  }
+
+  private static func action(_ document: JSON) throws(APIError) -> PlacedAction {
+    var reader = try FieldReader(document, path: "")
+    let word = try reader.string("action")
+    let plain: [String: PlacedAction] = [
+      "pause": .pause, "resume": .resume, "stop": .stop, "start": .start, "reset": .reset,
+    ]
+    guard let action = word == "force" ? .force(state: try reader.string("state")) : plain[word] else {
+      throw .invalid(
+        "action", "is \"\(word.prefix(80))\"", accepted: "on a device: pause, resume, stop, start, reset, force")
+    }
+    try reader.refuseUnknown()
+    return action
   }
 
   private func command(_ document: JSON, for automaton: Resource) async throws(APIError) -> LiveCommand {

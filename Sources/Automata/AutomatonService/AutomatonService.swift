@@ -6,6 +6,7 @@ import JSON
 import Model
 import Net
 import Store
+import Wiring
 
 /// The daemon's service for automata on this node.
 public struct AutomatonService: Service {
@@ -32,18 +33,27 @@ public struct AutomatonService: Service {
 
   let host: AutomatonHost
   let store: ResourceStore
+  private let placements: (any Placements)?
 
   public init(_ settings: Settings, _ context: ServiceContext) async throws {
     var options = AutomatonHost.Options(directory: context.folders.state + "/automata")
     if let count = settings.tickInstructions { options.tickInstructions = count }
     host = try AutomatonHost(options)
     store = context.store
+    placements = context.service((any Placements).self)
     await host.start()
     context.metrics.addAutomata(host)
+    placements?.register(automata: self)
   }
 
-  public var driver: (any Driver)? { AutomatonDriver(host) }
-  public func routes(_ gateway: Gateway) -> [Route] { AutomatonRoutes(gateway: gateway, host: host).all }
+  public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] {
+    resource.kind == "Automaton" ? DeviceTarget.accesses(of: resource) : []
+  }
+
+  public var driver: (any Driver)? { AutomatonDriver(host, placements: placements) }
+  public func routes(_ gateway: Gateway) -> [Route] {
+    AutomatonRoutes(gateway: gateway, host: host, placements: placements).all
+  }
   /// Outputs go to their safe values while listeners are still connected.
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
     { [host] in await host.halt() }

@@ -1,8 +1,14 @@
+import Control
+import DeviceModel
 import Gateway
 import HTTPServer
 import JSON
 import Model
+import Net
+import System
+import Wiring
 
+/// Keeps automata and apps with `spec.device` on their devices, carries their connections, and rewinds them.
 public struct PlacementService: Service {
   public struct Settings: ServiceSettings {
     public static let section = "placements"
@@ -13,7 +19,53 @@ public struct PlacementService: Service {
 
   public static var contract: [UInt8] { PackageResources.placements_yaml }
 
-  public init(_ settings: Settings, _ context: ServiceContext) async throws {}
-  public func routes(_ gateway: Gateway) -> [Route] { [] }
-  public func stop(endsWork: Bool) async {}
+  private let placers: Placers
+
+  public init(_ settings: Settings, _ context: ServiceContext) async throws {
+    let folder = context.folders.state + "/placements"
+    try Files.makeDirectories(folder, mode: 0o700)
+    guard let links = context.service((any DeviceLinks).self), let history = context.service((any DeviceHistory).self)
+    else { throw APIError(.unavailable, "placements need the services of devices and of their telemetry") }
+    placers = Placers(Surroundings(links: links, history: history, folder: folder), store: context.store)
+    try await placers.open()
+  }
+
+  public var driver: (any Driver)? { placers }
+  public func routes(_ gateway: Gateway) -> [Route] { PlacementRoutes(gateway: gateway, placers: placers).all }
+
+  public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
+    placers.surroundings.approvals.withLock { $0 = gateway.configuration.policy.approvals }
+    let following = Task { [placers] in await placers.run() }
+    return { [placers] in
+      following.cancel()
+      await following.value
+      for placer in placers.all { await placer.end() }
+    }
+  }
+
+  public func stop(endsWork: Bool) async { placers.surroundings.automata.withLock { $0 = nil } }
+}
+
+extension PlacementService: Placements {
+  public func register(automata: any AutomatonCompiler) { placers.surroundings.automata.withLock { $0 = automata } }
+  public func register(apps: any AppCompiler) { placers.surroundings.apps.withLock { $0 = apps } }
+
+  public func connect(_ automaton: ResourceKey, _ connections: [PlacedConnection]) async {
+    let placer = connections.isEmpty ? placers.existing(automaton.owner) : placers[automaton.owner]
+    await placer?.connect(onNode: automaton.name, connections)
+  }
+
+  public func state(of work: Resource, on device: String?) async throws(APIError) -> JSON {
+    try await placers[work.metadata.owner].state(of: work, on: device)
+  }
+
+  public func perform(_ action: PlacedAction, on work: Resource, device: String?) async throws(APIError) -> JSON {
+    try await placers[work.metadata.owner].perform(action, on: work, device: device)
+  }
+
+  public func send(
+    command: [UInt8], timeout: Duration, to app: Resource, on device: String?
+  ) async throws(APIError) -> [UInt8] {
+    try await placers[app.metadata.owner].send(command, timeout: timeout, to: app, on: device)
+  }
 }

@@ -1,0 +1,53 @@
+import AppFormat
+import AppManager
+import Artifacts
+import Bytes
+import Control
+import JSON
+import Model
+import Wiring
+
+/// Prepares apps for devices, by the node's rules for signatures and capabilities.
+struct DeviceAppCompiler: AppCompiler {
+  static let nodeOnlyFields =
+    ["restart", "priority", "arguments", "environment", "network"]
+    + ["cpu", "handles", "executionTimeout", "logLines", "network", "fuel"].map { "quotas.\($0)" }
+
+  let rules: AppInstallRules
+  let artifacts: ArtifactStore
+
+  func compile(_ app: Resource) async throws(NodeFailure) -> PlacedApp {
+    let spec: AppSpec
+    let image: AppImage
+    do {
+      spec = try AppSpec(app.spec)
+      let bytes =
+        switch spec.source {
+        case .data(let bytes): bytes
+        case .artifact(let digest): try await artifacts.bytes(of: digest, owner: app.metadata.owner)
+        }
+      image = try AppImage(bytes, name: app.metadata.name, sidecar: spec.manifest, rules: rules)
+      if !spec.allowsUnsigned, image.signers.isEmpty { throw AppError.signing(.unsigned) }
+    } catch {
+      throw NodeFailure(apps: error)
+    }
+    let registry = rules.capabilities
+    // A program without a manifest cannot request anything, and gets what the specification lists.
+    let asked =
+      image.manifest == AppManifest() ? registry.capabilities(named: spec.capabilities ?? []) : image.requested
+    let granted = asked.intersection(spec.ceiling(registry))
+    func names(_ mask: UInt64) -> JSON { .array(registry.names(of: CapabilitySet(mask: mask)).map { .string($0) }) }
+    var details: JSONObject = [
+      "sha256": .string(Hex.encode(image.moduleSHA256)), "signed": .bool(!image.signers.isEmpty),
+      "capabilities": [
+        "requested": names(image.requested.mask), "granted": names(granted.mask),
+        "denied": names(image.requested.mask & ~granted.mask),
+      ],
+    ]
+    if !image.manifest.version.isEmpty { details["version"] = .string(image.manifest.version) }
+    let quotas = app.spec["quotas"]
+    return PlacedApp(
+      module: image.module, capabilities: granted.mask, memory: quotas?.quantity("memory", .bytes).map { Int($0) },
+      storage: quotas?.quantity("storage", .bytes).map { Int($0) }, starts: spec.isAutostarted, details: details)
+  }
+}

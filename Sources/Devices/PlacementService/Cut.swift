@@ -1,0 +1,76 @@
+import Bytes
+import Crypto
+import DeviceModel
+import JSON
+import Model
+
+/// What one automaton on one device has recorded, in order.
+struct RunLog {
+  var device: String
+  var automaton: String
+  var records: [DeviceRecord]
+
+  /// The last snapshot with the events after it.
+  ///
+  /// - Returns: `nil` without a snapshot.
+  func replayed() -> (state: String, variables: JSONObject, events: Int)? {
+    guard let base = records.lastIndex(where: { $0.series == .snapshots }) else { return nil }
+    var state = records[base].fields["state"].text
+    var variables = records[base].fields["variables"]?.objectValue ?? [:]
+    for event in records[(base + 1)...].map(\.fields) {
+      switch event["type"].text {
+      case "transition": state = event["to"].text
+      case "input", "output", "variable": variables[event["name"].text] = event["value"]
+      default: break
+      }
+    }
+    return (state, variables, records.count - base - 1)
+  }
+}
+
+extension DeviceRecord {
+  /// For a value that came over a connection from a device: the record of the output there.
+  var cause: (device: String, automaton: String, cursor: Int64)? {
+    guard let cause = fields["cause"], let device = cause["device"]?.stringValue else { return nil }
+    return (device, cause["automaton"].text, cause["cursor"].whole)
+  }
+}
+
+enum Cut {
+  /// The longest prefixes with no record after `time` in which nothing is received that was not sent. Only the order
+  /// within each log and the causes count for that, so it holds whatever the clocks said.
+  static func latest(_ logs: [RunLog], at time: Timestamp) -> [RunLog] {
+    var cut = logs
+    for index in cut.indices { cut[index].records = Array(cut[index].records.prefix { $0.at <= time }) }
+    let positions = Dictionary(logs.enumerated().map { ([$1.device, $1.automaton], $0) }) { first, _ in first }
+    // Taking a receipt back takes back what followed it, which others may have received.
+    var isShrinking = true
+    while isShrinking {
+      isShrinking = false
+      for index in cut.indices {
+        let orphan = cut[index].records.firstIndex { record in
+          guard let cause = record.cause, let sender = positions[[cause.device, cause.automaton]] else { return false }
+          return cause.cursor > cut[sender].records.last?.cursor ?? .min
+        }
+        guard let orphan else { continue }
+        cut[index].records.removeSubrange(orphan...)
+        isShrinking = true
+      }
+    }
+    return cut
+  }
+
+  /// The values of an output that were sent within a cut, but not received. If the target has no record of the
+  /// connection, that is the last one.
+  static func inFlight(from source: RunLog, output: String, to target: RunLog, input: String) -> [DeviceRecord] {
+    let sent = source.records.filter { $0.fields["type"] == "output" && $0.fields["name"].text == output }
+    let received = target.records.last {
+      $0.fields["name"].text == input && $0.cause?.device == source.device && $0.cause?.automaton == source.automaton
+    }
+    guard let cursor = received?.cause?.cursor else { return sent.suffix(1) }
+    return sent.filter { $0.cursor > cursor }
+  }
+
+  /// SHA-256 of canonical JSON, which anybody can compute again.
+  static func fingerprint(_ json: JSON) -> String { Hex.encode(Digest.sha256(json.bytes(.canonical))) }
+}
