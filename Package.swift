@@ -578,7 +578,7 @@ let devices: [Module] = [
     ],
     resources: [.embedInCode("Contract")]),
   tests("DeviceService", ["CoAP", "DataItems", "JSON", "Model"]),
-  library("CoAP", in: "Sources/Devices"),
+  library("CoAP", in: "Sources/Devices", ["Bytes"]),
   library(
     "DeviceTelemetry", in: "Sources/Devices", deviceServing + ["HTTPClient", "Mosquitto", "RocksDB"],
     resources: [.embedInCode("Contract")]),

@@ -1,1 +1,235 @@
-paths: {}
+paths:
+  /v1/device-tokens:
+    post:
+      operationId: createDeviceToken
+      tags: [devices]
+      summary: "Create a token with which devices enrol"
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/DeviceTokenRequest"}}}}
+      responses:
+        "201": {description: "The token, which is shown only here", content: {application/json: {schema: {$ref: "#/components/schemas/IssuedDeviceToken"}}}}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/FailedPrecondition"}
+    get:
+      operationId: listDeviceTokens
+      tags: [devices]
+      summary: "Tokens that can still be used"
+      responses:
+        "200": {description: "Oldest first", content: {application/json: {schema: {$ref: "#/components/schemas/DeviceTokenList"}}}}
+  /v1/device-tokens/{id}:
+    delete:
+      operationId: revokeDeviceToken
+      tags: [devices]
+      summary: "Revoke a token; devices that have enrolled with it stay"
+      parameters:
+        - {name: id, in: path, required: true, description: "Of the token", schema: {type: string, pattern: "^[0-9a-f]{1,64}$"}}
+      responses:
+        "200": {description: "The revoked token", content: {application/json: {schema: {$ref: "#/components/schemas/DeviceToken"}}}}
+  /v1/device-discoveries:
+    get:
+      operationId: listDeviceDiscoveries
+      tags: [devices]
+      summary: "What has asked for a server or was refused, and the serial ports of the node"
+      description: "Strangers and ports belong to no owner, so only administrators and the owner of version 1 devices see them."
+      responses:
+        "200": {description: "Newest first", content: {application/json: {schema: {$ref: "#/components/schemas/DeviceDiscoveries"}}}}
+  /v1/devices/{name}/state:
+    get:
+      operationId: deviceState
+      tags: [devices]
+      summary: "What a device that is online says of itself now"
+      parameters:
+        - {$ref: "#/components/parameters/Name"}
+      responses:
+        "200": {description: "Its connection and description", content: {application/json: {schema: {$ref: "#/components/schemas/DeviceState"}}}}
+        "422": {$ref: "#/components/responses/FailedPrecondition"}
+  /v1/devices/{name}/screen:
+    get:
+      operationId: deviceScreen
+      tags: [devices]
+      summary: "Screen of a device"
+      parameters:
+        - {$ref: "#/components/parameters/Name"}
+      responses:
+        "200": {description: "Image of the whole screen", content: {image/png: {schema: {type: string, format: binary}}}}
+        "422": {$ref: "#/components/responses/FailedPrecondition"}
+  /v1/devices/{name}/shell:
+    post:
+      operationId: deviceShell
+      tags: [devices]
+      summary: "Run one line in the shell of a device"
+      parameters:
+        - {$ref: "#/components/parameters/Name"}
+      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [line], properties: {line: {type: string, maxLength: 512}}}}}}
+      responses:
+        "200": {description: "What it printed", content: {application/json: {schema: {$ref: "#/components/schemas/DeviceShellResult"}}}}
+        "422": {$ref: "#/components/responses/FailedPrecondition"}
+  /v1/devices/{name}/control:
+    post:
+      operationId: controlDevice
+      tags: [devices]
+      summary: "Reboot a device that is online, replace its key or set its clock"
+      parameters:
+        - {$ref: "#/components/parameters/Name"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [action]
+              properties:
+                action: {type: string, enum: [reboot, rotateKey, setTime]}
+                force: {type: boolean, description: "Reboot outside of the maintenance windows, too"}
+      responses:
+        "200": {description: "The device has agreed", content: {application/json: {schema: {type: object, required: [action], properties: {action: {type: string}}}}}}
+        "422": {$ref: "#/components/responses/FailedPrecondition"}
+  /v1/devices/{name}/commands:
+    post:
+      operationId: queueDeviceCommand
+      tags: [devices]
+      summary: "Queue a command, which is carried out in order when the device is online"
+      parameters:
+        - {$ref: "#/components/parameters/Name"}
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/DeviceCommandRequest"}}}}
+      responses:
+        "200": {description: "The earlier command with that key", content: {application/json: {schema: {$ref: "#/components/schemas/DeviceCommand"}}}}
+        "202": {description: "The stored command", content: {application/json: {schema: {$ref: "#/components/schemas/DeviceCommand"}}}}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/FailedPrecondition"}
+    get:
+      operationId: listDeviceCommands
+      tags: [devices]
+      summary: "Queued commands, and the results of the latest ones"
+      parameters:
+        - {$ref: "#/components/parameters/Name"}
+      responses:
+        "200": {description: "Oldest first", content: {application/json: {schema: {$ref: "#/components/schemas/DeviceCommandList"}}}}
+components:
+  schemas:
+    DeviceStatus:
+      type: object
+      description: "`status` of a Device. What describes its connection stays while it is away."
+      required: [phase]
+      properties:
+        phase: {type: string, enum: [Pending, Online, Offline, Failed, Terminating]}
+        transport: {type: string, enum: [serial, udp, websocket, mqtt, tcp, coap, ddi]}
+        address: {type: string}
+        protocol: {type: integer, description: "1 or 2; 0 for CoAP and DDI"}
+        attributes: {type: object, description: "What a client of DDI has told"}
+        instance: {type: string, description: "Changes when the device is reset; only while it is online"}
+        profile: {type: string}
+        board: {type: string}
+        firmware: {type: object, description: "version, sha256, state and more, as the device describes it"}
+        healthy: {type: boolean, description: "It is online, and reports no problem"}
+        problems: {type: array, items: {type: string}}
+        lastSeen: {type: string, format: date-time, description: "Its last message; in a watch, when its session began or ended"}
+        enrolled: {type: boolean, description: "It has a key"}
+        keyIssuedAt: {type: string, format: date-time}
+    DeviceTokenRequest:
+      type: object
+      additionalProperties: false
+      properties:
+        name: {type: string, minLength: 1, maxLength: 63, description: "The one device that it is for. If that has a key, enrolment replaces it"}
+        prefix: {type: string, minLength: 1, maxLength: 40, description: "How the names of its devices begin"}
+        labels: {$ref: "#/components/schemas/Labels"}
+        for: {type: [string, number], description: "How long it is valid, from 1s to 365d; 1h by default"}
+        uses: {type: integer, minimum: 1, maximum: 100000, default: 1}
+    DeviceToken:
+      type: object
+      required: [id, uses, used, createdAt, expiresAt]
+      properties:
+        id: {type: string}
+        name: {type: string}
+        prefix: {type: string}
+        labels: {$ref: "#/components/schemas/Labels"}
+        uses: {type: integer}
+        used: {type: integer}
+        createdAt: {type: string, format: date-time}
+        expiresAt: {type: string, format: date-time}
+    IssuedDeviceToken:
+      allOf:
+        - {$ref: "#/components/schemas/DeviceToken"}
+        - type: object
+          required: [token, servers]
+          properties:
+            token: {type: string}
+            servers: {type: object, description: "URLs by transport; `serial` is a Unix socket for emulators", additionalProperties: {type: string}}
+    DeviceTokenList:
+      type: object
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/DeviceToken"}}
+    DeviceDiscoveries:
+      type: object
+      required: [items, ports]
+      properties:
+        items:
+          type: array
+          items:
+            type: object
+            required: [transport, address, name, reason, count, lastSeen]
+            properties:
+              transport: {type: string}
+              address: {type: string}
+              name: {type: string, description: "What it calls itself; may be empty"}
+              reason: {type: string}
+              count: {type: integer}
+              lastSeen: {type: string, format: date-time}
+        ports:
+          type: array
+          items:
+            type: object
+            required: [path, state]
+            properties:
+              path: {type: string}
+              state: {type: string, description: "`open`, `not configured`, or why it cannot be opened"}
+    DeviceState:
+      type: object
+      required: [protocol, transport, address, instance, profile, problems]
+      properties:
+        protocol: {type: integer}
+        transport: {type: string}
+        address: {type: string}
+        instance: {type: string}
+        profile: {type: string}
+        problems: {type: array, items: {type: string}}
+        description: {type: object, description: "board, uptime, settings, automata, apps, firmware; only in version 2"}
+    DeviceShellResult:
+      type: object
+      required: [output, status]
+      properties:
+        output: {type: string}
+        status: {type: integer}
+    DeviceCommandRequest:
+      type: object
+      additionalProperties: false
+      required: [action]
+      properties:
+        action: {type: string, enum: [shell, reboot, rotateKey, setTime]}
+        line: {type: string, maxLength: 512, description: "For `shell`"}
+        key: {type: string, minLength: 1, maxLength: 128, description: "A request with the key of a listed command adds no other"}
+        for: {type: [string, number], description: "How long it may wait, from 1s to 365d; 7d by default"}
+        disruptive: {type: boolean, description: "It waits for a maintenance window; `reboot` always is"}
+        force: {type: boolean, description: "It does not wait for a maintenance window"}
+    DeviceCommand:
+      type: object
+      required: [id, action, state, createdAt, expiresAt]
+      properties:
+        id: {type: integer}
+        action: {type: string}
+        line: {type: string}
+        key: {type: string}
+        waitsForWindow: {type: boolean}
+        state: {type: string, enum: [Queued, Sent, Done, Failed, Expired]}
+        createdAt: {type: string, format: date-time}
+        expiresAt: {type: string, format: date-time}
+        finishedAt: {type: string, format: date-time}
+        output: {type: string}
+        status: {type: integer}
+        message: {type: string, description: "Why it failed"}
+    DeviceCommandList:
+      type: object
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/DeviceCommand"}}

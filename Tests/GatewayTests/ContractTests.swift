@@ -18,6 +18,7 @@ import YAML
     ("Agents/AgentService", "agents"), ("Swarm/SwarmService", "swarms"),
     ("Jobs/JobService", "jobs"), ("Alerts/AlertService", "alerts"), ("Wires/WireService", "wires"),
     ("Console/ConsoleService", "console"),
+    ("Devices/DeviceService", "devices"),
     ("Devices/DeviceTelemetry", "device-telemetry"),
     ("Devices/PlacementService", "placements"),
   ])

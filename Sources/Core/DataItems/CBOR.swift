@@ -85,7 +85,8 @@ public enum CBOR {
         if head < 0xA0 {
           items.append(item)
         } else {
-          guard let name = item.text else { throw reader.malformed }
+          let number = reader.left.allowsNumbersAsNames ? item.integer : nil
+          guard let name = item.text ?? number.map({ Array(String($0).utf8) }) else { throw reader.malformed }
           members.append(DataItem.Member(name, try read(&reader)))
         }
       }

@@ -6,6 +6,8 @@ public struct ItemLimits: Sendable {
   public var depth: Int
   /// Values in all, names of members included. Each takes about 32 bytes of memory.
   public var items: Int
+  /// In CBOR, an integer may stand for a name, as in SenML; it is read as its decimal text.
+  public var allowsNumbersAsNames = false
 
   public init(depth: Int = 16, items: Int = 8192) {
     self.depth = depth

@@ -1,5 +1,273 @@
 import Arguments
+import Client
+import Glibc
+import JSON
+import Model
 
+/// Tokens, settings and commands of devices.
 enum RegistryCommands {
-  static let all: [Command] = []
+  static let all = [token, discover, set, shell, reboot, rotateKey, commands, screenshot]
+
+  private static let name = Operand("NAME", "name of the device", completion: .dynamic("devices"))
+  private static let queueing: [Option] = [
+    .flag("queue", "q", "Store the command; it is carried out when the device is online"),
+    .value("for", nil, "TIME", "With --queue: how long it may wait [default: 7d]"),
+    .value("key", nil, "TEXT", "With --queue: a second command with this key is not added"),
+  ]
+
+  private static func path(_ arguments: ParsedArguments, _ rest: String = "") -> String {
+    "/v1/devices/\(APIClient.segment(arguments.operand("NAME") ?? ""))\(rest)"
+  }
+
+  // MARK: Enrolment
+
+  private static let token = Command(
+    "token", "Create a token with which a device enrols; list or revoke tokens",
+    discussion: """
+      Prints the token, and on standard error what to run on the device.
+
+      examples:
+        aether device token --name greenhouse-7 --label site=a
+        aether device token --prefix meter- --uses 500 --for 7d
+        aether device token --list
+      """,
+    options: [
+      .value("name", nil, "NAME", "The one device that it is for; replaces the key of one that is enrolled"),
+      .value("prefix", nil, "TEXT", "How the names of its devices begin"),
+      .value("label", "l", "NAME=VALUE", "A label for its devices", isRepeatable: true),
+      .value("for", nil, "TIME", "How long it is valid [default: 1h]"),
+      .value("uses", nil, "COUNT", "How many devices may enrol with it [default: 1]"),
+      .flag("list", nil, "List the tokens that can still be used"),
+      .value("revoke", nil, "ID", "Revoke a token"),
+      .value("output", "o", "FORMAT", "Output format", default: "text", choices: ["text", "json"]),
+    ]
+  ) { arguments in
+    let others = ["list", "revoke"].filter(arguments.isGiven)
+    let given = others + ["name", "prefix", "label", "for", "uses"].filter(arguments.isGiven)
+    guard others.isEmpty || given.count == 1 else {
+      throw UsageError("--\(given[0]) and --\(given[1]) exclude each other", path: arguments.path)
+    }
+    let client = try APIClient(arguments)
+    if let id = arguments.value("revoke") {
+      let answer = try await client.call("DELETE", "/v1/device-tokens/\(APIClient.segment(id))")
+      return try show(answer, arguments) { "token \(id) revoked\n" }
+    }
+    if arguments.flag("list") {
+      let answer = try await client.call("GET", "/v1/device-tokens")
+      return try show(answer, arguments) {
+        table(answer["items"].items, ["ID", "NAME", "USED", "EXPIRES"]) { token in
+          [
+            token["id"].text, token["name"]?.stringValue ?? token["prefix"].text + "*",
+            "\(token["used"].whole)/\(token["uses"].whole)", token["expiresAt"].text,
+          ]
+        }
+      }
+    }
+    let answer = try await client.call("POST", "/v1/device-tokens", body: try tokenRequest(arguments))
+    return try show(answer, arguments) {
+      let (token, server) = (answer["token"].text, (answer["servers"]?["udp"]).text)
+      try? Output.write(
+        """
+        Valid until \(answer["expiresAt"].text). On a computer, run:
+          aether device enrol --server \(server) --token \(token)
+        In the shell of a board:
+          settings set server \(server)
+          settings set token \(token)
+
+        """, to: STDERR_FILENO)
+      return token + "\n"
+    }
+  }
+
+  private static func tokenRequest(_ arguments: ParsedArguments) throws(UsageError) -> JSON {
+    var request: JSONObject = [:]
+    for name in ["name", "prefix", "for"] { request[name] = arguments.value(name).map(JSON.string) }
+    if let text = arguments.value("uses") {
+      guard let uses = Int64(text) else { throw UsageError("--uses is not a number", path: arguments.path) }
+      request["uses"] = .integer(uses)
+    }
+    var labels: JSONObject = [:]
+    for word in arguments.all("label") {
+      let (name, value) = try assignment(word, arguments)
+      labels[name] = .string(value)
+    }
+    request["labels"] = .object(labels)
+    return .object(request)
+  }
+
+  private static let discover = Command(
+    "discover", "List what has looked for this node or was refused by it, and its serial ports", options: [form]
+  ) { arguments in
+    let answer = try await APIClient(arguments).call("GET", "/v1/device-discoveries")
+    return try show(answer, arguments) {
+      let strangers = table(answer["items"].items, ["TRANSPORT", "ADDRESS", "NAME", "TIMES", "SEEN", "REASON"]) {
+        [
+          $0["transport"].text, $0["address"].text, $0["name"].text, "\($0["count"].whole)", age($0["lastSeen"]),
+          $0["reason"].text,
+        ]
+      }
+      guard !answer["ports"].items.isEmpty else { return strangers }
+      return strangers + "\n"
+        + table(answer["ports"].items, ["PORT", "STATE"]) { [$0["path"].text, $0["state"].text] }
+    }
+  }
+
+  // MARK: Settings
+
+  private static let set = Command(
+    "set", "Change spec.settings of a device; it gets them when it is online",
+    operands: [name, Operand("KEY=VALUE", "a setting; KEY-: remove it", .atLeastOne)]
+  ) { arguments in
+    let client = try APIClient(arguments)
+    var attempts = 0
+    while true {
+      let device = try await client.call("GET", path(arguments))
+      var settings = device["spec"]?["settings"]?.objectValue ?? [:]
+      for word in arguments.allOperands("KEY=VALUE") {
+        if word.hasSuffix("-"), !word.contains("=") {
+          settings[String(word.dropLast())] = nil
+        } else {
+          let (name, value) = try assignment(word, arguments)
+          settings[name] = .string(value)
+        }
+      }
+      let changed = device.with(["spec": (device["spec"] ?? [:]).with(["settings": .object(settings)])])
+      let revision = (device["metadata"]?["revision"]).whole
+      do {
+        _ = try await client.call("PUT", path(arguments), body: changed, headers: ["if-match": "\"\(revision)\""])
+        try Output.write("device \(arguments.operand("NAME") ?? "") configured\n")
+        return 0
+      } catch let error as APIError where error.code == .conflict && attempts < 10 {
+        attempts += 1
+      }
+    }
+  }
+
+  // MARK: Commands
+
+  private static let shell = Command(
+    "shell", "Run a line in the shell of a device, or the lines of standard input",
+    discussion: "The exit status is that of the last line. `help` lists the commands of the device.",
+    options: queueing + [.flag("disruptive", nil, "With --queue: wait for a maintenance window")],
+    operands: [name], runsCommand: true
+  ) { arguments in
+    let line = arguments.rest.joined(separator: " ")
+    if try isQueued(arguments) {
+      guard !line.isEmpty else { throw UsageError("--queue needs a line", path: arguments.path) }
+      return try await queue(
+        ["action": "shell", "line": .string(line), "disruptive": .bool(arguments.flag("disruptive"))], arguments)
+    }
+    let client = try APIClient(arguments)
+    func run(_ line: String) async throws -> Int32 {
+      let result = try await client.call("POST", path(arguments, "/shell"), body: ["line": .string(line)])
+      let output = result["output"].text
+      try Output.write(output.isEmpty || output.utf8.last == 0x0A ? output : output + "\n")
+      return (0...255).contains(result["status"].whole) ? Int32(result["status"].whole) : 1
+    }
+    guard line.isEmpty else { return try await run(line) }
+    _ = try await client.call("GET", path(arguments, "/state"))
+    let isInteractive = isatty(STDIN_FILENO) == 1
+    var status: Int32 = 0
+    while true {
+      if isInteractive { try Output.write("\(arguments.operand("NAME") ?? "")> ") }
+      guard let line = readLine(), line != "exit" else { return status }
+      guard !line.isEmpty else { continue }
+      do { status = try await run(line) } catch let error as APIError where isInteractive {
+        Output.error(error.message)
+        status = error.code.exitStatus
+      }
+    }
+  }
+
+  private static let reboot = Command(
+    "reboot", "Reset a device", options: queueing + [.flag("force", nil, "Also outside of its maintenance windows")],
+    operands: [name]
+  ) { arguments in
+    try await control(["action": "reboot", "force": .bool(arguments.flag("force"))], arguments, done: "reboots")
+  }
+
+  private static let rotateKey = Command(
+    "rotate-key", "Give a device a new key", options: queueing, operands: [name]
+  ) { arguments in try await control(["action": "rotateKey"], arguments, done: "has a new key") }
+
+  private static let commands = Command(
+    "commands", "List the queued commands of a device, and their results", options: [form], operands: [name]
+  ) { arguments in
+    let answer = try await APIClient(arguments).call("GET", path(arguments, "/commands"))
+    return try show(answer, arguments) {
+      table(answer["items"].items, ["ID", "COMMAND", "STATE", "AGE", "RESULT"]) {
+        [
+          "\($0["id"].whole)", ($0["line"] ?? $0["action"]).text, $0["state"].text, age($0["createdAt"]),
+          ($0["message"] ?? $0["output"]).text.split(separator: "\n").joined(separator: " "),
+        ]
+      }
+    }
+  }
+
+  private static let screenshot = Command(
+    "screenshot", "Write the screen of a device as PNG",
+    options: [.value("output", "o", "FILE", "Where to; - for standard output [default: NAME.png]", completion: .files)],
+    operands: [name]
+  ) { arguments in
+    var image: [UInt8] = []
+    let response = try await APIClient(arguments).open(
+      "GET", path(arguments, "/screen"), headers: ["accept": "image/png"])
+    for try await piece in response.body { image += piece }
+    let file = arguments.value("output") ?? "\(arguments.operand("NAME") ?? "").png"
+    guard file != "-" else {
+      try Output.write(image)
+      return 0
+    }
+    try File.write(image, to: file)
+    try Output.write("wrote \(file)\n")
+    return 0
+  }
+
+  private static func isQueued(_ arguments: ParsedArguments) throws(UsageError) -> Bool {
+    if !arguments.flag("queue"), let option = ["for", "key", "disruptive"].first(where: arguments.isGiven) {
+      throw UsageError("--\(option) is for --queue", path: arguments.path)
+    }
+    return arguments.flag("queue")
+  }
+
+  private static func control(_ body: JSON, _ arguments: ParsedArguments, done: String) async throws -> Int32 {
+    if try isQueued(arguments) { return try await queue(body, arguments) }
+    _ = try await APIClient(arguments).call("POST", path(arguments, "/control"), body: body)
+    try Output.write("device \(arguments.operand("NAME") ?? "") \(done)\n")
+    return 0
+  }
+
+  private static func queue(_ body: JSON, _ arguments: ParsedArguments) async throws -> Int32 {
+    let body = body.with([
+      "for": arguments.value("for").map(JSON.string), "key": arguments.value("key").map(JSON.string),
+    ])
+    let command = try await APIClient(arguments).call("POST", path(arguments, "/commands"), body: body)
+    try Output.write("command \(command["id"].whole) \(command["state"].text.lowercased())\n")
+    return 0
+  }
+
+  // MARK: Reading and printing
+
+  private static let form = Option.value(
+    "output", "o", "FORMAT", "Output format", default: "table", choices: ["table", "json"])
+
+  private static func assignment(_ word: String, _ arguments: ParsedArguments) throws(UsageError) -> (String, String) {
+    guard let sign = word.firstIndex(of: "=") else {
+      throw UsageError("\"\(word)\" is not of the form NAME=VALUE", path: arguments.path)
+    }
+    return (String(word[..<sign]), String(word[sign...].dropFirst()))
+  }
+
+  private static func show(_ answer: JSON, _ arguments: ParsedArguments, _ text: () -> String) throws -> Int32 {
+    try Output.write(arguments.value("output") == "json" ? answer.text(.pretty) + "\n" : text())
+    return 0
+  }
+
+  private static func table(_ items: [JSON], _ titles: [String], _ cells: (JSON) -> [String]) -> String {
+    var table = Table(titles)
+    for item in items { table.add(cells(item).map(Readable.line)) }
+    return table.text
+  }
+
+  private static func age(_ time: JSON?) -> String { Timestamp(time.text).map { Readable.age(.now() - $0) } ?? "" }
 }

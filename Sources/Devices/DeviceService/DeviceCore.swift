@@ -47,8 +47,10 @@ struct DeviceObservation: WorkloadObservation {
 /// Phases: `Pending` (it has never connected), `Online`, `Offline`, `Terminating`.
 struct DeviceCore: WorkloadCore {
   /// What stays true of a device that is away, also across restarts of the daemon.
-  private static let remembered = ["transport", "address", "protocol", "profile", "board", "firmware", "lastSeen"]
-  private static let firmwareBytesMax = 2048
+  private static let remembered = [
+    "transport", "address", "protocol", "profile", "board", "firmware", "attributes", "lastSeen",
+  ]
+  private static let describedBytesMax = 4096
 
   private var declared: Declared<DeviceSpec>
 
@@ -109,8 +111,11 @@ struct DeviceCore: WorkloadCore {
       members["protocol"] = .integer(Int64(connection.version))
       members["profile"] = .string(connection.profile)
       members["board"] = connection.description["board"].string.map { .string(String($0.prefix(64))) }
-      let firmware = connection.description["firmware"].json
-      if firmware.objectValue != nil, firmware.bytes().count <= Self.firmwareBytesMax { members["firmware"] = firmware }
+      for (name, item) in [
+        ("firmware", connection.description["firmware"]), ("attributes", connection.description["attributes"]),
+      ] {
+        if item.members != nil, item.json.bytes().count <= Self.describedBytesMax { members[name] = item.json }
+      }
       members["lastSeen"] = device.seenAt.map { .string($0.description) }
       if device.isOnline {
         members["instance"] = .string(String(connection.instance, radix: 16))

@@ -84,6 +84,10 @@ struct DeviceSpec: WorkloadSpec, Equatable {
         throw .invalid(
           field, "is set by enrolment", accepted: "any name but \(Self.identitySettings.joined(separator: ", "))")
       }
+      guard !name.hasPrefix("sys."), !name.hasPrefix("secret.") else {
+        throw .invalid(
+          field, "is kept from the server", accepted: "other names; set secret.* with `aether device shell`")
+      }
       guard value.utf8.count <= 255 else {
         throw .invalid(field, "has \(value.utf8.count) bytes", accepted: "up to 255")
       }

@@ -1,0 +1,137 @@
+import Bytes
+import Control
+import DataItems
+import DeviceModel
+import DeviceProtocol
+import JSON
+import Model
+import Net
+
+/// One device. Times without a type are milliseconds of the loop's clock.
+final class Entry: @unchecked Sendable {
+  // Sendable: confined to the hub, like the other classes of this file.
+
+  let key: ResourceKey
+  var spec: DeviceSpec
+  var observation: DeviceObservation
+  /// It came to exist by connecting without a key.
+  var isSelfRegistered = false
+  var credential: Credential?
+  var commands: [QueuedCommand] = []
+  /// The session that is open.
+  var peer: Peer?
+  /// Sessions of version 2, also those that are beginning or may be resumed; oldest first.
+  var sessions: [Peer] = []
+  var heardAt: UInt64?
+  var messages = Allowance()
+  var hellos = Allowance()
+  var openings = Allowance()
+  var reports = Allowance()
+  var isReportDue = false
+  var isTransferring = false
+  /// The instance that has agreed to reboot, and since when.
+  var rebooting: (instance: UInt64, at: Timestamp)?
+  var upkeep = Upkeep()
+
+  var uid: WorkloadID { observation.workload }
+
+  init(_ resource: Resource, _ spec: DeviceSpec) {
+    key = resource.key
+    self.spec = spec
+    observation = DeviceObservation(workload: resource.metadata.uid)
+  }
+}
+
+/// What is stored about a device of version 2 besides its resource.
+struct Credential: Sendable, Equatable {
+  /// `nil` until its enrolment is finished.
+  var key: [UInt8]?
+  var issuedAt: Timestamp?
+  /// Given to the device, and valid too. The first session with it makes it the only key.
+  var next: [UInt8]?
+  /// Who got `next` for a token: a digest of the id of its hardware, or else its instance.
+  var claimant: UInt64?
+  /// The id of the token that it has used.
+  var token: String?
+  /// Names of `spec.settings` that the device may have got.
+  var provisioned: [String] = []
+
+  var keys: [[UInt8]] { [key, next].compactMap(\.self) }
+
+  init() {}
+
+  init(stored: JSON) {
+    key = stored["key"]?.stringValue.flatMap { try? Hex.decode($0) }
+    next = stored["next"]?.stringValue.flatMap { try? Hex.decode($0) }
+    (issuedAt, claimant) = (Timestamp(stored["issuedAt"].text), UInt64(stored["claimant"].text))
+    (token, provisioned) = (stored["token"]?.stringValue, stored["provisioned"].words)
+  }
+
+  var stored: JSON {
+    JSON.object(["provisioned": .array(provisioned.map(JSON.string))]).with([
+      "key": key.map { .string(Hex.encode($0)) }, "next": next.map { .string(Hex.encode($0)) },
+      "issuedAt": issuedAt.map { .string($0.description) }, "claimant": claimant.map { .string(String($0)) },
+      "token": token.map(JSON.string),
+    ])
+  }
+}
+
+/// The other end of a session, in any protocol.
+final class Peer: @unchecked Sendable {
+  enum Speech {
+    case version1(name: String, assignedID: UInt32, deviceType: UInt8)
+    case version2(connection: UInt64)
+    case coap
+  }
+
+  let speech: Speech
+  var link: Link
+  var session: ServerSession?
+  /// `nil` while it is not known, and for the holder of a token.
+  var device: Entry?
+  var token: Token?
+  var isOpen = false
+  /// Counts how often it was opened, so that a task notices that its session is over.
+  var round = 0
+  /// What has come before observers were told that the device is online.
+  var early: [Message] = []
+  var isAnnounced = false
+  /// In version 1: it has taken up the id that it was assigned.
+  var usesItsID = false
+  /// Without a key, the peer is charged, since anybody can have the name of a device.
+  var messages = Allowance()
+  var excess = Allowance()
+  var inboxes: [Inbox] = []
+  var lastID: UInt32 = 0
+  var heardAt: UInt64
+  var timer: (token: TimerToken, at: UInt64)?
+
+  init(_ speech: Speech, link: Link, now: UInt64) {
+    self.speech = speech
+    self.link = link
+    heardAt = now
+  }
+
+  var name: String { device.map { "device \($0.key.name)" } ?? "the device" }
+}
+
+/// A link that the hub keeps state for: a connection, a serial line, or the address of a device of version 1.
+final class Line: @unchecked Sendable {
+  var splitter: FrameSplitter?
+  var version1: Peer?
+  /// The sessions of version 2 that were last heard on it.
+  var connections: Set<UInt64> = []
+  /// For what cannot be charged to a device.
+  var noise = Allowance()
+  var hellos = Allowance()
+  var timer: TimerToken?
+}
+
+/// The answers that have come for one task.
+final class Inbox: @unchecked Sendable {
+  var messages: [Message] = []
+  var isClosed = false
+  var waiter: CheckedContinuation<Void, Never>?
+
+  func wake() { waiter.take()?.resume() }
+}

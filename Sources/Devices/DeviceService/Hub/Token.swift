@@ -1,0 +1,100 @@
+import Bytes
+import Control
+import JSON
+import Model
+
+/// What a token allows.
+struct TokenTerms: Sendable {
+  var id = ""
+  /// Derived from the token, which is not stored.
+  var key: [UInt8] = []
+  let owner: String
+  /// The one device that it is for.
+  let name: String?
+  var uid: WorkloadID?
+  let prefix: String
+  let labels: [String: String]
+  let uses: Int
+  /// Uses by devices that have since been deleted, or enrolled again. The others are stored with their keys.
+  var released = 0
+  let createdAt: Timestamp
+  let expiresAt: Timestamp
+
+  init(request: JSON, owner: String, now: Timestamp) throws(APIError) {
+    var reader = try FieldReader(request, path: "")
+    self.owner = owner
+    let start = try reader.optionalString("prefix")
+    (name, prefix) = (try reader.optionalString("name"), start ?? "")
+    labels = try reader.stringMap("labels")
+    uses = try reader.number("uses", 1...100_000) ?? 1
+    createdAt = now
+    expiresAt = now + (try reader.duration("for", 1000 ... .max, accepted: "1s to 365d") ?? .seconds(3600))
+    try reader.refuseUnknown()
+    if let name {
+      try DeviceKind.checkName(name, field: "name")
+      guard start == nil else { throw .invalid("prefix", "is given with name", accepted: "one of the two") }
+      guard uses == 1 else { throw .invalid("uses", "is \(uses)", accepted: "1 for a token with a name") }
+    }
+    guard start != "", prefix.utf8.count <= 40, DeviceKind.isName(prefix + "0") else {
+      throw .invalid(
+        "prefix", "is \"\(prefix.prefix(80))\"", accepted: "1 to 40 of a-z, A-Z, 0-9, _ and -, not starting with -")
+    }
+    let device = Resource(kind: DeviceKind.name, metadata: Metadata(name: "device", owner: owner, labels: labels))
+    do { try DeviceKind.definition.check(device, previous: nil) } catch {
+      throw APIError(
+        error.code, error.message.replacing("metadata.", with: "", maxReplacements: 1),
+        field: error.field?.replacing("metadata.", with: "", maxReplacements: 1), accepted: error.accepted)
+    }
+  }
+
+  func json(used: Int) -> JSON {
+    let members: JSON = [
+      "id": .string(id),
+      "labels": .object(JSONObject(labels.sorted { $0.key < $1.key }.map { ($0.key, .string($0.value)) })),
+      "uses": .integer(Int64(uses)), "used": .integer(Int64(used)), "createdAt": .string(createdAt.description),
+      "expiresAt": .string(expiresAt.description),
+    ]
+    return members.with(["name": name.map(JSON.string), "prefix": prefix.isEmpty ? nil : .string(prefix)])
+  }
+
+  var stored: JSON {
+    json(used: released).with(["key": .string(Hex.encode(key)), "owner": .string(owner), "uid": uid.map(JSON.string)])
+  }
+
+  init?(stored: JSON) {
+    guard let key = try? Hex.decode(stored["key"].text), let createdAt = Timestamp(stored["createdAt"].text),
+      let expiresAt = Timestamp(stored["expiresAt"].text)
+    else { return nil }
+    (self.key, self.createdAt, self.expiresAt) = (key, createdAt, expiresAt)
+    (id, owner, prefix) = (stored["id"].text, stored["owner"].text, stored["prefix"].text)
+    (name, uid) = (stored["name"]?.stringValue, stored["uid"]?.stringValue)
+    (uses, released) = (Int(stored["uses"].whole), Int(stored["used"].whole))
+    labels = (stored["labels"]?.objectValue?.members ?? []).reduce(into: [:]) { $0[$1.name] = $1.value.stringValue }
+  }
+}
+
+final class Token: @unchecked Sendable {
+  // Sendable: confined to the hub.
+
+  var terms: TokenTerms
+  var used: Int
+  /// The devices that got a key for it and have not used that yet, and when, by the loop's clock.
+  var claims: [WorkloadID: UInt64] = [:]
+  /// Uses that are counted, and not stored yet.
+  var beginning = 0
+  var sessions: Set<UInt64> = []
+  var messages = Allowance()
+
+  init(_ terms: TokenTerms) {
+    self.terms = terms
+    used = terms.released
+  }
+
+  var isUsedUp: Bool { used >= terms.uses }
+  var json: JSON { terms.json(used: used) }
+
+  func problem(at now: Timestamp) -> String? {
+    terms.expiresAt <= now
+      ? "its token has expired" : isUsedUp && claims.isEmpty && beginning == 0 ? "its token is used up" : nil
+  }
+}
