@@ -122,6 +122,7 @@ let platform: [Module] = [
   c("COpenSSLShim", ["COpenSSL"]),
   library("Crypto", in: "Sources/Platform", ["Bytes", "COpenSSL", "System"]),
   tests("Crypto", ["Bytes", "COpenSSL", "JSON", "PythonPeer"]),
+  library("Checksums", in: "Sources/Platform", ["COpenSSL"]),
   c("CNet", ["COpenSSL", "COpenSSLShim"]),
   library("Net", in: "Sources/Platform", ["CNet", "COpenSSL", "System"]), tests("Net", ["CNet", "TestAuthority"]),
   system("CNghttp2", pkgConfig: "libnghttp2", apt: "libnghttp2-dev"),
@@ -171,6 +172,8 @@ let resources: [Module] = [
     ["Archive", "Bytes", "Compression", "Crypto", "HTTPClient", "JSON", "Logging", "Model", "Records", "System"]),
   tests("Images", ["Archive", "Bytes", "Compression", "Crypto", "JSON", "Model", "PythonPeer", "System"]),
   library("Wiring", in: "Sources/Resources", ["Automata", "Control", "JSON", "Model"]),
+  library("Artifacts", in: "Sources/Resources", ["Bytes", "Crypto", "JSON", "Model", "System"]),
+  tests("Artifacts", ["Bytes", "Crypto"]),
   library("Secrets", in: "Sources/Resources", ["Bytes", "Crypto", "JSON", "Model"]),
   tests(
     "Secrets",
@@ -448,8 +451,6 @@ let apps: [Module] = [
     ]),
   executable(
     "aether-settings-torture", in: "Tests/Programs", ["AppFormat", "AppManager", "Apps", "Crypto", "System"]),
-  library("Artifacts", in: "Sources/Apps", ["Bytes", "Crypto", "JSON", "System"]),
-  tests("Artifacts", ["Bytes", "Crypto"]),
   library(
     "AppService", in: "Sources/Apps",
     [
@@ -586,8 +587,9 @@ let devices: [Module] = [
     "PlacementService", in: "Sources/Devices", deviceServing + ["Wiring"], resources: [.embedInCode("Contract")]),
   library("FirmwareFiles", in: "Sources/Devices", ["Bytes", "Crypto", "Flash", "JSON", "System", "Update"]),
   library(
-    "RolloutService", in: "Sources/Devices", deviceServing + ["FirmwareFiles", "Update"],
+    "RolloutService", in: "Sources/Devices", deviceServing + ["Artifacts", "Checksums", "FirmwareFiles", "Update"],
     resources: [.embedInCode("Contract")]),
+  tests("RolloutService", ["JSON", "Model", "PythonPeer"]),
   library("AetheriumAPI", in: "Sources/Devices", deviceServing + ["WebSocket", "Wiring"]),
   library(
     "DeviceAgent", in: "Sources/Devices",
@@ -628,7 +630,7 @@ let programs: [Module] = [
       "Gateway", "Guest", "HTTPServer", "HostService", "Identity", "ImageService", "JSON", "Linux", "Logging",
       "MachineService", "Model", "Net", "SecretService", "Store", "SwarmService", "System",
       "Telemetry", "Version", "YAML", "AlertService", "JobService", "WireService", "ConsoleService",
-      "AetheriumAPI", "DeviceService", "DeviceTelemetry", "PlacementService", "RolloutService",
+      "AetheriumAPI", "DeviceService", "DeviceTelemetry", "PlacementService", "RolloutService", "Artifacts",
     ]),
   executable(
     "aether", in: "Sources",

@@ -18,6 +18,6 @@ enum Program {
       .value("ca", nil, "FILE", "Certificate authority of the daemon, PEM", completion: .files),
       .value("owner", nil, "NAME", "Act for this owner; for administrators, and where rules allow it"),
     ],
-    subcommands: ResourceCommands.all(systems.compactMap(\.manifests)) + systems.flatMap(\.commands)
+    subcommands: ResourceCommands.all(systems.compactMap(\.manifests)) + Command.joined(systems.flatMap(\.commands))
       + CompletionCommands.all)
 }

@@ -53,6 +53,7 @@ enum Program {
         let directory = try Configuration.absolute(arguments.operand("DIR") ?? "")
         if let summary = try await ControlSocket.backup(to: directory, in: configuration.paths.runtime) {
           printOut("\(configuration.paths.store) copied by its daemon: \(summary)")
+          try copyArtifacts(from: configuration.paths.state, to: directory)
           return 0
         }
         // Opening the store would create a missing one.
@@ -65,6 +66,7 @@ enum Program {
         let store = try ResourceStore(path: configuration.paths.store)
         defer { store.close() }
         printOut("\(configuration.paths.store) copied: \(try await store.backup(to: directory).summary)")
+        try copyArtifacts(from: configuration.paths.state, to: directory)
         return 0
       },
       Command(
@@ -75,6 +77,7 @@ enum Program {
       ) { arguments in
         let configuration = try Configuration(arguments)
         let result = try ResourceStore.restore(from: arguments.operand("DIR") ?? "", to: configuration.paths.store)
+        try copyArtifacts(from: arguments.operand("DIR") ?? "", to: configuration.paths.state)
         printOut("\(result.resources) resources restored to \(configuration.paths.store)")
         return 0
       },

@@ -21,9 +21,6 @@ extension AppRoutes {
     ]
   }
 
-  /// Size of the chunks passed to the artifact store.
-  private static let pieceBytes = 256 << 10
-
   @Sendable private func listArtifacts(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     try request.checkQuery([])
     try request.requireAccept("application/json")
@@ -43,36 +40,12 @@ extension AppRoutes {
 
   /// Stores the body of a request as an artifact.
   func take(_ request: HTTPRequest, digest: String? = nil, by caller: Caller) async throws -> StoredArtifact {
-    let owner = caller.user
     do {
-      let upload = try await artifacts.begin(owner: owner, digest: digest)
-      do {
-        try await copy(request.body, to: upload.id, offset: 0, owner)
-        return try await artifacts.commit(upload.id, owner: owner)
-      } catch {
-        try? await artifacts.abort(upload.id, owner: owner)
-        throw error
-      }
+      return try await artifacts.store(request.body, owner: caller.user, digest: digest)
     } catch let error as ArtifactError {
       if case .incomplete = error { throw APIError.invalid("body", "is empty", accepted: "the bytes of an app") }
       throw APIError(artifact: error)
     }
-  }
-
-  /// - Returns: the total number of bytes received.
-  @discardableResult
-  private func copy(_ body: HTTPRequestBody, to id: String, offset: Int, _ owner: String) async throws -> Int {
-    var (offset, piece) = (offset, [UInt8]())
-    var received = offset
-    for try await bytes in body {
-      if piece.isEmpty { piece = bytes } else { piece += bytes }
-      guard piece.count >= AppRoutes.pieceBytes else { continue }
-      received = try await artifacts.write(id, owner: owner, offset: offset, piece)
-      offset += piece.count
-      piece.removeAll(keepingCapacity: true)
-    }
-    guard !piece.isEmpty else { return received }
-    return try await artifacts.write(id, owner: owner, offset: offset, piece)
   }
 
   // MARK: Chunked uploads
@@ -112,7 +85,7 @@ extension AppRoutes {
     }
     return .json(
       try await told {
-        try await copy(request.body, to: id, offset: Int(offset), owner)
+        try await artifacts.write(id, owner: owner, offset: Int(offset), stream: request.body)
         return try await artifacts.upload(id, owner: owner)
       }.json)
   }
@@ -207,31 +180,11 @@ extension AppRoutes {
   }
 }
 
-extension StoredArtifact {
-  var json: JSON { ["artifact": .string("sha256:\(digest)"), "size": .integer(Int64(size))] }
-}
-
 extension ArtifactUpload {
   fileprivate var json: JSON {
     var json: JSONObject = ["id": .string(id), "received": .integer(Int64(received))]
     if let size { json["size"] = .integer(Int64(size)) }
     if let digest { json["sha256"] = .string(digest) }
     return .object(json)
-  }
-}
-
-extension APIError {
-  init(artifact error: ArtifactError) {
-    let code: Code =
-      switch error {
-      case .noArtifact, .noUpload: .notFound
-      case .tooLarge, .pastEnd: .tooLarge
-      case .wrongOffset, .busy: .conflict
-      case .incomplete: .failedPrecondition
-      case .digestMismatch: .invalid
-      case .tooManyUploads: .rateLimited
-      case .storage(let error): error.errno == 28 ? .storageFull : .unavailable
-      }
-    self.init(code, error.description)
   }
 }

@@ -9,10 +9,10 @@ enum RolloutCommands {
   static let rollout = Command(
     "rollout", "Follow, list and undo the revisions of a deployment", subcommands: [status, history, undo])
 
-  private static let operand = Operand("DEPLOYMENT", "such as web", completion: .dynamic("deployments"))
+  private static let operand = Operand("NAME", "a deployment, such as web", completion: .dynamic("deployments"))
 
   private static func deployment(_ arguments: ParsedArguments) -> Workload {
-    Workload(kind: "deployment", name: String((arguments.operand("DEPLOYMENT") ?? "").trimmingPrefix("deployment/")))
+    Workload(kind: "deployment", name: String((arguments.operand("NAME") ?? "").trimmingPrefix("deployment/")))
   }
 
   private static let status = Command(

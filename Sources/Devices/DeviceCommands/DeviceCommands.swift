@@ -3,11 +3,13 @@ import Client
 
 /// Commands for devices, beyond those that every kind has.
 public enum DeviceCommands {
-  public static let all = CommandSet([
-    Command(
-      "device", "Enrol, emulate, watch and update microcontrollers and small computers",
-      subcommands: RegistryCommands.all + RunCommands.all + BoardCommands.all + TelemetryCommands.all
-        + PlacementCommands.all + UpdateCommands.all + MeshCommands.all),
-    Command("firmware", "Sign, inspect and compare firmware images", subcommands: FirmwareCommands.all),
-  ])
+  public static let all = CommandSet(
+    [
+      Command(
+        "device", "Enrol, emulate, watch and update microcontrollers and small computers",
+        subcommands: RegistryCommands.all + RunCommands.all + BoardCommands.all + TelemetryCommands.all
+          + PlacementCommands.all + UpdateCommands.all + MeshCommands.all),
+      Command("firmware", "Sign, inspect and compare firmware images", subcommands: FirmwareCommands.all),
+      UpdateCommands.rollout,
+    ], manifests: FirmwareManifests())
 }

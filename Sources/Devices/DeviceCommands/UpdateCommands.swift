@@ -1,5 +1,239 @@
 import Arguments
+import Client
+import Glibc
+import JSON
+import Model
 
+/// `aether device update` and `ddi-token`, and the part of `aether rollout` that is about firmware.
 enum UpdateCommands {
-  static let all: [Command] = []
+  static let all = [update, token]
+  static let rollout = Command(
+    "rollout", "Bring firmware to devices in stages",
+    subcommands: [
+      start, status, control("pause", "Start no further device"), control("resume", "Continue a paused rollout"),
+      control("abort", "Stop a rollout of firmware, and bring back the devices that it has updated"),
+    ])
+
+  private static let file = Operand(
+    "FILE", "an MCUboot image, an .akfw, any file for DDI targets, or firmware/NAME", completion: .files)
+  private static let timeout = Option.value("timeout", nil, "TIME", "How long to wait", default: "24h")
+  private static let commonOptions: [Option] = [
+    .value("deadline", nil, "TIME", "For a device to receive, start and confirm it; by default 15m"),
+    .value("version", nil, "TEXT", "Of a file that is not an image"),
+    .value("approval", nil, "swarm/NAME", "Who must approve it"), timeout,
+  ]
+
+  private static let start = Command(
+    "start", "Upload firmware and roll it out",
+    discussion: "example:  aether rollout start firmware-1.3.akfw --stages 1%,10%,100% --label site=a --wait",
+    options: [
+      .value("stages", nil, "LIST", "Devices by the end of each stage: percentages or counts", default: "100%"),
+      .value("label", "l", "SELECTOR", "Only devices with these labels", isRepeatable: true),
+      .value("name", nil, "NAME", "Of the rollout; by default from the file"),
+      .value("soak", nil, "TIME", "How long a device must then stay healthy; by default 1m"),
+      .value("max-failures", nil, "AMOUNT", "Tolerated failures, such as 3 or 1%; by default 5%"),
+      .value("concurrency", nil, "N", "Devices that are updated at a time; by default 100"),
+      .flag("wait", nil, "Follow it; fails if it is withdrawn"),
+    ] + commonOptions, operands: [file]
+  ) { arguments in
+    let (client, deadline) = (try APIClient(arguments), try Waiting.deadline(arguments))
+    let labels = arguments.all("label").joined(separator: ",")
+    let stages = (arguments.value("stages") ?? "").split(separator: ",", omittingEmptySubsequences: false)
+    let spec = JSON.object(["stages": .array(stages.map { .string(String($0)) })]).with([
+      "device": arguments.isGiven("label") ? ["label": .string(labels)] : .none,
+      "maxFailures": arguments.value("max-failures").map(JSON.string),
+      "concurrency": arguments.value("concurrency").map { text in Int64(text).map(JSON.integer) ?? .string(text) },
+    ])
+    let progress = RolloutProgress(try await declare(spec, named: arguments.value("name"), arguments, client), client)
+    try Output.write("rollout \(progress.name) created\n")
+    let rollout = try await progress.follow(until: deadline, toEnd: arguments.flag("wait"))
+    if arguments.flag("wait") { try Output.write(RolloutProgress.stages(rollout)) }
+    return try RolloutProgress.conclude(rollout)
+  }
+
+  private static let update = Command(
+    "update", "Update the firmware of one device",
+    discussion:
+      "It is a rollout for that device, which goes on without this command, and waits while the device is away.",
+    options: [
+      .value("soak", nil, "TIME", "How long it must then stay healthy", default: "0s"),
+      .flag("no-wait", nil, "Do not follow it"),
+    ] + commonOptions, operands: [Operand("NAME", "the device", completion: .dynamic("devices")), file]
+  ) { arguments in
+    let (client, deadline) = (try APIClient(arguments), try Waiting.deadline(arguments))
+    let device = arguments.operand("NAME") ?? ""
+    _ = try await client.call("GET", "/v1/devices/\(APIClient.segment(device))")
+    let name = try await declare(["device": ["name": .string(device)]], named: nil, for: device, arguments, client)
+    let progress = RolloutProgress(name, client, isOfOneDevice: true)
+    let rollout = try await progress.follow(until: deadline, toEnd: !arguments.flag("no-wait"))
+    guard rollout["status"]?["phase"] == "Completed", let member = try await progress.devices().first else {
+      return try RolloutProgress.conclude(rollout)
+    }
+    guard member["state"] != "Skipped" else {
+      throw APIError(.failedPrecondition, "device \(device) is skipped: \(Readable.whole(member["message"].text))")
+    }
+    let verb = member["state"] == "Current" ? "already runs" : "runs"
+    try Output.write("device \(device) \(verb) \((rollout["status"]?["version"]).text)\n")
+    return 0
+  }
+
+  private static let status = Command(
+    "status", "Follow a rollout of firmware, or list them",
+    discussion: "Where a deployment has the same name as a rollout of firmware, the latter is rollout/NAME.",
+    options: [
+      .flag("no-wait", nil, "Firmware: show it as it is now"), .flag("devices", nil, "Firmware: list all its devices"),
+      timeout,
+    ],
+    operands: [
+      Operand("NAME", "a deployment, or a rollout of firmware", .optional, completion: .dynamic("deployments"))
+    ]
+  ) { arguments in
+    let client = try APIClient(arguments)
+    guard arguments.operand("NAME") != nil else {
+      let kind = try await client.kind("rollouts")
+      let items = try await client.list(kind, selector: nil).items
+      var table = Table(["NAME", "PHASE", "VERSION", "UPDATED", "MESSAGE"])
+      for item in items.sorted(by: { ($0["metadata"]?["createdAt"]).text < ($1["metadata"]?["createdAt"]).text }) {
+        let fields = ["phase", "version", "progress", "message"].map { Readable.whole((item["status"]?[$0]).text) }
+        table.add([(item["metadata"]?["name"]).text] + fields)
+      }
+      try Output.write(table.text)
+      return 0
+    }
+    let progress = RolloutProgress(name(arguments), client)
+    let waits = !arguments.flag("no-wait") && !arguments.flag("devices")
+    let rollout = try await progress.follow(until: try Waiting.deadline(arguments), toEnd: waits)
+    try Output.write(RolloutProgress.stages(rollout))
+    try Output.write(RolloutProgress.table(try await progress.devices(onlyTroubled: !arguments.flag("devices"))))
+    return try RolloutProgress.conclude(rollout, mayBeWithdrawn: !waits)
+  }
+
+  private static func name(_ arguments: ParsedArguments) -> String {
+    String((arguments.operand("NAME") ?? "").trimmingPrefix("rollout/"))
+  }
+
+  private static func control(_ action: String, _ summary: String) -> Command {
+    Command(
+      action, summary, options: action == "pause" ? [] : [.flag("wait", nil, "Follow it to its end"), timeout],
+      operands: [Operand("NAME", "a rollout of firmware", completion: .dynamic("rollouts"))]
+    ) { arguments in
+      let client = try APIClient(arguments)
+      let progress = RolloutProgress(name(arguments), client)
+      let deadline = action == "pause" ? .now + .seconds(60) : try Waiting.deadline(arguments)
+      _ = try await client.call("POST", progress.path + "/control", body: ["action": .string(action)])
+      let rollout = try await progress.follow(until: deadline, toEnd: arguments.flag("wait"))
+      return try RolloutProgress.conclude(rollout, mayBeWithdrawn: action == "abort")
+    }
+  }
+
+  // MARK: Declaring
+
+  /// Declares the rollout together with its firmware, so that one approval covers both.
+  ///
+  /// - Returns: its name.
+  private static func declare(
+    _ spec: JSON, named given: String?, for device: String? = nil, _ arguments: ParsedArguments, _ client: APIClient
+  ) async throws -> String {
+    func find(_ plural: String, _ name: String) async throws -> JSON? {
+      do { return try await client.call("GET", "/v1/\(plural)/\(APIClient.segment(name))") } catch let error as APIError
+        where error.code == .notFound
+      {
+        return .none
+      }
+    }
+    /// The first of `stem`, `stem-2`, … that is free or fits.
+    func choose(_ plural: String, _ stem: String, fits: (JSON) -> Bool = { _ in false }) async throws -> (String, JSON?)
+    {
+      for number in 1...1000 {
+        let name = number == 1 ? stem : "\(stem)-\(number)"
+        let found = try await find(plural, name)
+        if found.map(fits) ?? true { return (name, found) }
+      }
+      throw APIError(.alreadyExists, "\(plural) \(stem) to \(stem)-1000 exist; delete some")
+    }
+    let path = arguments.operand("FILE") ?? ""
+    var documents: [JSON] = []
+    let (firmware, artifact): (String, String)
+    if path.hasPrefix("firmware/"), access(path, F_OK) != 0 {
+      firmware = String(path.dropFirst("firmware/".count))
+      guard let found = try await find("firmwares", firmware) else {
+        throw APIError(.notFound, "\(path) is neither a file nor the name of a firmware")
+      }
+      artifact = (found["spec"]?["source"]?["artifact"]).text
+    } else {
+      let upload = try FirmwareUpload(path)
+      artifact = try await upload.send(client)
+      let wanted = JSON.object(["source": ["artifact": .string(artifact)], "fileName": .string(upload.fileName)])
+        .with(["version": arguments.value("version").map(JSON.string)])
+      let stem = upload.fileName.replacing(/\.[A-Za-z]+$/, with: "")
+      let (name, found) = try await choose("firmwares", resourceName(stem)) {
+        $0["spec"] == wanted && $0["metadata"]?["deletedAt"] == nil
+      }
+      firmware = name
+      if found == nil { documents.append(["kind": "Firmware", "metadata": ["name": .string(name)], "spec": wanted]) }
+    }
+    if let given, try await find("rollouts", given) != nil {
+      throw APIError(.alreadyExists, "rollout \(given) exists already")
+    }
+    let stem = resourceName((device.map { "\($0)-" } ?? "") + firmware)
+    let name = if let given { given } else { try await choose("rollouts", stem).0 }
+    documents.append([
+      "kind": "Rollout",
+      "metadata": JSON.object(["name": .string(name)]).with(["approval": arguments.value("approval").map(JSON.string)]),
+      "spec": spec.with([
+        "firmware": .string(firmware), "artifact": .string(artifact), "soak": arguments.value("soak").map(JSON.string),
+        "deadline": arguments.value("deadline").map(JSON.string),
+      ]),
+    ])
+    _ = try await client.call("POST", "/v1/apply", body: .array(documents))
+    return name
+  }
+
+  /// Leaves room for a number.
+  private static func resourceName(_ text: String) -> String {
+    let words = text.lowercased().prefix(56).split { !($0.isASCII && ($0.isLetter || $0.isNumber)) }
+    return words.isEmpty ? "firmware" : words.joined(separator: "-")
+  }
+
+  // MARK: DDI
+
+  private static let token = Command(
+    "ddi-token", "Create, list or revoke tokens for clients of hawkBit, such as SWUpdate",
+    discussion: """
+      With NAME it prints a target token, and creates the device; its previous token ends. Without arguments it lists them.
+      example:  swupdate -k cert.pem -u "-u https://node:7443/ddi -t default -i pump-1 -k $(aether device ddi-token pump-1)"
+      """,
+    options: [
+      .flag("gateway", nil, "A gateway token: for any target, which is created at its first poll"),
+      .value("label", "l", "NAME=VALUE", "For the device, or those of the gateway", isRepeatable: true),
+      .value("revoke", nil, "ID", "End this token"),
+    ], operands: [Operand("NAME", "the device", .optional, completion: .dynamic("devices"))]
+  ) { arguments in
+    let (client, path) = (try APIClient(arguments), "/v1/firmware-tokens")
+    let creates = arguments.operand("NAME") != nil || arguments.flag("gateway") || arguments.isGiven("label")
+    if let id = arguments.value("revoke") {
+      guard !creates else { throw UsageError("--revoke stands alone", path: arguments.path) }
+      _ = try await client.call("DELETE", "\(path)/\(APIClient.segment(id))")
+      try Output.write("token \(id) revoked\n")
+    } else if creates {
+      var labels: JSONObject = [:]
+      for label in arguments.all("label") {
+        let parts = label.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
+        guard parts.count == 2 else {
+          throw UsageError("--label is \"\(label)\"; accepted: NAME=VALUE", path: arguments.path)
+        }
+        labels[parts[0]] = .string(parts[1])
+      }
+      let body = JSON.object(["gateway": .bool(arguments.flag("gateway")), "labels": .object(labels)])
+        .with(["device": arguments.operand("NAME").map(JSON.string)])
+      try Output.write(try await client.call("POST", path, body: body)["token"].text + "\n")
+    } else {
+      var table = Table(["ID", "DEVICE", "CREATED"])
+      for item in try await client.call("GET", path)["items"].items {
+        table.add([item["id"].text, item["device"]?.stringValue ?? "(gateway)", item["createdAt"].text])
+      }
+      try Output.write(table.text)
+    }
+    return 0
+  }
 }

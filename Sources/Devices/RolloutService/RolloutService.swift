@@ -1,19 +1,129 @@
+import Artifacts
+import Control
+import DeviceModel
 import Gateway
 import HTTPServer
 import JSON
 import Model
+import Net
+import Store
 
+/// Firmware, its rollouts, and hawkBit's device API.
 public struct RolloutService: Service {
   public struct Settings: ServiceSettings {
     public static let section = "rollouts"
 
+    var fileBytesMax = 2 << 30
+    var ownerBytesMax = 8 << 30
+    var pollInterval = Duration.seconds(60)
+
     public init() {}
-    public mutating func read(_ section: JSON) throws(APIError) { throw .invalid(Self.section, "has no settings") }
+
+    public mutating func read(_ section: JSON) throws(APIError) {
+      var reader = try FieldReader(section, path: Self.section)
+      func amount(_ name: String, _ unit: Quantity.Unit, _ range: ClosedRange<Int64>, _ accepted: String)
+        throws(APIError) -> Int?
+      {
+        guard let json = reader.optional(name) else { return nil }
+        guard let amount = Quantity.parse(json, unit), range.contains(amount) else {
+          throw .invalid(reader.path(name), "is \(json.text().prefix(80))", accepted: accepted)
+        }
+        return Int(amount)
+      }
+      let bytes = Quantity.Unit.bytes.accepted
+      fileBytesMax = try amount("fileSize", .bytes, 1...1 << 50, bytes) ?? fileBytesMax
+      ownerBytesMax = try amount("ownerSize", .bytes, 1...1 << 50, bytes) ?? ownerBytesMax
+      if let interval = try amount("pollInterval", .duration, 1000...43_200_000, "a time from 1s to 12h") {
+        pollInterval = .milliseconds(interval)
+      }
+      try reader.refuseUnknown()
+    }
   }
 
+  /// The folder of the state with the files of firmware.
+  public static let folder = "firmware"
   public static var contract: [UInt8] { PackageResources.rollouts_yaml }
+  public static var kinds: [ControlledKind] {
+    // The control loop makes cores only for the kinds of drivers.
+    [FirmwareKind.definition, RolloutKind.definition].map { definition in
+      ControlledKind(definition) { preconditionFailure("\($0.kind) has no driver") }
+    }
+  }
 
-  public init(_ settings: Settings, _ context: ServiceContext) async throws {}
-  public func routes(_ gateway: Gateway) -> [Route] { [] }
+  private let store: ResourceStore
+  private let artifacts: ArtifactStore
+  private let targets: Targets
+  private let runner: RolloutRunner
+
+  public init(_ settings: Settings, _ context: ServiceContext) async throws {
+    guard let links = context.service((any DeviceLinks).self) else {
+      throw APIError(.internal, "rollouts need the service of devices")
+    }
+    var limits = ArtifactStore.Limits()
+    (limits.artifactBytesMax, limits.ownerBytesMax, limits.evicts) = (
+      settings.fileBytesMax, settings.ownerBytesMax, false
+    )
+    limits.uploadsMax = 4
+    store = context.store
+    artifacts = try ArtifactStore(root: "\(context.folders.state)/\(Self.folder)", limits: limits)
+    let inbox = Inbox()
+    targets = try await Targets(
+      Records(store: store), pollInterval: settings.pollInterval, statuses: context.service((any PolledDevices).self),
+      changed: inbox.touch)
+    runner = RolloutRunner(
+      store: store, links: links, targets: targets, artifacts: artifacts, inbox: inbox, metrics: context.metrics)
+    links.observe { device, event in
+      if case .received = event { return }
+      inbox.touch(device)
+    }
+  }
+
+  public var bodyBytesMax: Int { artifacts.limits.artifactBytesMax }
+  public var adapter: HTTPMiddleware? { DDIRoutes.admit }
+
+  public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] {
+    guard resource.kind == RolloutKind.name else { return [] }
+    // Only a pattern that covers every name matches the star.
+    return [
+      (.get, FirmwareKind.name, resource.spec["firmware"].text),
+      (.control, "Device", resource.spec["device"]?["name"]?.stringValue ?? "*"),
+    ]
+  }
+
+  public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource {
+    let owner = resource.metadata.owner
+    if resource.kind == FirmwareKind.name {
+      let digest = FirmwareKind.digest(of: resource)
+      guard artifacts.path(of: digest, owner: owner) != nil else {
+        throw APIError(.failedPrecondition, ArtifactError.noArtifact(digest).description, field: "spec.source.artifact")
+      }
+      return resource
+    }
+    var rollout = resource
+    if let previous {
+      rollout.spec = rollout.spec.with(["artifact": previous.spec["artifact"]])
+      if previous.spec["aborted"] == true { rollout.spec = rollout.spec.with(["aborted": true]) }
+    } else if rollout.spec["artifact"] == nil {
+      let key = ResourceKey(owner: owner, kind: FirmwareKind.name, name: rollout.spec["firmware"].text)
+      rollout.spec = rollout.spec.with(["artifact": (try? await store.find(key))?.spec["source"]?["artifact"]])
+    }
+    return rollout
+  }
+
+  public func routes(_ gateway: Gateway) -> [Route] {
+    RolloutRoutes(gateway: gateway, runner: runner, artifacts: artifacts).all
+      + TokenRoutes(gateway: gateway, targets: targets).all
+      + DDIRoutes(gateway: gateway, targets: targets, artifacts: artifacts).all
+  }
+
+  public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
+    try await runner.load(gateway.configuration.policy.approvals)
+    let tasks = [Task { await runner.run() }, Task { await targets.watchSilence() }]
+    return {
+      for task in tasks { task.cancel() }
+      for task in tasks { await task.value }
+    }
+  }
+
   public func stop(endsWork: Bool) async {}
 }

@@ -15,6 +15,8 @@ public struct StoredArtifact: Sendable, Equatable {
     self.digest = digest
     self.size = size
   }
+
+  public var json: JSON { ["artifact": .string("sha256:\(digest)"), "size": .integer(Int64(size))] }
 }
 
 /// An upload in progress. It survives a restart of the daemon.
@@ -40,6 +42,8 @@ public actor ArtifactStore {
     public var ownerBytesMax = 512 << 20
     /// Limit for one owner.
     public var uploadsMax = 16
+    /// `false`: at that limit an upload is refused instead.
+    public var evicts = true
     /// Uploads that were idle this long are deleted, by a timer.
     public var idleSeconds: Int64 = 600
 
@@ -71,11 +75,13 @@ public actor ArtifactStore {
   }
 
   /// Owner names come from tokens, so that folders are named by a digest of them.
-  private func folder(_ owner: String) -> String { "\(root)/\(Hex.encode(Digest.sha256(owner.utf8).prefix(16)))" }
+  private nonisolated func folder(_ owner: String) -> String {
+    "\(root)/\(Hex.encode(Digest.sha256(owner.utf8).prefix(16)))"
+  }
   private func uploadPath(_ key: Key) -> String { "\(key.folder)/uploads/\(key.id)" }
-  private func artifactPath(_ owner: String, _ digest: String) -> String { "\(folder(owner))/\(digest)" }
+  private nonisolated func artifactPath(_ owner: String, _ digest: String) -> String { "\(folder(owner))/\(digest)" }
 
-  static func isDigest(_ text: String) -> Bool { isHex(text, 64) }
+  public static func isDigest(_ text: String) -> Bool { isHex(text, 64) }
 
   private static func isHex(_ text: String, _ count: Int) -> Bool {
     text.utf8.count == count && text.utf8.allSatisfy { (0x30...0x39).contains($0) || (0x61...0x66).contains($0) }
@@ -100,6 +106,11 @@ public actor ArtifactStore {
     } catch {
       throw .storage(error)
     }
+  }
+
+  /// The file of an artifact, for those too large to be read at once; `nil` if there is none.
+  public nonisolated func path(of digest: String, owner: String) -> String? {
+    Self.isDigest(digest) && Files.exists(artifactPath(owner, digest)) ? artifactPath(owner, digest) : nil
   }
 
   public func artifacts(owner: String) -> [StoredArtifact] {
@@ -162,7 +173,7 @@ public actor ArtifactStore {
     let upload = open.upload
     if let size = upload.size, upload.received != size { throw .incomplete(received: upload.received, size: size) }
     guard upload.received > 0 else { throw .incomplete(received: 0, size: 1) }
-    let artifact: StoredArtifact
+    let (artifact, isNew): (StoredArtifact, Bool)
     do throws(SystemError) {
       let digest = try open.finish()
       uploads[key] = nil
@@ -172,13 +183,19 @@ public actor ArtifactStore {
       }
       artifact = StoredArtifact(digest: digest, size: upload.received)
       let path = artifactPath(owner, digest)
+      isNew = !Files.exists(path)
       guard rename(uploadPath(key), path) == 0 else { throw SystemError("rename", path, errno: errno) }
       try Files.sync(directory: String(path[..<(path.lastIndex(of: "/") ?? path.endIndex)]))
       unlink("\(uploadPath(key)).json")
     } catch {
       throw error.call == "compare" ? .digestMismatch(error.subject) : .storage(error)
     }
-    evict(owner, keeping: artifact.digest)
+    if limits.evicts {
+      evict(owner, keeping: artifact.digest)
+    } else if isNew, stored(owner).reduce(0, { $0 + $1.size }) > limits.ownerBytesMax {
+      remove(artifact.digest, owner: owner)
+      throw .full(bytesMax: limits.ownerBytesMax)
+    }
     return artifact
   }
 
@@ -211,11 +228,28 @@ public actor ArtifactStore {
     }
   }
 
+  // MARK: Removing
+
+  public func remove(_ digest: String, owner: String) {
+    if let path = path(of: digest, owner: owner) { unlink(path) }
+  }
+
+  /// Removes the artifacts of all owners that were last used more than `seconds` ago, except those that are named.
+  public func removeUnused(for seconds: Int64, except used: [(owner: String, digest: String)]) {
+    let kept = Set(used.map { artifactPath($0.owner, $0.digest) })
+    for folder in ((try? Files.names(in: root)) ?? []).map({ "\(root)/\($0)" }) {
+      for artifact in stored(in: folder) where artifact.usedAt / 1000 + seconds < Int64(time(nil)) {
+        if !kept.contains("\(folder)/\(artifact.digest)") { unlink("\(folder)/\(artifact.digest)") }
+      }
+    }
+  }
+
   // MARK: Limits
 
-  private func stored(_ owner: String) -> [(digest: String, size: Int, usedAt: Int64)] {
-    let folder = folder(owner)
-    return ((try? Files.names(in: folder)) ?? []).filter(Self.isDigest).compactMap { name in
+  private func stored(_ owner: String) -> [(digest: String, size: Int, usedAt: Int64)] { stored(in: folder(owner)) }
+
+  private func stored(in folder: String) -> [(digest: String, size: Int, usedAt: Int64)] {
+    ((try? Files.names(in: folder)) ?? []).filter(Self.isDigest).compactMap { name in
       var status = stat()
       guard stat("\(folder)/\(name)", &status) == 0 else { return nil }
       let usedAt = Int64(status.st_mtim.tv_sec) * 1000 + Int64(status.st_mtim.tv_nsec) / 1_000_000
@@ -308,16 +342,9 @@ private final class OpenUpload {
   func finish() throws(SystemError) -> String {
     guard fdatasync(file.raw) == 0 else { throw SystemError("fdatasync", path, errno: errno) }
     if let digest { return Hex.encode(digest.finish()) }
-    let reader = try FileDescriptor.open(path)
     let whole = HashBox()
-    var chunk = [UInt8](repeating: 0, count: 1 << 20)
-    while true {
-      let count = chunk.withUnsafeMutableBytes { read(reader.raw, $0.baseAddress, $0.count) }
-      if count < 0, errno == EINTR { continue }
-      guard count >= 0 else { throw SystemError("read", path, errno: errno) }
-      guard count > 0 else { return Hex.encode(whole.finish()) }
-      whole.update(chunk[..<count])
-    }
+    try ArtifactStore.read(path) { whole.update($0) }
+    return Hex.encode(whole.finish())
   }
 }
 

@@ -1,0 +1,185 @@
+import DeviceModel
+import JSON
+import Model
+import Store
+import Synchronization
+
+/// The DDI targets of the node and their tokens: in memory, and in the store before anybody is told.
+final class Targets: Sendable {
+  /// Polls that a target may miss before it is offline.
+  private static let missedPollsMax = 3
+
+  private struct State {
+    var targets: [ResourceKey: Target] = [:]
+    var grants: [String: Grant] = [:]
+    /// The digest of the token of each device, by its uid.
+    var tokens: [String: String] = [:]
+    /// Of those that are online.
+    var contacts: [ResourceKey: (at: ContinuousClock.Instant, address: String)] = [:]
+  }
+
+  let pollInterval: Duration
+  private let records: Records
+  private let statuses: (any PolledDevices)?
+  private let changed: @Sendable (ResourceKey) -> Void
+  private let state: Mutex<State>
+
+  init(
+    _ records: Records, pollInterval: Duration, statuses: (any PolledDevices)?,
+    changed: @escaping @Sendable (ResourceKey) -> Void
+  ) async throws(StoreError) {
+    (self.records, self.pollInterval, self.statuses, self.changed) = (records, pollInterval, statuses, changed)
+    var state = State()
+    for (uid, json) in try await records.all(.target) {
+      let target = Target(uid: uid, json: json)
+      if try await records.store.find(target.key)?.metadata.uid == uid {
+        state.targets[target.key] = target
+      } else {
+        try await records.remove(.target, uid)
+      }
+    }
+    for (digest, json) in try await records.all(.token) {
+      let grant = Grant(
+        digest: digest, owner: json["owner"].text, device: json["uid"]?.stringValue.map { (json["device"].text, $0) },
+        labels: json["labels"].texts, createdAt: Timestamp(json["createdAt"].text) ?? .now())
+      if let device = grant.device {
+        guard state.targets[.device(device.name, of: grant.owner)]?.uid == device.uid else {
+          try await records.remove(.token, digest)
+          continue
+        }
+        state.tokens[device.uid] = digest
+      }
+      state.grants[digest] = grant
+    }
+    self.state = Mutex(state)
+  }
+
+  // MARK: Targets
+
+  func contains(_ device: ResourceKey) -> Bool { state.withLock { $0.targets[device] != nil } }
+
+  func target(of device: Resource) -> Target? {
+    state.withLock { $0.targets[device.key] }.flatMap { $0.uid == device.metadata.uid ? $0 : nil }
+  }
+
+  func view(of device: Resource) -> DeviceView? {
+    target(of: device).map { target in
+      DeviceView(
+        isOnline: state.withLock { $0.contacts[device.key] != nil }, instance: UInt64(target.instance),
+        image: target.installed?.offer.release.identity ?? "", version: target.installed?.offer.release.version ?? "",
+        rejected: target.rejected?.release.identity, reason: target.reason, takesFiles: true)
+    }
+  }
+
+  /// Makes a target of a device, unless it is one.
+  func adopt(_ device: Resource) async throws -> Target {
+    if let target = target(of: device) { return target }
+    guard device.status["enrolled"] != true, ["", "ddi"].contains(device.status["transport"].text) else {
+      throw APIError(.conflict, "device \(device.metadata.name) connects by the device protocol")
+    }
+    let target = Target(key: device.key, uid: device.metadata.uid)
+    state.withLock { if $0.targets[device.key]?.uid != target.uid { $0.targets[device.key] = target } }
+    try await save(device.key)
+    return target
+  }
+
+  func change(_ device: ResourceKey, _ body: (inout Target) -> Void) async throws(StoreError) {
+    let isChanged = state.withLock { state in
+      guard var target = state.targets[device] else { return false }
+      body(&target)
+      return state.targets.updateValue(target, forKey: device) != target
+    }
+    guard isChanged else { return }
+    try await save(device)
+    changed(device)
+    await publish(device)
+  }
+
+  /// Writes may overtake each other, so each checks that it has written the latest.
+  private func save(_ device: ResourceKey) async throws(StoreError) {
+    var written: Target?
+    while let target = state.withLock({ $0.targets[device] }), target != written {
+      try await records.put([(.target, target.uid, target.json)])
+      written = target
+    }
+  }
+
+  func forget(_ device: Resource) async {
+    let uid = device.metadata.uid
+    let wasTarget = state.withLock { state in
+      guard state.targets[device.key]?.uid == uid else { return false }
+      (state.targets[device.key], state.contacts[device.key]) = (nil, nil)
+      return true
+    }
+    // What cannot be removed now is removed at the next start.
+    if wasTarget { try? await records.remove(.target, uid) }
+    if let digest = state.withLock({ $0.tokens[uid] }) { try? await revoke(digest) }
+  }
+
+  // MARK: Presence
+
+  func heard(_ device: ResourceKey, from address: String) async {
+    if state.withLock({ $0.contacts.updateValue((.now, address), forKey: device) }) == nil { changed(device) }
+    await publish(device)
+  }
+
+  private func publish(_ device: ResourceKey, lastAddress: String? = nil) async {
+    let (target, address) = state.withLock { ($0.targets[device], $0.contacts[device]?.address) }
+    guard let target, let shown = address ?? lastAddress else { return }
+    var connection = DeviceConnection(
+      version: 0, transport: .ddi, address: shown, instance: UInt64(target.instance), profile: "")
+    connection.description = target.description
+    await statuses?.note(connection, isOnline: address != nil, of: device)
+  }
+
+  /// Until the task is cancelled.
+  func watchSilence() async {
+    while (try? await Task.sleep(for: pollInterval)) != nil {
+      let oldest = ContinuousClock.now - pollInterval * Targets.missedPollsMax
+      let silent = state.withLock { state in
+        let silent = state.contacts.filter { $0.value.at < oldest }
+        for device in silent.keys { state.contacts[device] = nil }
+        return silent
+      }
+      for (device, contact) in silent {
+        changed(device)
+        await publish(device, lastAddress: contact.address)
+      }
+    }
+  }
+
+  // MARK: Tokens
+
+  func grant(of token: some StringProtocol) -> Grant? {
+    let digest = Grant.digest(of: token)
+    return state.withLock { $0.grants[digest] }
+  }
+
+  func grants(of owner: String) -> [Grant] {
+    state.withLock { $0.grants.values.filter { $0.owner.isExactly(owner) } }
+      .sorted { ($0.createdAt, $0.digest) < ($1.createdAt, $1.digest) }
+  }
+
+  /// A device's previous token ends.
+  func add(_ grant: Grant) async throws(StoreError) {
+    let record = grant.json.with(["owner": .string(grant.owner), "uid": grant.device.map { .string($0.uid) }])
+    if let previous = state.withLock({ state in grant.device.flatMap { state.tokens[$0.uid] } }) {
+      try await revoke(previous)
+    }
+    try await records.put([(.token, grant.digest, record)])
+    let rival = state.withLock { state in
+      state.grants[grant.digest] = grant
+      return grant.device.flatMap { state.tokens.updateValue(grant.digest, forKey: $0.uid) }
+    }
+    if let rival { try await revoke(rival) }
+  }
+
+  func revoke(_ digest: String) async throws(StoreError) {
+    try await records.remove(.token, digest)
+    state.withLock { state in
+      if let uid = state.grants.removeValue(forKey: digest)?.device?.uid, state.tokens[uid] == digest {
+        state.tokens[uid] = nil
+      }
+    }
+  }
+}

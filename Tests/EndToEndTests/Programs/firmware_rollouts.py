@@ -1,0 +1,176 @@
+"""Rollouts of firmware to simulated devices, which run the code of real ones."""
+
+import glob
+import json
+import random
+
+from fleet import Fleet
+from node import Collected, main, same, scenario, until
+from voting import approve, found, number_in
+
+
+def release(node, version, behaviour="good", counter=0, suffix="img"):
+    """Releases differ in a few bytes, so that there are deltas between them."""
+    with open(node.folder + "/code.bin", "wb") as file:
+        file.write(
+            random.Random(1).randbytes(6000)
+            + f"simulate:{behaviour} {version}".encode()
+        )
+    node.sh(
+        f"aether firmware sign -k key.pem -r {version} -s {counter} -o fw-{version}.{suffix} code.bin"
+    )
+    return f"fw-{version}.{suffix}"
+
+
+def simulate(node, count, **sections):
+    fleet = Fleet(node, **sections)
+    node.sh(
+        "aether firmware keygen key.pem && openssl pkey -in key.pem -pubout -out trusted.pem"
+    )
+    command = f"aether device simulate --count {count} --transport udp,websocket --label site=a --trust trusted.pem"
+    Collected(node.spawn(command, stdout=-1).stdout).until(
+        lambda line: f"{count} of {count}" in line
+    )
+    return fleet
+
+
+def versions(fleet):
+    return sorted(status["firmware"]["version"] for status in fleet.devices().values())
+
+
+def status(fleet, name):
+    return fleet.call("GET", "/v1/rollouts/" + name)["status"]
+
+
+def members(fleet, name, query=""):
+    return fleet.call("GET", f"/v1/rollouts/{name}/devices{query}")["items"]
+
+
+@scenario
+def a_good_release_survives_the_daemon_and_is_aborted(node):
+    fleet = simulate(node, 6)
+    file = release(node, "1.1.0", suffix="akfw")
+    node.sh(
+        f"aether rollout start {file} --stages 1%,50%,100% --soak 1s --concurrency 2 --label site=a"
+    )
+    node.sh("aether rollout pause fw-1-1-0")
+    until(lambda: status(fleet, "fw-1-1-0")["stages"][0]["updated"])
+    same(status(fleet, "fw-1-1-0")["phase"], "Paused")
+    assert "it waits for rollout fw-1-1-0" in node.sh(
+        f"aether device update sim-1 {file} --no-wait"
+    )
+    node.sh("aether delete rollout sim-1-fw-1-1-0 && aether rollout resume fw-1-1-0")
+    until(lambda: status(fleet, "fw-1-1-0")["devices"]["updated"] >= 3)
+    fleet.restart()
+    assert "is completed: 6 updated" in node.sh("aether rollout status fw-1-1-0")
+    same([stage["updated"] for stage in status(fleet, "fw-1-1-0")["stages"]], [1, 2, 3])
+    same(
+        {(each["state"], each["from"]) for each in members(fleet, "fw-1-1-0")},
+        {("Updated", "1.0.0")},
+    )
+    assert "6/6" in node.sh("aether rollout status")
+    same(
+        node.sh("aether device update sim-2 firmware/fw-1-1-0"),
+        "device sim-2 already runs 1.1.0",
+    )
+    assert "5 back on their earlier firmware" in node.sh(
+        "aether rollout abort fw-1-1-0 --wait"
+    )
+    until(lambda: versions(fleet) == ["1.0.0"] * 5 + ["1.1.0"])
+    node.refuses("aether rollout resume fw-1-1-0", "is withdrawn")
+
+
+@scenario
+def bad_releases_stop_and_are_withdrawn(node):
+    fleet = simulate(node, 4)
+    file = release(node, "2.0.0", "fails-later")
+    node.refuses(
+        f"aether rollout start {file} --stages 2,100% --wait", "it is unhealthy"
+    )
+    same(
+        sorted(each["state"] for each in members(fleet, "fw-2-0-0")),
+        ["Reverted"] * 2 + ["Skipped"] * 2,
+    )
+    until(lambda: versions(fleet) == ["1.0.0"] * 4)
+    node.refuses("aether wait rollout fw-2-0-0 --for condition=Ready", "is rolled back")
+    # The second of these is sent as a delta, and its counter forbids the way back.
+    same(
+        node.sh(f"aether device update sim-0 {release(node, '1.1.0')}"),
+        "device sim-0 runs 1.1.0",
+    )
+    node.sh(f"aether device update sim-0 {release(node, '1.2.0', counter=3)}")
+    node.sh("aether rollout abort sim-0-fw-1-2-0 --wait")
+    assert "its security counter is 3, and that of 1.1.0 is 0" in node.sh(
+        "aether rollout status sim-0-fw-1-2-0 --devices"
+    )
+    sent = fleet.request("GET", "/metrics")[1].decode()
+    assert 'aether_rollout_transfers_total{form="delta"} 1\n' in sent, sent
+    node.sh("rm key.pem* && aether firmware keygen key.pem")
+    node.refuses(
+        f"aether device update sim-1 {release(node, '3.0.0')}",
+        "it refused the firmware",
+    )
+
+
+@scenario
+def a_swarm_approves(node):
+    fleet = simulate(node, 2, agents={"spares": 0})
+    found(node)
+    waiting = node.result(
+        f"aether rollout start {release(node, '1.1.0')} --soak 0 --approval swarm/s"
+    )
+    same((waiting.returncode, fleet.call("GET", "/v1/rollouts")["items"]), (8, []))
+    approve(node, number_in(waiting.stderr))
+    assert "2 updated" in node.sh("aether rollout status fw-1-1-0")
+    node.sh("aether rollout abort fw-1-1-0", status=8)
+
+
+@scenario
+def files_are_bounded_backed_up_and_removed(node):
+    fleet = Fleet(node, rollouts={"fileSize": "8Ki", "ownerSize": "10Ki"})
+    node.sh("aether firmware keygen key.pem")
+    image = release(node, "1.1.0")
+
+    def files():
+        return glob.glob(node.root + "/firmware/*/" + "?" * 64)
+
+    def manifest(name, file):
+        return json.dumps(
+            {
+                "kind": "Firmware",
+                "metadata": {"name": name},
+                "spec": {"source": {"file": file}},
+            }
+        )
+
+    node.sh("aether apply --wait -f -", manifest("one", image))
+    described = json.loads(node.sh(f"aether firmware inspect {image} -o json"))
+    same(node.get("firmware one")["status"]["sha256"], described["sha256"])
+    node.sh(
+        f"head -c 9000 /dev/zero >large; head -c 5000 /dev/zero >second; head -c 2000 {image} >cut.img"
+    )
+    node.refuses("aether rollout start large", "the limit is 8192")
+    node.refuses("aether rollout start second", "would exceed 10240 bytes")
+    node.refuses("aether rollout start cut.img", "is failed")
+    node.refuses(
+        "aether apply -f -", "spec.source cannot change", manifest("one", "cut.img")
+    )
+    node.refuses("aether rollout start firmware/one", "no device matches")
+    node.refuses("aether rollout start firmware/one --stages 10%,1%", "spec.stages[1]")
+    node.refuses("aether rollout start firmware/one --label ,", "spec.device.label")
+    node.refuses("aether rollout status nothing", 'Deployment "nothing"')
+    node.sh("aether delete firmware cut")
+    same(len(files()), 1)
+    node.sh(f"aetherd backup --root {node.root} backup")
+    node.kill()
+    node.sh(
+        f"rm -r {node.root}/store {node.root}/firmware && aetherd restore --root {node.root} backup"
+    )
+    node.start()
+    node.sh(f"cmp {image} {files()[0]}")
+    node.sh("aether delete firmware one")
+    same((files(), fleet.call("GET", "/v1/firmwares")["items"]), ([], []))
+
+
+if __name__ == "__main__":
+    main()
