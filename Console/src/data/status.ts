@@ -39,11 +39,11 @@ export function valueAt(value: unknown, path: string): unknown {
 
 /** Other phases, such as Stopped and Completed, rest. */
 const phases = {
-  good: "Running Ready Available Connected Idle Scheduled Working",
+  good: "Running Ready Available Connected Idle Scheduled Working Online",
   busy: "Pending Starting Creating Recreating Installing Provisioning Progressing RollingOut Stopping Terminating " +
     "Updating Connecting",
-  warn: "Degraded RolledBack Disconnected Unready Retrying Incomplete",
-  bad: "Failed BackOff Error Crashed Lost Firing",
+  warn: "Degraded RolledBack Disconnected Unready Retrying Incomplete Offline Withdrawing Withdrawn",
+  bad: "Failed BackOff Error Crashed Lost Firing Refused",
 };
 const tones = new Map(
   Object.entries(phases).flatMap(([tone, words]) => words.split(" ").map((word) => [word, tone as Tone] as const)),
@@ -70,4 +70,9 @@ export function phaseOf(resource: Resource): string | undefined {
 export function messageOf(resource: Resource): string {
   const { message, conditions } = statusOf(resource);
   return message || conditions?.find((each) => each.status === "False")?.message || "";
+}
+
+/** Whether an automaton or app runs on devices instead of the node. */
+export function isPlaced({ kind, spec }: Resource): boolean {
+  return (kind === "Automaton" || kind === "App") && valueAt(spec, "device") !== undefined;
 }

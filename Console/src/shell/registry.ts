@@ -2,7 +2,7 @@ import type { ComponentType } from "react";
 import type { Resource } from "aether";
 import type { Verb } from "@/data/session";
 
-export const sections = ["Home", "Run", "Automate", "Operate", "Administer"] as const;
+export const sections = ["Home", "Run", "Automate", "Devices", "Operate", "Administer"] as const;
 export type Section = typeof sections[number];
 
 /** What one system adds to the console. Components may be `lazy`, so that they load when they are first shown. */

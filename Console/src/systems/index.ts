@@ -4,6 +4,7 @@ import { alerts } from "./alerts";
 import { apps } from "./apps";
 import { automata } from "./automata";
 import { cells } from "./cells";
+import { devices } from "./devices";
 import { jobs } from "./jobs";
 import { machines } from "./machines";
 import { overview } from "./overview";
@@ -24,6 +25,7 @@ export const systems = [
   automata,
   apps,
   wires,
+  devices,
   swarms,
   alerts,
   secrets,

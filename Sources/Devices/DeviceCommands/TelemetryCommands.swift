@@ -4,7 +4,7 @@ import JSON
 import Model
 
 enum TelemetryCommands {
-  static let all = [logs, metrics, timeline]
+  static let all = [logs, metrics]
 
   private static let name = Operand("NAME", "name of the device")
   private static let since = Option.value("since", nil, "TIME", "Only from then on: an age such as 10m, or a time")
@@ -33,41 +33,27 @@ enum TelemetryCommands {
     discussion: "MIN and MAX are those of the last 1000 reports; -o json has every point.",
     options: [since, output], operands: [name]
   ) { arguments in
-    try await show(arguments, "metrics", ["NAME", "VALUE", "MIN", "MAX", "AGE"]) { series in
-      let points = series["points"].items.map { JSON?.some($0).items }
-      let values = points.compactMap { $0.last?.doubleValue }
-      let age = Timestamp.now() - Timestamp(milliseconds: points.last?.first?.integerValue ?? 0)
-      return [[series["automaton"], series["name"]].compactMap { $0?.stringValue }.joined(separator: "/")]
-        + [values.last, values.min(), values.max()].map { $0.map(text) ?? "" } + [Readable.age(age)]
-    }
-  }
-
-  private static let timeline = Command(
-    "timeline", "Print the last 1000 events of a device and its automata", options: [since, output], operands: [name]
-  ) { arguments in
-    try await show(arguments, "timeline", ["TIME", "SOURCE", "EVENT", "WHAT"]) { record in
-      guard record["series"] == "events", let fields = record["fields"] else { return nil }
-      let what =
-        fields["message"]?.stringValue ?? fields["value"].map { "\(fields["name"].text) = \($0.text())" }
-        ?? fields["to"].map { "\(fields["from"].text) → \($0.stringValue ?? "")" }
-      return [record["time"].text, record["source"].text, fields["type"].text, what ?? ""]
-    }
-  }
-
-  private static func show(
-    _ arguments: ParsedArguments, _ route: String, _ titles: [String], _ row: (JSON) -> [String]?
-  ) async throws -> Int32 {
-    let answer = try await APIClient(arguments).call("GET", try path(arguments, route, []))
-    let rows = answer["items"].items.compactMap(row)
+    let answer = try await APIClient(arguments).call("GET", try path(arguments, "metrics", []))
     if arguments.value("output") != nil {
       try Output.write(answer.text(.pretty) + "\n")
-    } else if rows.isEmpty {
+    } else if answer["items"].items.isEmpty {
       Output.error(
-        "\(arguments.operand("NAME") ?? "") has reported nothing\(arguments.isGiven("since") ? " since then" : " yet")")
+        "\(arguments.operand("NAME") ?? "") has reported nothing \(arguments.isGiven("since") ? "since then" : "yet")")
     } else {
-      try Output.write(rows.reduce(into: Table(titles)) { $0.add($1.map(Readable.whole)) }.text)
+      try Output.write(
+        answer["items"].items.reduce(into: Table(["NAME", "VALUE", "MIN", "MAX", "AGE"])) { $0.add(row($1)) }.text)
     }
     return 0
+  }
+
+  private static func row(_ series: JSON) -> [String] {
+    let points = series["points"].items.compactMap(\.arrayValue)
+    let values = points.compactMap { $0.last?.doubleValue }
+    let name = [series["automaton"], series["name"]].compactMap { $0?.stringValue }.joined(separator: "/")
+    let age = Timestamp.now() - Timestamp(milliseconds: points.last?.first?.integerValue ?? 0)
+    return [Readable.whole(name)] + [values.last, values.min(), values.max()].map { $0.map(text) ?? "" } + [
+      Readable.age(age)
+    ]
   }
 
   private static func path(_ arguments: ParsedArguments, _ route: String, _ query: [String]) throws -> String {

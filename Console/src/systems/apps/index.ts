@@ -1,11 +1,12 @@
 import { lazy } from "react";
+import type { Resource } from "aether";
 import appIndicator from "bootstrap-icons/svg/app-indicator.svg";
 import restart from "bootstrap-icons/svg/arrow-clockwise.svg";
 import play from "bootstrap-icons/svg/play.svg";
 import stop from "bootstrap-icons/svg/stop.svg";
 import upload from "bootstrap-icons/svg/upload.svg";
 import { client } from "@/data/client";
-import { statusOf } from "@/data/status";
+import { isPlaced, statusOf } from "@/data/status";
 import type { Action, System } from "@/shell/registry";
 import { type AppStatus, routeOf } from "./app";
 
@@ -21,6 +22,7 @@ function control(title: string, icon: string, phases: string[]): Action {
   };
 }
 
+const onNode = (app: Resource) => !isPlaced(app);
 const Install = lazy(() => import("./Install"));
 
 export const apps: System = {
@@ -38,13 +40,13 @@ export const apps: System = {
           path: "screen",
           title: "Screen",
           needs: "logs",
-          when: (app) => Object.values(statusOf<AppStatus>(app).capabilities ?? {}).flat().includes("display.write"),
+          when: (app) => onNode(app) && Object.values(statusOf<AppStatus>(app).capabilities ?? {}).flat().includes("display.write"),
           component: lazy(() => import("./Screen")),
         },
         { path: "capabilities", title: "Capabilities", component: lazy(() => import("./Grants")) },
         { path: "logs", title: "Logs", needs: "logs", component: lazy(() => import("./AppLogs")) },
-        { path: "figures", title: "Figures", component: lazy(() => import("./Figures")) },
-        { path: "incidents", title: "Crashes and audit", needs: "logs", component: lazy(() => import("./Incidents")) },
+        { path: "figures", title: "Figures", when: onNode, component: lazy(() => import("./Figures")) },
+        { path: "incidents", title: "Crashes and audit", needs: "logs", when: onNode, component: lazy(() => import("./Incidents")) },
       ],
       actions: [
         control("Start", play, ["Installed", "Stopped", "Completed", "Failed"]),

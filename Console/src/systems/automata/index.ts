@@ -1,8 +1,12 @@
 import { lazy } from "react";
 import diagram3 from "bootstrap-icons/svg/diagram-3.svg";
 import pencil from "bootstrap-icons/svg/pencil-square.svg";
+import type { Resource } from "aether";
 import { go } from "@/data/route";
+import { isPlaced } from "@/data/status";
 import type { System } from "@/shell/registry";
+
+const onNode = (automaton: Resource) => !isPlaced(automaton);
 
 export const automata: System = {
   pages: [
@@ -20,8 +24,8 @@ export const automata: System = {
       section: "Automate",
       isWorkload: true,
       tabs: [
-        { path: "live", title: "Live", component: lazy(() => import("./live/Live")) },
-        { path: "timeline", title: "Timeline", needs: "logs", component: lazy(() => import("./live/Recorded")) },
+        { path: "live", title: "Live", when: onNode, component: lazy(() => import("./live/Live")) },
+        { path: "timeline", title: "Timeline", needs: "logs", when: onNode, component: lazy(() => import("./live/Recorded")) },
       ],
       actions: [{
         title: "Open in studio",
