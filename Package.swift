@@ -80,14 +80,19 @@ let core: [Module] = [
   library("Flash", in: "Sources/Core", ["Bytes"]),
   library("Update", in: "Sources/Core", ["Bytes", "Flash"]),
   tests("Update", ["Bytes", "Crypto", "Flash", "PythonPeer"]),
-  library("MicroWasm", in: "Sources/Core"), tests("MicroWasm", ["JSON", "PythonPeer"]),
+  library("MicroWasm", in: "Sources/Core"), tests("MicroWasm", ["PythonPeer"]),
   library("Mesh", in: "Sources/Core", ["Bytes"]), tests("Mesh", ["Bytes", "Crypto", "PythonPeer"]),
   library(
     "DeviceRuntime", in: "Sources/Core", ["Automata", "Bytes", "DataItems", "DeviceProtocol", "Flash", "Script"]),
   tests("DeviceRuntime", ["Automata", "AutomatonFiles", "DataItems", "DeviceCrypto", "DeviceProtocol", "Flash"]),
   library(
     "DeviceApps", in: "Sources/Core", ["Bytes", "DataItems", "DeviceProtocol", "DeviceRuntime", "Flash", "MicroWasm"]),
-  tests("DeviceApps", ["AppABI", "AppFormat", "DataItems", "DeviceProtocol", "DeviceRuntime", "Flash", "PythonPeer"]),
+  tests(
+    "DeviceApps",
+    [
+      "AppABI", "AppDevices", "AppFormat", "Bytes", "DataItems", "DeviceCrypto", "DeviceProtocol", "DeviceRuntime",
+      "Flash", "MicroWasm", "PythonPeer",
+    ]),
   library(
     "DeviceUpdates", in: "Sources/Core", ["Bytes", "DataItems", "DeviceProtocol", "DeviceRuntime", "Flash", "Update"]),
   library(

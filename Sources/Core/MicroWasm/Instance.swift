@@ -1,6 +1,7 @@
 // The objects of a store. They live in its heap, and the public handles are valid as long as the store.
 
 /// The arguments of a host function, which it replaces by its results. A value is in the low bits of its slot.
+/// The first slot can be written even if there are neither.
 public typealias Slots = UnsafeMutablePointer<UInt64>
 
 /// A function of the host. It is a plain function pointer, so that a call involves no reference counting.

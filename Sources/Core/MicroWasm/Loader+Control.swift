@@ -60,7 +60,7 @@ extension Loader {
     let entry = try heap.bytes(code.count - first, of: 2)
     entry.copyMemory(from: code.address(first), byteCount: (code.count - first) * 2)
     function.pointee.entry = UnsafeRawPointer(entry)
-    function.pointee.frameBytes = Int32((locals.count + operandsMax) * 8)
+    function.pointee.frameBytes = Int32((locals.count + operandsMax + 1) * 8)
     function.pointee.cost = Int32(clamping: (code.count + cleared) * 2)
   }
 

@@ -112,9 +112,11 @@ public final class Store {
   }
 
   /// Adds zeroed pages of 64 KiB. The memory moves.
-  public func grow(_ memory: Memory, by pages: UInt32) throws(LoadError) {
+  ///
+  /// - Parameter pastMaximum: whether only the store's limit applies, and not the maximum that the module declares.
+  public func grow(_ memory: Memory, by pages: UInt32, pastMaximum: Bool = false) throws(LoadError) {
     let record = memory.record
-    let most = min(record.pointee.maximum ?? .max, limits.memoryPages, 0xFFFF)
+    let most = min(pastMaximum ? .max : record.pointee.maximum ?? .max, limits.memoryPages, 0xFFFF)
     guard pages > 0 else { return }
     guard pages <= most, record.pointee.pages <= most - pages else { throw .memoryLimit }
     let (old, new) = (Int(record.pointee.pages), Int(record.pointee.pages + pages))

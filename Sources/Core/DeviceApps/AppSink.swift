@@ -1,0 +1,108 @@
+import Bytes
+import DataItems
+import DeviceProtocol
+import DeviceRuntime
+import Flash
+
+/// Receives a module into flash. The installed version keeps running until the new one has proved valid.
+final class AppSink: TransferSink {
+  // The part owns this.
+  private unowned(unsafe) let part: AppsPart
+  var arguments = DataItem.null
+  private var candidate: App?
+  /// `nil` if the module is installed already.
+  private var writer: FlashFileWriter?
+  private var digest = SHA256()
+
+  init(_ part: AppsPart) { self.part = part }
+
+  func begin(size: Int, sha256: [UInt8]) -> Outcome {
+    let (limits, name) = (part.limits, arguments["name"].text ?? [])
+    guard App.isName(name) else {
+      return .refused(.invalidMessage, "name: 1 to 31 bytes without / \\ * + # and a leading dot")
+    }
+    for field: StaticString in ["memory", "storage", "tag"] where arguments[field] != .null {
+      guard arguments[field].integer ?? -1 >= 0 else {
+        return .failed(.invalidMessage, reason: .text("%: a whole number from 0", [UInt8](field)))
+      }
+    }
+    guard let capabilities = arguments["capabilities"] == .null ? 0 : arguments["capabilities"].integer else {
+      return .refused(.invalidMessage, "capabilities: a whole number, with a bit for each")
+    }
+    guard let environment else {
+      return .refused(.invalidMessage, "environment: up to 4096 bytes of texts by name, without zero bytes")
+    }
+    guard size <= limits.moduleBytes else {
+      return .failed(.noSpace, reason: .text("size: a module has up to % bytes here", .digits(limits.moduleBytes)))
+    }
+    guard part.apps.count < limits.apps || part.app(name) != nil else {
+      return .failed(.noSpace, reason: .text("the device holds up to % apps", .digits(limits.apps)))
+    }
+    let record = AppRecord(
+      sha256: sha256, capabilities: UInt64(bitPattern: capabilities),
+      memoryBytes: Int(min(arguments["memory"].integer ?? Int64(limits.memoryBytes), Int64(limits.totalBytes))),
+      storageBytes: Int(min(arguments["storage"].integer ?? Int64(limits.storageBytes), 1 << 30)),
+      tag: arguments["tag"].integer ?? -1, shouldRun: arguments["start"].bool ?? true, environment: environment)
+    let app = App(name: name, record: record)
+    let isSame = candidate?.name == name && candidate?.record.sha256 == sha256
+    candidate = app
+    if isSame, let writer, writer.size <= size { return .done(.integer(Int64(writer.size))) }
+    (writer, digest) = (nil, SHA256())
+    if part.app(name)?.record.sha256 == sha256, part.device.files.size(of: app.modulePath) == size {
+      return .done(.integer(Int64(size)))
+    }
+    do throws(StorageError) { writer = try part.device.files.create(app.modulePath, size: size) } catch {
+      return .refused(.noSpace, error.reason)
+    }
+    return .done(.integer(0))
+  }
+
+  private var environment: Pairs? {
+    var pairs = Pairs()
+    guard let members = arguments["environment"] == .null ? [] : arguments["environment"].members else { return nil }
+    for member in members {
+      guard let value = member.value.text, !member.name.isEmpty, !(member.name + value).contains(0) else { return nil }
+      pairs[member.name] = value
+      guard pairs.bytes.count <= Pairs.bytesMax else { return nil }
+    }
+    return pairs
+  }
+
+  func write(_ bytes: [UInt8]) -> Outcome {
+    digest.update(bytes)
+    do throws(StorageError) { try writer?.append(bytes) } catch {
+      abort()
+      return .refused(.noSpace, error.reason)
+    }
+    return .done([:])
+  }
+
+  func finish() -> Outcome {
+    guard let app = candidate else { return .refused(.invalidState, "no transfer has begun") }
+    defer {
+      abort()
+      part.sweep()
+    }
+    guard writer == nil || digest.finish() == app.record.sha256 else {
+      return .refused(.invalidMessage, "sha256: the bytes have another digest")
+    }
+    do throws(StorageError) {
+      try writer?.commit()
+      do throws(Guest.LoadFailure) { _ = try Guest.load(app, part: part) } catch {
+        // The RAM that it lacks may be that of the version it replaces.
+        guard error.lacksMemory, part.app(app.name)?.guest != nil else {
+          return .failed(error.lacksMemory ? .outOfMemory : .parseError, reason: error.message)
+        }
+      }
+      try part.device.files.write(app.path("record"), app.record.bytes)
+    } catch { return .refused(.noSpace, error.reason) }
+    let installed = part.app(app.name) ?? app
+    if installed === app { part.apps.append(app) }
+    part.stop(installed)
+    (installed.record, installed.restarts) = (app.record, 0)
+    if app.record.shouldRun { part.launch(installed) }
+    return .done(installed.description)
+  }
+
+  func abort() { (candidate, writer) = (nil, nil) }
+}

@@ -1,0 +1,179 @@
+import DataItems
+import DeviceProtocol
+import DeviceRuntime
+import Flash
+import MicroWasm
+
+/// One run of an app: its instance, and what the host functions hold for it.
+final class Guest {
+  enum End {
+    case stopped
+    case exited(Int32)
+    case failed([UInt8])
+  }
+
+  struct LoadFailure: Error {
+    var message: [UInt8]
+    var lacksMemory = false
+  }
+
+  // The part owns the app, which owns this.
+  unowned(unsafe) let part: AppsPart
+  unowned(unsafe) let app: App
+  let board: any Board
+  let peripherals: Peripherals
+  let store: Store
+  let startTime: UInt64
+  private(set) var linearMemory: Memory?
+  /// What is still to be called: the start function, `_initialize`, the entry point.
+  private var calls: [Function] = []
+  private var isCalling = false
+  private var entryHasResult = false
+  /// Set by a host function that ends the app.
+  var end: End?
+  /// Imports that this device does not know, for the message of a call.
+  var unknownImports: [[UInt8]] = []
+
+  /// When it goes on; `UInt64.max`: after a message.
+  var wakeTime: UInt64 = 0
+  /// When it last waited.
+  var busySince: UInt64
+  /// The microseconds of short delays, until they make a millisecond.
+  var delayDebt: Int32 = 0
+
+  var log = AppLog()
+  var heap = GuestHeap()
+  var mailbox = Mailbox()
+  var files: AppFiles
+  var clocks = Clocks()
+  /// Flags of the pins that it has configured, by pin; 0 for the others.
+  var pins: [UInt8] = []
+  /// A bit for each channel of PWM that it has set.
+  var pulseChannels: UInt32 = 0
+  var ownsScreen = false
+
+  private init(_ app: App, part: AppsPart, store: Store) {
+    self.part = part
+    self.app = app
+    self.store = store
+    board = part.device.board
+    peripherals = board.peripherals
+    startTime = board.now
+    busySince = startTime
+    files = AppFiles(part.device.files, of: app)
+  }
+
+  /// Reads the module from flash, and instantiates it. No code runs yet.
+  static func load(_ app: App, part: AppsPart) throws(LoadFailure) -> Guest {
+    let outOfMemory = LoadFailure(message: [UInt8]("the device has too little free RAM for the app"), lacksMemory: true)
+    let (files, path) = (part.device.files, app.modulePath)
+    guard let size = files.size(of: path) else { throw LoadFailure(message: [UInt8]("the module is missing")) }
+    guard let start = part.allocate(max(size, 1)) else { throw outOfMemory }
+    let module = UnsafeMutableRawBufferPointer(start: start, count: size)
+    defer {
+      start.deallocate()
+      part.loadingBytes = { 0 }
+    }
+    for offset in stride(from: 0, to: size, by: 2048) {
+      do throws(StorageError) {
+        let bytes = try files.read(path, at: offset, count: 2048)
+        bytes.withUnsafeBytes { UnsafeMutableRawBufferPointer(rebasing: module[offset...]).copyMemory(from: $0) }
+      } catch { throw LoadFailure(message: [UInt8](error.reason)) }
+    }
+    var limits = Limits()
+    limits.moduleBytes = part.limits.moduleBytes
+    limits.memoryPages = UInt32(app.record.memoryBytes >> 16)
+    limits.stackBytes = part.limits.stackBytes
+    limits.tableElements = 4096
+    let owner = Unmanaged.passUnretained(part)
+    part.loadingBytes = { size }
+    guard let store = try? Store(limits: limits, allocate: { owner.takeUnretainedValue().allocate($0) }) else {
+      throw outOfMemory
+    }
+    part.loadingBytes = { size + store.bytesUsed }
+    let guest = Guest(app, part: part, store: store)
+    do throws(LoadError) { try guest.instantiate(UnsafeRawBufferPointer(module)) } catch {
+      if error == .outOfMemory { throw outOfMemory }
+      throw LoadFailure(
+        message: error == .memoryLimit
+          ? .text("memory: the module begins with more than the quota of % bytes", .digits(app.record.memoryBytes))
+          : .text("module: % at byte %", [UInt8](error.message), .digits(store.failureOffset)))
+    }
+    return guest
+  }
+
+  private func instantiate(_ module: UnsafeRawBufferPointer) throws(LoadError) {
+    var isWASI = false
+    let instance = try store.instantiate(module) { wanted in
+      if wanted.module.spells("wasi_snapshot_preview1") { isWASI = true }
+      return wanted.type.map { .host(bind(wanted, $0)) }
+    }
+    linearMemory = instance.memory
+    func function(_ name: StaticString) -> Function? {
+      if case .function(let function) = instance.export(name) { function } else { nil }
+    }
+    if let start = instance.start { calls.append(start) }
+    // A WASI command initializes itself in `_start`, a reactor in `_initialize`.
+    let command = isWASI ? function("_start") : nil
+    if command == nil, let setUp = function("_initialize"), setUp.type.parameters.isEmpty { calls.append(setUp) }
+    if let entry = command ?? function("main") ?? function("__main_argc_argv") ?? function("__main_void")
+      ?? function("_start")
+    {
+      calls.append(entry)
+      entryHasResult = entry.type.results.first == .i32
+    }
+  }
+
+  var memory: UnsafeMutableRawBufferPointer {
+    linearMemory?.bytes ?? UnsafeMutableRawBufferPointer(start: nil, count: 0)
+  }
+
+  /// When ``advance(now:)`` has something to do.
+  var deadline: UInt64 { min(wakeTime, mailbox.command?.deadline ?? .max) }
+
+  /// Runs one slice, unless the app is waiting.
+  ///
+  /// - Returns: how it has ended, if it has.
+  func advance(now: UInt64) -> End? {
+    if let command = mailbox.command, command.deadline <= now {
+      answerCommand(.refused(.timeout, "the app has not answered"))
+    }
+    guard wakeTime <= now else { return nil }
+    if wakeTime > 0 { (wakeTime, busySince) = (0, now) }
+    if !isCalling {
+      guard !calls.isEmpty else { return .exited(0) }
+      store.call(calls.removeFirst())
+      isCalling = true
+    }
+    switch store.run(fuel: part.limits.sliceFuel) {
+    case .finished:
+      isCalling = false
+      return calls.isEmpty ? .exited(entryHasResult ? Int32(truncatingIfNeeded: store.result(0)) : 0) : nil
+    case .trapped(let trap): return end ?? .failed(.text("trapped: %", [UInt8](trap.message)))
+    case .outOfFuel, .suspended:
+      guard wakeTime == 0, now > busySince + part.limits.executionTimeout else { return nil }
+      return .failed(.text("killed: it has not waited for % ms", .digits(part.limits.executionTimeout)))
+    }
+  }
+
+  /// Lets the app wait once the current host function has returned.
+  func sleep(_ milliseconds: UInt64) {
+    wakeTime = max(1, board.now + milliseconds)
+    yield()
+  }
+
+  /// Ends the slice once the current host function has returned.
+  func yield() { store.charge(.max) }
+
+  /// Saves and releases what it holds.
+  func close() {
+    flushLog()
+    try? files.flush()
+    releasePins()
+    answerCommand(.refused(.notRunning, "the app has ended"))
+  }
+}
+
+extension UnsafeRawBufferPointer {
+  func spells(_ text: StaticString) -> Bool { text.withUTF8Buffer { elementsEqual($0) } }
+}

@@ -1,0 +1,90 @@
+import DeviceRuntime
+import MicroWasm
+
+/// GPIO, PWM, ADC and sensors. A pin or channel belongs to the first app that sets it up, until that ends.
+extension Guest {
+  private enum Flag {
+    static var input: UInt8 { 1 }
+    static var output: UInt8 { 2 }
+    static var initiallyLow: UInt8 { 4 }
+    static var initiallyHigh: UInt8 { 8 }
+    static var pullUp: UInt8 { 16 }
+    static var pullDown: UInt8 { 32 }
+    static var activeLow: UInt8 { 64 }
+    static var activeHigh: UInt8 { 128 }
+  }
+
+  @inline(__always) private func flags(of pin: Int) -> UInt8 {
+    UInt(bitPattern: pin) < UInt(bitPattern: pins.count) ? pins[pin] : 0
+  }
+
+  @inline(never) private func isTaken(pin: Int) -> Bool {
+    part.apps.contains { $0 !== app && $0.guest?.flags(of: pin) ?? 0 != 0 }
+  }
+
+  /// `gpio_read` and `gpio_write`.
+  @_optimize(speed) func accessPin(_ slots: Slots, isWritten: Bool) -> Int32 {
+    let pin = Int(Int32(truncatingIfNeeded: slots[0]))
+    let flags = flags(of: pin)
+    guard flags != 0 else { return isTaken(pin: pin) ? -Errno.busy.number : -Errno.invalid.number }
+    let isInverted = flags & Flag.activeLow != 0
+    guard isWritten else {
+      guard let isHigh = peripherals.read(pin: pin) else { return -Errno.io.number }
+      return isHigh != isInverted ? 1 : 0
+    }
+    guard flags & Flag.output != 0 else { return -Errno.invalid.number }
+    return peripherals.write(pin: pin, (Int32(truncatingIfNeeded: slots[1]) != 0) != isInverted) ? 0 : -Errno.io.number
+  }
+
+  func hardware(_ native: Native, _ call: Call) throws(Errno) -> Int32 {
+    let number = Int(call.int(0))
+    store.charge(1000)
+    switch native {
+    case .gpio_configure: try configure(number, call.uint(1))
+    case .sensor_read: return number < 0 ? .min : peripherals.readSensor(channel: number) ?? .min
+    case .adc_read, .adc_read_mv:
+      guard number >= 0 else { throw .invalid }
+      guard let value = peripherals.readAnalog(channel: number) else { throw .noDevice }
+      return Int32(clamping: native == .adc_read ? value : (value * 3300 + 2047) / 4095)
+    default:
+      guard number >= 0, number < 32 else { throw .invalid }
+      let bit: UInt32 = 1 << UInt32(number)
+      guard !part.apps.contains(where: { $0 !== app && ($0.guest?.pulseChannels ?? 0) & bit != 0 }) else { throw .busy }
+      let (hertz, percent) = native == .pwm_set ? (Int(call.int(1)), Int(call.int(2))) : (0, 0)
+      guard
+        native == .pwm_set
+          ? hertz >= 1 && hertz <= 10_000_000 && percent >= 0 && percent <= 100 : pulseChannels & bit != 0
+      else { throw .invalid }
+      guard peripherals.setPulses(channel: number, hertz: hertz, duty: percent * 65535 / 100) else { throw .noDevice }
+      pulseChannels |= bit
+    }
+    return 0
+  }
+
+  private func configure(_ pin: Int, _ word: UInt32) throws(Errno) {
+    let flags = UInt8(truncatingIfNeeded: word)
+    func has(_ all: UInt8) -> Bool { flags & all == all }
+    if has(Flag.output) { try require(.gpioWrite) }
+    guard word < 256, has(Flag.output) || flags & (Flag.input | Flag.initiallyLow | Flag.initiallyHigh) == Flag.input,
+      !has(Flag.initiallyLow | Flag.initiallyHigh), !has(Flag.pullUp | Flag.pullDown),
+      !has(Flag.activeLow | Flag.activeHigh)
+    else { throw .invalid }
+    guard peripherals.pinCount > 0 else { throw .noDevice }
+    guard pin >= 0, pin < peripherals.pinCount else { throw .invalid }
+    guard !isTaken(pin: pin) else { throw .busy }
+    let mode: PinMode =
+      has(Flag.output) ? .output : has(Flag.pullUp) ? .inputPullUp : has(Flag.pullDown) ? .inputPullDown : .input
+    guard peripherals.configure(pin: pin, as: mode) else { throw .io }
+    while pins.count <= pin { pins.append(0) }
+    pins[pin] = flags
+    if mode == .output { _ = peripherals.write(pin: pin, has(Flag.initiallyHigh) != has(Flag.activeLow)) }
+  }
+
+  /// An app that has ended drives nothing.
+  func releasePins() {
+    for pin in pins.indices where pins[pin] != 0 { _ = peripherals.configure(pin: pin, as: .input) }
+    for channel in 0..<32 where pulseChannels >> UInt32(channel) & 1 == 1 {
+      _ = peripherals.setPulses(channel: channel, hertz: 0, duty: 0)
+    }
+  }
+}
