@@ -162,8 +162,9 @@ components:
         items: {type: array, items: {$ref: "#/components/schemas/DeviceToken"}}
     DeviceDiscoveries:
       type: object
-      required: [items, ports]
+      required: [items, ports, servers]
       properties:
+        servers: {type: object, description: "URLs by transport, of the listeners that are open", additionalProperties: {type: string}}
         items:
           type: array
           items:

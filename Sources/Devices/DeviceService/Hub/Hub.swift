@@ -135,6 +135,10 @@ actor Hub: Driver {
     await acquire(.records(uid))
     defer { release(.records(uid)) }
     guard let device = entries[uid] else { return }
+    // The control loop may hear of a device that has just enrolled before it hears of its resource.
+    do {
+      if let stored = try await vault.store.find(device.key), stored.metadata.uid == uid, !stored.isDeleting { return }
+    } catch { throw error.apiError }
     device.spec.isDisabled = true
     endSessions(of: device, "it was deleted")
     try await releaseToken(of: device)
