@@ -84,7 +84,8 @@ let core: [Module] = [
   library("Mesh", in: "Sources/Core", ["Bytes"]), tests("Mesh", ["Bytes", "Crypto", "PythonPeer"]),
   library(
     "DeviceRuntime", in: "Sources/Core", ["Automata", "Bytes", "DataItems", "DeviceProtocol", "Flash", "Script"]),
-  tests("DeviceRuntime", ["Automata", "AutomatonFiles", "DataItems", "DeviceCrypto", "DeviceProtocol", "Flash"]),
+  tests(
+    "DeviceRuntime", ["Automata", "AutomatonFiles", "Bytes", "DataItems", "DeviceCrypto", "DeviceProtocol", "Flash"]),
   library(
     "DeviceApps", in: "Sources/Core", ["Bytes", "DataItems", "DeviceProtocol", "DeviceRuntime", "Flash", "MicroWasm"]),
   tests(

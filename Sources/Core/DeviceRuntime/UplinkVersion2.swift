@@ -11,7 +11,16 @@ extension Uplink {
     candidate %= candidates.count
     credential = candidates[candidate]
     awaitSession()
-    apply(session.connect(as: candidates[candidate], now: now))
+    let introduction = candidates[candidate].isToken ? introduction : .null
+    apply(session.connect(as: candidates[candidate], introduction: introduction, now: now))
+  }
+
+  /// By `hardware` the server knows a device that lost power during its enrolment, which then takes no second use.
+  private var introduction: DataItem {
+    let name = [UInt8].text("sys.hardware")
+    let hardware = device.kept(name) ?? device.board.cryptography.random(16)
+    _ = device.keep(name, hardware)
+    return ["name": .text(device.setting("name") ?? []), "hardware": .bytes(hardware)]
   }
 
   func apply(_ effects: [DeviceSession.Effect]) {

@@ -191,7 +191,7 @@ enum FirmwareCommands {
     try Output.write("\(path): \(file.format.rawValue) of \(file.version), \(file.bytes.count) bytes\n")
   }
 
-  private static func publicKey(at path: String) throws -> PublicKey {
+  static func publicKey(at path: String) throws -> PublicKey {
     let text = try Files.text(path)
     do {
       let key =

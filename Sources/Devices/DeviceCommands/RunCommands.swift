@@ -1,5 +1,191 @@
 import Arguments
+import Client
+import DeviceAgent
+import DeviceProtocol
+import DeviceRuntime
+import Dispatch
+import FirmwareFiles
+import Glibc
+import JSON
+import Linux
+import Model
+import Net
+import System
 
+/// Commands that run devices in this process.
 enum RunCommands {
-  static let all: [Command] = []
+  static let all = [enrol, run, SimulateCommand.command]
+
+  static let setOption = Option.value(
+    "set", nil, "NAME=VALUE", "A setting, such as metrics.interval=1m", isRepeatable: true)
+  static let trustOption = Option.value(
+    "trust", nil, "FILE", "A public key that may sign firmware, PEM", isRepeatable: true, completion: .files)
+
+  private static let running: [Option] = [
+    .value(
+      "state", nil, "DIR",
+      "Key, settings and files [default: /var/lib/aether-device for root, else ~/.local/share/aether-device]",
+      completion: .files),
+    .value("console", nil, "TTY", "Offer the shell and SMP on this serial line", completion: .files),
+    .value("smp", nil, "ADDRESS", "Take SMP by UDP on this loopback address, such as 127.0.0.1:1337"),
+  ]
+
+  private static let enrol = Command(
+    "enrol", "Make this machine a device, and run it",
+    discussion: """
+      Exchanges a token of `aether device token` for a key of its own. --server is udp://HOST:PORT, ws://HOST:PORT/PATH,
+      wss://…, mqtt://HOST:PORT or serial:PATH. Without it, the daemon of this machine is asked, and then the local network.
+
+      examples:
+        aether device enrol --token 3f9c….51d2… --server udp://10.0.0.5:4000
+        sudo aether device enrol --once --token … && sudo systemctl enable --now aether-device
+        aether device enrol --set protocol=1 --name pi-1 --server ws://localhost:4000/socket/device/websocket
+      """,
+    options: [
+      .value("token", nil, "TOKEN", "The one-time token; - reads it from the standard input"),
+      .value("name", nil, "NAME", "The name that it wishes, unless the token has one [default: the hostname]"),
+      setOption, trustOption, .flag("once", nil, "End as soon as it is enrolled"),
+      .value("search", nil, "ADDRESS", "Where to look for a server [default: 255.255.255.255:4000]"),
+      .value("timeout", nil, "TIME", "How long to wait for the first session", default: "30s"),
+    ] + running
+  ) { arguments in
+    var settings = try pairs("set", arguments)
+    let timeout = ContinuousClock.now.duration(to: try Waiting.deadline(arguments))
+    settings["name"] = arguments.value("name") ?? settings["name"] ?? hostname
+    if let token = try token(arguments) {
+      settings["token"] = token
+    } else if settings["protocol"] != "1" {
+      throw UsageError("--token is missing; create one with: aether device token", path: arguments.path)
+    }
+    let keys = try firmwareKeys(arguments)
+    let (server, serialPath) = try await server(arguments)
+    settings["server"] = server
+    let enrolment = LinuxDevice.Enrolment(settings: settings, serialPath: serialPath, firmwareKeys: keys)
+    return try await runDevice(arguments, enrolment) { device in
+      try Output.write("device \(try await device.waitUntilOnline(timeout: timeout)) is online\n")
+      if !arguments.flag("once") { try await device.run() }
+    }
+  }
+
+  private static let run = Command(
+    "run", "Run this machine as the device that it was enrolled as", options: running
+  ) { arguments in
+    guard !arguments.isGiven("server") else {
+      throw UsageError("the server is a setting of the device, given at enrolment", path: arguments.path)
+    }
+    return try await runDevice(arguments, nil) { device in
+      ServiceManager.notify("READY=1")
+      try await device.run()
+    }
+  }
+
+  private static func runDevice(
+    _ arguments: ParsedArguments, _ enrolment: LinuxDevice.Enrolment?,
+    _ body: @escaping @Sendable (LinuxDevice) async throws -> Void
+  ) async throws -> Int32 {
+    let smp = try arguments.value("smp").map { text in
+      guard let address = try? SocketAddress(parsing: text), address.host.hasPrefix("127.") || address.host == "::1"
+      else {
+        throw UsageError("--smp is \"\(text)\"; accepted: a loopback address, since SMP has no authentication")
+      }
+      return address
+    }
+    let home = getenv("HOME").flatMap { geteuid() == 0 ? nil : String(cString: $0) + "/.local/share" }
+    let folder = arguments.value("state") ?? (home ?? "/var/lib") + "/aether-device"
+    return try await untilSignal {
+      let device = try LinuxDevice(folder: folder, enrolment: enrolment)
+      var failure: (any Error)?
+      do {
+        try await device.start(console: arguments.value("console"), smp: smp)
+        try await body(device)
+      } catch { failure = error }
+      await device.stop()
+      if let failure { throw failure }
+    }
+  }
+
+  // MARK: Arguments
+
+  private static var hostname: String {
+    String(((try? Files.text("/proc/sys/kernel/hostname")) ?? "linux").prefix { $0 != "." })
+  }
+
+  private static func server(_ arguments: ParsedArguments) async throws -> (server: String, serialPath: String?) {
+    let given = arguments.value("server")
+    if let given, given.hasPrefix("serial:/") { return ("serial", String(given.dropFirst(7))) }
+    if let given, (try? APIClient.checked(given)) == nil {
+      guard given != "serial", ServerAddress(Array(given.utf8)) != nil else {
+        throw UsageError(
+          "--server is \"\(given)\"; accepted: udp://HOST:PORT, ws://HOST:PORT/PATH, wss://…, mqtt://HOST:PORT, serial:/PATH, "
+            + "or the address of a daemon's API", path: arguments.path)
+      }
+      return (given, nil)
+    }
+    if !arguments.isGiven("search") {
+      do { if let server = try await servers(APIClient(arguments))["udp"]?.stringValue { return (server, nil) } } catch
+      {
+        if given != nil || arguments.isGiven("context") { throw error }
+      }
+    }
+    let place = arguments.value("search") ?? "255.255.255.255:4000"
+    guard let address = try? SocketAddress(parsing: place), case .ipv4 = address else {
+      throw UsageError("--search is \"\(place)\"; accepted: an IPv4 address with its port", path: arguments.path)
+    }
+    guard let server = await ServerSearch.find(at: address) else {
+      throw APIError(.unavailable, "no server answers at \(place); name one with --server udp://HOST:PORT")
+    }
+    return (server, nil)
+  }
+
+  /// Where the daemon listens for devices, by transport.
+  static func servers(_ client: APIClient) async throws -> JSON {
+    try await client.call("GET", "/v1/device-discoveries")["servers"] ?? [:]
+  }
+
+  static func token(_ arguments: ParsedArguments) throws -> String? {
+    guard let given = arguments.value("token") else { return nil }
+    let text = given == "-" ? readLine() ?? "" : given
+    guard EnrolmentToken(text: Array(text.utf8)) != nil else {
+      throw UsageError("--token is not a token; accepted: 12 and 32 hexadecimal digits with a dot between them")
+    }
+    return text
+  }
+
+  static func pairs(_ option: String, _ arguments: ParsedArguments) throws -> [String: String] {
+    try arguments.all(option).reduce(into: [:]) { pairs, text in
+      guard let equals = text.firstIndex(of: "=") else {
+        throw UsageError("--\(option) is \"\(text)\"; accepted: NAME=VALUE", path: arguments.path)
+      }
+      pairs[String(text[..<equals])] = String(text[text.index(after: equals)...])
+    }
+  }
+
+  static func firmwareKeys(_ arguments: ParsedArguments) throws -> [[UInt8]] {
+    try arguments.all("trust").map { try FirmwareCommands.publicKey(at: $0).firmwareKey() }
+  }
+
+  /// Cancels `body` at SIGINT or SIGTERM; a second signal ends the process.
+  static func untilSignal(_ body: @escaping @Sendable () async throws -> Void) async throws -> Int32 {
+    let task = Task { try await body() }
+    let sources = [SIGINT, SIGTERM].map { number in
+      signal(number, SIG_IGN)
+      let source = DispatchSource.makeSignalSource(signal: number)
+      source.setEventHandler {
+        signal(number, SIG_DFL)
+        task.cancel()
+      }
+      source.resume()
+      return source
+    }
+    defer { for source in sources { source.cancel() } }
+    do { try await task.value } catch is CancellationError {
+    } catch let error as AgentError {
+      let codes: [AgentError.Kind: APIError.Code] = [
+        .invalid: .invalid, .inUse: .conflict, .notEnrolled: .notFound, .refused: .forbidden,
+        .unreachable: .unavailable,
+      ]
+      throw codes[error.kind].map { APIError($0, error.description) } ?? error as any Error
+    }
+    return 0
+  }
 }

@@ -121,7 +121,7 @@ class Fleet:
     def linux(self, name, transport="udp", **labels):
         """Enrols a computer as a device, and gives its process when it is online."""
         token = self.token(name=name, labels=labels)
-        self.node.sh(f"aether device enrol --state {name}.device --server {self.servers[transport]} --token {token}")
+        self.node.sh(f"aether device enrol --once --state {name}.device --server {self.servers[transport]} --token {token}")
         return self.run(name)
 
     def run(self, name):

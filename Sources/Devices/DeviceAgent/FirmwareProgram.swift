@@ -1,0 +1,69 @@
+import DataItems
+import DeviceProtocol
+import DeviceRuntime
+import Glibc
+import System
+
+/// What firmware is on Linux: the code of the running image is put into a file, and run if it is a program or a script.
+/// The device is unhealthy once that has failed, so an image on trial is then rolled back.
+final class FirmwareProgram: DevicePart {
+  private static let graceMilliseconds = 2000
+
+  private let device: Device
+  private var process: pid_t?
+  private(set) var problems: [[UInt8]] = []
+
+  init(_ device: Device, code: [UInt8], path: String) throws {
+    self.device = device
+    guard !code.isEmpty else {
+      unlink(path)
+      return
+    }
+    let isProgram = code.starts(with: "#!".utf8) || code.starts(with: "\u{7F}ELF".utf8)
+    try Files.replace(path, with: code, mode: isProgram ? 0o700 : 0o600)
+    if isProgram { start(path) }
+  }
+
+  func handle(_ operation: DeviceOperation, _ arguments: DataItem, reply: @escaping (Outcome) -> Void) -> Bool { false }
+
+  func advance(now: UInt64) -> UInt64? {
+    guard let process else { return nil }
+    var status: Int32 = 0
+    guard waitpid(process, &status, WNOHANG) != 0 else { return now + 250 }
+    self.process = nil
+    let end = status & 0x7F == 0 ? "ended with status \(status >> 8)" : "was ended by signal \(status & 0x7F)"
+    if status != 0 { fail(end) }
+    return status == 0 ? nil : now
+  }
+
+  /// Two versions must not run at once, so this waits.
+  func prepareForReset() {
+    guard let process = process.take() else { return }
+    kill(-process, SIGTERM)
+    for _ in 0..<Self.graceMilliseconds / 10 {
+      guard waitpid(process, nil, WNOHANG) == 0 else { return }
+      usleep(10_000)
+    }
+    kill(-process, SIGKILL)
+    waitpid(process, nil, 0)
+  }
+
+  private func start(_ path: String) {
+    var (pid, attributes, all, none) = (pid_t(0), posix_spawnattr_t(), sigset_t(), sigset_t())
+    sigfillset(&all)
+    posix_spawnattr_init(&attributes)
+    defer { posix_spawnattr_destroy(&attributes) }
+    posix_spawnattr_setsigdefault(&attributes, &all)
+    posix_spawnattr_setsigmask(&attributes, &none)
+    posix_spawnattr_setflags(&attributes, Int16(POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETPGROUP))
+    let name = strdup(path)
+    defer { free(name) }
+    let error = posix_spawn(&pid, path, nil, &attributes, [name, nil], environ)
+    if error == 0 { process = pid } else { fail("cannot be started: \(SystemError.message(errno: error))") }
+  }
+
+  private func fail(_ what: String) {
+    problems = [Array("the firmware's program \(what)".utf8)]
+    device.log(.error, source: .text("firmware"), problems[0])
+  }
+}

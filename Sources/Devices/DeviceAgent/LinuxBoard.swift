@@ -1,0 +1,93 @@
+import DataItems
+import DeviceRuntime
+import DeviceUpdates
+import Flash
+import Glibc
+import Linux
+import Net
+import System
+import Update
+
+/// This machine as a board.
+final class LinuxBoard: HostedBoard, @unchecked Sendable {
+  // Sendable: confined to its loop.
+
+  /// Slots of 16 MiB, and 4 MiB for settings and files.
+  static let layout = FlashLayout(sectorSize: 64 << 10, bootloader: 0, slot: 256, storage: 64)
+
+  /// Written before the first start.
+  var settings: [DataItem.Member] = []
+  var console: SerialPort?
+  private(set) var smp: SMPServer?
+  private(set) var lastLinkFailure: String?
+  private(set) var failure: (any Error)?
+
+  private let folder: String
+  private var watchdogFedAt = MonotonicInstant(nanoseconds: 0)
+
+  init(folder: String, flash: FileFlash, ways: LinkWays, loop: EventLoop) {
+    self.folder = folder
+    var traits = BoardTraits(name: .text("linux"), profile: .text("desktop_v1"))
+    (traits.layout, traits.deviceType, traits.watchdogInterval) = (Self.layout, 1, 5000)
+    (traits.reportBytesMax, traits.automataMax, traits.automatonBytesMax) = (4 << 20, 64, 1 << 20)
+    (traits.scriptBytesMax, traits.tickInstructionsMax) = (256 << 10, 2_000_000)
+    super.init(traits, flash: flash, peripherals: LinuxSensors(), ways: ways, loop: loop)
+  }
+
+  override func prepare(_ device: Device, image: FirmwareImage) throws {
+    if case .failed(_, let reason) = device.configure(settings) {
+      throw AgentError(.invalid, String(decoding: reason, as: UTF8.self))
+    }
+    settings = []
+    device.setWallTime(UInt64(clamping: SystemClock.wall / 1_000_000))
+    device.add(try FirmwareProgram(device, code: try code(of: image), path: folder + "/firmware"))
+    smp = updates.map { SMPServer(device, $0) }
+    if let smp { device.add(smp) }
+  }
+
+  /// The memory of the machine.
+  override var heap: HeapUse {
+    let lines = ((try? Files.text("/proc/meminfo")) ?? "").split(separator: "\n")
+    func bytes(_ name: String) -> Int {
+      1024 * (lines.first { $0.hasPrefix(name) }?.split(separator: " ").lazy.compactMap { Int($0) }.first ?? 0)
+    }
+    return HeapUse(free: bytes("MemAvailable:"), total: bytes("MemTotal:"))
+  }
+
+  override func feedWatchdog() {
+    guard MonotonicInstant.now - watchdogFedAt > .seconds(2) else { return }
+    watchdogFedAt = .now
+    ServiceManager.notify("WATCHDOG=1")
+  }
+
+  override func writeConsole(_ text: [UInt8]) {
+    guard let console else {
+      _ = Glibc.write(STDERR_FILENO, text, text.count)
+      return
+    }
+    _ = console.write(text.flatMap { $0 == 10 ? [13, 10] : [$0] })
+  }
+
+  /// The console carries the shell and SMP.
+  func receive(console bytes: [UInt8]) {
+    guard let device, let smp else { return }
+    let (text, answer) = smp.receive(console: bytes)
+    _ = console?.write(answer)
+    device.receive(console: text)
+    advance()
+  }
+
+  override func linkFailed(_ reason: String) {
+    if reason != lastLinkFailure { writeConsole(Array("[\(now)] warning link: \(reason)\n".utf8)) }
+    lastLinkFailure = reason
+  }
+
+  override func bootFailed(_ error: any Error) { failure = error }
+}
+
+private final class LinuxSensors: Peripherals {
+  /// The temperature is that of the first thermal zone, on most small computers that of the processor.
+  override func readSensor(channel: Int) -> Int32? {
+    channel == 13 ? (try? Files.text("/sys/class/thermal/thermal_zone0/temp")).flatMap { Int32($0) } : nil
+  }
+}

@@ -1,0 +1,128 @@
+import DataItems
+import DeviceRuntime
+import DeviceUpdates
+import Flash
+import Glibc
+import Net
+import System
+import Update
+
+/// Runs this machine as a device. All its state is in one folder.
+public final class LinuxDevice: Sendable {
+  public struct Enrolment: Sendable {
+    public var settings: [String: String]
+    /// For `server=serial`.
+    public var serialPath: String?
+    /// The Ed25519 keys that may sign firmware. Without any, the device takes no update.
+    public var firmwareKeys: [[UInt8]]
+
+    public init(settings: [String: String], serialPath: String?, firmwareKeys: [[UInt8]]) {
+      self.settings = settings
+      self.serialPath = serialPath
+      self.firmwareKeys = firmwareKeys
+    }
+  }
+
+  private let board: LinuxBoard
+  private let brokers: Brokers
+
+  /// - Parameter enrolment: `nil` to go on with what the folder holds.
+  public init(folder: String, enrolment: Enrolment?) throws {
+    if enrolment == nil, !Files.exists(folder + "/flash") {
+      throw AgentError(.notEnrolled, "\(folder) holds no device; begin with: aether device enrol --token TOKEN")
+    }
+    try Files.makeDirectories(folder, mode: 0o700)
+    let layout = LinuxBoard.layout
+    let flash = try FileFlash(path: folder + "/flash", layout)
+    if let enrolment {
+      // `install` writes the digest of the first image, and then that.
+      if try !enrolment.firmwareKeys.isEmpty
+        || flash.read(32, at: layout.primary.offset).isErased
+          && flash.read(32, at: layout.secondary.offset).isErased
+      {
+        try HostedBoard.install(version: FirmwareVersion(0, 0, 0), trusting: enrolment.firmwareKeys, flash, layout)
+      }
+      if let path = enrolment.serialPath {
+        try Files.replace(folder + "/serial", with: Array(path.utf8), durable: true)
+      }
+      try Files.sync(directory: folder)
+    }
+    let ways = LinkWays(serialPath: try? Files.text(folder + "/serial"))
+    brokers = ways.brokers
+    board = LinuxBoard(folder: folder, flash: flash, ways: ways, loop: try EventLoop(name: "device"))
+    board.settings = (enrolment?.settings ?? [:]).map { DataItem.Member(Array($0.utf8), .text(Array($1.utf8))) }
+  }
+
+  /// - Parameters:
+  ///   - console: a terminal for the shell and SMP. Without one, the log goes to the standard error.
+  ///   - smp: where to take SMP by UDP.
+  public func start(console: String?, smp: SocketAddress?) async throws {
+    let board = board
+    var port: SerialPort?
+    if let console {
+      port = try await SerialPort.open(path: console, on: board.loop) { event, _ in
+        if case .received(let bytes) = event { board.receive(console: Array(bytes)) }
+      }
+    }
+    if let smp {
+      _ = try await UDPEndpoint.bind(smp, on: board.loop) { bytes, peer, endpoint in
+        if let answer = board.smp?.answer(datagram: Array(bytes)) { _ = try? endpoint.send(answer, to: peer) }
+        board.advance()
+      }
+    }
+    try await board.loop.run { [port] in
+      board.console = port
+      if smp != nil { board.settings.append(DataItem.Member(named: "smp.udp", "true")) }
+      try board.boot()
+    }
+  }
+
+  /// Waits for a session under the device's own key.
+  ///
+  /// - Returns: its name.
+  public func waitUntilOnline(timeout: Duration) async throws -> String {
+    let (board, end) = (board, MonotonicInstant.now + timeout)
+    while true {
+      let name: String? = try await board.loop.run {
+        if let failure = board.failure { throw failure }
+        guard let device = board.device else { return nil }
+        let hasToken = device.setting("token") != nil && device.setting("protocol") != [UInt8].text("1")
+        // A device that was enrolled before goes back to its old key.
+        if device.refusals > 0, hasToken, device.isOnline || !device.isEnrolled {
+          throw AgentError(.refused, "the server does not take the token: it is wrong, used up or has expired")
+        }
+        if device.isOnline, !hasToken { return String(decoding: device.name, as: UTF8.self) }
+        guard MonotonicInstant.now > end else { return nil }
+        let server = String(decoding: device.setting("server") ?? [], as: UTF8.self)
+        throw AgentError(.unreachable, "no session with \(server): \(board.lastLinkFailure ?? "it does not answer")")
+      }
+      if let name { return name }
+      try await Task.sleep(for: .milliseconds(20))
+    }
+  }
+
+  /// Ends only if the task is cancelled, or if the device cannot start again after a reset.
+  public func run() async throws {
+    let board = board
+    while true {
+      try await Task.sleep(for: .seconds(5))
+      try await board.loop.run { if let failure = board.failure { throw failure } }
+    }
+  }
+
+  public func stop() async {
+    let board = board
+    await board.loop.run { board.switchOff() }
+    await brokers.leave()
+  }
+}
+
+extension Brokers {
+  /// Gives the last frames of all links a moment to leave.
+  func leave() async {
+    await Thread.run(name: "leave") {
+      usleep(100_000)
+      self.close()
+    }
+  }
+}

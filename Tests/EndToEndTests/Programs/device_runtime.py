@@ -1,0 +1,129 @@
+"""Linux machines as devices, and simulated fleets."""
+
+import os
+import pty
+import select
+import stat
+import subprocess
+import threading
+import tty
+
+from fleet import Fleet
+from node import Collected, free_port, main, read, same, scenario, until, write
+
+COUNTER = """config: {name: counter}
+automata:
+  states: {counting: {on_enter: count = count + 1}}
+  transitions: {again: {from: counting, to: counting, type: timed, after: 1s}}
+variables: {count: {type: int, direction: output}}
+"""
+
+
+def terminal():
+    master, slave = pty.openpty()
+    tty.setraw(slave)
+    return master, os.ttyname(slave)
+
+
+def null_modem(one, other):
+    def copy():
+        while True:
+            for end in select.select([one, other], [], [])[0]:
+                os.write(other if end == one else one, os.read(end, 4096))
+
+    threading.Thread(target=copy, daemon=True).start()
+
+
+def shell(fleet, name, line):
+    return fleet.call("POST", f"/v1/devices/{name}/shell", {"line": line})["output"]
+
+
+@scenario
+def a_computer_enrols_over_each_transport(node):
+    fleet = Fleet(node, mqtt=True)
+    (near, near_path), (far, far_path) = terminal(), terminal()
+    null_modem(near, far)
+    os.symlink(near_path, fleet.lines + "/line")
+    ways = {name: "--server " + fleet.servers[name] for name in ["websocket", "mqtt"]}
+    ways |= {"serial": "--server serial:" + far_path, "udp": f"--search 127.0.0.1:{fleet.ports['udp']}"}
+    for name, way in ways.items():
+        node.spawn(f"aether device enrol --state {name} --name {name} {way} --token {fleet.token()} >{name}.log 2>&1")
+    for name in ways:
+        fleet.wait(name, transport=name, board="linux")
+        assert f"name: {name}\n" in shell(fleet, name, "sys info")
+    same(stat.S_IMODE(os.stat(node.folder + "/udp/flash").st_mode), 0o600)
+    node.refuses("aether device run --state udp", "another process runs the device")
+    node.refuses("aether device run --state nothing", "holds no device")
+
+    token = fleet.token(name="local")
+    same(node.sh("aether device enrol --once --state local --token -", token), "device local is online")
+    node.refuses(f"aether device enrol --once --state second --token {token}", "does not take the token")
+    node.refuses("aether device enrol --state second --token 123", "--token is not a token")
+    node.refuses(f"aether device enrol --state second --token {token} --set log.level=x", "log.level must be")
+    silent = f"--server udp://127.0.0.1:{free_port()} --timeout 100ms"
+    node.refuses(f"aether device enrol --state third --token {token} {silent}", "it does not answer")
+
+
+@scenario
+def a_computer_keeps_its_work_and_runs_its_firmware(node):
+    fleet = Fleet(node)
+    node.sh("aether firmware keygen key.pem")
+    console, console_path = terminal()
+    options = "--trust key.pem --set ota.confirm=600ms --set ota.deadline=2s"
+    node.sh(f"aether device enrol --once --state pi.device --token {fleet.token(name='pi')} {options}")
+    process = fleet.run("pi")
+    node.apply("Automaton", "counter", device={"name": "pi"}, source=COUNTER)
+    for version, status in [("1.0.0", "exec sleep 600"), ("2.0.0", "exit 3")]:
+        write(f"{node.folder}/{version}", f"#!/bin/sh\necho {version} >>{node.folder}/started\n{status}\n")
+        node.sh(f"aether firmware sign {version} --key key.pem --release {version} -o {version}.img")
+    node.sh("aether device update pi 1.0.0.img")
+    assert not node.succeeds("aether device update pi 2.0.0.img")
+    until(lambda: read(node.folder + "/started").split() == ["1.0.0", "2.0.0", "1.0.0"])
+    process.terminate()
+    same(process.wait(), 0)
+    fleet.wait("pi", "Offline")
+
+    node.kill()
+    process = node.spawn(f"aether device run --state pi.device --console {console_path}")
+    try:
+        lines = Collected(os.fdopen(console, errors="replace"))
+        lines.until(lambda line: "started; cause: power" in line)
+        os.write(console, b"automaton list\r")
+        lines.until(lambda line: line.startswith("counter") and "running" in line)
+    finally:
+        process.terminate()
+        process.wait()
+
+
+@scenario
+def a_fleet_with_byzantine_devices(node):
+    fleet = Fleet(node, mqtt=True)
+    node.sh("aether firmware keygen key.pem")
+    options = "--transport udp,websocket,mqtt,serial --byzantine 7 --trust key.pem --set ota.confirm=100ms -l site=a"
+    simulation = node.spawn(f"aether device simulate --count 31 {options}", stdout=subprocess.PIPE)
+    same(Collected(simulation.stdout).until(bool), "31 of 31 devices are online\n")
+    honest = [f"sim-{number}" for number in range(24)]
+    same({fleet.wait(name)["transport"] for name in honest}, {"udp", "websocket", "mqtt", "serial"})
+    node.apply("Automaton", "counter", None, device={"label": "site=a"}, source=COUNTER)
+    for name in honest:
+        until(lambda name=name: "running" in shell(fleet, name, "automaton list"))
+
+    def versions():
+        return {status["firmware"]["version"] for name, status in fleet.devices().items() if name in honest}
+
+    first = versions()
+    write(node.folder + "/bad", "simulate:fails-later")
+    node.sh("aether firmware sign bad --key key.pem --release 2.0.0 -o bad.img")
+    assert not node.succeeds("aether rollout start bad.img --name bad --stages 4,100% --soak 1m -l '!byzantine' --wait")
+    status = node.get("rollout bad")["status"]
+    same((status["phase"], status["stage"]), ("Withdrawn", 1))
+    until(lambda: versions() == first)
+    assert all("running" in shell(fleet, name, "automaton list") for name in honest)
+    simulation.terminate()
+    same(simulation.wait(), 0)
+    for name in honest:
+        fleet.wait(name, "Offline")
+    same(node.daemon.poll(), None)
+
+
+main()
