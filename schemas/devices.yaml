@@ -164,7 +164,7 @@ components:
       type: object
       required: [items, ports, servers]
       properties:
-        servers: {type: object, description: "URLs by transport, of the listeners that are open", additionalProperties: {type: string}}
+        servers: {type: object, description: "Where devices connect, by transport", additionalProperties: {type: string}}
         items:
           type: array
           items:

@@ -87,6 +87,7 @@ struct DeviceRoutes: Sendable {
     return .json([
       "items": .array(strangers.sorted { $0.lastSeen > $1.lastSeen }.map(\.json)),
       "ports": .array(seesAll ? await transports.serial.ports : []),
+      "servers": try await transports.servers(),
     ])
   }
 
