@@ -81,7 +81,7 @@ let core: [Module] = [
   library("Update", in: "Sources/Core", ["Bytes", "Flash"]),
   tests("Update", ["Bytes", "Crypto", "Flash", "PythonPeer"]),
   library("MicroWasm", in: "Sources/Core"), tests("MicroWasm", ["PythonPeer"]),
-  library("Mesh", in: "Sources/Core", ["Bytes"]), tests("Mesh", ["Bytes", "Crypto", "PythonPeer"]),
+  library("Mesh", in: "Sources/Core", ["Bytes"]), tests("Mesh", ["Bytes", "Crypto", "DeviceCrypto", "PythonPeer"]),
   library(
     "DeviceRuntime", in: "Sources/Core", ["Automata", "Bytes", "DataItems", "DeviceProtocol", "Flash", "Script"]),
   tests(
@@ -573,7 +573,7 @@ let deviceParts = [
 ]
 
 let devices: [Module] = [
-  library("DeviceCrypto", in: "Sources/Devices", ["Crypto", "DeviceProtocol"]),
+  library("DeviceCrypto", in: "Sources/Devices", ["Crypto", "DeviceProtocol", "Mesh"]),
   library(
     "DeviceModel", in: "Sources/Devices",
     ["Automata", "Bytes", "DataItems", "DeviceProtocol", "JSON", "Model", "Mosquitto", "System"]),

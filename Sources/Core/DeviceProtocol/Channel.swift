@@ -7,7 +7,7 @@ struct Channel: Sendable {
   struct Arrival {
     var isNewest: Bool
     var messages: [[UInt8]] = []
-    var end: CloseReason?
+    var end: SessionEnd?
     var retryAfter: UInt32 = 0
   }
 

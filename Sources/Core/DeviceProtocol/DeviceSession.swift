@@ -12,7 +12,7 @@ public struct DeviceSession: Sendable {
     case opened(isResumed: Bool)
     case received(Envelope)
     case unreadable(MessageError)
-    case closed(CloseReason)
+    case closed(SessionEnd)
     /// The session tries again later by itself.
     case refused(Refusal)
   }

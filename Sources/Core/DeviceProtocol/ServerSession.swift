@@ -16,7 +16,7 @@ public struct ServerSession: Sendable {
     case opened(key: Int, isResumed: Bool)
     case received(Envelope)
     case unreadable(MessageError)
-    case closed(CloseReason)
+    case closed(SessionEnd)
     /// The handshake was not finished, or the device has not come back: the value is to be dropped.
     case expired
   }

@@ -84,7 +84,7 @@ public struct SessionTerms: Sendable, Equatable {
   }
 }
 
-public enum CloseReason: Sendable, Equatable {
+public enum SessionEnd: Sendable, Equatable {
   /// Nothing was heard for three keep-alive times.
   case silence
   /// The other side ended the session.
