@@ -20,7 +20,7 @@ export AETHER_PYTHON := $(CURDIR)/.build/venv/bin/python3
 export AETHER_INIT := $(CURDIR)/$(HELPER)
 
 .DEFAULT_GOAL := help
-.PHONY: help setup setup-test build run test soak simulate simulate-defects test-wasm test-server test-server-machines check test-sanitize bench fmt clean helper console screenshots guest-image sdk package install uninstall
+.PHONY: help setup setup-test build run test soak simulate simulate-defects test-wasm test-server test-server-machines check test-sanitize bench fmt clean helper console screenshots guest-image firmware sdk package install uninstall
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -49,6 +49,11 @@ guest-image: build ## Build what machines boot, from Debian's cloud kernel and t
 	@scripts/setup machines
 	@scripts/guest-image $(BIN)
 
+firmware: build ## Build and sign the firmware of boards into .build/board: [VERSION=1.3.0 KEY=FILE]
+	@scripts/setup firmware
+	@scripts/build-board
+	@$(BIN)/aether firmware assemble --firmware .build/board -o .build/board $(if $(VERSION),--release $(VERSION)) $(if $(KEY),--key "$(KEY)")
+
 run: build ## Build, start aetherd with default settings, apply Examples/hello.yaml; Ctrl-C stops everything
 	@[ "$$(id -u)" != 0 ] || { scripts/setup machines && scripts/guest-image $(BIN); } || echo "Going on without machines."
 	@AETHER_ROOT="$(ROOT)" scripts/run $(BIN)
@@ -58,6 +63,8 @@ sdk: setup-test ## Write the packages of the TypeScript and Python SDKs to .buil
 	@scripts/build-sdk
 
 package: guest-image ## Write .build/package/aether_VERSION_ARCH.deb
+	@scripts/setup firmware
+	@scripts/build-board
 	@scripts/package $(BIN)
 
 install: ## Install the built programs to PREFIX (/usr/local); for packages below DESTDIR
@@ -122,7 +129,7 @@ screenshots: setup-test build ## Take the pictures of the console in docs/images
 bench: setup-test helper console ## Run all benchmarks; prints tables and writes results to bench/results/
 	scripts/bench all
 
-bench-%: setup-test helper console ## Run one benchmark: bench-agents, bench-machines, bench-net, bench-start, bench-store
+bench-%: setup-test helper console ## Run one benchmark: bench-agents, bench-firmware, bench-machines, bench-net, bench-start, bench-store
 	scripts/bench $*
 
 fmt: ## Format all Swift and TypeScript sources

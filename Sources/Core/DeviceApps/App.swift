@@ -1,6 +1,7 @@
 import DataItems
 import DeviceRuntime
 import Flash
+import MicroWasm
 
 /// What is kept in flash about an app, besides its module.
 struct AppRecord {

@@ -1,6 +1,8 @@
 import DataItems
 import DeviceProtocol
 import DeviceRuntime
+import Flash
+import MicroWasm
 
 extension AppsPart {
   public var usage: [StaticString] { ["app list", "app info|start|stop|uninstall NAME"] }

@@ -2,6 +2,7 @@ import DataItems
 import DeviceProtocol
 import DeviceRuntime
 import Flash
+import MicroWasm
 
 /// Installs WebAssembly apps, keeps them in flash, and runs them in slices.
 public final class AppsPart: DevicePart {

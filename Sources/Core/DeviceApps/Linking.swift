@@ -1,3 +1,4 @@
+import DataItems
 import DeviceRuntime
 import MicroWasm
 

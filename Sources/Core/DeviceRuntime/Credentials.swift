@@ -1,6 +1,7 @@
 import Bytes
 import DataItems
 import DeviceProtocol
+import Flash
 
 /// The keys of a device in flash. A new identity is stored beside what worked before, and replaces that only when a session
 /// has begun under it; so neither a power cut nor a lost answer leaves the device without a key that the server takes.

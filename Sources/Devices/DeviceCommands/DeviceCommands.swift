@@ -9,7 +9,9 @@ public enum DeviceCommands {
         "device", "Enrol, emulate, watch and update microcontrollers and small computers",
         subcommands: RegistryCommands.all + RunCommands.all + BoardCommands.all + TelemetryCommands.all
           + PlacementCommands.all + UpdateCommands.all + MeshCommands.all),
-      Command("firmware", "Sign, inspect and compare firmware images", subcommands: FirmwareCommands.all),
+      Command(
+        "firmware", "Sign, inspect and compare firmware images",
+        subcommands: FirmwareCommands.all + [BoardCommands.assemble]),
       UpdateCommands.rollout,
     ], manifests: FirmwareManifests())
 }

@@ -1,6 +1,8 @@
 import Bytes
 import DataItems
+import DeviceProtocol
 import DeviceRuntime
+import MicroWasm
 
 /// Waiting, logs, the end of an app, digests, and other apps.
 extension Guest {

@@ -1,3 +1,5 @@
+import MicroWasm
+
 /// The part of a C library that AkiraOS's runtime offers. Address 0 is valid here.
 extension Guest {
   func library(_ native: Native, _ call: Call) throws(Errno) -> Int32 {

@@ -1,3 +1,5 @@
+import DeviceRuntime
+
 /// The stopwatches, clock offset and alarm of an app.
 struct Clocks {
   enum Stopwatch { case free, stopped, running }

@@ -1,4 +1,5 @@
 import DeviceRuntime
+import MicroWasm
 
 /// The screen. The first app that draws owns it until it ends.
 extension Guest {

@@ -1,5 +1,6 @@
 import DeviceProtocol
 import DeviceRuntime
+import MicroWasm
 
 /// The unfinished line of an app, and the token bucket of its lines.
 struct AppLog {

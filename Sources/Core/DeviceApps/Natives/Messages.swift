@@ -1,6 +1,7 @@
 import DataItems
 import DeviceProtocol
 import DeviceRuntime
+import MicroWasm
 
 /// The queue of an app for a topic. Levels are separated by dots or slashes; `*` matches one, a final `#` any number.
 final class Subscription {

@@ -1,5 +1,6 @@
 import DataItems
 import DeviceRuntime
+import MicroWasm
 
 /// Formats like C's `printf`. Arguments are in the app's memory: 4 bytes each, or 8 for `ll`, `j` and floating point,
 /// aligned to their size. `%n` writes nothing; `%a` and unknown conversions are printed unchanged.

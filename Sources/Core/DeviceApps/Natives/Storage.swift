@@ -1,5 +1,6 @@
 import DeviceRuntime
 import Flash
+import MicroWasm
 
 /// Storage and files, two sets of functions for the same folder; and settings.
 extension Guest {

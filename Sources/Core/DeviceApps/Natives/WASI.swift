@@ -1,3 +1,6 @@
+import DeviceProtocol
+import DeviceRuntime
+
 /// The part of WASI preview 1 that the start-up code and standard streams of toolchains need. There is no preopened
 /// folder. Errors are WASI's own numbers.
 extension Guest {

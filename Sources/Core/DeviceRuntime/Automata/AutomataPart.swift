@@ -2,6 +2,7 @@ import Automata
 import Bytes
 import DataItems
 import DeviceProtocol
+import Flash
 
 /// Runs automata, and keeps them in flash.
 public final class AutomataPart: DevicePart {

@@ -2,6 +2,7 @@ import Automata
 import Bytes
 import DataItems
 import DeviceProtocol
+import Script
 
 /// An automaton as it was received, and as it is kept in flash.
 struct StoredAutomaton {

@@ -1,0 +1,64 @@
+import DataItems
+import DeviceProtocol
+import DeviceRuntime
+import Flash
+import Port
+
+/// The port, as a device needs it.
+final class Microcontroller: Board {
+  let traits: BoardTraits
+  let flash: any Flash = BoardFlash()
+  let peripherals: Peripherals = Pins()
+  let link: ServerLink
+
+  init(hasNetwork: Bool) {
+    // The profile of Aetherium Automata for a Cortex-M with scripts.
+    var traits = BoardTraits(name: [UInt8](terminated: port_name()), profile: .text("mcxn947_lua_v1"))
+    traits.watchdogInterval = UInt64(port_watchdog_interval() / 4)
+    self.traits = traits
+    link = ServerLink(hasNetwork: hasNetwork)
+  }
+
+  var cryptography: any DeviceCryptography { BoardCryptography.shared }
+  var now: UInt64 { port_milliseconds() }
+  var heap: HeapUse { HeapUse(free: port_heap_size() - heap_used(), total: port_heap_size()) }
+
+  var resetCause: ResetCause {
+    switch Int(port_last_reset().cause) {
+    case RESET_REQUESTED: .requested
+    case RESET_WATCHDOG: .watchdog
+    case RESET_FAULT: .fault
+    default: .power
+    }
+  }
+
+  func reset() { port_reset() }
+  func feedWatchdog() { port_feed_watchdog() }
+  func writeConsole(_ text: [UInt8]) { SerialLine.console.print(text) }
+  func openLink(to server: ServerAddress) { link.open(server) }
+  func closeLink() { link.close() }
+  func send(_ bytes: [UInt8]) { link.send(bytes) }
+}
+
+private final class Pins: Peripherals {
+  override var pinCount: Int { Int(port_pin_count()) }
+
+  private func number(_ pin: Int) -> UInt32? { pin >= 0 && pin < pinCount ? UInt32(pin) : nil }
+
+  override func configure(pin: Int, as mode: PinMode) -> Bool {
+    guard let pin = number(pin), mode == .input || mode == .output else { return false }
+    return port_pin_configure(pin, mode == .output)
+  }
+
+  override func write(pin: Int, _ isHigh: Bool) -> Bool { number(pin).map { port_pin_write($0, isHigh) } ?? false }
+  override func read(pin: Int) -> Bool? { number(pin).map { port_pin_read($0) } }
+}
+
+extension [UInt8] {
+  init(terminated text: UnsafePointer<CChar>) {
+    self = []
+    while text[count] != 0 { append(UInt8(truncatingIfNeeded: text[count])) }
+  }
+
+  var terminated: [CChar] { (self + [0]).map { CChar(truncatingIfNeeded: $0) } }
+}

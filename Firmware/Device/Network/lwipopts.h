@@ -1,0 +1,34 @@
+// lwIP without an operating system, in memory of its own: a full heap does not stop the network.
+#pragma once
+
+#define NO_SYS 1
+#define SYS_LIGHTWEIGHT_PROT 0
+#define LWIP_SOCKET 0
+#define LWIP_NETCONN 0
+#define LWIP_STATS 0
+
+#define MEM_ALIGNMENT 4
+#define MEM_SIZE (24 * 1024)
+#define PBUF_POOL_SIZE 12
+#define MEMP_NUM_TCP_SEG 64
+#define MEMP_NUM_SYS_TIMEOUT (LWIP_NUM_SYS_TIMEOUT_INTERNAL + 2)
+
+#define LWIP_DHCP 1
+#define DHCP_DOES_ARP_CHECK 0
+#define LWIP_DNS 1
+#define ARP_QUEUEING 1
+
+#define TCP_MSS 1460
+#define TCP_WND (4 * TCP_MSS)
+#define TCP_SND_BUF (8 * TCP_MSS)
+#define TCP_SND_QUEUELEN 64
+#define TCP_QUEUE_OOSEQ 0
+// The default starts with the same number after each reset.
+#define LWIP_HOOK_TCP_ISN(...) LWIP_RAND()
+
+#define MQTT_VAR_HEADER_BUFFER_LEN 2048
+#define MQTT_OUTPUT_RINGBUF_SIZE 8192
+#define MQTT_REQ_MAX_IN_FLIGHT 32
+
+// Only SHA-1 is taken from the code for PPP.
+#define LWIP_INCLUDED_POLARSSL_SHA1 1

@@ -1,0 +1,69 @@
+import Arguments
+import Client
+import JSON
+import Model
+
+/// A token of the daemon for one board, and where the board finds the daemon.
+struct BoardEnrolment {
+  static let options: [Option] = [
+    .value(
+      "link", nil, "KIND", "How it reaches the daemon", default: "udp", choices: ["udp", "websocket", "mqtt", "serial"]),
+    .value("label", "l", "NAME=VALUE", "A label for the device", isRepeatable: true),
+  ]
+
+  private let client: APIClient
+  private let answer: JSON
+  private let link: String
+
+  /// - Parameters:
+  ///   - name: `nil` lets the daemon choose.
+  ///   - labels: those without `--label`.
+  init(name: String?, labels: JSONObject = [:], _ arguments: ParsedArguments, _ client: APIClient) async throws {
+    var request: JSONObject = ["labels": .object(arguments.isGiven("label") ? try Self.labels(arguments) : labels)]
+    request["name"] = name.map(JSON.string)
+    answer = try await client.call("POST", "/v1/device-tokens", body: .object(request))
+    self.client = client
+    link = arguments.value("link") ?? "udp"
+  }
+
+  private static func labels(_ arguments: ParsedArguments) throws(UsageError) -> JSONObject {
+    var labels: JSONObject = [:]
+    for word in arguments.all("label") {
+      guard let equals = word.firstIndex(of: "=") else {
+        throw UsageError("--label is \"\(word)\"; accepted: NAME=VALUE", path: arguments.path)
+      }
+      labels[String(word[..<equals])] = .string(String(word[equals...].dropFirst()))
+    }
+    return labels
+  }
+
+  var token: String { answer["token"]?.stringValue ?? "" }
+  func url(_ kind: String) -> String? { answer["servers"]?[kind]?.stringValue }
+
+  /// The setting `server`.
+  ///
+  /// - Parameter loopback: how the board reaches this machine's loopback interface; `nil` if it cannot.
+  func server(loopback: String?) throws(APIError) -> String {
+    if link == "serial" { return link }
+    guard let url = url(link), let slash = url.firstIndex(of: "/") else {
+      throw APIError(.failedPrecondition, "the daemon has no \(link) for devices; configure devices.\(link)")
+    }
+    let rest = url[slash...].dropFirst(2)
+    let host = rest.prefix { $0 != ":" && $0 != "/" }
+    guard !host.hasPrefix("["), !url.hasPrefix("wss"), !url.hasPrefix("mqtts") else {
+      throw APIError(.failedPrecondition, "devices.\(link) is \(url); boards have neither IPv6 nor TLS")
+    }
+    guard host == "localhost" || host.hasPrefix("127.") else { return url }
+    guard let loopback else {
+      throw APIError(
+        .failedPrecondition,
+        "a board cannot reach \(url); configure another address as devices.\(link), or give --address or --link serial")
+    }
+    return url[..<host.startIndex] + loopback + url[host.endIndex...]
+  }
+
+  /// For a token that is not needed after all; otherwise it expires.
+  func revoke() async {
+    _ = try? await client.call("DELETE", "/v1/device-tokens/\(APIClient.segment(answer["id"]?.stringValue ?? ""))")
+  }
+}

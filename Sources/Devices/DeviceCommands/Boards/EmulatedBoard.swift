@@ -1,0 +1,117 @@
+import Client
+import Crypto
+import DeviceRuntime
+import Flash
+import Glibc
+import Model
+import System
+
+/// A board in QEMU, whose flash is a file.
+struct EmulatedBoard: Sendable {
+  /// How QEMU's user network names the loopback interface of this machine.
+  static let hostAddress = "10.0.2.2"
+  private static let program = "qemu-system-arm"
+  /// The size and the address of the PSRAM that stands in for flash.
+  private static let (fileSize, flashAddress) = (16 << 20, "0x21000000")
+
+  let name: String
+  let folder: String
+  /// The daemon's socket for serial lines, as options of a QEMU character device.
+  var serialSocket: String?
+  /// `ADDRESS:PORT` on loopback.
+  var management: String?
+
+  var flashPath: String { "\(folder)/flash.bin" }
+
+  static func requireEmulator() throws(APIError) {
+    let folders = (getenv("PATH").map { String(cString: $0) } ?? "").split(separator: ":")
+    guard folders.contains(where: { access("\($0)/\(program)", X_OK) == 0 }) else {
+      throw APIError(.unavailable, "the program \(program) is not installed (package qemu-system-arm)")
+    }
+  }
+
+  /// Keeps other emulators away from the flash until this program ends.
+  func claim() throws {
+    try Files.makeDirectories(folder, mode: 0o700)
+    let lock = try FileDescriptor.directory(folder)
+    guard flock(lock.raw, LOCK_EX | LOCK_NB) == 0 else {
+      throw APIError(.conflict, "\(name) is running already; choose other names with --name")
+    }
+    _ = lock.release()
+  }
+
+  /// Writes the file. The seed is renewed each time, so that copies of a file do not repeat each other's random numbers.
+  ///
+  /// - Parameter settings: `nil` removes one.
+  func provision(_ flash: FlashContent, settings: [String: String?]) throws {
+    try FlashStorage(flash, FlashContent.layout.storage).settings.change(
+      settings.map { (name: Array($0.key.utf8), value: $0.value.map { Array($0.utf8) }) })
+    try StoredSeed(flash, FlashContent.layout).add(SecureRandom.bytes(32))
+    try Files.replace(flashPath, with: flash.bytes, mode: 0o600, durable: true)
+    guard truncate(flashPath, Self.fileSize) == 0 else { throw SystemError("extend", flashPath, errno: errno) }
+  }
+
+  /// Blocks while the board runs. A QEMU that is killed is a power cut: the board starts again.
+  ///
+  /// - Returns: what QEMU has said, if it ends by itself.
+  func run(started: (_ pid: pid_t, _ console: String) -> Void) throws -> String {
+    while true {
+      let (pid, output) = try spawn()
+      defer { fclose(output) }
+      var (said, line) = ("", [CChar](repeating: 0, count: 1024))
+      while fgets(&line, Int32(line.count), output) != nil || errno == EINTR && feof(output) == 0 {
+        let text = String(decoding: line.prefix { $0 != 0 }.map { UInt8(truncatingIfNeeded: $0) }, as: UTF8.self)
+        if let console = text.split(separator: " ").first(where: { $0.hasPrefix("/dev/pts/") }) {
+          started(pid, String(console))
+        } else {
+          said = String((said + text).suffix(1000))
+        }
+      }
+      var status: Int32 = 0
+      while waitpid(pid, &status, 0) < 0, errno == EINTR {}
+      guard status & 0x7F == SIGKILL else { return said.split(separator: "\n").joined(separator: "; ") }
+    }
+  }
+
+  /// Commas separate the options of QEMU.
+  static func escaped(_ value: String) -> String {
+    value.split(separator: ",", omittingEmptySubsequences: false).joined(separator: ",,")
+  }
+
+  private var arguments: [String] {
+    [
+      Self.program, "-name", name, "-display", "none", "-monitor", "none", "-machine",
+      "mps2-an386,memory-backend=flash",
+      "-object", "memory-backend-file,id=flash,size=\(Self.fileSize),share=on,mem-path=\(Self.escaped(flashPath))",
+      "-global", "armv7m.init-nsvtor=\(Self.flashAddress)",
+      "-nic", "user,model=lan9118,ipv6=off" + (management.map { ",hostfwd=udp:\($0)-:1337" } ?? ""),
+      "-serial", "pty", "-chardev", serialSocket.map { "socket,id=link,reconnect=1,\($0)" } ?? "null,id=link",
+      "-serial", "chardev:link",
+    ]
+  }
+
+  /// The kernel kills QEMU when the calling thread ends, however this program does.
+  private func spawn() throws(SystemError) -> (pid: pid_t, output: UnsafeMutablePointer<FILE>) {
+    var ends: [Int32] = [0, 0]
+    guard socketpair(AF_UNIX, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0, &ends) == 0,
+      let output = fdopen(ends[0], "r")
+    else { throw SystemError("socketpair", errno: errno) }
+    defer { close(ends[1]) }
+    var (pid, actions, attributes, none) = (pid_t(0), posix_spawn_file_actions_t(), posix_spawnattr_t(), sigset_t())
+    posix_spawn_file_actions_init(&actions)
+    defer { posix_spawn_file_actions_destroy(&actions) }
+    for stream: Int32 in 0...2 { posix_spawn_file_actions_adddup2(&actions, ends[1], stream) }
+    // In a process group of its own, so that Ctrl-C reaches only this program.
+    posix_spawnattr_init(&attributes)
+    posix_spawnattr_setsigmask(&attributes, &none)
+    posix_spawnattr_setflags(&attributes, Int16(POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETPGROUP))
+    let words = (["setpriv", "--pdeathsig", "KILL"] + arguments).map { (word: String) in strdup(word) } + [nil]
+    defer { for word in words { free(word) } }
+    let error = posix_spawnp(&pid, "setpriv", &actions, &attributes, words, environ)
+    guard error == 0 else {
+      fclose(output)
+      throw SystemError("start", "setpriv", errno: error)
+    }
+    return (pid, output)
+  }
+}

@@ -1,0 +1,155 @@
+import Arguments
+import Bytes
+import Client
+import Crypto
+import DataItems
+import DeviceRuntime
+import FirmwareFiles
+import Glibc
+import Model
+import System
+
+/// `aether device flash`
+enum FlashCommand {
+  static let command = Command(
+    "flash", "Put firmware on a board through its serial port, and enrol it",
+    discussion: """
+      PORT is the console of a board that has the bootloader; its primary slot may be empty or broken. IMAGE must be signed
+      with a key that the bootloader trusts. Settings and files stay.
+
+      examples:
+        aether device flash /dev/ttyACM0 --name greenhouse-7 --label site=a
+        aether device flash /dev/ttyACM0 firmware-1.3.0.akfw --no-enrol
+      """,
+    options: [.value("name", nil, "NAME", "Its name as a device; replaces the key of one that is enrolled")]
+      + BoardEnrolment.options + [
+        .value("address", nil, "URL", "Its setting `server`, if not what the daemon gives for --link"),
+        .flag("no-enrol", nil, "Only install the image; needs no daemon"), BoardCommands.firmware,
+      ],
+    operands: [
+      Operand("PORT", "such as /dev/ttyACM0", completion: .files),
+      Operand("IMAGE", "an image or an .akfw bundle [default: that of `make firmware`]", .optional, completion: .files),
+    ]
+  ) { arguments in
+    try await BoardCommands.refusing {
+      try check(arguments)
+      let (port, file) = (arguments.operand("PORT") ?? "", try image(arguments))
+      // What the daemon may refuse comes before the minutes of the upload.
+      _ = try SMPClient(path: port)
+      let enrolment =
+        arguments.flag("no-enrol")
+        ? nil : try await BoardEnrolment(name: arguments.value("name"), arguments, APIClient(arguments))
+      do {
+        let server = try enrolment.map { try arguments.value("address") ?? $0.server(loopback: nil) }
+        let token = enrolment?.token
+        try await Thread.run(name: "serial") {
+          Result {
+            let board = try SMPClient(path: port)
+            try install(file, on: board)
+            if let server, let token { try provision(board, server: server, token: token) }
+          }
+        }.get()
+      } catch {
+        await enrolment?.revoke()
+        throw error
+      }
+    }
+  }
+
+  private static func check(_ arguments: ParsedArguments) throws(UsageError) {
+    let exclusions = [("no-enrol", ["name", "link", "label", "address"]), ("address", ["link"])]
+    for (option, others) in exclusions where arguments.isGiven(option) {
+      if let other = others.first(where: arguments.isGiven) {
+        throw UsageError("--\(option) and --\(other) exclude each other", path: arguments.path)
+      }
+    }
+    if arguments.isGiven("firmware"), arguments.operand("IMAGE") != nil {
+      throw UsageError("--firmware and IMAGE exclude each other", path: arguments.path)
+    }
+    if let address = arguments.value("address"), ServerAddress(Array(address.utf8)) == nil {
+      throw UsageError("--address is \"\(address)\"; accepted: \(ServerAddress.accepted)", path: arguments.path)
+    }
+  }
+
+  private static func image(_ arguments: ParsedArguments) throws -> FirmwareFile {
+    guard let path = arguments.operand("IMAGE") else {
+      return try BoardFirmware(folder: arguments.value("firmware")).flash().image()
+    }
+    let bytes = try File.read(path) ?? []
+    let file: FirmwareFile
+    do { file = try FirmwareFile(bytes) } catch { throw APIError(.invalid, "\(path): \(error)") }
+    guard file.format != .delta else { throw APIError(.invalid, "\(path) is a delta; accepted: an image or a bundle") }
+    return file
+  }
+
+  /// What the primary slot has. Only firmware reports it as active; the bootloader does not.
+  private static func primary(of board: SMPClient) throws -> DataItem {
+    // Often enough to meet the bootloader, which listens for a moment after a crash.
+    let images = try board.call(.images, every: .milliseconds(200))["images"].list
+    return images?.first { $0["slot"].integer == 0 } ?? .null
+  }
+
+  private static func install(_ file: FirmwareFile, on board: SMPClient) throws {
+    func runs(_ slot: DataItem) -> Bool { slot["active"].bool == true && slot["hash"].bytes == file.digest }
+    var slot = try primary(of: board)
+    if !runs(slot) {
+      let isInBootloader = slot["active"].bool != true
+      if isInBootloader { try Output.write("The board is in its bootloader.\n") }
+      try upload(file, to: board)
+      if !isInBootloader { _ = try board.call(.setImageState, ["hash": .bytes(file.digest), "confirm": .bool(false)]) }
+      _ = try board.call(.reset)
+      // Firmware goes on answering for up to two seconds.
+      let end = ContinuousClock.now + .seconds(5)
+      repeat {
+        do { slot = try primary(of: board) } catch let error as APIError where error.code == .unavailable {
+          throw APIError(.unavailable, "\(file.version) was installed, but does not answer")
+        }
+        if !runs(slot) { usleep(200_000) }
+      } while !runs(slot) && .now < end
+      guard runs(slot) else {
+        throw APIError(.failedPrecondition, "\(file.version) was installed, but has not started")
+      }
+    }
+    if slot["confirmed"].bool != true { _ = try board.call(.setImageState, ["confirm": .bool(true)]) }
+    try Output.write("The board runs \(file.version).\n")
+  }
+
+  private static func upload(_ file: FirmwareFile, to board: SMPClient) throws {
+    let bytes = file.imageBytes ?? []
+    let isTerminal = isatty(STDOUT_FILENO) == 1
+    var (offset, shown, stalls) = (0, -1, 0)
+    while offset < bytes.count {
+      var members = [
+        DataItem.Member(named: "off", .integer(Int64(offset))),
+        DataItem.Member(named: "data", .bytes(Array(bytes[offset...].prefix(SMPClient.chunkBytes)))),
+      ]
+      if offset == 0 {
+        members.append(DataItem.Member(named: "len", .integer(Int64(bytes.count))))
+        members.append(DataItem.Member(named: "sha", .bytes(SHA256.digest(bytes))))
+      }
+      let next = try board.call(.upload, .map(members))["off"].integer.map { Int($0) } ?? -1
+      if next <= offset { stalls += 1 }
+      guard (0...bytes.count).contains(next), stalls < 100 else {
+        throw APIError(.failedPrecondition, "the board does not take the image beyond byte \(offset)")
+      }
+      offset = next
+      let percent = offset * 100 / bytes.count
+      if isTerminal ? percent != shown : shown < 0 || percent / 10 != shown / 10 {
+        let end = isTerminal && percent < 100 ? "\r" : "\n"
+        try Output.write("Sending \(file.version): \(percent) % of \(bytes.count) bytes\(end)")
+      }
+      shown = percent
+    }
+  }
+
+  private static func provision(_ board: SMPClient, server: String, token: String) throws {
+    let seed = Hex.encode(SecureRandom.bytes(32))
+    for words in [
+      ["board", "seed", seed], ["settings", "set", "server", server], ["settings", "set", "token", token],
+    ] {
+      let answer = try board.call(.shell, ["argv": .list(words.map { .text(Array($0.utf8)) })])
+      guard answer["ret"].integer == 0 else { throw SMPClient.refusal(answer["o"].text ?? []) }
+    }
+    try Output.write("It has a token and the server \(server); `aether get devices` shows when it is online.\n")
+  }
+}

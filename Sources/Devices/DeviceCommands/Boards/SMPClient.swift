@@ -1,0 +1,91 @@
+import DataItems
+import DeviceUpdates
+import Glibc
+import Model
+import System
+
+/// Speaks the Simple Management Protocol with the bootloader or the firmware on a serial line. Its calls block.
+final class SMPClient {
+  /// A group and a command in it.
+  struct Request {
+    static let images = Request(group: 1, command: 0, isWrite: false)
+    static let setImageState = Request(group: 1, command: 0)
+    static let upload = Request(group: 1, command: 1)
+    static let reset = Request(group: 0, command: 5)
+    static let shell = Request(group: 9, command: 0)
+
+    var group: UInt8
+    var command: UInt8
+    var isWrite = true
+  }
+
+  /// What fits a request, beside the other members of the first one.
+  static let chunkBytes = SMPServer.packetBytesMax - 96
+
+  private let path: String
+  private let line: FileDescriptor
+  private var decoder = SMPSerial()
+  /// Random, so that an answer to an earlier client is hardly taken for one of ours.
+  private var sequence = UInt8.random(in: 0...255)
+
+  init(path: String) throws {
+    let line = try FileDescriptor.open(path, O_RDWR | O_NOCTTY | O_NONBLOCK)
+    var mode = termios()
+    guard tcgetattr(line.raw, &mode) == 0 else { throw APIError(.invalid, "\(path) is not a serial port") }
+    guard flock(line.raw, LOCK_EX | LOCK_NB) == 0 else { throw APIError(.conflict, "another program uses \(path)") }
+    cfmakeraw(&mode)
+    cfsetspeed(&mode, speed_t(B115200))
+    mode.c_cflag |= tcflag_t(CLOCAL | CREAD)
+    guard tcsetattr(line.raw, TCSAFLUSH, &mode) == 0 else { throw SystemError("configure", path, errno: errno) }
+    self.path = path
+    self.line = line
+  }
+
+  /// Sends the request again at each interval.
+  func call(
+    _ request: Request, _ arguments: DataItem = [:], every interval: Duration = .seconds(5),
+    for patience: Duration = .seconds(30)
+  ) throws -> DataItem {
+    sequence &+= 1
+    let body = CBOR.encode(arguments)
+    let address = [0, request.group, sequence, request.command]
+    let header: [UInt8] = [request.isWrite ? 2 : 0, 0, UInt8(body.count >> 8), UInt8(body.count & 0xFF)]
+    let (lines, end) = (SMPSerial.encode(header + address + body), ContinuousClock.now + patience)
+    while .now < end {
+      // A port that echoes returns the request itself, whose operation is even.
+      let packet = try exchange(lines, until: .now + interval) {
+        $0.count >= 8 && $0[0] & 1 == 1 && $0[4..<8] == address[...]
+      }
+      guard let packet, let answer = try? CBOR.decode(Array(packet[8...])) else { continue }
+      guard let code = answer["rc"].integer, code != 0 else { return answer }
+      let reason = answer["rsn"].text ?? Array("error \(code) of SMP".utf8)
+      throw Self.refusal(reason)
+    }
+    throw APIError(.unavailable, "no board answers on \(path); is it the console of one with Aether's bootloader?")
+  }
+
+  /// The board's words go to a terminal, so only printable ASCII is kept.
+  static func refusal(_ reason: [UInt8]) -> APIError {
+    let text = String(decoding: reason.prefix(200).filter { (0x20..<0x7F).contains($0) }, as: UTF8.self)
+    return APIError(.failedPrecondition, "the board refuses: \(text)")
+  }
+
+  private func exchange(_ bytes: [UInt8], until end: ContinuousClock.Instant, isAnswer: ([UInt8]) -> Bool) throws
+    -> [UInt8]?
+  {
+    var (unsent, buffer) = (bytes[...], [UInt8](repeating: 0, count: 4096))
+    while .now < end {
+      var events = pollfd(fd: line.raw, events: Int16(POLLIN | (unsent.isEmpty ? 0 : POLLOUT)), revents: 0)
+      guard poll(&events, 1, 50) > 0 else { continue }
+      guard events.revents & Int16(POLLHUP | POLLERR) == 0 else {
+        throw APIError(.unavailable, "\(path) was disconnected")
+      }
+      if events.revents & Int16(POLLOUT) != 0 {
+        unsent = unsent.dropFirst(max(0, unsent.withUnsafeBytes { write(line.raw, $0.baseAddress, $0.count) }))
+      }
+      let count = max(0, read(line.raw, &buffer, buffer.count))
+      if let answer = decoder.decode(Array(buffer[..<count])).packets.first(where: isAnswer) { return answer }
+    }
+    return nil
+  }
+}
