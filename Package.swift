@@ -79,7 +79,12 @@ let core: [Module] = [
   tests("DeviceProtocol", ["Automata", "Bytes", "DataItems", "DeviceCrypto", "PythonPeer"]),
   library("Flash", in: "Sources/Core", ["Bytes"]),
   library("Update", in: "Sources/Core", ["Bytes", "Flash"]),
-  tests("Update", ["Bytes", "Crypto", "Flash", "PythonPeer"]),
+  tests(
+    "Update",
+    [
+      "Bytes", "Crypto", "DataItems", "DeviceCrypto", "DeviceProtocol", "DeviceRuntime", "DeviceUpdates",
+      "FirmwareFiles", "Flash", "PythonPeer",
+    ]),
   library("MicroWasm", in: "Sources/Core"), tests("MicroWasm", ["PythonPeer"]),
   library("Mesh", in: "Sources/Core", ["Bytes"]), tests("Mesh", ["Bytes", "Crypto", "DeviceCrypto", "PythonPeer"]),
   library(
@@ -591,7 +596,7 @@ let devices: [Module] = [
     resources: [.embedInCode("Contract")]),
   library(
     "PlacementService", in: "Sources/Devices", deviceServing + ["Wiring"], resources: [.embedInCode("Contract")]),
-  library("FirmwareFiles", in: "Sources/Devices", ["Bytes", "Crypto", "Flash", "JSON", "System", "Update"]),
+  library("FirmwareFiles", in: "Sources/Devices", ["Bytes", "Crypto", "Flash", "JSON", "Update"]),
   library(
     "RolloutService", in: "Sources/Devices", deviceServing + ["Artifacts", "Checksums", "FirmwareFiles", "Update"],
     resources: [.embedInCode("Contract")]),

@@ -14,9 +14,9 @@ public final class FirmwareUpdates: DevicePart {
   let updater: FirmwareUpdater
   /// Whether the current download is the server's rather than an upload by SMP.
   var isServersTransfer = false
+  /// Why the download ended between two chunks.
+  var failure: FirmwareError?
   private let device: Device
-  /// Why a download ended between two chunks.
-  private var failure: FirmwareError?
   private var trialBegan: UInt64
   private var healthySince: UInt64?
   private var announced: DataItem = .null

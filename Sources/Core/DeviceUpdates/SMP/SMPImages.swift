@@ -21,10 +21,10 @@ extension SMPGroup {
         .write(0, command { (request) throws(SMPError) in try setState(request, updates) }),
         .write(1) { (request) throws(SMPError) in
           let isFirst = try request.number("off") == 0
-          // Offset 0 tells the client to begin again.
-          guard isFirst || !updates.isServersTransfer else { return ["off": .count(0)] }
+          // Offset 0 would have the client begin again, for ever.
+          if !isFirst, let error = updates.isServersTransfer ? .busy : updates.failure { throw SMPError(error) }
           defer { if isFirst || updater.progress == nil { updates.announce() } }
-          let answer = try upload.take(request) { updates.isServersTransfer = false }
+          let answer = try upload.take(request) { (updates.isServersTransfer, updates.failure) = (false, nil) }
           if let release = upload.finished, upload.isUpgrade, release.version <= updater.running.release.version {
             upload.finished = nil
             try? updater.discard()
