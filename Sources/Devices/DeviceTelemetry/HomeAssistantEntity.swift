@@ -9,7 +9,7 @@ struct HomeAssistantEntity {
 
   /// Device class and unit of the figures whose meaning is known.
   private static let units: [String: (JSON?, JSON)] = [
-    "heapFree": ("data_size", "B"), "heapTotal": ("data_size", "B"), "uptime": ("duration", "ms"),
+    "heapFree": ("data_size", "B"), "heapTotal": ("data_size", "B"), "uptime": ("duration", "s"),
     "batteryPercent": ("battery", "%"), "cpuPercent": (nil, "%"),
   ]
 

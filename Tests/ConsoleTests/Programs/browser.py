@@ -10,7 +10,7 @@ from axe_playwright_python.sync_playwright import Axe
 from node import PROJECT, free_port, main, read, same, scenario, until, write
 from playwright.sync_api import expect, sync_playwright
 
-__all__ = ["PROJECT", "console", "expect", "free_port", "main", "read", "same", "scenario", "until", "write"]
+__all__ = ["PROJECT", "SITE", "console", "expect", "free_port", "main", "read", "same", "scenario", "until", "write"]
 expect.set_options(timeout=60_000)
 # AETHER_CONSOLE=.build/console/site tries changed pages without building the daemon again.
 SITE = {"folder": os.path.abspath(os.environ["AETHER_CONSOLE"])} if "AETHER_CONSOLE" in os.environ else {}

@@ -40,13 +40,20 @@ export const apps: System = {
           path: "screen",
           title: "Screen",
           needs: "logs",
-          when: (app) => onNode(app) && Object.values(statusOf<AppStatus>(app).capabilities ?? {}).flat().includes("display.write"),
+          when: (app) =>
+            onNode(app) && Object.values(statusOf<AppStatus>(app).capabilities ?? {}).flat().includes("display.write"),
           component: lazy(() => import("./Screen")),
         },
         { path: "capabilities", title: "Capabilities", component: lazy(() => import("./Grants")) },
         { path: "logs", title: "Logs", needs: "logs", component: lazy(() => import("./AppLogs")) },
         { path: "figures", title: "Figures", when: onNode, component: lazy(() => import("./Figures")) },
-        { path: "incidents", title: "Crashes and audit", needs: "logs", when: onNode, component: lazy(() => import("./Incidents")) },
+        {
+          path: "incidents",
+          title: "Crashes and audit",
+          needs: "logs",
+          when: onNode,
+          component: lazy(() => import("./Incidents")),
+        },
       ],
       actions: [
         control("Start", play, ["Installed", "Stopped", "Completed", "Failed"]),

@@ -25,7 +25,13 @@ export const automata: System = {
       isWorkload: true,
       tabs: [
         { path: "live", title: "Live", when: onNode, component: lazy(() => import("./live/Live")) },
-        { path: "timeline", title: "Timeline", needs: "logs", when: onNode, component: lazy(() => import("./live/Recorded")) },
+        {
+          path: "timeline",
+          title: "Timeline",
+          needs: "logs",
+          when: onNode,
+          component: lazy(() => import("./live/Recorded")),
+        },
       ],
       actions: [{
         title: "Open in studio",

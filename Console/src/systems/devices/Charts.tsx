@@ -9,7 +9,7 @@ import { Period, periodStart } from "./Period";
 const formats: Partial<Record<string, (value: number) => string>> = {
   heapFree: bytes,
   heapTotal: bytes,
-  uptime: duration,
+  uptime: (seconds) => duration(seconds * 1000),
 };
 
 export default function Charts({ resource }: ResourceProps) {
@@ -33,7 +33,9 @@ export default function Charts({ resource }: ResourceProps) {
         {[...new Set(items.map(({ automaton }) => automaton))].reverse().map((source) => (
           <Section key={source ?? ""} title={source ? `Outputs of ${source}` : "The device"}>
             <div className="charts">
-              {items.filter(({ automaton }) => automaton === source).map(({ name, points }) => (
+              {items.filter(({ automaton }) =>
+                automaton === source
+              ).map(({ name, points }) => (
                 <Chart
                   key={name}
                   label={name}

@@ -31,7 +31,11 @@ const columns: Column<Connection>[] = [
     from: 800,
     cell: ({ latencyMilliseconds: latency }) => latency && `${Math.round(latency.average)} ms`,
   },
-  { title: "Last error", from: 800, cell: ({ lastError }) => <span className="bad" title={lastError}>{lastError}</span> },
+  {
+    title: "Last error",
+    from: 800,
+    cell: ({ lastError }) => <span className="bad" title={lastError}>{lastError}</span>,
+  },
 ];
 
 export function ConnectionMap() {
@@ -41,7 +45,9 @@ export function ConnectionMap() {
   if (data.items.length === 0) {
     return (
       <Empty title="No connections">
-        <p>They appear when an automaton on a device has <code>spec.connections</code>, or is the source of one.</p>
+        <p>
+          They appear when an automaton on a device has <code>spec.connections</code>, or is the source of one.
+        </p>
       </Empty>
     );
   }
@@ -60,7 +66,9 @@ function Graph({ connections }: { connections: Connection[] }) {
   const working = new Set(
     useResources("Device").filter((each) => conditionOf(each) === "online").map(({ metadata }) => metadata.name),
   );
-  const ends = [...new Map(connections.flatMap(({ from, to }) => [from, to]).map((end) => [end.automaton, end])).values()];
+  const ends = [
+    ...new Map(connections.flatMap(({ from, to }) => [from, to]).map((end) => [end.automaton, end])).values(),
+  ];
   const indexOf = (end: End) => ends.findIndex(({ automaton }) => automaton === end.automaton);
   // Arranged from top to bottom with the sides exchanged, so that values flow from left to right.
   const { centres, routes } = arrange({

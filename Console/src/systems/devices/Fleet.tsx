@@ -20,7 +20,9 @@ export default function Fleet({ rest }: { rest: string[] }) {
   const isLoading = useLoading();
   const [enrols, setEnrols] = useState(false);
   const tab = tabs.find((each) => each.toLowerCase() === rest[0]) ?? "Groups";
-  const add = can("apply", "Device") && <Button look="primary" icon={plus} onClick={() => setEnrols(true)}>Enrol</Button>;
+  const add = can("apply", "Device") && (
+    <Button look="primary" icon={plus} onClick={() => setEnrols(true)}>Enrol</Button>
+  );
   return (
     <PageFrame title="Fleet" actions={add} fills>
       <Tabs label="Views" names={tabs} current={tab} onChange={(name) => go("fleet", name.toLowerCase())} />
@@ -46,7 +48,10 @@ const properties: Record<string, (status: Partial<DeviceStatus>) => string | und
 };
 
 function Groups({ devices }: { devices: readonly Resource[] }) {
-  const labels = useMemo(() => [...new Set(devices.flatMap(({ metadata }) => Object.keys(metadata.labels ?? {})))].sort(), [devices]);
+  const labels = useMemo(
+    () => [...new Set(devices.flatMap(({ metadata }) => Object.keys(metadata.labels ?? {})))].sort(),
+    [devices],
+  );
   const [picked, setPicked] = useState<string>();
   const [opened, setOpened] = useState<string>();
   const by = picked ?? labels[0] ?? "Firmware version";
@@ -61,7 +66,11 @@ function Groups({ devices }: { devices: readonly Resource[] }) {
     return new Map([...groups].sort(([a], [b]) => a.localeCompare(b, undefined, { numeric: true })));
   }, [devices, by]);
   const members = groups.get(opened ?? "");
-  useCommand(["get", "devices", ...members && isLabel && opened ? ["-l", opened === "Others" ? `!${by}` : opened] : []]);
+  useCommand([
+    "get",
+    "devices",
+    ...members && isLabel && opened ? ["-l", opened === "Others" ? `!${by}` : opened] : [],
+  ]);
   return (
     <>
       <div className="toolbar">

@@ -19,7 +19,10 @@ const ofWork: Column<Placement>[] = [
   ...common,
 ];
 const ofDevice: Column<Placement>[] = [
-  { title: "Name", cell: ({ kind, name = "" }) => <a href={href(kind === "App" ? "apps" : "automata", name)}>{name}</a> },
+  {
+    title: "Name",
+    cell: ({ kind, name = "" }) => <a href={href(kind === "App" ? "apps" : "automata", name)}>{name}</a>,
+  },
   { title: "Kind", width: 110, from: 640, cell: ({ kind }) => kind },
   ...common,
 ];

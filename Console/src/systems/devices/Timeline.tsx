@@ -56,9 +56,18 @@ export function Timeline({ device }: { device?: string }) {
     <>
       <div className="toolbar">
         <Period initial="1h" onChange={setFrom} />
-        <span className="muted">{picked ? `${laneOf(picked)}: ${summaryOf(picked)}` : "Pick an event to go back to it"}</span>
+        <span className="muted">
+          {picked ? `${laneOf(picked)}: ${summaryOf(picked)}` : "Pick an event to go back to it"}
+        </span>
         {can("control", "Device") && (
-          <Button className="actions" icon={rewind} disabled={!picked} onClick={() => setRewinds(true)}>Rewind</Button>
+          <Button
+            className="actions"
+            icon={rewind}
+            disabled={!picked}
+            onClick={() => setRewinds(true)}
+          >
+            Rewind
+          </Button>
         )}
       </div>
       <div className="sections">
@@ -68,7 +77,13 @@ export function Timeline({ device }: { device?: string }) {
         {data && data.items.length > 0 && (
           <>
             <Lanes timeline={data} picked={picked} onPick={pick} />
-            <Table label="Events" columns={columns} rows={[...data.items].reverse()} rowKey={({ cursor }) => cursor} rowsMax={14} />
+            <Table
+              label="Events"
+              columns={columns}
+              rows={[...data.items].reverse()}
+              rowKey={({ cursor }) => cursor}
+              rowsMax={14}
+            />
           </>
         )}
       </div>
@@ -98,19 +113,38 @@ function Lanes(props: { timeline: Schemas["NetworkTimeline"]; picked?: Event; on
   const [width, height] = [(items.length + 1) * lane.step, lanes.length * lane.height];
   const marked = places.get(props.picked?.cursor ?? 0);
   const toneOf = ({ type = "" }: Event) =>
-    type === "transition" ? "good" : /error|refused|offline|unhealthy/.test(type) ? "bad" : /put$/.test(type) ? "busy" : "muted";
+    type === "transition"
+      ? "good"
+      : /error|refused|offline|unhealthy/.test(type)
+      ? "bad"
+      : /put$/.test(type)
+      ? "busy"
+      : "muted";
   return (
     <div className="lanes">
-      <div aria-hidden>{lanes.map((name) => <div key={name} title={name} style={{ lineHeight: `${lane.height}px` }}>{name}</div>)}</div>
-      <div className="device-drawing newest-first" tabIndex={0} role="img" aria-label="The events of the table, and the deliveries between them">
+      <div aria-hidden>
+        {lanes.map((name) => <div key={name} title={name} style={{ lineHeight: `${lane.height}px` }}>{name}</div>)}
+      </div>
+      <div
+        className="device-drawing newest-first"
+        tabIndex={0}
+        role="img"
+        aria-label="The events of the table, and the deliveries between them"
+      >
         <svg width={width} height={height}>
           <Arrowhead />
-          {lanes.map((name, index) => <path key={name} className="lane" d={`M0 ${(index + 0.5) * lane.height}H${width}`} />)}
+          {lanes.map((name, index) => (
+            <path key={name} className="lane" d={`M0 ${(index + 0.5) * lane.height}H${width}`} />
+          ))}
           {marked && <path className="picked" d={`M${marked.x} 0V${height}`} />}
           {deliveries.map(({ from, to }) => {
             const [start, end] = [places.get(from.cursor), places.get(to.cursor)];
             return start && end && (
-              <path key={to.cursor} className="arrow muted" d={`M${start.x} ${start.y}L${end.x - 3} ${end.y + 5 * Math.sign(start.y - end.y)}`} />
+              <path
+                key={to.cursor}
+                className="arrow muted"
+                d={`M${start.x} ${start.y}L${end.x - 3} ${end.y + 5 * Math.sign(start.y - end.y)}`}
+              />
             );
           })}
           {items.map((event) => (
