@@ -115,11 +115,17 @@ def controllers():
     return json.loads((PROJECT / "bench/results/firmware.json").read_text())["rows"]
 
 
+def updates():
+    output("scripts/build-board")
+    return json.loads(output(sys.executable, "-B", HERE / "update.py"))
+
+
 def main():
     measurements = {
         "board": board,
         "controllers": controllers,
         "wasm": lambda: json.loads(output(sys.executable, "-B", HERE / "wasm.py")),
+        "update": updates,
     }
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--output", help="write the results as JSON")

@@ -25,4 +25,5 @@ import Testing
   }
 
   @Test func transportsEnrolmentAndCommands() throws { try run("device_hub.py") }
+  @Test func firmwareFilesAndSMP() throws { try run("device_firmware.py") }
 }

@@ -12,8 +12,10 @@ import Update
 /// SMP has no authentication. Whoever reaches it can do what the device's shell can.
 public final class SMPServer: DevicePart {
   public static var port: UInt16 { 1337 }
-  /// Of a request.
+  /// Of a request, as clients are told.
   public static var packetBytesMax: Int { 1024 }
+  /// Over UDP, smpclient fills the MTU whatever it is told.
+  private static var requestBytesMax: Int { 2048 }
   /// Fits into one Ethernet frame.
   private static var datagramBytesMax: Int { 1400 }
   private static var headerBytes: Int { 8 }
@@ -21,7 +23,7 @@ public final class SMPServer: DevicePart {
   private var groups: [SMPGroup]
   private let isOnNetwork: () -> Bool
   private var files: SMPFiles?
-  private var serial = SMPSerial(packetBytesMax: SMPServer.packetBytesMax)
+  private var serial = SMPSerial(packetBytesMax: SMPServer.requestBytesMax)
 
   private init(_ groups: [SMPGroup], isOnNetwork: @escaping () -> Bool) {
     self.groups = groups + [.enumeration(of: groups)]
@@ -96,7 +98,7 @@ public final class SMPServer: DevicePart {
   }
 
   private static func arguments(of packet: [UInt8]) throws(SMPError) -> DataItem {
-    guard packet.count <= packetBytesMax else { throw SMPError(.tooLong, "a request has at most 1024 bytes") }
+    guard packet.count <= requestBytesMax else { throw SMPError(.tooLong, "a request has at most 2048 bytes") }
     let body = Array(packet[headerBytes...])
     guard Int(packet[2]) << 8 | Int(packet[3]) == body.count else {
       throw SMPError(.invalid, "the length in the header is not that of the request")

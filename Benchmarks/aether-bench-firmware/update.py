@@ -1,0 +1,85 @@
+"""Instructions that an emulated board executes for an update: prints rows as JSON.
+
+The firmware and the daemon are the real ones, and the link is UDP. QEMU counts (-icount, QMP's query-replay) from before
+the transfer until the reset into the new image, so the network stack, decryption and idle work are included.
+"""
+
+import json
+import os
+import shutil
+import socket
+import sys
+import time
+
+sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)) + "/../../Tests/EndToEndTests/Programs")
+
+from boards import Boards, release
+from fleet import Fleet
+from node import Node, until, write
+
+# AkiraOS aims at 300 KB/s on an ESP32-S3 with 240 MHz.
+CYCLES_PER_BYTE = 800
+
+
+class Counter:
+    """Puts a QEMU that counts before the real one in the scenario's PATH."""
+
+    def __init__(self, node):
+        self.path, self.monitor = node.folder + "/qmp", None
+        os.mkdir(node.folder + "/bin")
+        command = f'exec {shutil.which("qemu-system-arm")} "$@" -icount shift=2 -qmp unix:{self.path},server,nowait'
+        os.chmod(write(node.folder + "/bin/qemu-system-arm", f"#!/bin/sh\n{command}\n"), 0o755)
+        node.environment["PATH"] = f"{node.folder}/bin:{node.environment['PATH']}"
+
+    def connect(self):
+        connection = socket.socket(socket.AF_UNIX)
+        connection.connect(self.path)
+        self.monitor = connection.makefile("rw")
+        self.ask("qmp_capabilities")
+        self.ask("set-action", reboot="shutdown", shutdown="pause")
+
+    def ask(self, command, **arguments):
+        self.monitor.write(json.dumps({"execute": command, "arguments": arguments}) + "\n")
+        self.monitor.flush()
+        answer = next(answer for answer in map(json.loads, self.monitor) if "event" not in answer and "QMP" not in answer)
+        assert "return" in answer, answer
+        return answer["return"]
+
+    def read(self):
+        return self.ask("query-replay")["icount"]
+
+
+def row(metric, instructions, size, aim=""):
+    return {"metric": metric, "unit": "instr./byte", "ours": instructions / size, "aim": aim, "runs": 1, "spread": 0}
+
+
+def measure(node):
+    fleet, counter = Fleet(node), Counter(node)
+    boards = Boards(node)
+    counter.connect()
+    node.sh("aether device shell board-1 -- settings set ota.confirm 100ms")
+    first, second = (release(node, version, suffix="img") for version in ["1.1.0", "1.2.0"])
+    node.sh(f"aether firmware delta {first} {second} -o second.delta")
+    size = os.path.getsize(f"{node.folder}/{first}")
+    for kind, file in [("image", first), ("delta", "second.delta")]:
+        start = counter.read()
+        update = node.spawn(f"aether device update board-1 {file} >&2")
+        while counter.ask("query-status")["running"]:
+            assert update.poll() is None, "the update has ended without a reset"
+            time.sleep(0.1)
+        reset = counter.read()
+        yield row(f"update by {kind}: received, written, verified", reset - start, size, f"< {CYCLES_PER_BYTE}")
+        counter.ask("system_reset")
+        until(lambda: counter.ask("query-status")["status"] != "shutdown")
+        counter.ask("cont")
+        assert update.wait() == 0
+        if kind == "image":
+            yield row("update: verified twice, swapped, started, confirmed", counter.read() - reset, size)
+    boards.stop()
+
+
+node = Node()
+try:
+    print(json.dumps(list(measure(node))))
+finally:
+    node.remove()
