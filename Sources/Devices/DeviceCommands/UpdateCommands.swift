@@ -102,7 +102,9 @@ enum UpdateCommands {
     }
     let progress = RolloutProgress(name(arguments), client)
     let waits = !arguments.flag("no-wait") && !arguments.flag("devices")
-    let rollout = try await progress.follow(until: try Waiting.deadline(arguments), toEnd: waits)
+    // The default is that for deployments, which take much less time.
+    let deadline = arguments.isGiven("timeout") ? try Waiting.deadline(arguments) : .now + .seconds(86_400)
+    let rollout = try await progress.follow(until: deadline, toEnd: waits)
     try Output.write(RolloutProgress.stages(rollout))
     try Output.write(RolloutProgress.table(try await progress.devices(onlyTroubled: !arguments.flag("devices"))))
     return try RolloutProgress.conclude(rollout, mayBeWithdrawn: !waits)

@@ -22,9 +22,9 @@ struct Holdings: Sendable {
     let name = resource.metadata.name
     func update(_ resources: inout [String: Resource]) -> Bool {
       if let known = resources[name], known.metadata.revision > resource.metadata.revision { return false }
-      let known = resources[name]
+      guard isGone || resources[name] != resource else { return false }
       resources[name] = isGone ? nil : resource
-      return isGone || known != resource
+      return true
     }
     switch resource.kind {
     case FirmwareKind.name: return update(&firmwares)

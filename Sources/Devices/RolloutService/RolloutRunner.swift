@@ -5,30 +5,7 @@ import JSON
 import Logging
 import Model
 import Store
-import Synchronization
 import Telemetry
-
-/// What has happened since the runner last looked. Any thread adds to it.
-final class Inbox: Sendable {
-  struct Contents {
-    var devices: Set<ResourceKey> = []
-    var outcomes: [(owner: String, order: DeviceOrder, outcome: DeviceOrder.Outcome)] = []
-  }
-
-  let (signals, signal) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
-  private let contents = Mutex(Contents())
-
-  @Sendable func touch(_ device: ResourceKey) {
-    if contents.withLock({ $0.devices.insert(device).inserted }) { signal.yield() }
-  }
-
-  func add(_ outcome: DeviceOrder.Outcome, of order: DeviceOrder, owner: String) {
-    contents.withLock { $0.outcomes.append((owner, order, outcome)) }
-    signal.yield()
-  }
-
-  func take() -> Contents { contents.withLock { exchange(&$0, with: Contents()) } }
-}
 
 /// Follows the store and the devices, lets the cores decide, stores what they have decided, and then has it carried out.
 actor RolloutRunner {
@@ -57,6 +34,7 @@ actor RolloutRunner {
   private var wakeAt: [ExactString: Timestamp] = [:]
   /// By the uid of a rollout.
   private var storedHeads: [String: RolloutCore.Head] = [:]
+  private var blockers: [String: String] = [:]
   /// Uids of firmware whose file is being read.
   private var inspected: Set<String> = []
 
@@ -210,7 +188,10 @@ actor RolloutRunner {
       courier.carry(queues[owner]?.remove(core.id) ?? [], owner: name) { _ in nil }
       storedHeads[core.id] = nil
     }
-    for rollout in rollouts where rollout.isDeleting { try await finalize(rollout) }
+    for rollout in rollouts where rollout.isDeleting {
+      try await finalize(rollout)
+      blockers[rollout.metadata.uid] = nil
+    }
 
     let (waiting, wake) = decide(owner, rollouts.filter { !$0.isDeleting })
     try await save(owner)
@@ -267,11 +248,16 @@ actor RolloutRunner {
     guard artifacts.path(of: release.artifact, owner: rollout.metadata.owner) != nil else {
       return ("Failed", "BadFirmware", ArtifactError.noArtifact(release.artifact).description)
     }
+    // Saves looking at every device in each round.
+    if let index = blockers[rollout.metadata.uid].flatMap(queue.index), !queue.cores[index].isFinished {
+      return queued(behind: queue.cores[index], fleet)
+    }
+    blockers[rollout.metadata.uid] = nil
     let devices = fleet.holdings.devices(selectedBy: spec)
     guard !devices.isEmpty else { return ("Failed", "NoDevices", "no device matches spec.device") }
     if let blocker = queue.blocker(of: devices) {
-      let name = fleet.holdings.rollouts.first { $0.value.metadata.uid == blocker.id }?.key ?? ""
-      return ("Pending", "Queued", "it waits for rollout \(name), which has some of its devices")
+      blockers[rollout.metadata.uid] = blocker.id
+      return queued(behind: blocker, fleet)
     }
     // Later than the others, since that is their order after a restart.
     let time = max(now, queue.cores.last.map { $0.head.startedAt + .milliseconds(1) } ?? now)
@@ -282,6 +268,11 @@ actor RolloutRunner {
     }
     queue.add(core, at: now)
     return nil
+  }
+
+  private func queued(behind blocker: RolloutCore, _ fleet: Fleet) -> (String, String, String) {
+    let name = fleet.holdings.rollouts.first { $0.value.metadata.uid == blocker.id }?.key ?? ""
+    return ("Pending", "Queued", "it waits for rollout \(name), which has some of its devices")
   }
 
   /// Earlier rollouts first, since they give up devices before later ones take them.

@@ -28,6 +28,7 @@ def simulate(node, count, **sections):
         "aether firmware keygen key.pem && openssl pkey -in key.pem -pubout -out trusted.pem"
     )
     command = f"aether device simulate --count {count} --transport udp,websocket --label site=a --trust trusted.pem"
+    command += " --set ota.confirm=100ms"
     Collected(node.spawn(command, stdout=-1).stdout).until(
         lambda line: f"{count} of {count}" in line
     )

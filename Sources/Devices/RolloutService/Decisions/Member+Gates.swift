@@ -73,6 +73,7 @@ extension Member {
     if isUpdating || state == .updated {
       if failure == nil, !rules.isWithdrawn { failure = advance(view, rules, surroundings, &actions) }
       guard failure != nil || rules.isWithdrawn else { return }
+      isCancelled = true
       if state == .sending || state == .installing { actions.append(.cancel) }
       guard state != .sending || instance != nil else { return enter(.reverted, at: now) }
       if state != .installing && state != .sending { instance = nil }
@@ -150,6 +151,9 @@ extension Member {
   ) {
     let now = rules.now
     let isLate = deadline.map { now >= $0 } ?? false
+    if !exchange(&isCancelled, with: true), instance != nil, view.image != rules.release.identity {
+      actions.append(.cancel)
+    }
     guard view.isOnline else {
       // It may be resetting as it was told. Otherwise its slot is free until it returns.
       if isLate || instance == nil && command == nil { deadline = nil }

@@ -80,6 +80,8 @@ struct Member: Sendable, Equatable {
   var command: Int?
   /// Whether the device has accepted the last `apply`, `revert` or `restore`.
   var isAccepted = false
+  /// Whether this daemon has taken back its order to start the firmware.
+  var isCancelled = false
   var interruptions = 0
   var attemptsToRevert = 0
   var isQueued = false
