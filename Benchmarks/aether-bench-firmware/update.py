@@ -36,7 +36,6 @@ class Counter:
         connection.connect(self.path)
         self.monitor = connection.makefile("rw")
         self.ask("qmp_capabilities")
-        self.ask("set-action", reboot="shutdown", shutdown="pause")
 
     def ask(self, command, **arguments):
         self.monitor.write(json.dumps({"execute": command, "arguments": arguments}) + "\n")
@@ -54,14 +53,16 @@ def row(metric, instructions, size, aim=""):
 
 
 def measure(node):
-    fleet, counter = Fleet(node), Counter(node)
+    Fleet(node)
+    counter = Counter(node)
     boards = Boards(node)
     counter.connect()
     node.sh("aether device shell board-1 -- settings set ota.confirm 100ms")
     first, second = (release(node, version, suffix="img") for version in ["1.1.0", "1.2.0"])
-    node.sh(f"aether firmware delta {first} {second} -o second.delta")
     size = os.path.getsize(f"{node.folder}/{first}")
-    for kind, file in [("image", first), ("delta", "second.delta")]:
+    # The server sends a delta once it has the image that the board runs.
+    for kind, file in [("image", first), ("delta", second)]:
+        counter.ask("set-action", reboot="shutdown", shutdown="pause")
         start = counter.read()
         update = node.spawn(f"aether device update board-1 {file} >&2")
         while counter.ask("query-status")["running"]:
@@ -69,6 +70,7 @@ def measure(node):
             time.sleep(0.1)
         reset = counter.read()
         yield row(f"update by {kind}: received, written, verified", reset - start, size, f"< {CYCLES_PER_BYTE}")
+        counter.ask("set-action", reboot="reset")
         counter.ask("system_reset")
         until(lambda: counter.ask("query-status")["status"] != "shutdown")
         counter.ask("cont")
