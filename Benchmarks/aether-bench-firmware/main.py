@@ -76,7 +76,7 @@ def processor_seconds(pid):
 
 
 def memory(node):
-    fleet = Fleet(node)
+    fleet = Fleet(node, apps={"allowUnsigned": True})
     boards = Boards(node)
     before = processor_seconds(boards.pid("board-1"))
     time.sleep(20)

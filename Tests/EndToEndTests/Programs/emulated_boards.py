@@ -71,7 +71,7 @@ def deployment(fleet, link):
 
 @scenario
 def the_life_of_a_deployment_over_each_link(node):
-    fleet = Fleet(node, mqtt=True)
+    fleet = Fleet(node, mqtt=True, apps={"allowUnsigned": True})
     for link in ["udp", "websocket", "mqtt", "serial"]:
         deployment(fleet, link)
 
