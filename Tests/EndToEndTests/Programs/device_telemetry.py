@@ -20,7 +20,7 @@ config: {name: lamp}
 automata:
   initial_state: dark
   states: {dark: {}, lit: {on_enter: 'setOutput("on", true) setOutput("level", 0.5)'}}
-  transitions: {switch: {from: dark, to: lit, type: immediate}}
+  transitions: {switch: {from: dark, to: lit, type: immediate}, never: {from: lit, to: dark, condition: level > 1}}
 variables:
   "on": {type: bool, direction: output}
   level: {type: double, direction: output}

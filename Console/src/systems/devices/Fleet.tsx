@@ -47,11 +47,17 @@ const properties: Record<string, (status: Partial<DeviceStatus>) => string | und
   "Type of board": ({ board }) => board,
 };
 
+/** The most common first. */
+function labelsOf(devices: readonly Resource[]): string[] {
+  const counts = new Map<string, number>();
+  for (const name of devices.flatMap(({ metadata }) => Object.keys(metadata.labels ?? {}))) {
+    counts.set(name, (counts.get(name) ?? 0) + 1);
+  }
+  return [...counts].sort(([a, x], [b, y]) => y - x || a.localeCompare(b)).map(([name]) => name);
+}
+
 function Groups({ devices }: { devices: readonly Resource[] }) {
-  const labels = useMemo(
-    () => [...new Set(devices.flatMap(({ metadata }) => Object.keys(metadata.labels ?? {})))].sort(),
-    [devices],
-  );
+  const labels = useMemo(() => labelsOf(devices), [devices]);
   const [picked, setPicked] = useState<string>();
   const [opened, setOpened] = useState<string>();
   const by = picked ?? labels[0] ?? "Firmware version";
