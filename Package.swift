@@ -102,7 +102,8 @@ let core: [Module] = [
   library(
     "DeviceUpdates", in: "Sources/Core", ["Bytes", "DataItems", "DeviceProtocol", "DeviceRuntime", "Flash", "Update"]),
   library(
-    "DeviceRadios", in: "Sources/Core", ["Bytes", "DataItems", "DeviceProtocol", "DeviceRuntime", "Flash", "Mesh"]),
+    "DeviceRadios", in: "Sources/Core",
+    ["Bytes", "DataItems", "DeviceProtocol", "DeviceRuntime", "Flash", "Mesh", "Update"]),
   library("Consensus", in: "Sources/Core", ["Bytes"]),
   tests("Consensus", ["Bytes", "Crypto", "PythonPeer", "Simulator", "aether-simulate"]),
   library("Simulator", in: "Tests", ["Consensus"]),

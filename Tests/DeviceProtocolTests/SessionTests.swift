@@ -25,6 +25,9 @@ struct SessionTests {
     #expect(world.device.terms == terms && world.server?.terms == terms)
   }
 
+  /// A node holds 10,000.
+  @Test func aSessionIsSmall() { #expect(MemoryLayout<ServerSession>.stride <= 512) }
+
   @Test func aWrongKeyIsRefusedAndLeavesNothing() {
     world.keys = [[1, 2, 3]]
     world.resetDevice()

@@ -169,7 +169,9 @@ final class Simulation {
       case .opened:
         if let current, current != connection { sessions[current] = nil }
         current = connection
-      case .expired: sessions[connection] = nil
+      case .expired:
+        sessions[connection] = nil
+        if current == connection { current = nil }
       case .received, .unreadable, .closed: break
       }
       serverEffects.append(effect)

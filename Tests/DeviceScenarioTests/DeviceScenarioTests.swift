@@ -24,6 +24,7 @@ import Testing
     #expect(process.terminationStatus == 0, "a scenario of \(file) has failed")
   }
 
+  @Test func meshAndBluetooth() throws { try run("device_radios.py") }
   @Test func transportsEnrolmentAndCommands() throws { try run("device_hub.py") }
   @Test func firmwareFilesAndSMP() throws { try run("device_firmware.py") }
 }

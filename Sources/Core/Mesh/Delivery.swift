@@ -75,6 +75,7 @@ extension MeshNode {
       }
       // The route may be broken, or the other node may have started again and lost its key.
       forget(routeTo: delivery.destination)
+      keys.forget(delivery.destination)
       guard delivery.restarts < 2 else { return .notAcknowledged }
       delivery.restarts += 1
       delivery.begin(.findingRoute)

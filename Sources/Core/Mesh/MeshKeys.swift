@@ -46,26 +46,25 @@ struct MeshKeys {
 
   func hasSession(with peer: NodeID, now: UInt64) -> Bool { index(of: peer, now: now) != nil }
 
-  mutating func add(_ half: Half, now: UInt64) {
-    if !settings.requiresSignatures {
-      if let offer = half.offer { agree(with: half.peer, on: offer.key, now: now) }
-      return
+  mutating func forget(_ peer: NodeID) { sessions.removeAll { $0.peer == peer } }
+
+  /// - Returns: whether there are new keys for the peer.
+  mutating func add(_ half: Half, now: UInt64) -> Bool {
+    if !settings.requiresSignatures { return half.offer.map { agree(with: half.peer, on: $0.key, now: now) } ?? false }
+    let index = halves.firstIndex { $0.peer == half.peer && $0.sequence == half.sequence }
+    let other = index.map { halves.remove(at: $0) }
+    guard let offer = half.offer ?? other?.offer, let proof = half.proof ?? other?.proof else {
+      halves.append(half, limit: 8)
+      return false
     }
-    guard let index = halves.firstIndex(where: { $0.peer == half.peer && $0.sequence == half.sequence }) else {
-      return halves.append(half, limit: 8)
-    }
-    guard let offer = half.offer ?? halves[index].offer, let proof = half.proof ?? halves[index].proof else {
-      return halves[index] = half
-    }
-    halves.remove(at: index)
     guard settings.trustedKeys.isEmpty || settings.trustedKeys.contains(proof.key),
       pins.allSatisfy({ $0.peer != half.peer || $0.key == proof.key }),
       cryptography.verifies(proof.signature, of: offer.signed, key: proof.key)
-    else { return }
+    else { return false }
     // A key speaks for one node, so that it cannot displace the pins of the others.
     pins.removeAll { $0.key == proof.key }
     pins.append((half.peer, proof.key), limit: 64)
-    agree(with: half.peer, on: offer.key, now: now)
+    return agree(with: half.peer, on: offer.key, now: now)
   }
 
   mutating func seal(_ plain: [UInt8], nonce: [UInt8], for peer: NodeID, now: UInt64) -> (text: [UInt8], tag: [UInt8])?
@@ -96,14 +95,15 @@ struct MeshKeys {
     sessions.append(session)
   }
 
-  private mutating func agree(with peer: NodeID, on key: [UInt8], now: UInt64) {
-    guard let secret = cryptography.sharedSecret(with: key) else { return }
+  private mutating func agree(with peer: NodeID, on key: [UInt8], now: UInt64) -> Bool {
+    guard let secret = cryptography.sharedSecret(with: key) else { return false }
     // Two blocks of HKDF (RFC 5869).
     let info = Array("AkiraMesh-v1-session".utf8)
     let root = cryptography.hmacSHA256(secret, key: wire(node: min(id, peer)) + wire(node: max(id, peer)))
     let cipherKey = cryptography.hmacSHA256(info + [1], key: root)
     let tagKey = cryptography.hmacSHA256(cipherKey + info + [2], key: root)
-    sessions.removeAll { $0.peer == peer }
+    forget(peer)
     sessions.append(Session(peer: peer, cipherKey: cipherKey, tagKey: tagKey, usedAt: now), limit: 8)
+    return true
   }
 }

@@ -34,6 +34,7 @@ public enum MeshError: Error, Sendable, Equatable {
   case invalidDestination
   /// Eight deliveries are waiting.
   case busy
+  /// Also if the destination does not trust this node.
   case noRoute
   /// The destination answers, but not with a key that is trusted.
   case untrusted

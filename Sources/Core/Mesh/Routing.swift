@@ -71,12 +71,9 @@ extension MeshNode {
     let key = Array(body[23...].prefix(65))
     learn(frame.source, by: body.node(at: 15), hops: body[14] + 1, sequence: sequence)
     if target == id {
-      offer(key, by: frame.source, sequence: sequence, naming: wire(node: frame.source) + wire(node: id))
       if wanted != 0, Int16(bitPattern: wanted &- routeSequence) > 0 { routeSequence = wanted }
-      routeSequence &+= 1
-      let own = keys.cryptography.agreementKey
-      transmit(.routeReply, to: frame.source, wire(node: id) + wire(routeSequence) + [0] + wire(node: id) + own)
-      sign(.replySignature, to: frame.source, own + wire(node: id))
+      let nodes = wire(node: frame.source) + wire(node: id)
+      if key.isEmpty || offer(key, by: frame.source, sequence: sequence, naming: nodes) { reply(to: frame.source) }
     } else if key.isEmpty, let known = route(to: target),
       wanted == 0 || Int16(bitPattern: known.sequence &- wanted) >= 0
     {
@@ -87,18 +84,26 @@ extension MeshNode {
     }
   }
 
+  /// A request with a key is answered only once that is accepted, so that the origin does not send in vain.
+  private mutating func reply(to origin: NodeID) {
+    routeSequence &+= 1
+    let key = keys.cryptography.agreementKey
+    transmit(.routeReply, to: origin, wire(node: id) + wire(routeSequence) + [0] + wire(node: id) + key)
+    sign(.replySignature, to: origin, key + wire(node: id))
+  }
+
   mutating func receiveRouteReply(_ frame: MeshFrame) {
     let body = frame.body
     guard body.count >= 19, body[10] < settings.hopLimit, body.node(at: 0) != id else { return }
     let (target, sequence) = (body.node(at: 0), body.u16(at: 8))
     learn(target, by: body.node(at: 11), hops: body[10] + 1, sequence: sequence)
     guard frame.destination == id else { return relay(passing(frame, hopsAt: 10)) }
-    offer(Array(body[19...].prefix(65)), by: target, sequence: sequence, naming: wire(node: target))
+    _ = offer(Array(body[19...].prefix(65)), by: target, sequence: sequence, naming: wire(node: target))
   }
 
-  private mutating func offer(_ key: [UInt8], by peer: NodeID, sequence: UInt16, naming nodes: [UInt8]) {
-    guard key.count == 65 else { return }
-    keys.add(MeshKeys.Half(peer: peer, sequence: sequence, offer: (key, key + nodes + wire(sequence))), now: now)
+  private mutating func offer(_ key: [UInt8], by peer: NodeID, sequence: UInt16, naming nodes: [UInt8]) -> Bool {
+    key.count == 65
+      && keys.add(MeshKeys.Half(peer: peer, sequence: sequence, offer: (key, key + nodes + wire(sequence))), now: now)
   }
 
   mutating func receiveSignature(_ frame: MeshFrame) {
@@ -106,7 +111,8 @@ extension MeshNode {
     if frame.destination != id { relay(frame) }
     guard frame.destination == id || frame.destination == MeshFrame.broadcast else { return }
     let proof = (Array(frame.body[2..<34]), Array(frame.body[34..<98]))
-    keys.add(MeshKeys.Half(peer: frame.source, sequence: frame.body.u16(at: 0), proof: proof), now: now)
+    let half = MeshKeys.Half(peer: frame.source, sequence: frame.body.u16(at: 0), proof: proof)
+    if keys.add(half, now: now), frame.kind == .requestSignature { reply(to: frame.source) }
   }
 
   /// Counts this hop, and names this node as the relay.

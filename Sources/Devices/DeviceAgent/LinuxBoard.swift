@@ -1,4 +1,5 @@
 import DataItems
+import DeviceRadios
 import DeviceRuntime
 import DeviceUpdates
 import Flash
@@ -18,7 +19,9 @@ final class LinuxBoard: HostedBoard, @unchecked Sendable {
   /// Written before the first start.
   var settings: [DataItem.Member] = []
   var console: SerialPort?
+  var bluetoothPeer: Connection?
   private(set) var smp: SMPServer?
+  private(set) var bluetooth: BluetoothServices?
   private(set) var lastLinkFailure: String?
   private(set) var failure: (any Error)?
 
@@ -43,6 +46,9 @@ final class LinuxBoard: HostedBoard, @unchecked Sendable {
     device.add(try FirmwareProgram(device, code: try code(of: image), path: folder + "/firmware"))
     smp = updates.map { SMPServer(device, $0) }
     if let smp { device.add(smp) }
+    bluetoothPeer.take()?.close()
+    bluetooth = BluetoothServices(device)
+    if let bluetooth { device.add(bluetooth) }
   }
 
   /// The memory of the machine.

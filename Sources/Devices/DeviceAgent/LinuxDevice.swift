@@ -25,6 +25,7 @@ public final class LinuxDevice: Sendable {
 
   private let board: LinuxBoard
   private let brokers: Brokers
+  private let group: EventLoopGroup
 
   /// - Parameter enrolment: `nil` to go on with what the folder holds.
   public init(folder: String, enrolment: Enrolment?) throws {
@@ -49,7 +50,8 @@ public final class LinuxDevice: Sendable {
     }
     let ways = LinkWays(serialPath: try? Files.text(folder + "/serial"))
     brokers = ways.brokers
-    board = LinuxBoard(folder: folder, flash: flash, ways: ways, loop: try EventLoop(name: "device"))
+    group = try EventLoopGroup(count: 1, name: "device")
+    board = LinuxBoard(folder: folder, flash: flash, ways: ways, loop: group.next())
     board.settings = (enrolment?.settings ?? [:]).map { DataItem.Member(Array($0.utf8), .text(Array($1.utf8))) }
   }
 
@@ -74,6 +76,15 @@ public final class LinuxDevice: Sendable {
       board.console = port
       if smp != nil { board.settings.append(DataItem.Member(named: "smp.udp", "true")) }
       try board.boot()
+    }
+  }
+
+  /// Offers the Bluetooth services on a Unix socket, to this user alone.
+  public func offerBluetooth(at path: String) throws -> Listener {
+    var options = ListenerOptions()
+    (options.unixMode, options.connection.outputBytesMax) = (0o600, 1 << 20)
+    return try Listener.bind(SocketAddress(parsing: "unix:" + path), group: group, options: options) { [board] _ in
+      BluetoothPeer(board)
     }
   }
 

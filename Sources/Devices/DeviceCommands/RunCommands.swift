@@ -28,6 +28,7 @@ enum RunCommands {
       completion: .files),
     .value("console", nil, "TTY", "Offer the shell and SMP on this serial line", completion: .files),
     .value("smp", nil, "ADDRESS", "Take SMP by UDP on this loopback address, such as 127.0.0.1:1337"),
+    .value("bluetooth", nil, "PATH", "Offer AkiraOS's Bluetooth services on this Unix socket", completion: .files),
   ]
 
   private static let enrol = Command(
@@ -95,10 +96,13 @@ enum RunCommands {
     return try await untilSignal {
       let device = try LinuxDevice(folder: folder, enrolment: enrolment)
       var failure: (any Error)?
+      var bluetooth: Listener?
       do {
         try await device.start(console: arguments.value("console"), smp: smp)
+        bluetooth = try arguments.value("bluetooth").map { try device.offerBluetooth(at: $0) }
         try await body(device)
       } catch { failure = error }
+      await bluetooth?.close()
       await device.stop()
       if let failure { throw failure }
     }
