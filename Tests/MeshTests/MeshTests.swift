@@ -109,7 +109,7 @@ struct MeshTests {
     var world = try mesh(.full, 3) { $0.trustedKeys = trusted }
     #expect(world.deliver(.message([1]), from: 0, to: 1) == nil)
     #expect(world.deliver(.message([1]), from: 0, to: 2) == .untrusted)
-    #expect(world.deliver(.message([1]), from: 2, to: 0) == .noRoute && world.received(at: 0).isEmpty)
+    #expect(world.deliver(.message([1]), from: 2, to: 0) == .notAcknowledged && world.received(at: 0).isEmpty)
   }
 
   @Test func resumesAnApp() throws {

@@ -22,7 +22,7 @@ struct WireTests {
     agreement, identity = ec.generate_private_key(ec.SECP256R1()), ed25519.Ed25519PrivateKey.generate()
     point = agreement.public_key().public_bytes(s.Encoding.X962, s.PublicFormat.UncompressedPoint)
     send(1, everybody, struct.pack("<8sHHHB8s", other, 1, 7, 0, 0, me) + point)
-    reply, proof = send(14, everybody, b"\7\0" + identity.public_key().public_bytes_raw() + identity.sign(point + me + other + b"\7\0"))
+    relayed, reply, proof = send(14, everybody, b"\7\0" + identity.public_key().public_bytes_raw() + identity.sign(point + me + other + b"\7\0"))
     target, sequence, hops, relay, theirs = struct.unpack("<8s2sB8s65s", reply[21:])
     assert (reply[1], proof[1], target, hops, relay, proof[21:23]) == (2, 15, other, 0, other, sequence)
     ed25519.Ed25519PublicKey.from_public_bytes(proof[23:55]).verify(proof[55:], theirs + other + sequence)
