@@ -25,6 +25,7 @@ import Testing
   }
 
   @Test func meshAndBluetooth() throws { try run("device_radios.py") }
+  @Test func computersAndSimulatedFleets() throws { try run("device_runtime.py") }
   @Test func transportsEnrolmentAndCommands() throws { try run("device_hub.py") }
   @Test func firmwareFilesAndSMP() throws { try run("device_firmware.py") }
 }

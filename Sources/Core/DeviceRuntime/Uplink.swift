@@ -26,6 +26,8 @@ final class Uplink {
   var version1: Version1Session?
   /// When to go over to a new identity at the latest; earlier if the server has all answers.
   var rekeyAt: UInt64?
+  /// The server tells the time of day first, which the reports in the outbox need.
+  var timeAwaitedUntil: UInt64?
   var lastID: UInt32 = 0
 
   private var link = Link.closed(until: 0)
@@ -103,7 +105,7 @@ final class Uplink {
       (link, reconnectAt, failures, candidate) = (.closed(until: now), nil, 0, 0)
       if form != Self.form(of: device) { (form, session) = (Self.form(of: device), Self.session(for: device)) }
     } else if let time = rekeyAt, now >= time || isDrained {
-      (rekeyAt, candidate) = (nil, 0)
+      rekeyAt = nil
       connectSession()
     }
     if let time = linkDeadline, now >= time {
@@ -116,7 +118,7 @@ final class Uplink {
     }
     let splitterDeadline = splitter.isInFrame ? lastByteAt + 1000 : nil
     let version1Deadline = version1?.deadline(hasMessages: !device.outbox.isEmpty)
-    return [linkDeadline, reconnectAt, rekeyAt, splitterDeadline, session.deadline, version1Deadline]
+    return [linkDeadline, reconnectAt, rekeyAt, timeAwaitedUntil, splitterDeadline, session.deadline, version1Deadline]
       .compactMap { $0 }.min()
   }
 
@@ -169,7 +171,7 @@ final class Uplink {
   private func forgetSession() {
     if version1 != nil { device.outbox.dropAnswers() }
     session.disconnect()
-    (version1, rekeyAt) = (nil, nil)
+    (version1, rekeyAt, timeAwaitedUntil) = (nil, nil, nil)
   }
 
   /// The jitter keeps the devices of a server that comes back from arriving all at once.

@@ -30,6 +30,7 @@ extension Uplink {
       case .opened:
         var credentials = Credentials(device)
         if let credential { credentials.sessionBegan(as: credential) }
+        timeAwaitedUntil = now + 2000
         sessionBegan()
       case .received(let envelope): take(envelope)
       case .unreadable(let error): refuse(error)
@@ -61,7 +62,7 @@ extension Uplink {
     guard credentials.offer(DeviceCredential(keyID: name, key: key), by: credential) else {
       return .refused(.noSpace, "the key cannot be written to flash")
     }
-    rekeyAt = now + 2000
+    (rekeyAt, candidate) = (now + 2000, 0)
     return .done([:])
   }
 
@@ -88,6 +89,8 @@ extension Uplink {
   }
 
   func flushSession() {
+    if let time = timeAwaitedUntil, device.epoch == nil, now < time { return }
+    timeAwaitedUntil = nil
     while isOnline, session.unacknowledgedBytes < Self.unacknowledgedBytesMax,
       let message = device.outbox.next(epoch: device.epoch)
     {

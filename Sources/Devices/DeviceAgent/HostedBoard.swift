@@ -38,6 +38,7 @@ class HostedBoard: Board, @unchecked Sendable {
   // MARK: For subclasses
 
   var heap: HeapUse { HeapUse(free: 0, total: 0) }
+  var appLimits: AppLimits { AppLimits() }
   func feedWatchdog() {}
   func writeConsole(_ text: [UInt8]) {}
   /// Called before the device is started, to add the parts that the code of the image stands for.
@@ -70,7 +71,7 @@ class HostedBoard: Board, @unchecked Sendable {
     try prepare(device, image: image)
     device.add(updates)
     device.add(AutomataPart(device))
-    device.add(AppsPart(device))
+    device.add(AppsPart(device, limits: appLimits))
     self.device = device
     device.start()
     advance()

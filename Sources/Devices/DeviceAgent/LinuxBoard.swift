@@ -1,5 +1,6 @@
 import DataItems
 import DeviceRadios
+import DeviceApps
 import DeviceRuntime
 import DeviceUpdates
 import Flash
@@ -49,6 +50,12 @@ final class LinuxBoard: HostedBoard, @unchecked Sendable {
     bluetoothPeer.take()?.close()
     bluetooth = BluetoothServices(device)
     if let bluetooth { device.add(bluetooth) }
+  }
+
+  override var appLimits: AppLimits {
+    var limits = AppLimits()
+    (limits.apps, limits.moduleBytes, limits.totalBytes, limits.stackBytes) = (32, 1 << 20, 64 << 20, 256 << 10)
+    return limits
   }
 
   /// The memory of the machine.

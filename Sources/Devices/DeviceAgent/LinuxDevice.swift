@@ -99,7 +99,8 @@ public final class LinuxDevice: Sendable {
         guard let device = board.device else { return nil }
         let hasToken = device.setting("token") != nil && device.setting("protocol") != [UInt8].text("1")
         // A device that was enrolled before goes back to its old key.
-        if device.refusals > 0, hasToken, device.isOnline || !device.isEnrolled {
+        if device.refusals > 0, hasToken, device.isOnline || !device.isEnrolled || device.refusals > 3 {
+          _ = device.configure([DataItem.Member(named: "token", .null)])
           throw AgentError(.refused, "the server does not take the token: it is wrong, used up or has expired")
         }
         if device.isOnline, !hasToken { return String(decoding: device.name, as: UTF8.self) }

@@ -68,7 +68,7 @@ extension AutomataPart {
       return "state_restored"
     case .input(_, let number, let input):
       try engine.setInput(index(of: input, number, in: engine), input.value, at: time)
-      automaton.tick()
+      if !isHalted { automaton.tick() }
       return "input_set"
     case .variable(_, let number, let variable, _):
       try engine.apply(.set(variable: index(of: variable, number, in: engine), variable.value), at: time)

@@ -15,6 +15,8 @@ public final class AutomataPart: DevicePart {
   /// Files that this firmware cannot run; a new automaton may take their place.
   private var unreadable: [(slot: Int, problem: [UInt8])] = []
   private var hasReadFlash = false
+  /// A tick would uncover the outputs that were made safe.
+  private(set) var isHalted = false
   private var telemetryAt: UInt64 = 0
 
   public init(_ device: Device) {
@@ -37,6 +39,7 @@ public final class AutomataPart: DevicePart {
   public var metrics: [DataItem.Member] { [DataItem.Member(named: "automata", .integer(Int64(automata.count)))] }
 
   public func advance(now: UInt64) -> UInt64? {
+    guard !isHalted else { return nil }
     if !hasReadFlash { readFlash() }
     var deadline: UInt64?
     for automaton in automata {
@@ -55,6 +58,7 @@ public final class AutomataPart: DevicePart {
   }
 
   public func prepareForReset() {
+    isHalted = true
     for automaton in automata where automaton.isActive {
       automaton.engine.makeSafe(at: automaton.time)
       automaton.reportEvents()
@@ -75,7 +79,7 @@ public final class AutomataPart: DevicePart {
       if operation == .unloadAutomaton {
         reply(unload(automaton))
       } else if operation == .saveAutomaton {
-        reply(.done(["snapshot": .bytes(try automaton.engine.snapshot().bytes)]))
+        reply(.done(["snapshot": .bytes(try automaton.save())]))
       } else {
         try automaton.restore(arguments["snapshot"].bytes ?? [])
         remember(automaton)
@@ -200,7 +204,7 @@ private final class AutomatonSink: TransferSink {
       stored.bytes = bytes
       let automaton = try part.load(stored, keepsVariables: arguments["keep"].bool ?? false)
       automaton.reportEvents()
-      if !automaton.isActive { part.device.post(automaton.status) }
+      part.device.post(automaton.status)
       return .done(["run": .integer(Int64(stored.run))])
     } catch {
       return .failed(error.code, reason: error.reason)

@@ -71,13 +71,22 @@ final class LoadedAutomaton {
   /// - Returns: the board's time of the next tick that may have an effect.
   func advance() -> UInt64? {
     followWallClock()
-    if let awaited, !lacksTimeOfDay { begin(awaited) }
+    if let awaited, !lacksTimeOfDay {
+      begin(awaited)
+      device.post(status)
+    }
     if time >= max(nextTick, engine.restsUntil) { tick() }
     reportEvents()
     let due = max(nextTick, engine.restsUntil)
     guard due != .max else { return nil }
     let (wait, isFar) = due.subtractingReportingOverflow(time)
     return isFar ? nil : device.now &+ UInt64(max(0, wait))
+  }
+
+  func save() throws(EngineError) -> [UInt8] {
+    // A resting engine does not know how much of its timers has passed.
+    if time < engine.restsUntil { engine.tick(at: time) }
+    return try engine.snapshot().bytes
   }
 
   func restore(_ bytes: [UInt8]) throws(EngineError) {
@@ -166,7 +175,7 @@ final class LoadedAutomaton {
       case .printed(let text): device.log(.info, source: name, text)
       case .error(let error): report(error.fault)
       case .safe(let reason): device.log(.warning, source: name, .text("outputs are safe: %", .text(reason.name)))
-      case .stopped(.terminalState), .stopped(.error), .faulted, .started: needsStatus = true
+      case .stopped(.terminalState), .stopped(.error), .faulted: needsStatus = true
       default: break
       }
     }
