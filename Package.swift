@@ -597,12 +597,15 @@ let devices: [Module] = [
     resources: [.embedInCode("Contract")]),
   library(
     "PlacementService", in: "Sources/Devices", deviceServing + ["Wiring"], resources: [.embedInCode("Contract")]),
+  tests("PlacementService", ["DeviceModel", "JSON", "Model", "PythonPeer"]),
   library("FirmwareFiles", in: "Sources/Devices", ["Bytes", "Crypto", "Flash", "JSON", "Update"]),
   library(
     "RolloutService", in: "Sources/Devices", deviceServing + ["Artifacts", "Checksums", "FirmwareFiles", "Update"],
     resources: [.embedInCode("Contract")]),
   tests("RolloutService", ["JSON", "Model", "PythonPeer"]),
-  library("AetheriumAPI", in: "Sources/Devices", deviceServing + ["WebSocket", "Wiring"]),
+  library(
+    "AetheriumAPI", in: "Sources/Devices", deviceServing + ["PlacementService", "WebSocket", "Wiring"],
+    resources: [.embedInCode("Contract")]),
   library(
     "DeviceAgent", in: "Sources/Devices",
     deviceParts + ["Crypto", "HTTP", "JSON", "Linux", "Mosquitto", "Net", "System", "Version", "WebSocket"]),

@@ -114,6 +114,7 @@ components:
         message: {type: string}
         kind: {type: string, enum: [Automaton, App]}
         name: {type: string}
+        generation: {type: integer, format: int64, description: "Of the work; updated refers to it"}
         execution: {type: string}
         inputs: {type: object}
         outputs: {type: object}

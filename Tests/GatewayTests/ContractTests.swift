@@ -21,7 +21,7 @@ import YAML
     ("Console/ConsoleService", "console"),
     ("Devices/DeviceService", "devices"),
     ("Devices/DeviceTelemetry", "device-telemetry"),
-    ("Devices/PlacementService", "placements"),
+    ("Devices/PlacementService", "placements"), ("Devices/AetheriumAPI", "aetherium"),
   ])
   func routesAndContractAgree(_ module: String, _ part: String) throws {
     let folder = ContractTests.root.appendingPathComponent("Sources/\(module)").path

@@ -10,7 +10,7 @@ import Wiring
 /// Prepares apps for devices, by the node's rules for signatures and capabilities.
 struct DeviceAppCompiler: AppCompiler {
   static let nodeOnlyFields =
-    ["restart", "priority", "arguments", "environment", "network"]
+    ["restart", "priority", "arguments", "network"]
     + ["cpu", "handles", "executionTimeout", "logLines", "network", "fuel"].map { "quotas.\($0)" }
 
   let rules: AppInstallRules
@@ -46,8 +46,10 @@ struct DeviceAppCompiler: AppCompiler {
     ]
     if !image.manifest.version.isEmpty { details["version"] = .string(image.manifest.version) }
     let quotas = app.spec["quotas"]
-    return PlacedApp(
+    var placed = PlacedApp(
       module: image.module, capabilities: granted.mask, memory: quotas?.quantity("memory", .bytes).map { Int($0) },
       storage: quotas?.quantity("storage", .bytes).map { Int($0) }, starts: spec.isAutostarted, details: details)
+    placed.environment = spec.environment
+    return placed
   }
 }

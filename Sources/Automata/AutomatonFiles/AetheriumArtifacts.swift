@@ -1,4 +1,6 @@
 import Automata
+import JSON
+import YAML
 
 /// An automaton as the device server of Aetherium Automata sends it: bytecode if it is inside of ``IRSubset``, and
 /// otherwise its document, to devices that have a script interpreter.
@@ -28,7 +30,10 @@ public struct AetheriumArtifacts {
     } else {
       model.target = automaton.target
       do {
-        let text = Array(try AutomatonFile.text(of: model).utf8)
+        // Aetherium's parser takes variables only as a list.
+        let document = try AutomatonFile.tree(of: model)
+        let variables = document["variables"]?.objectValue?.members.map { $0.value.with(["name": .string($0.name)]) }
+        let text = Array(YAML.text(document.with(["variables": variables.map { .array($0) }])).utf8)
         form = .success((Artifact(kind: .yaml, label: model.name, payload: text).encode(), model))
       } catch { form = .failure(error) }
     }

@@ -10,6 +10,16 @@ extension AutomatonService: AutomatonCompiler {
     try AutomatonSpec(automaton.spec).placed()
   }
 
+  public func editorDocument(of automaton: Resource) throws(APIError) -> JSON {
+    let spec = try AutomatonSpec(automaton.spec)
+    var project = (try? ProjectFile(reading: spec.source)) ?? ProjectFile(name: automaton.metadata.name)
+    if project.automatonIDs.isEmpty {
+      let model = try spec.automaton().inInlineLayout()
+      do { try project.set(model, id: automaton.metadata.name) } catch { throw APIError(.invalid, error.description) }
+    }
+    return project.document["automata"]?.objectValue?.members.first?.value ?? [:]
+  }
+
   public func note(_ automaton: ResourceKey, isPlaced: Bool) async {
     await host.note(automaton.name, of: automaton.owner, runsElsewhere: isPlaced)
   }

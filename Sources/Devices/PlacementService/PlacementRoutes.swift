@@ -79,21 +79,9 @@ struct PlacementRoutes: Sendable {
     request.isNetwork = try reader.optionalBool("network") ?? false
     request.isDryRun = try reader.optionalBool("dryRun") ?? false
     try reader.refuseUnknown()
-    guard request.time <= .now() else {
-      throw APIError.invalid("to", "is in the future", accepted: "a time that is past")
-    }
-    for name in devices { _ = try await gateway.find(ResourceKey(owner: caller.user, kind: "Device", name: name)) }
-    let placer = placers[caller.user]
-    let members = try await placer.members(of: request)
-    let keys = members.flatMap {
-      [("Device", $0.device), ("Automaton", $0.automaton)].map { ResourceKey(owner: caller.user, kind: $0, name: $1) }
-    }
-    for key in Set(keys).sorted() { try gateway.authorize(.control, kind: key.kind, name: key.name, by: caller) }
-    for key in Set(keys).sorted() where !request.isDryRun {
-      try await gateway.requireApproval(toAccess: key, by: caller)
-    }
+    let rewind = try await placers.authorized(request, gateway, by: caller)
     // In a task of its own, since a client that leaves must not leave it half done.
-    return .json(try await Task { [request] in try await placer.rewind(request, allowed: members) }.value)
+    return .json(try await Task { try await rewind() }.value)
   }
 
   // MARK: The timeline
@@ -161,5 +149,26 @@ struct PlacementRoutes: Sendable {
       throw .invalid(field, "is \"\(text.prefix(80))\"", accepted: "a time such as 2026-01-31T12:00:00Z, or -30s")
     }
     return Timestamp(milliseconds: now - age)
+  }
+}
+
+extension Placers {
+  /// Checks rights and approvals for all that a rewind concerns.
+  ///
+  /// - Returns: carries it out.
+  func authorized(
+    _ request: RewindRequest, _ gateway: Gateway, by caller: Caller
+  ) async throws -> @Sendable () async throws -> JSON {
+    guard request.time <= .now() else {
+      throw APIError.invalid("to", "is in the future", accepted: "a time that is past")
+    }
+    func key(_ kind: String, _ name: String) -> ResourceKey { ResourceKey(owner: caller.user, kind: kind, name: name) }
+    for name in request.devices { _ = try await gateway.find(key("Device", name)) }
+    let placer = self[caller.user]
+    let members = try await placer.members(of: request)
+    let keys = Set(members.flatMap { [key("Device", $0.device), key("Automaton", $0.automaton)] }).sorted()
+    for key in keys { try gateway.authorize(.control, kind: key.kind, name: key.name, by: caller) }
+    for key in keys where !request.isDryRun { try await gateway.requireApproval(toAccess: key, by: caller) }
+    return { try await placer.rewind(request, allowed: members) }
   }
 }

@@ -69,3 +69,20 @@ extension PlacementService: Placements {
     try await placers[app.metadata.owner].send(command, timeout: timeout, to: app, on: device)
   }
 }
+
+/// For other protocols than the REST API, with its shapes.
+extension PlacementService {
+  /// The last known state of each automaton on each of its devices, or on one.
+  public func automata(of owner: String, on device: String? = nil) async -> [JSON] {
+    await placers.existing(owner)?.placedAutomata(on: device) ?? []
+  }
+
+  public func connections(of owner: String) async -> [JSON] { await placers.existing(owner)?.connections() ?? [] }
+
+  /// Checks rights and approvals.
+  ///
+  /// - Returns: carries it out.
+  public func authorized(
+    _ request: RewindRequest, _ gateway: Gateway, by caller: Caller
+  ) async throws -> @Sendable () async throws -> JSON { try await placers.authorized(request, gateway, by: caller) }
+}

@@ -171,6 +171,7 @@ extension Placer {
     {
       return "the device takes only work with metadata.approval: \(needed)"
     }
+    guard [1, 2].contains(site.connection?.version) else { return "the device does not speak the device protocol" }
     guard let automaton = work.automaton else { return site.isVersion1 ? "a device of version 1 runs no apps" : nil }
     let profile = site.connection?.profile ?? ""
     if let problem = automaton.profileProblems[profile] { return "profile \(profile): \(problem)" }
@@ -187,6 +188,16 @@ extension Placer {
     }
     if case .failed(_, let retryAt) = instance.obstacle, now < retryAt, retryAt - now <= Self.loadBackoff.last {
       return false
+    }
+    // A device that forgets it at once would be sent it without end.
+    if let loadedAt = instance.loadedAt.take() {
+      instance.losses =
+        instance.lastMark == instance.work.mark && now - loadedAt < .seconds(60) ? instance.losses + 1 : 0
+      if instance.losses > 2 {
+        let delay = Self.loadBackoff.delay(failures: instance.losses - 2)
+        instance.obstacle = .failed("the device does not keep it", retryAt: now + delay)
+        return false
+      }
     }
     if let reason = refusal(of: instance) {
       instance.obstacle = .refused(reason)
@@ -210,13 +221,14 @@ extension Placer {
       if let automaton = work.automaton { try await load(automaton, instance) }
       instance.obstacle = nil
       instance.loadFailures = 0
+      instance.loadedAt = .now()
     } catch {
       drain()
       site.slot = nil
       guard site.session == session else { throw error }
       instance.loadFailures += 1
       let delay = Self.loadBackoff.spreadDelay(failures: instance.loadFailures, workload: site.name)
-      let reason = String(error.message.prefix(500))
+      let reason = String(error.message.trimmingPrefix("device \(site.name): ").prefix(500))
       instance.obstacle = .failed(reason, retryAt: .now() + delay)
       record(["type": "refused", "message": .string(reason)], of: work.name, on: site)
       // What it has now.
@@ -230,6 +242,7 @@ extension Placer {
     let arguments: DataItem = [
       "purpose": "app", "name": DataItem(text: name), "tag": .integer(tag), "start": .bool(app.starts),
       "capabilities": .integer(Int64(bitPattern: app.capabilities)),
+      "environment": .map(app.environment.map { .init(Array($0.key.utf8), DataItem(text: $0.value)) }),
       "memory": app.memory.map { .integer(Int64($0)) } ?? .null,
       "storage": app.storage.map { .integer(Int64($0)) } ?? .null,
     ]

@@ -16,6 +16,10 @@ extension Placer {
     (sites[device]?.instances.values.sorted { $0.work.key < $1.work.key } ?? []).map(\.fullState)
   }
 
+  func placedAutomata(on device: String?) -> [JSON] {
+    (device.map { [$0] } ?? sites.keys.sorted()).flatMap { placements(on: $0) }.filter { $0["kind"] == "Automaton" }
+  }
+
   func devicesWithAutomata(_ count: Int) -> [String] {
     Array(Set(automata.values.flatMap(\.instances.keys)).sorted().prefix(count))
   }

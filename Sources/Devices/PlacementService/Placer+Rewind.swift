@@ -6,16 +6,21 @@ import JSON
 import Model
 import Wiring
 
-struct RewindRequest: Sendable {
+public struct RewindRequest: Sendable {
   static let devicesMax = 256
 
   var devices: [String]
   /// Only these of their automata; empty: all.
-  var automata: [String] = []
+  public var automata: [String] = []
   /// Also all that are connected with them, directly or not.
   var isNetwork = false
   var time: Timestamp
   var isDryRun = false
+
+  public init(devices: [String], time: Timestamp) {
+    self.devices = devices
+    self.time = time
+  }
 }
 
 /// Puts automata back into a state that they had together.

@@ -74,6 +74,7 @@ extension Instance {
     var json = row
     json["kind"] = .string(work.key.kind)
     json["name"] = .string(work.name)
+    json["generation"] = .integer(work.generation)
     if work.isApp {
       for member in work.app?.details.members ?? [] { json[member.name] = member.value }
       json["state"] = .string(phase.rawValue.lowercased())
@@ -156,6 +157,9 @@ extension Work {
     if let next = openings.min() { return (phase, "MaintenanceWindow", "waits for the maintenance window at \(next)") }
     if isBehind { return (phase, "Loading", "it is being sent to its devices") }
     if best == nil { return (phase, "DevicesOffline", "its devices are offline") }
+    if best == .stopped {
+      return (phase, phase, (isApp ? "it has ended" : "its state has no outgoing transitions") + ", or it was stopped")
+    }
     return (phase, best == .paused && automaton?.isSuspended == true ? "Suspended" : phase, "")
   }
 

@@ -26,8 +26,6 @@ final class Work {
   /// Identifies the content on a device, which gives it back: the run of an automaton, the tag of an app. So the
   /// daemon has nothing to remember.
   private(set) var mark: Int64 = 0
-  /// Of the bytes for version 2.
-  private(set) var sha256: [UInt8] = []
   /// By the name of the device.
   var instances: [String: Instance] = [:]
   /// Devices on which a user has paused or reset it, so that it is not started behind their back.
@@ -53,12 +51,13 @@ final class Work {
     self.content = content
     switch content {
     case .automaton(let automaton):
-      sha256 = Digest.sha256(automaton.image.bytes)
+      let sha256 = Digest.sha256(automaton.image.bytes)
       mark = Work.runPrefix << 24 | number("\(id) \(sha256) \(automaton.tick) \(automaton.seed)", bytes: 3)
     case .app(let app):
-      sha256 = Digest.sha256(app.module)
+      let sha256 = Digest.sha256(app.module)
       let settings = "\(app.capabilities) \(app.memory ?? -1) \(app.storage ?? -1) \(app.starts)"
-      mark = number(id, bytes: 3) << 32 | number("\(sha256) \(settings)", bytes: 4)
+      let environment = app.environment.map { "\($0.key)=\($0.value)\0" }.sorted().joined()
+      mark = number(id, bytes: 3) << 32 | number("\(sha256) \(settings) \(environment)", bytes: 4)
     }
   }
 
@@ -126,6 +125,9 @@ final class Instance {
   var lastMark: Int64?
   var obstacle: Obstacle?
   var loadFailures = 0
+  var loadedAt: Timestamp?
+  /// How often in a row the device has lost it soon after it was loaded.
+  var losses = 0
   var isLoading = false
   var isRewinding = false
 

@@ -31,6 +31,8 @@ public enum PlacedAction: Sendable, Equatable {
 
 public protocol AutomatonCompiler: AutomatonPorts {
   func compile(_ automaton: Resource) throws(APIError) -> PlacedAutomaton
+  /// The automaton as the graphical editor of Aetherium Automata has it in a project.
+  func editorDocument(of automaton: Resource) throws(APIError) -> JSON
   /// Tells the node that an automaton exists although it does not run there.
   func note(_ automaton: ResourceKey, isPlaced: Bool) async
 }
@@ -109,6 +111,7 @@ public struct PlacedApp: Sendable {
   public var memory: Int?
   public var storage: Int?
   public var starts: Bool
+  public var environment: [String: String] = [:]
   /// Members of the status, such as the version.
   public var details: JSONObject
 

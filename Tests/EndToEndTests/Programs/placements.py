@@ -1,0 +1,314 @@
+"""Automata and apps on devices of both versions, their connections, and rewinds."""
+
+import base64
+import datetime
+import hashlib
+import json
+import time
+
+import wasmtime
+from fleet import Fleet
+from node import PROJECT, main, same, scenario, until
+
+
+def lamp(limit=5, **more):
+    """Its states are declared against the order of their names."""
+    states = {
+        "off": {"on_enter": 'setOutput("lit", false)'},
+        "bright": {"on_enter": 'setOutput("lit", true)\ncount = count + 1'},
+    }
+    transitions = {
+        "up": {"from": "off", "to": "bright", "condition": f"level > {limit}"},
+        "down": {"from": "bright", "to": "off", "condition": f"level <= {limit}"},
+    }
+    variables = {
+        "level": {"type": "int", "direction": "input"},
+        "lit": {"type": "bool", "direction": "output"},
+        "count": {"type": "int"},
+    }
+    automata = {"initial_state": "off", "states": states, "transitions": transitions} | more
+    return {"version": "0.0.1", "config": {"name": "lamp"}, "automata": automata, "variables": variables}
+
+
+def relay():
+    source = lamp()
+    source["variables"]["level"]["type"] = "bool"
+    source["automata"]["transitions"]["up"]["condition"] = "level"
+    source["automata"]["transitions"]["down"]["condition"] = "not level"
+    return source
+
+
+class Work:
+    def __init__(self, fleet, name, kind="Automaton", **spec):
+        self.fleet, self.name, self.kind, self.spec = fleet, name, kind, {}
+        self.path = f"/v1/{'apps' if kind == 'App' else 'automata'}/{name}"
+        self.apply(**spec)
+
+    def apply(self, **changes):
+        self.spec = {name: value for name, value in (self.spec | changes).items() if value is not None}
+        resource = {"kind": self.kind, "metadata": {"name": self.name}, "spec": self.spec}
+        self.generation = self.fleet.call("PUT", self.path, resource)["metadata"]["generation"]
+
+    def status(self):
+        return self.fleet.call("GET", self.path)["status"]
+
+    def state(self, device=None):
+        return self.fleet.request("GET", self.path + "/state" + (f"?device={device}" if device else ""))[1]
+
+    def wait(self, device=None, **members):
+        members |= {"generation": self.generation} if "device" in self.spec else {}
+        try:
+            return until(lambda: members.items() <= (state := self.state(device)).items() and state)
+        except TimeoutError:
+            raise TimeoutError(f"{self.name} has {self.state(device)} instead of {members}") from None
+
+    def post(self, what, device=None, **body):
+        return self.fleet.call("POST", f"{self.path}/{what}" + (f"?device={device}" if device else ""), body)
+
+    def delete(self):
+        self.fleet.call("DELETE", self.path)
+        until(lambda: self.fleet.request("GET", self.path)[0] == 404)
+
+
+def events(fleet, device, kind):
+    return [each for each in fleet.call("GET", "/v1/device-timeline?devices=" + device)["items"] if each["type"] == kind]
+
+
+def loaded(fleet, device):
+    return fleet.node.sh(f"aether device shell {device} automaton list")
+
+
+def now():
+    """Between two records."""
+    time.sleep(0.05)
+    moment = datetime.datetime.now(datetime.UTC).isoformat(timespec="milliseconds")
+    time.sleep(0.05)
+    return moment
+
+
+@scenario
+def an_automaton_follows_its_declaration(node):
+    fleet = Fleet(node)
+    one = fleet.linux("one", "websocket", site="a")
+    two = fleet.linux("two", "websocket", site="a")
+    for field, value in [("lockstep", True), ("budget", {"instructions": 500}), ("device", {"label": "a b"})]:
+        spec = {"source": lamp(), "device": {"label": "site=a"}, field: value}
+        node.refuses("aether apply -f -", "spec." + field, json.dumps({"kind": "Automaton", "metadata": {"name": "x"}, "spec": spec}))
+
+    work = Work(fleet, "lamp", source=lamp(), device={"label": "site=a"}, inputs={"level": 2})
+    for device in ["one", "two"]:
+        work.wait(device, phase="Running", state="off", inputs={"level": 2})
+    node.refuses("aether automaton set lamp level=7", "--device")
+    node.refuses("aether automaton set lamp --device one level=x", "whole number")
+    node.refuses("aether automaton trace lamp", "aether device timeline")
+    assert "bright" in node.sh("aether automaton set lamp --device one level=7")
+    until(lambda: work.status()["state"] == "bright=1,off=1")
+    same([(each["from"], each["to"], each["transition"]) for each in events(fleet, "one", "transition")], [("off", "bright", "up")])
+    assert "automaton/lamp" in node.sh("aether device placements one")
+
+    # Neither a run nor a user's pause notices a restart of the daemon.
+    work.post("control", "two", action="pause")
+    fleet.restart()
+    work.wait("one", phase="Running", state="bright", inputs={"level": 7}, transitions=1)
+    work.wait("two", phase="Paused")
+    work.post("control", "two", action="resume")
+
+    work.apply(source=lamp(limit=6), inputs=None)
+    work.wait("one", phase="Running", updated=True, state="bright", variables={"count": 1})
+    work.apply(suspended=True)
+    work.wait("one", phase="Paused")
+    work.apply(suspended=False)
+    work.wait("one", phase="Running", state="bright")
+
+    closed = datetime.datetime.now(datetime.UTC) + datetime.timedelta(hours=12)
+    fleet.declare("one", {"site": "a"}, maintenance={"windows": [{"start": f"{closed:%H:%M}", "duration": "1m"}]})
+    work.apply(source=lamp(limit=8), onChange="reset")
+    work.wait("two", phase="Running", updated=True)
+    assert "maintenance window" in work.wait("one", phase="Running", updated=False, state="bright")["message"]
+    until(lambda: work.status().get("reason") == "MaintenanceWindow")
+    fleet.declare("one", {"site": "a"})
+    work.wait("one", updated=True, state="off", variables={"count": 0})
+
+    fleet.declare("one", {"site": "b"})
+    until(lambda: loaded(fleet, "one") == "")
+    work.apply(device=None)
+    work.wait(execution="running")
+    until(lambda: loaded(fleet, "two") == "")
+    work.apply(device={"name": "two"})
+    work.wait(phase="Running")
+    one.kill()
+    two.kill()
+    work.wait(phase="Offline")
+    work.delete()
+    fleet.run("two")
+    until(lambda: loaded(fleet, "two") == "")
+
+
+@scenario
+def devices_of_version_1_get_what_their_profile_allows(node):
+    fleet = Fleet(node)
+    plain = lamp()
+    plain["automata"]["states"] = {"off": {}, "bright": {}}
+    fleet.declare("small", {"site": "a"}, profile="avr_uno_v1")
+    fleet.declare("large", {"site": "a"})
+    with fleet.version1("small", "serial") as small, fleet.version1("large") as large:
+        work = Work(fleet, "lamp", source=plain, device={"label": "site=a"})
+        work.wait("small", phase="Running", state="off")
+        same(small.loaded_as, "bytecode")
+        same([state.name for _, state in sorted(small.engine.automaton.states.items())], ["bright", "off"])
+        small.set_input("level", 9)
+        until(lambda: [each["transition"] for each in events(fleet, "small", "transition")] == ["up"])
+
+        work.apply(source=lamp())
+        work.wait("large", phase="Running", updated=True)
+        same(large.loaded_as, "yaml")
+        assert "requires a script interpreter" in work.wait("small", phase="Refused", state="bright")["message"]
+        until(lambda: work.status().get("reason") == "Refused" and work.status()["phase"] == "Running")
+        work.post("inputs", "large", level=9)
+        work.wait("large", outputs={"lit": True})
+
+        second = Work(fleet, "second", source=lamp(error_policy="stop"), device={"name": "large"})
+        assert "error policies" in second.wait(phase="Refused")["message"]
+        second.apply(source=lamp())
+        assert "holds one automaton, and has lamp" in second.wait(phase="Refused")["message"]
+        loads = sum(each["type"] == "load" for each in large.received)
+        fleet.restart()
+        work.wait("large", phase="Running", state="bright")
+        same(sum(each["type"] == "load" for each in large.received), loads)
+        work.delete()
+        second.wait(phase="Running", state="off")
+        small.wait(lambda: small.engine.execution == 1)
+    # After a power cut it has nothing.
+    with fleet.version1("large") as large:
+        large.wait(lambda: large.engine.execution == 2)
+
+
+@scenario
+def a_network_is_connected_and_rewound(node):
+    fleet = Fleet(node)
+    fleet.linux("first", "udp")
+    third = fleet.linux("third", "websocket")
+
+    def chained(name, source, **spec):
+        return Work(fleet, name, source=relay(), connections=[{"from": source + "/lit", "to": "level"}], **spec)
+
+    with fleet.version1("second") as second:
+        switch = Work(fleet, "switch", source=lamp())
+        switch.wait(execution="running")
+        switch.post("inputs", level=9)
+        chain = [
+            chained("a", "switch", device={"name": "first"}),
+            chained("b", "a", device={"name": "second"}),
+            chained("c", "b", device={"name": "third"}),
+            chained("end", "c"),
+        ]
+
+        def reach(state, count):
+            for work in chain:
+                work.wait(state=state, variables={"count": count})
+
+        reach("bright", 1)
+        until(lambda: chain[3].status().get("reason") is None)
+        chain[0].apply(connections=[])
+        chain[0].wait(updated=True)
+        then = now()
+        for level, state, count in [(False, "off", 1), (True, "bright", 2), (False, "off", 2)]:
+            chain[0].post("inputs", level=level)
+            reach(state, count)
+        connections = {each["to"]["automaton"]: each for each in fleet.call("GET", "/v1/device-connections")["items"]}
+        same((connections["c"]["from"]["devices"], connections["c"]["value"], connections["end"]["to"]["onNode"]), (["second"], False, True))
+        deliveries = fleet.call("GET", "/v1/device-timeline?from=" + then.replace("+00:00", "Z"))["deliveries"]
+        same([(each["from"]["device"], each["to"]["device"], each["value"]) for each in deliveries[-2:]], [("first", "second", False), ("second", "third", False)])
+
+        rewind = {"devices": ["second"], "to": then, "network": True}
+        planned = fleet.call("POST", "/v1/device-rewinds", rewind | {"dryRun": True})
+        same([(each["device"], each["state"]) for each in planned["items"]], [(name, "bright") for name in ["first", "second", "third"]])
+        content = {"state": "bright", "variables": {"count": 1, "level": True, "lit": True}}
+        same(planned["items"][0]["fingerprint"], hashlib.sha256(json.dumps(content, separators=(",", ":")).encode()).hexdigest())
+        node.refuses("aether device rewind first --to -1h", "there is no history")
+
+        # A device that refuses half way: the others are put back.
+        control, second.control = second.control, lambda message: (3, "no") if message["type"] == "restoreState" else control(message)
+        same(fleet.request("POST", "/v1/device-rewinds", rewind)[0], 422)
+        second.control = control
+        for work in chain[:3]:
+            work.wait(phase="Running", state="off", variables={"count": 2})
+
+        assert planned["fingerprint"] in node.sh(f"aether device rewind second --network --to {then}")
+        for work in chain[:3]:
+            work.wait(phase="Running", state="bright", variables={"count": 1}, inputs={"level": True})
+        chain[3].wait(state="bright")
+
+        third.kill()
+        chain[2].wait(phase="Offline")
+        pauses = sum(each["type"] == "pause" for each in second.received)
+        node.refuses(f"aether device rewind second --network --to {then}", "device third is offline")
+        same(sum(each["type"] == "pause" for each in second.received), pauses)
+        # It starts anew after its reset, and is given the current value.
+        fleet.run("third")
+        chain[2].wait(phase="Running", state="bright")
+
+
+@scenario
+def the_example_airs_each_house(node):
+    fleet = Fleet(node)
+    for name in ["east", "west"]:
+        fleet.linux(name, site="a")
+    node.sh(f"aether apply -f {PROJECT}/Examples/devices/greenhouse.yaml; aether wait automaton greenhouse-vent --for condition=Ready")
+    node.sh("aether automaton control greenhouse-climate --device west pause")
+    node.sh("aether automaton set greenhouse-climate --device east --variables temp=33")
+
+    def vents():
+        return [each.get("state") for each in fleet.call("GET", "/v1/automata/greenhouse-vent/devices")["items"]]
+
+    until(lambda: vents()[0] == "airing")
+    sources = {each["cause"].get("device") for each in events(fleet, "west", "input") if "cause" in each}
+    same(sources, {"west", None})
+    node.sh("aether automaton set greenhouse-watch storm=true")
+    until(lambda: vents() == ["closed", "closed"])
+
+
+ECHO = """(module
+  (import "env" "msg_subscribe" (func $subscribe (param i32) (result i32)))
+  (import "env" "msg_recv" (func $receive (param i32 i32 i32 i32) (result i32)))
+  (import "env" "msg_publish" (func $publish (param i32 i32 i32) (result i32)))
+  (memory (export "memory") 1)
+  (data (i32.const 16) "echo.cmd\\00echo.evt\\00")
+  (func (export "main") (result i32)
+    (if (call $subscribe (i32.const 16)) (then (return (i32.const 7))))
+    (loop $again
+      (drop (call $publish (i32.const 25) (i32.const 64)
+        (call $receive (i32.const 16) (i32.const 64) (i32.const 256) (i32.const -1))))
+      (br $again))
+    (i32.const 0)))"""
+
+
+@scenario
+def apps_follow_the_rules_of_the_node(node):
+    fleet = Fleet(node, apps={"allowUnsigned": True})
+    fleet.linux("one", "websocket")
+    source = {"data": base64.b64encode(wasmtime.wat2wasm(ECHO)).decode()}
+    app = Work(fleet, "echo", "App", source=source, device={"name": "one"}, capabilities=["ipc"], trust={"unsigned": "refuse"})
+    until(lambda: app.status().get("reason") == "Untrusted")
+    app.apply(trust=None)
+    same(app.wait(phase="Running")["capabilities"]["granted"], ["ipc"])
+    until(lambda: node.result("aether app send echo hello").stdout == "hello\n")
+    assert "stopped" in node.sh("aether app stop echo")
+    assert "running" in node.sh("aether app start echo")
+    node.refuses("aether app logs echo", "aether device logs")
+    spec = app.spec | {"quotas": {"fuel": 5}}
+    node.refuses("aether apply -f -", "spec.quotas.fuel", json.dumps({"kind": "App", "metadata": {"name": "echo"}, "spec": spec}))
+    app.apply(capabilities=[])
+    app.wait(phase="Failed", updated=True)
+    app.delete()
+    until(lambda: "echo" not in node.sh("aether device shell one app list"))
+
+    # The right to automata is not a right to devices.
+    token = node.sh("aether user add bob >&2; aether user allow bob --kinds automata >&2; aether user token bob")
+    for device, expected in [(None, 201), ({"name": "one"}, 403), ({"label": "site"}, 403)]:
+        resource = {"kind": "Automaton", "metadata": {"name": "x"}, "spec": {"source": lamp()} | ({"device": device} if device else {})}
+        same(fleet.request("PUT", "/v1/automata/x", resource, {"authorization": "Bearer " + token})[0], expected)
+
+
+if __name__ == "__main__":
+    main()
