@@ -1,6 +1,6 @@
 import DataItems
-import DeviceRadios
 import DeviceApps
+import DeviceRadios
 import DeviceRuntime
 import DeviceUpdates
 import Flash

@@ -74,6 +74,8 @@ extension Hub {
     if inbox.messages.isEmpty, !inbox.isClosed, now < deadline {
       let timer = loop.schedule(at: MonotonicInstant(nanoseconds: deadline * 1_000_000)) { inbox.wake() }
       await withTaskCancellationHandler {
+        // Only a closure that uses `self` stays on the loop; elsewhere it would miss an answer that comes at once.
+        _ = self
         await withCheckedContinuation { inbox.waiter = $0 }
       } onCancel: {
         loop.execute { inbox.wake() }
