@@ -22,12 +22,12 @@ def release(node, version, behaviour="good", counter=0, suffix="img"):
     return f"fw-{version}.{suffix}"
 
 
-def simulate(node, count, **sections):
+def simulate(node, count, transports="udp,websocket", **sections):
     fleet = Fleet(node, **sections)
     node.sh(
         "aether firmware keygen key.pem && openssl pkey -in key.pem -pubout -out trusted.pem"
     )
-    command = f"aether device simulate --count {count} --transport udp,websocket --label site=a --trust trusted.pem"
+    command = f"aether device simulate --count {count} --transport {transports} --label site=a --trust trusted.pem"
     command += " --set ota.confirm=100ms"
     Collected(node.spawn(command, stdout=-1).stdout).until(
         lambda line: f"{count} of {count}" in line
@@ -49,7 +49,8 @@ def members(fleet, name, query=""):
 
 @scenario
 def a_good_release_survives_the_daemon_and_is_aborted(node):
-    fleet = simulate(node, 6)
+    # Over UDP, devices would notice the restart only at their next keep-alive.
+    fleet = simulate(node, 6, "websocket")
     file = release(node, "1.1.0", suffix="akfw")
     node.sh(
         f"aether rollout start {file} --stages 1%,50%,100% --soak 1s --concurrency 2 --label site=a"
