@@ -1,6 +1,9 @@
+import PythonPeer
 import Testing
 
 extension DeviceScenarioTests {
-  @Test func rolloutsOfFirmware() throws { try run("firmware_rollouts.py") }
-  @Test func hawkBitClients() throws { try run("ddi.py") }
+  /// Side by side, since both mostly wait.
+  @Test func rolloutsOfFirmware() throws {
+    #expect(try PythonPeer.failing(scenarios: ["firmware_rollouts.py", "ddi.py"]) == [])
+  }
 }

@@ -161,17 +161,25 @@ def files_are_bounded_backed_up_and_removed(node):
     node.refuses("aether rollout start firmware/one --stages 10%,1%", "spec.stages[1]")
     node.refuses("aether rollout start firmware/one --label ,", "spec.device.label")
     node.refuses("aether rollout status nothing", 'Deployment "nothing"')
+    # Who may not control devices cannot update them, nor make tokens for them.
+    token = node.sh(
+        "aether user add bob >&2; aether user allow bob --kinds firmwares,rollouts >&2; aether user token bob"
+    )
+    for command in [f"rollout start {image}", "device ddi-token --gateway"]:
+        node.sh(f"AETHER_TOKEN={token} aether {command}", status=6)
+    node.sh(f"AETHER_TOKEN={token} aether rollout start firmware/one", status=4)
     node.sh("aether delete firmware cut")
-    same(len(files()), 1)
+    # The other one is bob's.
+    same(len(files()), 2)
     node.sh(f"aetherd backup --root {node.root} backup")
     node.kill()
     node.sh(
         f"rm -r {node.root}/store {node.root}/firmware && aetherd restore --root {node.root} backup"
     )
     node.start()
-    node.sh(f"cmp {image} {files()[0]}")
+    same([node.succeeds(f"cmp {image} {file}") for file in files()], [True, True])
     node.sh("aether delete firmware one")
-    same((files(), fleet.call("GET", "/v1/firmwares")["items"]), ([], []))
+    same((len(files()), fleet.call("GET", "/v1/firmwares")["items"]), (1, []))
 
 
 if __name__ == "__main__":
