@@ -26,7 +26,6 @@ MODULES = {
     "protocol": ["DeviceProtocol", "DataItems", "Bytes"],
     "runtime: placement, shell, settings": ["DeviceRuntime"],
     "flash, updates, SMP": ["Flash", "Update", "DeviceUpdates"],
-    "mesh": ["Mesh", "DeviceRadios"],
     "board support, main loop": ["application"],
 }
 FOLDERS = {"network": "network", "cryptography": "cryptography", "port": "board support, main loop"}

@@ -45,7 +45,7 @@ def host_rows(kernel: int) -> list[Row]:
 
 def emulate(image: str) -> str:
     files = f"enable=on,target=native,arg={image},arg={BUILT}/kernels.wasm,arg={BUILT}/calls.wasm"
-    options = "-M mps2-an386 -display none -monitor none -serial file:/dev/stdout -icount shift=0".split()
+    options = ["-M", "mps2-an386", "-display", "none", "-monitor", "none", "-serial", "file:/dev/stdout", "-icount", "shift=0"]
     return output("qemu-system-arm", *options, "-semihosting-config", files, "-kernel", BUILT / f"{image}.elf")
 
 

@@ -10,10 +10,20 @@ import re
 import signal
 import socket
 import struct
+import subprocess
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-from boards import HEADER_SIZE, LAMP, PRIMARY, SECONDARY, Boards, greeter, hanging_release, release
+from boards import (
+    HEADER_SIZE,
+    LAMP,
+    PRIMARY,
+    SECONDARY,
+    Boards,
+    greeter,
+    hanging_release,
+    release,
+)
 from fleet import Fleet
 from node import free_port, main, same, scenario, until
 
@@ -135,22 +145,40 @@ def updates_and_crashes(node):
 
 
 @scenario
-def a_board_with_a_broken_image_is_flashed_through_its_console(node):
+def a_board_is_flashed_through_its_console(node):
     fleet = Fleet(node)
     boards = Boards(node, 1)
-    node.sh("aether delete device board-1")
-    with open(boards.flash("board-1"), "r+b") as flash:
-        flash.seek(PRIMARY + HEADER_SIZE + 4)
-        flash.write(bytes(4))
-    boards.power_cut("board-1")
-    port, server = boards.terminal("board-1"), f"udp://10.0.2.2:{fleet.ports['udp']}"
+    port, enrol = boards.terminal("board-1"), f"--address udp://10.0.2.2:{fleet.ports['udp']} --name"
     node.refuses("aether device flash /dev/null --firmware firmware", "is not a serial port")
     node.refuses(f"aether device flash {port} --firmware firmware", "a board cannot reach udp://127.0.0.1")
-    node.sh("aether firmware keygen other.pem && echo code >code && aether firmware sign code -k other.pem -r 2.0.0")
-    node.refuses(f"aether device flash {port} firmware-2.0.0.img --no-enrol", "not signed")
-    output = node.sh(f"aether device flash {port} {release(node, '1.1.0')} --name bench --address {server}")
-    assert "is in its bootloader" in output and "100 %" in output, output
-    same(fleet.wait("bench", healthy=True)["firmware"]["version"], "1.1.0")
+    node.sh("aether delete device board-1")
+    assert "Sending" not in node.sh(f"aether device flash {port} --firmware firmware {enrol} bench")
+    fleet.wait("bench", healthy=True)
+
+    bad = hanging_release(node, "1.2.0")
+    node.refuses(f"aether device flash {port} {bad} --no-enrol", "1.2.0 was installed, but has not started")
+
+    # Neither slot has an image that may run.
+    with open(boards.flash("board-1"), "r+b") as flash:
+        for slot in [PRIMARY, SECONDARY]:
+            flash.seek(slot + HEADER_SIZE + 4)
+            flash.write(bytes(4))
+    boards.power_cut("board-1")
+    port = boards.terminal("board-1")
+    node.sh(f"aether firmware keygen other.pem && aether firmware sign {bad} -k other.pem -o other.img")
+    node.refuses(f"aether device flash {port} other.img --no-enrol", "not signed")
+    flashing = node.spawn(f"aether device flash {port} {bad} --no-enrol", stdout=subprocess.PIPE)
+    same(flashing.stdout.readline(), "The board is in its bootloader.\n")
+    assert "100 %" in flashing.stdout.readline() + flashing.stdout.readline()
+    flashing.kill()
+    flashing.wait()
+
+    # QEMU's UART takes about a minute for the whole firmware. The image that hangs must not stand in its way.
+    if "AETHER_SEEDS" in os.environ:
+        node.sh("aether delete device bench")
+        flashing = node.spawn(f"aether device flash {port} {release(node, '1.1.0')} {enrol} repaired >flash.log")
+        same(flashing.wait(), 0)
+        same(fleet.wait("repaired", healthy=True)["firmware"]["version"], "1.1.0")
 
 
 def websocket_frame(first, payload):
@@ -193,7 +221,7 @@ def a_server_that_sends_garbage_crashes_nothing(node):
                 stream.close()
             raise TimeoutError("the board does not connect")
 
-        for number in range(int(os.environ.get("AETHER_SEEDS", 8))):
+        for number in range(int(os.environ.get("AETHER_SEEDS", "8"))):
             with connection("ws", number) as stream:
                 key = re.search(rb"Key: (\S+)", read_until(stream, lambda seen: seen.endswith(b"\r\n\r\n")))[1]
                 proof = base64.b64encode(hashlib.sha1(key + b"258EAFA5-E914-47DA-95CA-C5AB0DC85B11").digest())

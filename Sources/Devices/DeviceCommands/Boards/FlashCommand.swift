@@ -83,9 +83,9 @@ enum FlashCommand {
   }
 
   /// What the primary slot has. Only firmware reports it as active; the bootloader does not.
-  private static func primary(of board: SMPClient) throws -> DataItem {
+  private static func primary(of board: SMPClient, within patience: Duration = .seconds(20)) throws -> DataItem {
     // Often enough to meet the bootloader, which listens for a moment after a crash.
-    let images = try board.call(.images, every: .milliseconds(200))["images"].list
+    let images = try board.call(.images, every: .milliseconds(200), for: patience)["images"].list
     return images?.first { $0["slot"].integer == 0 } ?? .null
   }
 
@@ -98,10 +98,12 @@ enum FlashCommand {
       try upload(file, to: board)
       if !isInBootloader { _ = try board.call(.setImageState, ["hash": .bytes(file.digest), "confirm": .bool(false)]) }
       _ = try board.call(.reset)
-      // Firmware goes on answering for up to two seconds.
+      // Firmware goes on answering for up to two seconds, and then the swap takes its time.
       let end = ContinuousClock.now + .seconds(5)
       repeat {
-        do { slot = try primary(of: board) } catch let error as APIError where error.code == .unavailable {
+        do { slot = try primary(of: board, within: .seconds(120)) } catch let error as APIError
+          where error.code == .unavailable
+        {
           throw APIError(.unavailable, "\(file.version) was installed, but does not answer")
         }
         if !runs(slot) { usleep(200_000) }
