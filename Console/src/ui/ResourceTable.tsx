@@ -34,6 +34,17 @@ export function columnOf({ title, path, format, wide }: KindColumn): Column<Reso
   };
 }
 
+const flexibleWidthMin = 140;
+
+/** Leaves out the last columns where they would squeeze the names. */
+function fitted(columns: Column<Resource>[]): Column<Resource>[] {
+  let needed = 0;
+  return columns.map((column) => {
+    needed += column.width ?? flexibleWidthMin;
+    return column.from ? { ...column, from: Math.max(column.from, needed) } : column;
+  });
+}
+
 interface ResourceTableProps {
   label: string;
   rows: readonly Resource[];
@@ -46,7 +57,7 @@ interface ResourceTableProps {
 /** Resources with links to their pages, and with current figures in the rows in view. */
 export function ResourceTable({ columns, ...table }: ResourceTableProps) {
   const resolved = useMemo(
-    () => typeof columns === "string" ? kindOf(columns)?.columns.map(columnOf) ?? [] : columns,
+    () => typeof columns === "string" ? fitted(kindOf(columns)?.columns.map(columnOf) ?? []) : columns,
     [columns],
   );
   const [shown, setShown] = useState<readonly Resource[]>([]);

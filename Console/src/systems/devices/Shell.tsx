@@ -12,7 +12,9 @@ export default function Shell({ resource }: ResourceProps) {
   const [past, setPast] = useState<{ line: string; output: string; isBad: boolean }[]>([]);
   const [isBusy, setBusy] = useState(false);
   const box = useRef<HTMLPreElement>(null);
-  useEffect(() => box.current?.scrollTo({ top: box.current.scrollHeight }), [past]);
+  useEffect(() => {
+    box.current?.scrollTo({ top: box.current.scrollHeight });
+  }, [past]);
   useCommand(["device", "shell", resource.metadata.name]);
   const send = async (event: FormEvent) => {
     event.preventDefault();
