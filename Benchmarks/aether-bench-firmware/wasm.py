@@ -9,7 +9,16 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 BUILT = HERE.parent.parent / ".build/bench-wasm"
-KERNELS = ["recursive calls", "sieve", "SHA-256", "sort by indirect calls", "f32 matrices", "f64 Mandelbrot", "i64 hash", "switch"]
+KERNELS = [
+    "recursive calls",
+    "sieve",
+    "SHA-256",
+    "sort by indirect calls",
+    "f32 matrices",
+    "f64 Mandelbrot",
+    "i64 hash",
+    "switch",
+]
 RUNS = 5
 Row = dict[str, object]
 

@@ -12,12 +12,14 @@ import MicroWasm
 ///     PLACE memory NAME ADLER32
 ///
 /// Modules, exports and bits are hexadecimal; names of exports begin with `x`, since they may be empty.
+/// This file is also compiled as Embedded Swift.
 struct Script {
   struct Mismatch: Error { var text: String }
 
   /// Small, so that calls are interrupted and resumed all the time.
   var fuel: Int32
   var limits = Limits()
+  var allocate: (Int) -> UnsafeMutableRawPointer? = { .allocate(byteCount: $0, alignment: 8) }
   private(set) var passed = 0
   private(set) var failures: [String] = []
   private var store: Store?
@@ -27,23 +29,27 @@ struct Script {
   init(fuel: Int32) { self.fuel = fuel }
 
   mutating func run(_ line: Substring) {
-    let words = line.utf8.split(separator: 0x20).map(Substring.init)
-    do {
+    let words = line.utf8.split(separator: 0x20).map { Substring($0) }
+    do throws(Mismatch) {
       try run(words[1], Array(words[2...]))
       if words[1] != "reset" { passed += 1 }
-    } catch { failures.append("\(words[0]): \(words[1]): \((error as? Mismatch)?.text ?? "\(error)")") }
+    } catch { failures.append("\(words[0]): \(words[1]): \(error.text)") }
   }
 
-  private mutating func run(_ command: Substring, _ words: [Substring]) throws {
+  private mutating func run(_ command: Substring, _ words: [Substring]) throws(Mismatch) {
     if command == "reset" {
-      (instances, registered, store) = ([:], [:], try Store(limits: limits))
+      (instances, registered, store) = ([:], [:], nil)
+      store = try? Store(limits: limits, allocate: allocate)
       return
     }
     guard let store else { throw Mismatch(text: "no store") }
     switch command {
     case "module":
       instances[words[0]] = nil
-      let instance = try instantiate(words[1], store)
+      let instance: Instance
+      do throws(LoadError) { instance = try instantiate(words[1], store) } catch {
+        throw Mismatch(text: "\(error.message)")
+      }
       if let start = instance.start { try check(finish(start, [], store), is: .finished) }
       instances[words[0]] = instance
     case "register": registered[Self.bytes(words[1].dropFirst())] = instances[words[0]]
@@ -65,17 +71,17 @@ struct Script {
     }
   }
 
-  private func check<Value: Equatable>(_ value: Value, is expected: Value) throws {
+  private func check<Value: Equatable>(_ value: Value, is expected: Value) throws(Mismatch) {
     guard value == expected else { throw Mismatch(text: "\(value), expected \(expected)") }
   }
 
-  private func verdict(_ expected: Substring, _ module: Substring, _ store: Store) throws {
+  private func verdict(_ expected: Substring, _ module: Substring, _ store: Store) throws(Mismatch) {
     var verdict = "valid"
     do throws(LoadError) {
       let instance = try instantiate(module, store)
       if expected == "valid" {
         for index in 0..<8 {
-          guard case .function(let function) = Array("f\(index)".utf8).withUnsafeBytes(instance.export) else {
+          guard case .function(let function) = Array("f\(index)".utf8).withUnsafeBytes({ instance.export($0) }) else {
             continue
           }
           store.call(function)
@@ -85,25 +91,27 @@ struct Script {
         verdict = "trap"
       }
     } catch {
-      verdict = error.kind == .invalid || error == .complexity ? "invalid" : "\(error.kind)"
+      verdict =
+        error.kind == .invalid || error == .complexity
+        ? "invalid" : error.kind == .unlinkable ? "unlinkable" : error.kind == .trap ? "trap" : "limit"
       if expected == "valid", verdict != "invalid" { return }
       if verdict != expected { verdict += " (\(error.message) at \(store.failureOffset))" }
     }
     try check(verdict, is: String(expected))
   }
 
-  private func act(_ instance: Instance, _ words: [Substring], _ store: Store) throws {
+  private func act(_ instance: Instance, _ words: [Substring], _ store: Store) throws(Mismatch) {
     let middle = words.firstIndex { $0 == "=" || $0 == "!" } ?? words.count
     let outcome = words.dropFirst(middle).first
     let expected = words.dropFirst(middle + 1)
     let results: [(type: ValueType, bits: UInt64)]
-    switch Self.bytes(words[0].dropFirst()).withUnsafeBytes(instance.export) {
+    switch Self.bytes(words[0].dropFirst()).withUnsafeBytes({ instance.export($0) }) {
     case .global(let global): results = [(global.type, global.bits)]
     case .function(let function):
       let progress = finish(function, words[1..<middle].compactMap { UInt64($0, radix: 16) }, store)
       if case .trapped(let trap) = progress {
         guard outcome == "!", expected.joined(separator: " ").hasPrefix("\(trap.message)") else {
-          throw Mismatch(text: "trapped: \(trap.message), expected \(words[middle...])")
+          throw Mismatch(text: "trapped: \(trap.message), expected \(expected.joined(separator: " "))")
         }
         return
       }

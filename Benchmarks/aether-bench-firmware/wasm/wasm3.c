@@ -29,7 +29,11 @@ static uint32_t run(IM3Function function, uint32_t kernel, uint32_t rounds) {
 #include "board.h"
 #include "counter.h"
 
-void *calloc(size_t count, size_t size) { return memset(malloc(count * size), 0, count * size); }
+void *calloc(size_t count, size_t size) {
+  // Volatile, or the compiler would turn these lines into a call of calloc.
+  void *volatile block = malloc(count * size);
+  return memset(block, 0, count * size);
+}
 
 void *realloc(void *old, size_t size) {
   void *new = malloc(size);

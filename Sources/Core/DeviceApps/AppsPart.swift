@@ -114,6 +114,8 @@ public final class AppsPart: DevicePart {
 
   public func prepareForReset() {
     for app in apps { stop(app) }
+    // They start again after the reset, so the server is not told.
+    hasChanged = false
   }
 
   public func advance(now: UInt64) -> UInt64? {

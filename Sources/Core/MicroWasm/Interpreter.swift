@@ -264,7 +264,15 @@
     case .i64Extend8: r.unary { (x: Int8) in Int64(x) }
     case .i64Extend16: r.unary { (x: Int16) in Int64(x) }
 
-    default: break running
+    // Not `default`, which would add a check of the range to every dispatch.
+    case .i32Eqz, .i64Clz, .i64Ctz, .i64Popcnt, .f32Ceil, .f32Floor, .f32Trunc, .f32Nearest, .f32Min, .f32Max,
+      .f32Copysign, .f64Ceil, .f64Floor, .f64Trunc, .f64Nearest, .f64Min, .f64Max, .f64Copysign, .i32Wrap,
+      .i32TruncF32U, .i32TruncF64U, .i64TruncF32S, .i64TruncF32U, .i64TruncF64S, .i64TruncF64U, .f32ConvertI64S,
+      .f32ConvertI64U, .f64ConvertI64S, .f64ConvertI64U, .i32Reinterpret, .i64Reinterpret, .f32Reinterpret,
+      .f64Reinterpret, .truncateSaturating, .memoryInit, .dataDrop, .memoryCopy, .memoryFill, .tableInit, .elementDrop,
+      .tableCopy, .tableGrow, .tableSize, .tableFill, .tableGet, .tableSet, .memorySize, .memoryGrow, .trap, .callOther,
+      .leaveInstance, .finish:
+      break running
     }
   }
   (machine.pointee.next, machine.pointee.frame, machine.pointee.fuel) = (r.next, r.frame, fuel)

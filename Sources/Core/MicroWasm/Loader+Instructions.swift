@@ -135,13 +135,13 @@ extension Loader {
     }
     if last.place == .constant, let fused = operation.withConstant {
       let isNegated = operation == .i32Sub || operation == .i64Sub || operation == .i32Rotr || operation == .i64Rotr
-      let constant = Int64(truncatingIfNeeded: isNegated ? 0 &- last.bits : last.bits)
-      if type == .i32 || Int32(exactly: constant) != nil {
-        let source = try popSlot(type)
-        try produce(fused, result)
-        try emit(word: source)
-        return try emit(constant: UInt32(truncatingIfNeeded: constant))
-      }
+      let constant = isNegated ? 0 &- last.bits : last.bits
+      let source = try popSlot(type)
+      try produce(fused, result)
+      try emit(word: source)
+      try emit(constant: UInt32(truncatingIfNeeded: constant))
+      if type == .i64 { try emit(constant: UInt32(truncatingIfNeeded: constant >> 32)) }
+      return
     }
     let lastSlot = try slot(of: last)
     let firstSlot = isBinary ? try popSlot(type) : nil

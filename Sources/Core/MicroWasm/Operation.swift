@@ -45,7 +45,7 @@ enum Operation: UInt8 {
   case i32Reinterpret, i64Reinterpret, f32Reinterpret, f64Reinterpret
   case i32Extend8, i32Extend16, i64Extend8, i64Extend16, i64Extend32
 
-  /// `d a k`. For 64 bits, the sign of `k` is extended.
+  /// `d a k`; for 64 bits `d a k k`.
   case i32EqK, i32NeK, i32LtSK, i32LtUK, i32GtSK, i32GtUK, i32LeSK, i32LeUK, i32GeSK, i32GeUK
   case i32AddK, i32MulK, i32AndK, i32OrK, i32XorK, i32ShlK, i32ShrSK, i32ShrUK, i32RotlK
   case i64AddK, i64MulK, i64AndK, i64ShlK, i64ShrUK, i64RotlK

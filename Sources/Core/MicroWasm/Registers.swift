@@ -74,7 +74,7 @@ struct Registers {
     finish(body(get(2), constant(3)), words: 5)
   }
   @_transparent mutating func withWideConstant(_ body: (UInt64, UInt64) -> UInt64) {
-    finish(body(get(2), UInt64(truncatingIfNeeded: Int32(truncatingIfNeeded: constant(3)))), words: 5)
+    finish(body(get(2), Unaligned<UInt64>.load(next + 6)), words: 7)
   }
   @_transparent mutating func compareConstant<Value: BitwiseCopyable>(
     _ type: Value.Type, _ body: (Value, Value) -> Bool

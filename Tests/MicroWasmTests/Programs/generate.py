@@ -3,6 +3,7 @@
 Each module is followed by MUTANTS damaged copies with Wasmtime's verdict of validation.
 """
 
+import math
 import random
 import struct
 import sys
@@ -13,10 +14,37 @@ import wasmtime
 TYPES = ["i32", "i32", "i32", "i64", "i64", "f32", "f64"]
 FUNCTIONS = 6
 EDGES = [0, 1, 2, 7, 31, 32, 33, 63, 64, 255, -1, -2, 2**31 - 1, 2**31, -(2**31), 2**32 - 1, 2**32, 2**63 - 1, 2**63]
-REALS = "0 -0 0.5 -0.5 1.5 2.5 -3.5 1e-40 4294967295.5 2147483648 -2147483648.5 0x1p63 -0x1p63 0x1p64 inf -inf nan".split()
-COMPARISONS = {"i": "eq ne lt_s lt_u gt_s gt_u le_s le_u ge_s ge_u".split(), "f": "eq ne lt gt le ge".split()}
-UNARY = {"i": "clz ctz popcnt extend8_s extend16_s".split(), "f": "abs neg ceil floor trunc nearest sqrt".split()}
-BINARY = {"i": "add sub mul and or xor shl shr_s shr_u rotl rotr".split(), "f": "add sub mul div min max copysign".split()}
+REALS = [
+    "0",
+    "-0",
+    "0.5",
+    "-0.5",
+    "1.5",
+    "2.5",
+    "-3.5",
+    "1e-40",
+    "4294967295.5",
+    "2147483648",
+    "-2147483648.5",
+    "0x1p63",
+    "-0x1p63",
+    "0x1p64",
+    "inf",
+    "-inf",
+    "nan",
+]
+COMPARISONS = {
+    "i": ["eq", "ne", "lt_s", "lt_u", "gt_s", "gt_u", "le_s", "le_u", "ge_s", "ge_u"],
+    "f": ["eq", "ne", "lt", "gt", "le", "ge"],
+}
+UNARY = {
+    "i": ["clz", "ctz", "popcnt", "extend8_s", "extend16_s"],
+    "f": ["abs", "neg", "ceil", "floor", "trunc", "nearest", "sqrt"],
+}
+BINARY = {
+    "i": ["add", "sub", "mul", "and", "or", "xor", "shl", "shr_s", "shr_u", "rotl", "rotr"],
+    "f": ["add", "sub", "mul", "div", "min", "max", "copysign"],
+}
 WIDTHS = {"i32": ["", "8", "16"], "i64": ["", "8", "16", "32"], "f32": [""], "f64": [""]}
 TRAPS = {
     "UNREACHABLE": "unreachable",
@@ -216,7 +244,7 @@ def bits(kind, value):
     if kind[0] == "i":
         return f"{value % 2 ** int(kind[1:]):x}"
     # Python does not keep the payload of a NaN; the sums in the module do.
-    return "any" if value != value else f"{int.from_bytes(struct.pack('>f' if kind == 'f32' else '>d', value), 'big'):x}"
+    return "any" if math.isnan(value) else f"{int.from_bytes(struct.pack('>f' if kind == 'f32' else '>d', value), 'big'):x}"
 
 
 def observe(engine, generator, module):
