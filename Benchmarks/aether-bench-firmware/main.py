@@ -136,7 +136,7 @@ def main():
     for name in [options.only] if options.only else measurements:
         for each in measurements[name]():
             peer = f"{each['peer']:,.0f} {each['peerName']}, ratio {each['ratio']:.2f}" if each.get("peer") else ""
-            ours = f"{each['ours']:,.{0 if each['ours'] >= 100 else 1}f}"
+            ours = f"{each['ours']:,.{0 if each['ours'] >= 100 or each['ours'] % 1 == 0 else 2}f}"
             print(f"{each['metric']:72} {ours:>12} {each['unit']:13} {each.get('aim', ''):10} {peer}".rstrip(), flush=True)
             rows.append(each)
     if options.output:

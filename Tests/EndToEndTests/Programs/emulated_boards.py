@@ -114,7 +114,7 @@ def updates_and_crashes(node):
     def confirms():
         node.sh(f"aether device update board-1 {good} --no-wait")
         cut_power_in_a_swap(boards, "board-1")
-        until(lambda: {"version": "1.1.0", "state": "confirmed"}.items() <= fleet.status("board-1")["firmware"].items())
+        until(lambda: {"version": "1.1.0", "state": "confirmed"}.items() <= fleet.status("board-1").get("firmware", {}).items())
         same(fleet.status("board-1")["firmware"]["previous"]["version"], "1.0.0")
 
     def reverts():
