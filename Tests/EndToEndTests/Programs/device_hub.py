@@ -254,6 +254,7 @@ def coap_clients_post_readings_and_observe_settings(node):
     base = fleet.servers["coap"] + "/d/cellar"
     node.sh(f"coap-client-notls -m post -e 48 {base}/readings/humidity")
     fleet.wait("cellar", transport="coap")
+    assert "</d/cellar/settings>;obs" in node.sh(f"coap-client-notls {fleet.servers['coap']}/.well-known/core")
     many = {f"sensor-{index:02}-{'x' * 30}": index for index in range(60)}
     node.sh(f"coap-client-notls -m post -t json -b 64 -f - {base}/readings", json.dumps(many))
     long = {f"key{index}": "v" * 200 for index in range(12)}

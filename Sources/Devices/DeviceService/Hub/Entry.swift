@@ -22,7 +22,7 @@ final class Entry: @unchecked Sendable {
   var peer: Peer?
   /// Sessions of version 2, also those that are beginning or may be resumed; oldest first.
   var sessions: [Peer] = []
-  var heardAt: UInt64?
+  var lastSeen: Timestamp?
   var messages = Allowance()
   var hellos = Allowance()
   var openings = Allowance()
@@ -95,6 +95,7 @@ final class Peer: @unchecked Sendable {
   var round = 0
   /// What has come before observers were told that the device is online.
   var early: [Message] = []
+  var earlyFrames = 0
   var isAnnounced = false
   /// In version 1: it has taken up the id that it was assigned.
   var usesItsID = false
@@ -127,7 +128,7 @@ final class Line: @unchecked Sendable {
   var timer: TimerToken?
 }
 
-/// The answers that have come for one task.
+/// Where one task waits: for answers, or for its turn.
 final class Inbox: @unchecked Sendable {
   var messages: [Message] = []
   var isClosed = false

@@ -30,7 +30,8 @@ extension Hub {
     }
     coap.endpoint = endpoint
     guard let name, message.code.isRequest, ["readings", "settings"].contains(path[2]) else {
-      return answer(message, on: link) { Self.overview($0) }
+      let response = message.code == .get && path == [".well-known", "core"] ? links(for: address) : Self.notFound
+      return answer(message, on: link) { _ in response }
     }
     let key = DeviceKind.key(name, of: settings.keyless.owner)
     if let device = known(key), let peer = device.peer, case .coap = peer.speech {
@@ -74,7 +75,7 @@ extension Hub {
       figures.drop(.rate)
       return answer(message, on: link) { _ in CoAPMessage(.tooManyRequests, options: [Option(Option.maxAge, 1)]) }
     }
-    (peer.heardAt, device.heardAt) = (now, now)
+    (peer.heardAt, device.lastSeen) = (now, .now())
     if link.remote?.host != peer.link.remote?.host {
       peer.link = link
       changeConnection(of: device) { $0.address = link.address }
@@ -89,17 +90,20 @@ extension Hub {
 
   // MARK: Resources
 
-  private static func overview(_ request: CoAPMessage) -> CoAPMessage {
-    guard request.path == [".well-known", "core"], request.code == .get else {
-      return CoAPMessage(.notFound, "use /d/NAME/readings or /d/NAME/settings")
-    }
-    let links = Array("</d>;rt=\"aether.devices\"".utf8)
-    return CoAPMessage(.content, options: [Option(Option.format, Format.links.rawValue)], payload: links)
+  private static let notFound = CoAPMessage(.notFound, "use /d/NAME/readings or /d/NAME/settings")
+
+  /// The resources of the devices at that host (RFC 6690).
+  private func links(for address: SocketAddress) -> CoAPMessage {
+    guard knocks.take(10, perSecond: 200, burst: 512, now: now) else { return CoAPMessage(.tooManyRequests) }
+    let names = entries.values.filter { $0.observation.connection?.transport == .coap }
+      .filter { $0.peer?.link.remote?.host == address.host }.map(\.key.name).sorted()
+    let text = names.map { "</d/\($0)/readings>,</d/\($0)/settings>;obs" }.joined(separator: ",")
+    return CoAPMessage(.content, options: [Option(Option.format, Format.links.rawValue)], payload: Array(text.utf8))
   }
 
   private static func take(_ request: CoAPMessage, into readings: inout [DataItem.Member]?) -> CoAPMessage {
     let (path, body) = (request.path, request.payload)
-    guard path.count <= 4 else { return overview(request) }
+    guard path.count <= 4 else { return notFound }
     guard request.code == .post || request.code == .put else { return CoAPMessage(.methodNotAllowed, "use POST") }
     var limits = ItemLimits(depth: 4, items: 2048)
     limits.allowsNumbersAsNames = true
@@ -117,7 +121,7 @@ extension Hub {
   }
 
   private static func settings(_ settings: [String: String], for request: CoAPMessage) -> CoAPMessage {
-    guard request.path.count == 3 else { return overview(request) }
+    guard request.path.count == 3 else { return notFound }
     guard request.code == .get else { return CoAPMessage(.methodNotAllowed, "use GET") }
     let sorted = settings.sorted { $0.key < $1.key }
     let item = DataItem.map(sorted.map { .init(Array($0.key.utf8), DataItem(text: $0.value)) })

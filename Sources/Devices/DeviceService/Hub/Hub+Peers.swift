@@ -14,7 +14,7 @@ extension Hub {
     for other in device.sessions + [device.peer].compactMap(\.self) where other !== peer {
       drop(other, "another session has replaced it")
     }
-    (peer.device, device.peer, device.heardAt) = (device, peer, now)
+    (peer.device, device.peer, device.lastSeen) = (device, peer, .now())
   }
 
   /// Tells observers that the device is online, and then what it has sent so far.
@@ -30,7 +30,7 @@ extension Hub {
     figures.online[connection.transport.rawValue].add(1)
     publish(connection, of: device)
     let early = peer.early
-    peer.early = []
+    (peer.early, peer.earlyFrames) = ([], 0)
     for message in early { emit(.received(message), of: device) }
     tend(device)
   }
@@ -112,7 +112,7 @@ extension Hub {
       if let timer = device.upkeep.timer.take() { loop.cancel(timer) }
       if peer.isAnnounced, let connection = connections.withLock({ $0.removeValue(forKey: device.key) }) {
         (device.observation.isOnline, device.observation.ending) = (false, reason)
-        device.observation.seenAt = lastSeen(device)
+        device.observation.seenAt = device.lastSeen
         figures.online[connection.transport.rawValue].add(-1)
         report(device)
         emit(.offline, of: device)

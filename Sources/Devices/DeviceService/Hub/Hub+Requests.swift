@@ -73,16 +73,10 @@ extension Hub {
   private func next(in inbox: Inbox, of peer: Peer, until deadline: UInt64) async throws(APIError) -> Message? {
     if inbox.messages.isEmpty, !inbox.isClosed, now < deadline {
       let timer = loop.schedule(at: MonotonicInstant(nanoseconds: deadline * 1_000_000)) { inbox.wake() }
-      await withTaskCancellationHandler {
-        // Only a closure that uses `self` stays on the loop; elsewhere it would miss an answer that comes at once.
-        _ = self
-        await withCheckedContinuation { inbox.waiter = $0 }
-      } onCancel: {
-        loop.execute { inbox.wake() }
-      }
+      await wait(at: inbox)
       loop.cancel(timer)
     }
-    guard !Task.isCancelled else { throw APIError(.unavailable, "the request was cancelled") }
+    guard !Task.isCancelled else { throw Self.cancelled }
     guard inbox.messages.isEmpty else { return inbox.messages.removeFirst() }
     guard !inbox.isClosed else { throw APIError(.unavailable, "\(peer.name) has gone away without an answer") }
     return nil
@@ -118,7 +112,7 @@ extension Hub {
     -> [String]
   {
     let uid = try peer(of: key).device?.uid ?? ""
-    await acquire(.transfer(uid))
+    try await acquireUnlessCancelled(.transfer(uid))
     defer { release(.transfer(uid)) }
     let peer = try peer(of: key)
     let inbox = try openInbox(peer)
@@ -180,7 +174,7 @@ extension Hub {
     _ bytes: [UInt8], _ arguments: DataItem, sha256: [UInt8], to key: ResourceKey, progress: @Sendable (Int) -> Void
   ) async throws(APIError) -> DataItem {
     guard let device = try peer(of: key).device else { throw Self.away(key) }
-    await acquire(.transfer(device.uid))
+    try await acquireUnlessCancelled(.transfer(device.uid))
     device.isTransferring = true
     defer {
       device.isTransferring = false

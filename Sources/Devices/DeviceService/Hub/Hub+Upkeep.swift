@@ -43,7 +43,7 @@ extension Hub {
       device.upkeep.timeDueAt = .now() + Upkeep.timeInterval
       try? await setTime(of: peer)
       // So that the stored time is not too old after a crash of the daemon.
-      device.observation.seenAt = lastSeen(device)
+      device.observation.seenAt = device.lastSeen
       report(device)
     }
     var times: [Timestamp?] = [device.upkeep.timeDueAt]
@@ -123,7 +123,7 @@ extension Hub {
   ///
   /// - Parameter old: nothing is done if the device no longer has this key.
   func rotateKey(of device: Entry, unlessNewerThan old: [UInt8]? = nil) async throws(APIError) {
-    await acquire(.transfer(device.uid))
+    try await acquireUnlessCancelled(.transfer(device.uid))
     defer { release(.transfer(device.uid)) }
     guard old == nil || old == device.credential?.key else { return }
     let peer = try peer(of: device.key)

@@ -43,7 +43,7 @@ extension Hub {
     default:
       guard let peer, case .version1(_, let id, _) = peer.speech else { return discard(.unauthenticated, from: link) }
       (peer.heardAt, peer.usesItsID) = (now, peer.usesItsID || envelope.source == id)
-      peer.device?.heardAt = now
+      peer.device?.lastSeen = .now()
       if case .ping(let time, let sequence) = envelope.message {
         _ = try? send(.pong(original: time, time: Self.wallTime, sequence: sequence), to: peer)
       }
@@ -80,7 +80,7 @@ extension Hub {
     // Boards repeat their hello every 15 s. One that has forgotten its id was reset.
     if let earlier, case .version1(name, let id, _) = earlier.speech, envelope.source == id || !earlier.usesItsID {
       earlier.heardAt = now
-      earlier.device?.heardAt = now
+      earlier.device?.lastSeen = .now()
       if earlier.isAnnounced { accept(id) }
       return
     }

@@ -7,6 +7,8 @@ extension Hub {
   /// Handshakes that may be under way at once.
   private static let sessionsPerDeviceMax = 4
   private static let sessionsPerTokenMax = 256
+  /// Of a device that has not answered `describe`: their messages are held back.
+  private static let earlyFramesMax = 1000
 
   func receiveVersion2(_ frame: SessionFrame, on link: Link) {
     guard let peer = sessions[frame.connection] ?? admit(frame, on: link) else { return }
@@ -30,6 +32,8 @@ extension Hub {
     } else if let messages {
       peer.device?.messages = messages
       peer.token?.messages = messages
+      if !peer.isAnnounced { peer.earlyFrames += 1 }
+      guard peer.earlyFrames <= Self.earlyFramesMax else { return drop(peer, "", retryAfter: 5000) }
     }
     perform(effects, of: peer, on: link, keys: keys)
   }
@@ -116,7 +120,7 @@ extension Hub {
   }
 
   private func hear(_ peer: Peer, on link: Link) {
-    peer.device?.heardAt = now
+    peer.device?.lastSeen = .now()
     guard case .version2(let connection) = peer.speech, link != peer.link || !peer.isOpen else { return }
     lines[peer.link]?.connections.remove(connection)
     lines[link]?.connections.insert(connection)

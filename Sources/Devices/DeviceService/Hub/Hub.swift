@@ -27,6 +27,7 @@ actor Hub: Driver {
   static let kinds = [
     ControlledKind(DeviceKind.definition, counters: ["lastSeen", "instance"]) { DeviceCore(resource: $0) }
   ]
+  static let cancelled = APIError(.unavailable, "the request was cancelled")
   static let selfRegistered = "aether/self-registered"
 
   nonisolated let loop: EventLoop
@@ -56,7 +57,7 @@ actor Hub: Driver {
   var knocks = Allowance()
   var lastAssignedID: UInt32 = 0
   var coap = CoAPListener()
-  private var turns: [Turn: [CheckedContinuation<Void, Never>]] = [:]
+  private var turns: [Turn: [Inbox]] = [:]
   private var reportCount = 0
 
   init(_ settings: DeviceSettings, _ context: ServiceContext, loop: EventLoop) throws(APIError) {
@@ -166,11 +167,35 @@ actor Hub: Driver {
 
   func acquire(_ turn: Turn) async {
     guard turns[turn] != nil else { return turns[turn] = [] }
-    await withCheckedContinuation { turns[turn]?.append($0) }
+    let place = Inbox()
+    turns[turn]?.append(place)
+    await withCheckedContinuation { place.waiter = $0 }
+  }
+
+  func acquireUnlessCancelled(_ turn: Turn) async throws(APIError) {
+    guard !Task.isCancelled else { throw Self.cancelled }
+    guard turns[turn] != nil else { return turns[turn] = [] }
+    let place = Inbox()
+    turns[turn]?.append(place)
+    await wait(at: place)
+    guard let index = turns[turn]?.firstIndex(where: { $0 === place }) else { return }
+    turns[turn]?.remove(at: index)
+    throw Self.cancelled
+  }
+
+  /// Until it is woken, or the task is cancelled.
+  func wait(at inbox: Inbox) async {
+    await withTaskCancellationHandler {
+      // Only a closure that uses `self` stays on the loop; elsewhere it would miss an answer that comes at once.
+      self.assertIsolated()
+      await withCheckedContinuation { inbox.waiter = $0 }
+    } onCancel: {
+      loop.execute { inbox.wake() }
+    }
   }
 
   func release(_ turn: Turn) {
-    if turns[turn]?.isEmpty == false { turns[turn]?.removeFirst().resume() } else { turns[turn] = nil }
+    if turns[turn]?.isEmpty == false { turns[turn]?.removeFirst().wake() } else { turns[turn] = nil }
   }
 
   func record(_ event: String, of device: Entry, _ detail: String) {
@@ -205,15 +230,15 @@ actor Hub: Driver {
     return observation
   }
 
-  func lastSeen(_ device: Entry) -> Timestamp? { device.heardAt.map { .now() + .milliseconds(-Int64(now - $0)) } }
+  
 
   /// The status of a device that another service hears from.
   func note(_ connection: DeviceConnection, isOnline: Bool, of key: ResourceKey) async {
     guard let device = try? await entry(key), device.credential == nil, device.peer == nil else { return }
-    if isOnline { device.heardAt = now }
+    if isOnline { device.lastSeen = .now() }
     guard device.observation.connection != connection || device.observation.isOnline != isOnline else { return }
     (device.observation.connection, device.observation.isOnline) = (connection, isOnline)
-    (device.observation.seenAt, device.observation.ending) = (lastSeen(device) ?? .now(), "it has stopped polling")
+    (device.observation.seenAt, device.observation.ending) = (device.lastSeen ?? .now(), "it has stopped polling")
     report(device)
   }
 
@@ -239,7 +264,7 @@ actor Hub: Driver {
     var live: [WorkloadID: JSONObject] = [:]
     for uid in workloads {
       guard let device = entries[uid], device.observation.isOnline else { continue }
-      live[uid] = lastSeen(device).map { ["lastSeen": .string($0.description)] }
+      live[uid] = device.lastSeen.map { ["lastSeen": .string($0.description)] }
     }
     return live
   }
