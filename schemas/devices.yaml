@@ -29,7 +29,7 @@ paths:
       operationId: listDeviceDiscoveries
       tags: [devices]
       summary: "What has asked for a server or was refused, and the serial ports of the node"
-      description: "Strangers and ports belong to no owner, so only administrators and the owner of version 1 devices see them."
+      description: "Strangers and ports belong to no owner, so only administrators and the owner of version 1 devices see them. Like the first token, it opens the default listeners on loopback."
       responses:
         "200": {description: "Newest first", content: {application/json: {schema: {$ref: "#/components/schemas/DeviceDiscoveries"}}}}
   /v1/devices/{name}/state:

@@ -74,7 +74,12 @@ def version_1_on_every_transport(node):
             frame = ping[: chance.randrange(4)] + chance.randbytes(chance.randrange(60))
             for port in ["udp", "coap"]:
                 noise.sendto(frame, ("127.0.0.1", fleet.ports[port]))
-    until(lambda: [boards["udp"].send("vendor", data=bytes(1500)) for _ in range(200)] and figure(fleet, 'dropped_frames_total{reason="rate"}'))
+    until(
+        lambda: (
+            [boards["udp"].send("vendor", data=bytes(1500)) for _ in range(200)]
+            and figure(fleet, 'dropped_frames_total{reason="rate"}')
+        )
+    )
     boards.pop("udp").close()
     assert "silent" in fleet.wait("on_udp", "Offline")["message"]
     same(figure(fleet, "online"), 4)
@@ -225,18 +230,20 @@ def tokens_keep_to_owners_quotas_and_approvals(node):
         node.refuses("aether device token " + options, message)
 
     def refused(token, name, reason):
-        device = node.spawn(f"aether device enrol --state {name} --server {issued['servers']['udp']} --name {name} --token {token} >{name}.log 2>&1")
+        device = node.spawn(
+            f"aether device enrol --state {name} --server {issued['servers']['udp']} --name {name} --token {token} >{name}.log 2>&1"
+        )
         until(lambda: reason in node.sh("aether device discover -o json"))
         device.kill()
 
     node.kill()
     node.start()
-    node.sh("aether user quota ada resources=0")
+    node.sh(f"aether user quota ada resources=1; {ada} aether device token --name first")
     refused(node.sh(ada + "aether device token"), "one", "quota")
     refused(issued["token"], "prod-1", "needs approval")
     node.sh("aether device token --revoke " + issued["id"])
     refused(issued["token"], "two", "revoked")
-    same(node.sh("aether get devices -A -o name"), "")
+    same(node.get("devices")["items"], [])
 
     node.refuses("aether device token --prefix prod-", "need approval")
     found(node)
@@ -289,7 +296,12 @@ def coap_clients_post_readings_and_observe_settings(node):
 
     asyncio.run(asyncio.wait_for(client(), 60))
     wanted = ["humidity", "air.pressure", "1013.25", '"volts"', '"open"', *many]
-    until(lambda: (text := json.dumps(fleet.call("GET", "/v1/devices/cellar/metrics"))) and all(each in text for each in wanted))
+    until(
+        lambda: (
+            (text := json.dumps(fleet.call("GET", "/v1/devices/cellar/metrics")))
+            and all(each in text for each in wanted)
+        )
+    )
 
 
 main()

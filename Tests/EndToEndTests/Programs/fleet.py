@@ -1,11 +1,11 @@
 """A daemon with listeners for devices, and the devices of a scenario.
 
-    @scenario
-    def example(node):
-        fleet = Fleet(node, mqtt=True)
-        pump = fleet.linux("pump", "websocket", site="a")
-        with fleet.version1("esp32-a1b2c3", "serial") as board:
-            ...
+@scenario
+def example(node):
+    fleet = Fleet(node, mqtt=True)
+    pump = fleet.linux("pump", "websocket", site="a")
+    with fleet.version1("esp32-a1b2c3", "serial") as board:
+        ...
 """
 
 import http.client
@@ -102,7 +102,11 @@ class Fleet:
             raise TimeoutError(f"{name} has {self.status(name)} instead of {wanted}") from None
 
     def declare(self, name, labels=None, **spec):
-        self.call("PUT", "/v1/devices/" + name, {"kind": "Device", "metadata": {"name": name, "labels": labels or {}}, "spec": spec})
+        self.call(
+            "PUT",
+            "/v1/devices/" + name,
+            {"kind": "Device", "metadata": {"name": name, "labels": labels or {}}, "spec": spec},
+        )
 
     def serial_line(self, name):
         """A pseudo-terminal that the daemon opens."""
@@ -121,7 +125,9 @@ class Fleet:
     def linux(self, name, transport="udp", **labels):
         """Enrols a computer as a device, and gives its process when it is online."""
         token = self.token(name=name, labels=labels)
-        self.node.sh(f"aether device enrol --once --state {name}.device --server {self.servers[transport]} --token {token}")
+        self.node.sh(
+            f"aether device enrol --once --state {name}.device --server {self.servers[transport]} --token {token}"
+        )
         return self.run(name)
 
     def run(self, name):
