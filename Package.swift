@@ -596,7 +596,11 @@ let devices: [Module] = [
     "DeviceTelemetry", in: "Sources/Devices", deviceServing + ["HTTPClient", "Mosquitto", "RocksDB"],
     resources: [.embedInCode("Contract")]),
   library(
-    "PlacementService", in: "Sources/Devices", deviceServing + ["Wiring"], resources: [.embedInCode("Contract")]),
+    "PlacementService", in: "Sources/Devices",
+    [
+      "Automata", "Bytes", "Control", "Crypto", "DataItems", "DeviceModel", "DeviceProtocol", "Gateway", "HTTP",
+      "HTTPServer", "JSON", "Logging", "Model", "Net", "Store", "System", "Wiring",
+    ], resources: [.embedInCode("Contract")]),
   tests("PlacementService", ["DeviceModel", "JSON", "Model", "PythonPeer"]),
   library("FirmwareFiles", in: "Sources/Devices", ["Bytes", "Crypto", "Flash", "JSON", "Update"]),
   library(
@@ -604,8 +608,11 @@ let devices: [Module] = [
     resources: [.embedInCode("Contract")]),
   tests("RolloutService", ["JSON", "Model", "PythonPeer"]),
   library(
-    "AetheriumAPI", in: "Sources/Devices", deviceServing + ["PlacementService", "WebSocket", "Wiring"],
-    resources: [.embedInCode("Contract")]),
+    "AetheriumAPI", in: "Sources/Devices",
+    [
+      "Bytes", "Control", "Crypto", "DeviceModel", "Gateway", "HTTP", "HTTPServer", "JSON", "Logging", "Model", "Net",
+      "PlacementService", "Store", "System", "WebSocket", "Wiring",
+    ], resources: [.embedInCode("Contract")]),
   library(
     "DeviceAgent", in: "Sources/Devices",
     deviceParts + ["Crypto", "HTTP", "JSON", "Linux", "Mosquitto", "Net", "System", "Version", "WebSocket"]),

@@ -1,6 +1,6 @@
 # A greenhouse with a climate sensor and a vent on every device labelled site=a, and a watch over all of them on the node.
 #
-#   aether device emulate --count 3 --label site=a
+#   aether device emulate --count 3                       # gives them that label
 #   aether apply -f Examples/devices/greenhouse.yaml
 #   aether get automata ; aether device connections
 #   aether automaton set greenhouse-watch storm=true      # closes all vents

@@ -25,6 +25,8 @@ import Testing
   }
 
   @Test func meshAndBluetooth() throws { try run("device_radios.py") }
+  @Test func placementsConnectionsAndRewinds() throws { try run("placements.py") }
+  @Test func aetheriumsGateway() throws { try run("aetherium_gateway.py") }
   @Test func computersAndSimulatedFleets() throws { try run("device_runtime.py") }
   @Test func transportsEnrolmentAndCommands() throws { try run("device_hub.py") }
   @Test func firmwareFilesAndSMP() throws { try run("device_firmware.py") }

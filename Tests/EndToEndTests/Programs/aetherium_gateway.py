@@ -19,7 +19,7 @@ OPERATOR_TOKEN, SERVER_TOKEN, KEY = "operator-" * 3, "server-" * 4, "key-" * 8
 class Client:
     def __init__(self, port, token="", topics=(GATEWAY, AUTOMATA), **join):
         self.socket = connect(f"ws://127.0.0.1:{port}/socket/websocket?vsn=2.0.0&token={token}", proxy=None)
-        self.frames, self.numbers = Collected(map(json.loads, self.socket)), itertools.count(1)
+        self.frames, self.numbers = (Collected(map(json.loads, self.socket)), itertools.count(1))
         self.pushed = []
         self.joins = [self.ask(topic, "phx_join", **join) for topic in topics]
 
@@ -43,7 +43,9 @@ class Client:
         return self.take(lambda frame: frame[1] == reference and frame[3] == "phx_reply")["response"]
 
     def event(self, name, topic=None, /, **members):
-        return self.take(lambda frame: frame[3] == name and topic in (None, frame[2]) and members.items() <= frame[4].items())
+        return self.take(
+            lambda frame: frame[3] == name and topic in (None, frame[2]) and members.items() <= frame[4].items()
+        )
 
     def command(self, name, /, **payload):
         """The outcome that follows the reply."""
@@ -68,7 +70,9 @@ def start(node, **settings):
 
 def with_tokens(node):
     files = {"operatorTokenFile": OPERATOR_TOKEN, "serverTokenFile": SERVER_TOKEN, "signingKeyFile": KEY}
-    return start(node, user="root", **{name: write(f"{node.folder}/{name}", text + "\n") for name, text in files.items()})
+    return start(
+        node, user="root", **{name: write(f"{node.folder}/{name}", text + "\n") for name, text in files.items()}
+    )
 
 
 def signed(key=KEY, **claims):
@@ -99,7 +103,12 @@ def drawn(name):
 
 
 def link(source, target, **more):
-    return {"source_automata_id": source, "source_output": "lit", "target_automata_id": target, "target_input": "on"} | more
+    return {
+        "source_automata_id": source,
+        "source_output": "lit",
+        "target_automata_id": target,
+        "target_input": "on",
+    } | more
 
 
 @scenario
@@ -114,21 +123,33 @@ def the_ide_deploys_watches_and_rewinds(node):
         (signed(role="operator", exp=1), "expired"),
     ]:
         stranger = Client(port, token, [AUTOMATA])
-        same((stranger.joins[0]["reason"], stranger.ask(AUTOMATA, "list_automata")), (reason, {"reason": "unmatched topic"}))
+        same(
+            (stranger.joins[0]["reason"], stranger.ask(AUTOMATA, "list_automata")),
+            (reason, {"reason": "unmatched topic"}),
+        )
     brief = Client(port, signed(role="operator", exp=int(time.time()) + 3), [GATEWAY])
 
     fleet.linux("pi", "websocket")
     with fleet.version1("esp") as esp:
         ide = Client(port, OPERATOR_TOKEN)
         same(ide.ask("phoenix", "heartbeat"), {})
-        same([(each["id"], each["status"]) for each in ide.event("device_list")["devices"]], [("esp", "online"), ("pi", "online")])
+        same(
+            [(each["id"], each["status"]) for each in ide.event("device_list")["devices"]],
+            [("esp", "online"), ("pi", "online")],
+        )
         for name, device in [("aut_1", "esp"), ("aut_2", "pi")]:
             done = ide.done("deploy", automata_id=name, device_id=device, server_id="aether", automata=drawn(name))
             same(done["deployment_id"], f"{name}:{device}")
-        same(ide.ask(AUTOMATA, "get_automata", id="aut_1")["automata"]["states"]["s_2"]["on_enter"], 'setOutput("lit", true)')
+        same(
+            ide.ask(AUTOMATA, "get_automata", id="aut_1")["automata"]["states"]["s_2"]["on_enter"],
+            'setOutput("lit", true)',
+        )
 
         once = link("aut_1", "aut_2", idempotency_key="k")
-        created, again = ide.ask(AUTOMATA, "create_connection", **once), ide.ask(AUTOMATA, "create_connection", **once)
+        created, again = (
+            ide.ask(AUTOMATA, "create_connection", **once),
+            ide.ask(AUTOMATA, "create_connection", **once),
+        )
         same(again, created | {"replayed": True})
         ide.event("connection_created", id=created["result"]["connection_id"], source_automata="aut_1")
         for payload, reason in [
@@ -156,13 +177,18 @@ def the_ide_deploys_watches_and_rewinds(node):
 
         time.sleep(0.1)
         ide.done("black_box_set_input", deviceId="esp", port="on", value=True)
-        ide.event("state_changed", GATEWAY, deployment_id="aut_2:pi", from_state="s_1", to_state="s_2", transition_id="t_1")
+        ide.event(
+            "state_changed", GATEWAY, deployment_id="aut_2:pi", from_state="s_1", to_state="s_2", transition_id="t_1"
+        )
         ide.event("variable_updated", AUTOMATA, device_id="esp", name="lit", direction="output", value=True)
         state = ide.done("request_state", device_id="pi")["state"]
         same((state["running"], state["current_state"], state["outputs"]), (True, "s_2", {"lit": True}))
         same(ide.ask(AUTOMATA, "get_transition_stats", automata_id="aut_1", from_state="s_1"), {"stats": {"t_1": 1}})
         bundle = ide.done("analyzer_query")
-        same([(each["kind"], each["confidence"]) for each in bundle["findings"]], [("shared_resource_contention", "observed")])
+        same(
+            [(each["kind"], each["confidence"]) for each in bundle["findings"]],
+            [("shared_resource_contention", "observed")],
+        )
 
         snapshots = ide.done("time_travel_query", device_id="esp")["timeline"]["snapshots"]
         same([each["state"]["current_state"] for each in (snapshots[0], snapshots[-1])], ["s_1", "s_2"])
@@ -201,11 +227,35 @@ def the_ide_deploys_watches_and_rewinds(node):
     print(f"aetherium: seed {seed}")
     chance = random.Random(seed)
     values = [None, -1, 2**63 - 1, -(2**63), 1e308, "", "pi", "aut_2", "x" * 300, [], [None], {}, {"a": [1]}, True]
-    fields = "id device_id automata_id automata states transitions variables name value port limit issued_at timestamp".split()
+    fields = [
+        "id",
+        "device_id",
+        "automata_id",
+        "automata",
+        "states",
+        "transitions",
+        "variables",
+        "name",
+        "value",
+        "port",
+        "limit",
+        "issued_at",
+        "timestamp",
+    ]
     fields += ["before_ts", "after_ts", "device_ids", "payload", "deadline_ms", "state", "blackBox"]
-    names = "create_automata update_automata deploy set_variable time_travel_query rewind_network analyzer_query".split()
+    names = [
+        "create_automata",
+        "update_automata",
+        "deploy",
+        "set_variable",
+        "time_travel_query",
+        "rewind_network",
+        "analyzer_query",
+    ]
     for _ in range(100):
-        payload = {"device_id": "pi", "id": "aut_2"} | {name: chance.choice(values) for name in chance.sample(fields, 3)}
+        payload = {"device_id": "pi", "id": "aut_2"} | {
+            name: chance.choice(values) for name in chance.sample(fields, 3)
+        }
         assert ide.ask(AUTOMATA, chance.choice(names), **payload)["status"] in ("ACK", "NAK", "ERROR")
 
 
@@ -222,11 +272,20 @@ def device_servers_join(node):
     assert server.ask(SERVER, "heartbeat", server_sent_at_ms=5)["gateway_sent_at_ms"] > 0
     ide.event("server_link_status", server_id="srv", server_sent_at_ms=5)
     server.send(SERVER, "device_update", devices=[{"id": "far", "status": "online"}])
-    ide.take(lambda frame: frame[3] == "device_list" and {"id": "far", "status": "online", "server_id": "srv"} in frame[4]["devices"])
+    ide.take(
+        lambda frame: (
+            frame[3] == "device_list" and {"id": "far", "status": "online", "server_id": "srv"} in frame[4]["devices"]
+        )
+    )
 
-    reply = ide.ask(AUTOMATA, "deploy", automata_id="remote", device_id="far", server_id="srv", automata=drawn("remote"))
+    reply = ide.ask(
+        AUTOMATA, "deploy", automata_id="remote", device_id="far", server_id="srv", automata=drawn("remote")
+    )
     command = server.event("deploy_automata", automata_id="remote", device_id="far")
-    same((command["automata"]["initial_state"], command["envelope"]["command_id"]), ("s_1", reply["outcome"]["command_id"]))
+    same(
+        (command["automata"]["initial_state"], command["envelope"]["command_id"]),
+        ("s_1", reply["outcome"]["command_id"]),
+    )
     about = {"deployment_id": "remote:far", "automata_id": "remote", "device_id": "far"}
     server.send(SERVER, "deployment_status", status="running", **about)
     for name in ["command_outcome", "deployment_transfer", "deployment_validation", "deployment_error", "device_log"]:
@@ -252,7 +311,10 @@ def device_servers_join(node):
     until(lambda: ide.ask(GATEWAY, "list_servers")["servers"][1]["status"] == "offline")
     same(ide.refusal("deploy", automata_id="remote", device_id="x", server_id="none"), ("NAK", "server_not_found"))
     same(ide.command("stop_execution", device_id="far", deadline_ms=100)["reason"], "deadline_exceeded")
-    results = [ide.refusal("set_variable", device_id="far", name="on", value=number, deadline_ms=600000) for number in range(129)]
+    results = [
+        ide.refusal("set_variable", device_id="far", name="on", value=number, deadline_ms=600000)
+        for number in range(129)
+    ]
     same(results[127:], [("ACK", None), ("NAK", "outbox_full")])
     fleet.restart()
     same(Client(port, OPERATOR_TOKEN).ask(GATEWAY, "outbox_status"), {"queued_commands": 128})

@@ -4,11 +4,12 @@ import base64
 import datetime
 import hashlib
 import json
+import os
 import time
 
 import wasmtime
 from fleet import Fleet
-from node import PROJECT, main, same, scenario, until
+from node import PROJECT, main, read, same, scenario, until
 
 
 def lamp(limit=5, **more):
@@ -71,7 +72,9 @@ class Work:
 
 
 def events(fleet, device, kind):
-    return [each for each in fleet.call("GET", "/v1/device-timeline?devices=" + device)["items"] if each["type"] == kind]
+    return [
+        each for each in fleet.call("GET", "/v1/device-timeline?devices=" + device)["items"] if each["type"] == kind
+    ]
 
 
 def loaded(fleet, device):
@@ -93,7 +96,11 @@ def an_automaton_follows_its_declaration(node):
     two = fleet.linux("two", "websocket", site="a")
     for field, value in [("lockstep", True), ("budget", {"instructions": 500}), ("device", {"label": "a b"})]:
         spec = {"source": lamp(), "device": {"label": "site=a"}, field: value}
-        node.refuses("aether apply -f -", "spec." + field, json.dumps({"kind": "Automaton", "metadata": {"name": "x"}, "spec": spec}))
+        node.refuses(
+            "aether apply -f -",
+            "spec." + field,
+            json.dumps({"kind": "Automaton", "metadata": {"name": "x"}, "spec": spec}),
+        )
 
     work = Work(fleet, "lamp", source=lamp(), device={"label": "site=a"}, inputs={"level": 2})
     for device in ["one", "two"]:
@@ -103,7 +110,10 @@ def an_automaton_follows_its_declaration(node):
     node.refuses("aether automaton trace lamp", "aether device timeline")
     assert "bright" in node.sh("aether automaton set lamp --device one level=7")
     until(lambda: work.status()["state"] == "bright=1,off=1")
-    same([(each["from"], each["to"], each["transition"]) for each in events(fleet, "one", "transition")], [("off", "bright", "up")])
+    same(
+        [(each["from"], each["to"], each["transition"]) for each in events(fleet, "one", "transition")],
+        [("off", "bright", "up")],
+    )
     assert "automaton/lamp" in node.sh("aether device placements one")
 
     # Neither a run nor a user's pause notices a restart of the daemon.
@@ -172,7 +182,10 @@ def devices_of_version_1_get_what_their_profile_allows(node):
         second.apply(source=lamp())
         assert "holds one automaton, and has lamp" in second.wait(phase="Refused")["message"]
         loads = sum(each["type"] == "load" for each in large.received)
-        fleet.restart()
+        fleet.declare("vault")
+        node.kill()
+        policy = {"approvals": [{"approval": "swarm/s", "kinds": ["devices"], "names": ["vault"]}]}
+        node.start(policy=policy, **json.loads(read(node.folder + "/aetherd.yaml")))
         work.wait("large", phase="Running", state="bright")
         same(sum(each["type"] == "load" for each in large.received), loads)
         work.delete()
@@ -181,6 +194,11 @@ def devices_of_version_1_get_what_their_profile_allows(node):
     # After a power cut it has nothing.
     with fleet.version1("large") as large:
         large.wait(lambda: large.engine.execution == 2)
+    # A selector is no way around the approval that a device needs.
+    with fleet.version1("vault") as vault:
+        second.apply(device={"label": "!site"})
+        assert "metadata.approval: swarm/s" in second.wait(phase="Refused")["message"]
+        same(vault.loaded_as, None)
 
 
 @scenario
@@ -216,19 +234,34 @@ def a_network_is_connected_and_rewound(node):
             chain[0].post("inputs", level=level)
             reach(state, count)
         connections = {each["to"]["automaton"]: each for each in fleet.call("GET", "/v1/device-connections")["items"]}
-        same((connections["c"]["from"]["devices"], connections["c"]["value"], connections["end"]["to"]["onNode"]), (["second"], False, True))
+        same(
+            (connections["c"]["from"]["devices"], connections["c"]["value"], connections["end"]["to"]["onNode"]),
+            (["second"], False, True),
+        )
         deliveries = fleet.call("GET", "/v1/device-timeline?from=" + then.replace("+00:00", "Z"))["deliveries"]
-        same([(each["from"]["device"], each["to"]["device"], each["value"]) for each in deliveries[-2:]], [("first", "second", False), ("second", "third", False)])
+        same(
+            [(each["from"]["device"], each["to"]["device"], each["value"]) for each in deliveries[-2:]],
+            [("first", "second", False), ("second", "third", False)],
+        )
 
         rewind = {"devices": ["second"], "to": then, "network": True}
         planned = fleet.call("POST", "/v1/device-rewinds", rewind | {"dryRun": True})
-        same([(each["device"], each["state"]) for each in planned["items"]], [(name, "bright") for name in ["first", "second", "third"]])
+        same(
+            [(each["device"], each["state"]) for each in planned["items"]],
+            [(name, "bright") for name in ["first", "second", "third"]],
+        )
         content = {"state": "bright", "variables": {"count": 1, "level": True, "lit": True}}
-        same(planned["items"][0]["fingerprint"], hashlib.sha256(json.dumps(content, separators=(",", ":")).encode()).hexdigest())
+        same(
+            planned["items"][0]["fingerprint"],
+            hashlib.sha256(json.dumps(content, separators=(",", ":")).encode()).hexdigest(),
+        )
         node.refuses("aether device rewind first --to -1h", "there is no history")
 
         # A device that refuses half way: the others are put back.
-        control, second.control = second.control, lambda message: (3, "no") if message["type"] == "restoreState" else control(message)
+        control, second.control = (
+            second.control,
+            lambda message: (3, "no") if message["type"] == "restoreState" else control(message),
+        )
         same(fleet.request("POST", "/v1/device-rewinds", rewind)[0], 422)
         second.control = control
         for work in chain[:3]:
@@ -254,7 +287,9 @@ def the_example_airs_each_house(node):
     fleet = Fleet(node)
     for name in ["east", "west"]:
         fleet.linux(name, site="a")
-    node.sh(f"aether apply -f {PROJECT}/Examples/devices/greenhouse.yaml; aether wait automaton greenhouse-vent --for condition=Ready")
+    node.sh(
+        f"aether apply -f {PROJECT}/Examples/devices/greenhouse.yaml; aether wait automaton greenhouse-vent --for condition=Ready"
+    )
     node.sh("aether automaton control greenhouse-climate --device west pause")
     node.sh("aether automaton set greenhouse-climate --device east --variables temp=33")
 
@@ -266,6 +301,34 @@ def the_example_airs_each_house(node):
     same(sources, {"west", None})
     node.sh("aether automaton set greenhouse-watch storm=true")
     until(lambda: vents() == ["closed", "closed"])
+
+
+@scenario
+def a_fleet_has_a_short_status(node):
+    count = int(os.environ.get("AETHER_DEVICES", "24"))
+    fleet = Fleet(node)
+    node.spawn(f"aether device simulate --count {count} --label site=a >>simulated.log 2>&1")
+    for _ in range(600):
+        if sum(each.get("phase") == "Online" for each in fleet.devices().values()) == count:
+            break
+        time.sleep(0.1 + count / 1000)
+
+    def processor_time():
+        return sum(map(int, read(f"/proc/{node.daemon.pid}/stat").split()[13:15])) / os.sysconf("SC_CLK_TCK")
+
+    before, revisions = processor_time(), set()
+    work = Work(fleet, "lamp", source=lamp(), device={"label": "site=a"})
+
+    def runs_everywhere():
+        resource = fleet.call("GET", work.path)
+        revisions.add(resource["metadata"]["revision"])
+        return resource["status"].get("devices", {}).get("running") == count
+
+    until(runs_everywhere)
+    print(
+        f"placed on {count} devices with {processor_time() - before:.2f} s of the daemon, in {len(revisions)} revisions seen"
+    )
+    same((len(work.status()["placements"]), len(fleet.call("GET", work.path + "/devices")["items"])), (16, count))
 
 
 ECHO = """(module
@@ -288,7 +351,9 @@ def apps_follow_the_rules_of_the_node(node):
     fleet = Fleet(node, apps={"allowUnsigned": True})
     fleet.linux("one", "websocket")
     source = {"data": base64.b64encode(wasmtime.wat2wasm(ECHO)).decode()}
-    app = Work(fleet, "echo", "App", source=source, device={"name": "one"}, capabilities=["ipc"], trust={"unsigned": "refuse"})
+    app = Work(
+        fleet, "echo", "App", source=source, device={"name": "one"}, capabilities=["ipc"], trust={"unsigned": "refuse"}
+    )
     until(lambda: app.status().get("reason") == "Untrusted")
     app.apply(trust=None)
     same(app.wait(phase="Running")["capabilities"]["granted"], ["ipc"])
@@ -297,7 +362,9 @@ def apps_follow_the_rules_of_the_node(node):
     assert "running" in node.sh("aether app start echo")
     node.refuses("aether app logs echo", "aether device logs")
     spec = app.spec | {"quotas": {"fuel": 5}}
-    node.refuses("aether apply -f -", "spec.quotas.fuel", json.dumps({"kind": "App", "metadata": {"name": "echo"}, "spec": spec}))
+    node.refuses(
+        "aether apply -f -", "spec.quotas.fuel", json.dumps({"kind": "App", "metadata": {"name": "echo"}, "spec": spec})
+    )
     app.apply(capabilities=[])
     app.wait(phase="Failed", updated=True)
     app.delete()
@@ -306,7 +373,11 @@ def apps_follow_the_rules_of_the_node(node):
     # The right to automata is not a right to devices.
     token = node.sh("aether user add bob >&2; aether user allow bob --kinds automata >&2; aether user token bob")
     for device, expected in [(None, 201), ({"name": "one"}, 403), ({"label": "site"}, 403)]:
-        resource = {"kind": "Automaton", "metadata": {"name": "x"}, "spec": {"source": lamp()} | ({"device": device} if device else {})}
+        resource = {
+            "kind": "Automaton",
+            "metadata": {"name": "x"},
+            "spec": {"source": lamp()} | ({"device": device} if device else {}),
+        }
         same(fleet.request("PUT", "/v1/automata/x", resource, {"authorization": "Bearer " + token})[0], expected)
 
 
