@@ -40,6 +40,9 @@ struct FunctionTests {
     }
     #expect(app("snprintf", output, 4, "%5s|%%", .bytes([0, 0, 0, 0])) == 8 && app.text == "(nu")
     #expect(app("sprintf", output, "%9999d", 0) == -90)
+    // The smallest number has 751 digits.
+    let tiny = Puppet.Argument.bytes((0..<800).map { $0 % 8 == 0 ? 1 : 0 })
+    #expect(app("sprintf", output, .init(stringLiteral: String(repeating: "%.0f", count: 100)), tiny) == -90)
   }
 
   @Test func stringsAreThoseOfGlibc() throws {

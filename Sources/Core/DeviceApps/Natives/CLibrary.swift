@@ -107,17 +107,21 @@ extension Guest {
     return Int32((left.count - right.count).signum())
   }
 
-  /// Rabin and Karp's search, since a call cannot be interrupted and the plain one takes quadratic time.
+  /// Rabin and Karp's search, since a call cannot be interrupted and the plain one takes quadratic time. So would
+  /// this one for texts that are made to collide, on which it gives up.
   private static func find(_ part: UnsafeMutableRawBufferPointer, in text: UnsafeMutableRawBufferPointer) -> Int? {
     guard !part.isEmpty else { return 0 }
     let factor: UInt32 = 16_777_619
     var (wanted, power, hash): (UInt32, UInt32, UInt32) = (0, 1, 0)
     for byte in part { (wanted, power) = (wanted &* factor &+ UInt32(byte), power &* factor) }
-    for index in text.indices {
+    var collisions = 0
+    for index in text.indices where collisions < 16 {
       hash = hash &* factor &+ UInt32(text[index])
       let start = index + 1 - part.count
       if start > 0 { hash &-= power &* UInt32(text[start - 1]) }
-      if start >= 0, hash == wanted, text[start...index].elementsEqual(part) { return start }
+      guard start >= 0, hash == wanted else { continue }
+      if text[start...index].elementsEqual(part) { return start }
+      collisions += 1
     }
     return nil
   }

@@ -13,6 +13,8 @@ struct PrintFormat {
   private var position = 0
   private var next: UInt32
   private var output: [UInt8] = []
+  /// For expanding floating-point numbers: the squares of their counts of digits. A call cannot be interrupted.
+  private var work = 0
 
   // Of the current conversion.
   private var flags: [UInt8] = []
@@ -25,7 +27,7 @@ struct PrintFormat {
     var run = PrintFormat(call: call, format: Array(format), next: arguments)
     while run.position < format.count {
       if run.skip("%") { try run.convert() } else { run.output.append(run.take()) }
-      guard run.output.count <= bytesMax else { throw .messageSize }
+      guard run.output.count <= bytesMax, run.work <= 8 << 20 else { throw .messageSize }
     }
     call.store.charge(run.output.count * 32)
     return run.output
@@ -126,7 +128,9 @@ struct PrintFormat {
       return pad(head, [UInt8](value.isNaN ? "nan" as StaticString : "inf").map { isUpper ? $0 - 32 : $0 })
     }
     var decimal = Decimal(value)
-    call.store.charge(decimal.digits.count * decimal.digits.count)
+    let steps = (decimal.digits.count + 16) * (decimal.digits.count + 16)
+    work += steps
+    call.store.charge(steps)
     var places = precision ?? 6
     if style == "g" { places = max(places, 1) - 1 }
     decimal.round(to: style == "f" ? decimal.point + places : places + 1)
