@@ -16,6 +16,8 @@ final class Entry: @unchecked Sendable {
   var observation: DeviceObservation
   /// It came to exist by connecting without a key.
   var isSelfRegistered = false
+  /// It polls another service, which has authenticated it.
+  var isPolled: Bool
   var credential: Credential?
   var commands: [QueuedCommand] = []
   /// The session that is open.
@@ -38,6 +40,7 @@ final class Entry: @unchecked Sendable {
   init(_ resource: Resource, _ spec: DeviceSpec) {
     key = resource.key
     self.spec = spec
+    isPolled = resource.status["transport"]?.stringValue == DeviceTransport.ddi.rawValue
     observation = DeviceObservation(workload: resource.metadata.uid)
   }
 }

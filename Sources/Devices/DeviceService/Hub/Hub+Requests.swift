@@ -117,8 +117,9 @@ extension Hub {
     let peer = try peer(of: key)
     let inbox = try openInbox(peer)
     defer { close(inbox, of: peer) }
-    // Aetherium's sizes; a datagram is to fit one packet.
-    var size = [.serial, .udp].contains(peer.link.transport) ? 1024 : 16384
+    // Aetherium's sizes. A datagram is to fit one packet, and a device of unknown type may have small buffers.
+    var size = [.serial, .udp, .mqtt].contains(peer.link.transport) ? 1024 : 16384
+    if case .version1(_, _, 0) = peer.speech { size = 1024 }
     if case .version1(_, _, 6) = peer.speech, peer.link.transport == .serial { size = 64 }
     var sender = LoadSender(whole, chunkSize: size)
     var effects = sender.start(now: now)

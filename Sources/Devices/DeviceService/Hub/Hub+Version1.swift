@@ -135,7 +135,7 @@ extension Hub {
   }
 
   func requireKeyless(_ device: Entry) throws(APIError) {
-    guard device.credential == nil, !isReserved(device) else {
+    guard device.credential == nil, !device.isPolled, !isReserved(device) else {
       throw APIError(.forbidden, "its name is that of a device with a key")
     }
     guard !device.spec.isDisabled else { throw APIError(.forbidden, "it is disabled") }

@@ -230,11 +230,10 @@ actor Hub: Driver {
     return observation
   }
 
-  
-
   /// The status of a device that another service hears from.
   func note(_ connection: DeviceConnection, isOnline: Bool, of key: ResourceKey) async {
     guard let device = try? await entry(key), device.credential == nil, device.peer == nil else { return }
+    device.isPolled = true
     if isOnline { device.lastSeen = .now() }
     guard device.observation.connection != connection || device.observation.isOnline != isOnline else { return }
     (device.observation.connection, device.observation.isOnline) = (connection, isOnline)
