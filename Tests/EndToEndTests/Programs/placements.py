@@ -161,7 +161,7 @@ def devices_of_version_1_get_what_their_profile_allows(node):
     plain["automata"]["states"] = {"off": {}, "bright": {}}
     fleet.declare("small", {"site": "a"}, profile="avr_uno_v1")
     fleet.declare("large", {"site": "a"})
-    with fleet.version1("small", "serial") as small, fleet.version1("large") as large:
+    with fleet.version1("small", "serial", refresh=1) as small, fleet.version1("large") as large:
         work = Work(fleet, "lamp", source=plain, device={"label": "site=a"})
         work.wait("small", phase="Running", state="off")
         same(small.loaded_as, "bytecode")
