@@ -45,6 +45,12 @@ final class Latest: Sendable {
 
   /// - Returns: the readings of the record for whose names there is room.
   func note(_ record: DeviceRecord, of key: ResourceKey) -> [(name: ReadingName, value: JSON)] {
+    if record.isRemoval {
+      devices.withLock { devices in
+        guard let kept = devices[key]?.readings.filter({ $0.key.automaton != record.source }) else { return }
+        devices[key]?.readings = kept
+      }
+    }
     let readings = record.readings
     guard !readings.isEmpty else { return [] }
     return devices.withLock { devices in

@@ -21,7 +21,9 @@ final class MQTTExporter: Sendable {
     /// What the broker is to retain, by topic. An empty payload removes a message.
     var retained: [String: [UInt8]] = [:]
     var unsent: Set<String> = []
-    var topics: [ResourceKey: [String]] = [:]
+    /// By the topic of a device: its retained topics, each with the topic of the reading that it belongs to.
+    var topics: [String: [String: String]] = [:]
+    var announced: Set<String> = []
     var inFlight = 0
   }
 
@@ -58,15 +60,16 @@ final class MQTTExporter: Sendable {
       if !publish(record.json.bytes(), to: "\(base)/\(record.series)", isRetained: false, &state) {
         dropped.increment()
       }
-      if type == "online" || type == "offline" { retain(Array(type.utf8), on: base + "/status", of: device, &state) }
+      if type == "online" || type == "offline" { retain(Array(type.utf8), on: base + "/status", &state) }
+      if record.isRemoval { remove(below: "\(base)/outputs/\(Self.level(record.source))/", of: base, &state) }
       for (name, value) in readings {
         let topic = base + (name.automaton.map { "/outputs/\(Self.level($0))/" } ?? "/metrics/") + Self.level(name.name)
-        if let discovery = settings.discovery, state.retained[topic] == nil {
+        if let discovery = settings.discovery, state.announced.insert(topic).inserted {
           let entity = HomeAssistantEntity(device: device, reading: name, isBinary: value.boolValue != nil)
           let configuration = entity.configuration(state: topic, availability: [nodeTopic, base + "/status"])
-          retain(configuration.bytes(), on: entity.topic(discovery), of: device, &state)
+          retain(configuration.bytes(), on: entity.topic(discovery), for: topic, &state)
         }
-        retain(Array((value.stringValue ?? value.text()).utf8.prefix(255)), on: topic, of: device, &state)
+        retain(Array((value.stringValue ?? value.text()).utf8.prefix(255)), on: topic, &state)
       }
       sendRetained(&state)
     }
@@ -74,12 +77,19 @@ final class MQTTExporter: Sendable {
 
   /// Removes the retained messages of a deleted device, and so its entities.
   func forget(_ device: ResourceKey) {
+    let base = topic(of: device)
     state.withLock { state in
-      for topic in state.topics.removeValue(forKey: device) ?? [] {
-        state.retained[topic] = nil
-        state.unsent.insert(topic)
-      }
+      remove(below: base, of: base, &state)
+      state.topics[base] = nil
       sendRetained(&state)
+    }
+  }
+
+  private func remove(below prefix: String, of base: String, _ state: inout State) {
+    for (topic, reading) in state.topics[base] ?? [:] where reading.hasPrefix(prefix) {
+      (state.retained[topic], state.topics[base, default: [:]][topic]) = (nil, nil)
+      state.announced.remove(reading)
+      state.unsent.insert(topic)
     }
   }
 
@@ -87,21 +97,44 @@ final class MQTTExporter: Sendable {
     state.withLock { state in
       switch event {
       case .connected:
-        // The broker may have lost its messages.
+        // The broker may have lost its messages, or have those of an earlier daemon, which it sends at once.
         state.inFlight = 0
         state.unsent.formUnion(state.retained.keys)
+        for filter in [settings.prefix + "/#"] + (settings.discovery.map { [$0 + "/+/+/+/config"] } ?? []) {
+          try? state.client?.subscribe(filter, quality: 0)
+          try? state.client?.unsubscribe(filter)
+        }
+      case .message(let message): adopt(message, &state)
       case .delivered: state.inFlight = max(0, state.inFlight - 1)
       case .failed(let reason):
         Logger("devices").warning("the broker for telemetry is unreachable", ["error": .string(reason)])
-      case .lost, .message: break
+      case .lost: break
       }
       sendRetained(&state)
     }
   }
 
-  private func retain(_ payload: [UInt8], on topic: String, of device: ResourceKey, _ state: inout State) {
+  /// Takes over a retained message of an earlier daemon, so that it goes with its device.
+  private func adopt(_ message: MosquittoClient.Message, _ state: inout State) {
+    let topic = message.topic
+    let reading =
+      topic.hasPrefix(settings.prefix + "/") ? topic : (try? JSON.parse(message.payload))?["state_topic"]?.stringValue
+    guard message.isRetained, state.retained[topic] == nil, !state.unsent.contains(topic), let reading,
+      reading.hasPrefix(settings.prefix + "/")
+    else { return }
+    retain(message.payload, on: topic, for: reading, &state)
+    state.unsent.remove(topic)
+    if topic == base(of: reading) + "/status" { retain(Array("offline".utf8), on: topic, &state) }
+  }
+
+  private func base(of reading: String) -> String {
+    ([settings.prefix[...]] + reading.dropFirst(settings.prefix.count).split(separator: "/").prefix(2)).joined(
+      separator: "/")
+  }
+
+  private func retain(_ payload: [UInt8], on topic: String, for reading: String? = nil, _ state: inout State) {
     let before = state.retained.updateValue(payload, forKey: topic)
-    if before == nil { state.topics[device, default: []].append(topic) }
+    if before == nil { state.topics[base(of: reading ?? topic), default: [:]][topic] = reading ?? topic }
     if before != payload { state.unsent.insert(topic) }
   }
 

@@ -68,6 +68,9 @@ extension DeviceRecord {
     ]
   }
 
+  /// The automaton or app is no longer on the device.
+  var isRemoval: Bool { series == .events && fields["type"] == "removed" }
+
   /// The figures of a report, or the new value of an output.
   var readings: [(name: ReadingName, value: JSON)] {
     if series == .metrics { return fields.members.map { (ReadingName(automaton: nil, name: $0.name), $0.value) } }

@@ -115,7 +115,7 @@ def records_are_exported(node):
         "headersFile": write(node.folder + "/headers", "X-Key: secret\r\n"),
     }
     fleet = Fleet(node, deviceTelemetry={"otlp": otlp, "mqtt": {"url": f"mqtt://127.0.0.1:{port}", "homeAssistant": True}})
-    fleet.linux("hall", site="a")
+    hall = fleet.linux("hall", site="a")
     node.apply("Automaton", "lamp", source=LAMP, device={"name": "hall"})
     until(lambda: "lamp/level" in node.sh("aether device metrics hall"))
 
@@ -145,10 +145,18 @@ def records_are_exported(node):
     until(lambda: any(line.body.string_value == "hello" and line.severity_number == 13 for each in exported("resource_logs") for line in each.scope_logs[0].log_records))
     until(lambda: any(point.as_double == 0.5 for each in exported("resource_metrics") for metric in each.scope_metrics[0].metrics for point in metric.gauge.data_points))
 
-    node.sh("aether delete device hall")
-    until(lambda: seen[topic] == "")
+    # The next daemon knows what this one has left there.
     node.kill()
+    hall.kill()
     until(lambda: seen[entity["availability"][0]["topic"]] == "offline")
+    node.start()
+    until(lambda: [seen[each["topic"]] for each in entity["availability"]] == ["online", "offline"])
+    fleet.run("hall")
+    node.sh("aether delete automaton lamp")
+    until(lambda: seen[topic] == "")
+    assert b"aether_device_output{" not in fleet.call("GET", "/v1/device-metrics")
+    node.sh("aether delete device pump")
+    until(lambda: seen[base + "pump/metrics/heapFree"] == "")
 
 
 main()

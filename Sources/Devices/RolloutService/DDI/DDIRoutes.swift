@@ -90,7 +90,7 @@ struct DDIRoutes: Sendable {
     Route(method, "\(Self.prefix)/{tenant}/controller/v1/{id}\(path)") { request, context in
       let target = try await authenticate(request, context, creates: path.isEmpty)
       context.audit(as: "device/\(target.key.name)")
-      await targets.heard(target.key, from: context.peer.address.description)
+      await targets.heard(target.key, from: context.peer.address.host)
       return try await handle(Call(request: request, context: context, target: target))
     }
   }
@@ -118,6 +118,9 @@ struct DDIRoutes: Sendable {
     }
     guard let device, !device.isDeleting else { throw APIError(.notFound, "there is no target \(name)") }
     guard device.spec["disabled"] != true else { throw APIError(.forbidden, "device \(name) is disabled") }
+    // Whoever answers for a guarded device needs a token of its own, which needs approval.
+    let approval = device.metadata.approval ?? gateway.configuration.policy.approvals.approval(of: device.key)
+    guard grant.device != nil || approval == nil else { throw refusal }
     return try await targets.adopt(device)
   }
 

@@ -84,13 +84,17 @@ final class Targets: Sendable {
   }
 
   func change(_ device: ResourceKey, _ body: (inout Target) -> Void) async throws(StoreError) {
-    let isChanged = state.withLock { state in
-      guard var target = state.targets[device] else { return false }
+    let (before, after): (Target?, Target?) = state.withLock { state in
+      guard var target = state.targets[device] else { return (nil, nil) }
       body(&target)
-      return state.targets.updateValue(target, forKey: device) != target
+      return (state.targets.updateValue(target, forKey: device), target)
     }
-    guard isChanged else { return }
-    try await save(device)
+    guard before != after else { return }
+    do { try await save(device) } catch {
+      // The caller will try again, which must be a change again.
+      state.withLock { if $0.targets[device] == after { $0.targets[device] = before } }
+      throw error
+    }
     changed(device)
     await publish(device)
   }
