@@ -139,6 +139,19 @@ roll_out() {
   aether delete deployment site >/dev/null
 }
 
+enrol_device() {
+  check "a computer enrols as a device, and systemd runs it" '
+    aether device enrol --once --token "$(aether device token --name shed --label site=a)" &&
+      systemctl start aether-device && timeout 120 bash -c "until aether device shell shed sys info; do sleep 1; done"'
+  check "automata are placed on it, and report" '
+    aether apply -f $examples/devices/greenhouse.yaml &&
+      timeout 120 bash -c "until aether device metrics shed | grep greenhouse-climate/temp; do sleep 1; done" &&
+      aether delete -f $examples/devices/greenhouse.yaml'
+  systemctl stop aether-device
+  aether delete device shed >/dev/null
+  rm -r /var/lib/aether-device
+}
+
 keep_work() {
   # systemd rewrites the controllers of the cgroups that it manages.
   check "limits survive a reload of systemd" '

@@ -36,6 +36,7 @@ run_image
 nest_cells
 found_swarm
 deploy
+enrol_device
 keep_work
 upgrade
 roll_out

@@ -107,7 +107,7 @@ export type AlertSpec = {
 };
 export type Alert = Resource<AlertSpec>;
 
-/** A WebAssembly app that runs on a node, in a sandbox with the capabilities that it was granted. */
+/** A WebAssembly app that runs on a node or on devices, in a sandbox with the capabilities that it was granted. */
 export type AppSpec = {
   /** The app: a module (.wasm) or a package (.akpkg). A change updates the app in place; if the new version does not start, the previous one is restored. */ source: {
     /** SHA-256 of an uploaded artifact (aether app install, POST /v1/app-artifacts): 64 hexadecimal digits, optionally after sha256:. */ artifact?: string;
@@ -116,6 +116,10 @@ export type AppSpec = {
   };
   /** Manifest for a module without an embedded one; ignored for other modules and for packages. */ manifest?: Record<string, unknown>;
   /** The node to run on: local is the node of this daemon. */ node?: "local";
+  /** Runs it on devices instead of on the node: on the one with this name, or on all whose labels match. */ device?: {
+    /** The name of a device. */ name?: string;
+    /** A label selector, such as site=a. */ label?: string;
+  };
   /** Upper limit of the app's capabilities: names, PREFIX.* or *. The app gets those that its manifest requests. Absent: everything that its manifest requests except privileged capabilities. A change takes effect immediately. */ capabilities?: Array<string>;
   /** Resource limits. Absent: the node's limits, lowered by the manifest. A change restarts the app. */ quotas?: {
     /** Linear memory, and memory that the host holds for the app, including handles: 64Ki to 4Gi. */ memory?: string | number;
@@ -145,7 +149,7 @@ export type AppSpec = {
 };
 export type App = Resource<AppSpec>;
 
-/** A state machine that runs on a node. */
+/** A state machine that runs on a node or on devices. */
 export type AutomatonSpec = {
   /** The automaton: the text of its document, the document itself, or an object with text or artifact (the output of aether automaton compile, in Base64), and file, the file name for error messages. With file alone, aether apply sends the contents of that file, relative to the manifest. onChange says what an edit keeps. */ source: string | Record<string, unknown>;
   /** What the running automaton keeps when an edit changes its behaviour. keep: states, timers and variables, where they still exist. restart: variables; it starts again in its initial state. reset: only its inputs. */ onChange?: "keep" | "restart" | "reset";
@@ -155,6 +159,10 @@ export type AutomatonSpec = {
   /** Time between two ticks, from 1ms to 1h. */ tick?: string | number;
   /** Seed of all random numbers. */ seed?: number;
   /** Where it runs: local is the node of this daemon. */ node?: "local";
+  /** Runs it on devices instead of on the node: on the one with this name, or on all whose labels match. */ device?: {
+    /** The name of a device. */ name?: string;
+    /** A label selector, such as site=a. */ label?: string;
+  };
   /** Pauses the automaton and stops its clock. */ suspended?: boolean;
   /** Limits of its scripts; exceeding one is a script error. */ budget?: {
     /** Instructions in one run of a script. */ instructions?: number;
@@ -301,6 +309,34 @@ export type DeploymentSpec = {
   };
 };
 export type Deployment = Resource<DeploymentSpec>;
+
+/** A microcontroller or small computer that connects to this node. Enrolment creates it, or finds it declared. Its status has phase (Pending, Online, Offline), transport, address, protocol, instance, profile, board, firmware, healthy, problems, lastSeen, enrolled and keyIssuedAt. */
+export type DeviceSpec = {
+  /** The target profile, which limits what is placed on it. Absent: the one that follows from its type. */ profile?: "desktop_v1" | "esp32_lua_v1" | "esp32_ir_v1" | "mcxn947_lua_v1" | "avr_uno_v1";
+  /** Texts by name that are kept in its flash. A name that is removed here is removed there, except server. */ settings?: Record<string, string>;
+  /** When it may be disrupted by reboots and updates. Absent: always. */ maintenance?: {
+    /** UTC, an IANA name such as Europe/Berlin, or a POSIX rule. */ timeZone?: string;
+    /** Periods that recur every week. */ windows: Array<{
+      /** The days on which it starts. Absent: every day. */ days?: Array<"mon" | "tue" | "wed" | "thu" | "fri" | "sat" | "sun">;
+      /** The time of day, such as 02:30. */ start: string;
+      /** From 1s to 7d. */ duration: string | number;
+    }>;
+  };
+  /** Its key is replaced when it is this old; 0: only on command. */ keyLifetime?: string | number;
+  /** Ends its session and refuses new ones. It keeps its key. */ disabled?: boolean;
+};
+export type Device = Resource<DeviceSpec>;
+
+/** A release for devices: an MCUboot image, an .akfw package, or for DDI targets any file. Its specification cannot change. Its status has phase (Ready, Failed, Terminating), format (image, file), version, size, sha256 (as devices report it), securityCounter, sha1 and md5. */
+export type FirmwareSpec = {
+  /** The file. */ source: {
+    /** sha256: and 64 hexadecimal digits, from POST /v1/firmware-artifacts. */ artifact?: string;
+    /** A path relative to the manifest, which aether apply uploads. */ file?: string;
+  };
+  /** What DDI targets are told that it is called; SWUpdate takes only names that end in .swu. Absent: the name of the resource. */ fileName?: string;
+  /** For a file that is not an image. Absent: the name of the resource. */ version?: string;
+};
+export type Firmware = Resource<FirmwareSpec>;
 
 /** What a swarm decides. */
 export type InitiativeSpec = {
@@ -569,6 +605,24 @@ export type ProcessSpec = {
 };
 export type Process = Resource<ProcessSpec>;
 
+/** Brings firmware to devices in stages, stops when too many fail, and then brings back those that were updated. Its status has phase (Pending, Running, Paused, Completed, Withdrawing, Withdrawn, Failed), reason, message, version, stage (from 1), progress, startedAt, finishedAt, devices (counts by state, total and failed) and stages (size, updating, updated, failed and reverted of each). */
+export type RolloutSpec = {
+  /** The name of a Firmware. Cannot change. */ firmware: string;
+  /** The source.artifact that the firmware must have, so that an approval covers its bytes. Filled in if the firmware exists. Cannot change. */ artifact?: string;
+  /** Which devices, among those that exist at its start. Absent: all of the owner's. Cannot change. */ device?: {
+    /** One device. */ name?: string;
+    /** Labels, such as site=a,!canary. */ label?: string;
+  };
+  /** How many devices are updated by the end of each stage: rising percentages or counts. Cannot change. */ stages?: Array<string | number>;
+  /** Failures that are tolerated: a count, or a percentage of the devices up to the present stage, rounded down. */ maxFailures?: string | number;
+  /** The time for a device to receive, start and confirm the firmware. After it, silence is a failure. */ deadline?: string | number;
+  /** How long a device must then stay online and healthy, without a reset. */ soak?: string | number;
+  /** Devices that receive or install at a time. */ concurrency?: number;
+  /** No further device is started. */ paused?: boolean;
+  /** It is withdrawn. Cannot be undone. */ aborted?: boolean;
+};
+export type Rollout = Resource<RolloutSpec>;
+
 /** Passwords, keys and other confidential values. They are encrypted before they are stored, and shown only in that form. */
 export type SecretSpec = {
   /** Values by name, as text. All values together have up to 512 KiB. */ data?: Record<string, string>;
@@ -745,10 +799,13 @@ export interface Kinds {
   cells: Cell;
   configs: Config;
   deployments: Deployment;
+  devices: Device;
+  firmwares: Firmware;
   jobs: Job;
   machinesnapshots: MachineSnapshot;
   machines: Machine;
   processes: Process;
+  rollouts: Rollout;
   secrets: Secret;
   swarms: Swarm;
   wires: Wire;
@@ -762,10 +819,13 @@ export interface Specs {
   Cell: CellSpec;
   Config: ConfigSpec;
   Deployment: DeploymentSpec;
+  Device: DeviceSpec;
+  Firmware: FirmwareSpec;
   Job: JobSpec;
   MachineSnapshot: MachineSnapshotSpec;
   Machine: MachineSpec;
   Process: ProcessSpec;
+  Rollout: RolloutSpec;
   Secret: SecretSpec;
   Swarm: SwarmSpec;
   Wire: WireSpec;
@@ -779,7 +839,7 @@ export interface Schemas {
   AgentProgress: { phase: string; settled: boolean; message: string; isolation?: string };
   Checkpoints: { items: Array<{ name?: string; takenAt?: string }> };
   AlertTest: { items: Array<{ receiver: "webhook" | "mail"; error?: string }> };
-  AppState: { name: string; version?: string; state: string; sha256: string; size?: number; signed?: boolean; starts?: number; crashes?: number; capabilities: Record<string, unknown>; statistics?: Schemas["AppStatistics"] };
+  AppState: { name: string; version?: string; device?: string; state: string; sha256: string; size?: number; signed?: boolean; starts?: number; crashes?: number; capabilities: Record<string, unknown>; statistics?: Schemas["AppStatistics"] };
   AppStatistics: { executionMicroseconds: number; calls: number; memoryBytes: number; fuelUsed?: number };
   AppCrashList: { items: Array<Record<string, unknown>> };
   AppAuditList: { items: Array<Record<string, unknown>> };
@@ -793,7 +853,7 @@ export interface Schemas {
   AppUploadRequest: { size: number; sha256?: string | null };
   AppUpload: { id: string; received: number; size?: number; sha256?: string };
   DeviceInfo: { name: string; fw_version: string; chip: string };
-  DeviceStatus: { storage_free: number; storage_total: number; uptime_s: number };
+  DeviceStatus: { phase: "Pending" | "Online" | "Offline" | "Failed" | "Terminating"; transport?: "serial" | "udp" | "websocket" | "mqtt" | "tcp" | "coap" | "ddi"; address?: string; protocol?: number; attributes?: Record<string, unknown>; instance?: string; profile?: string; board?: string; firmware?: Record<string, unknown>; healthy?: boolean; problems?: Array<string>; lastSeen?: string; enrolled?: boolean; keyIssuedAt?: string };
   OlderDeviceStatus: { ip: string; uptime: number; mem: number };
   DeviceTelemetry: { battery_pct: number | null; battery_mv: number | null; current_ma: number | null; charging: boolean | null; load: Array<number>; memory_total: number; memory_available: number; uptime_s: number; temperature_c: number | null; temperatures: Array<{ sensor: string; celsius: number }> };
   DeviceSettings: { display_brightness?: number | null; display_timeout_en?: boolean | null; display_timeout_s?: number | null; power_dispoff_s?: number | null; power_sleep_s?: number | null; devmode_enabled?: boolean | null };
@@ -805,7 +865,7 @@ export interface Schemas {
   DeviceInstalled: { status: "ok"; name: string; size: number };
   DeviceLogs: { logs: Array<string> };
   DeviceError: { error: unknown };
-  AutomatonState: { name: string; execution: "loaded" | "running" | "paused" | "stopped" | "error"; state: string; states: Array<string>; inputs: Record<string, unknown>; outputs: Record<string, unknown>; variables: Record<string, unknown>; ticks: number; transitions: number; errors: number; skippedTicks?: number; latenessMaxMilliseconds?: number; startedAt?: string; clockMilliseconds?: number; resting?: boolean; lastError?: string; safe?: "asked" | "stopped" | "error" | "silence"; silent?: Array<string>; connectionProblems?: Array<string> };
+  AutomatonState: { name: string; device?: string; execution: "loaded" | "running" | "paused" | "stopped" | "error"; state: string; states: Array<string>; inputs: Record<string, unknown>; outputs: Record<string, unknown>; variables: Record<string, unknown>; ticks: number; transitions: number; errors: number; skippedTicks?: number; latenessMaxMilliseconds?: number; startedAt?: string; clockMilliseconds?: number; resting?: boolean; lastError?: string; safe?: "asked" | "stopped" | "error" | "silence"; silent?: Array<string>; connectionProblems?: Array<string> };
   TraceRunList: { items: Array<Schemas["TraceRun"]> };
   TraceRun: { run: number; current: boolean; whole: boolean; files: number; bytes: number; writtenAt: string };
   AutomatonValues: Record<string, unknown>;
@@ -813,6 +873,18 @@ export interface Schemas {
   ConsoleTicket: { url: string; expiresAt: string; notice?: string };
   ConsoleSignIn: { ticket?: string; token?: string; code?: string; state?: string; attempt?: string };
   ConsoleSession: { id: string; user: string; method: "ticket" | "token" | "provider"; origin: string; remote: string; browser: string; createdAt: string; usedAt: string; expiresAt: string; current: boolean };
+  DeviceSeriesList: { items: Array<{ name: string; automaton?: string; points: Array<Array<number>> }> };
+  DeviceRecordList: { items: Array<{ cursor: number; series: "events" | "snapshots"; time: string; source: string; fields: Record<string, unknown> }> };
+  DeviceTokenRequest: { name?: string; prefix?: string; labels?: Schemas["Labels"]; for?: string | number; uses?: number };
+  DeviceToken: { id: string; name?: string; prefix?: string; labels?: Schemas["Labels"]; uses: number; used: number; createdAt: string; expiresAt: string };
+  IssuedDeviceToken: unknown;
+  DeviceTokenList: { items: Array<Schemas["DeviceToken"]> };
+  DeviceDiscoveries: { servers: Record<string, string>; items: Array<{ transport: string; address: string; name: string; reason: string; count: number; lastSeen: string }>; ports: Array<{ path: string; state: string }> };
+  DeviceState: { protocol: number; transport: string; address: string; instance: string; profile: string; problems: Array<string>; description?: Record<string, unknown> };
+  DeviceShellResult: { output: string; status: number };
+  DeviceCommandRequest: { action: "shell" | "reboot" | "rotateKey" | "setTime"; line?: string; key?: string; for?: string | number; disruptive?: boolean; force?: boolean };
+  DeviceCommand: { id: number; action: string; line?: string; key?: string; waitsForWindow?: boolean; state: "Queued" | "Sent" | "Done" | "Failed" | "Expired"; createdAt: string; expiresAt: string; finishedAt?: string; output?: string; status?: number; message?: string };
+  DeviceCommandList: { items: Array<Schemas["DeviceCommand"]> };
   FirmwareStatus: { state: "idle"; percent: number; running_version: string };
   HostUpdateRequest: { url: string };
   HostUpdate: { state: "idle" | "receiving" | "validating" | "installing" | "ready" | "onTrial" | "confirmed" | "rolledBack" | "failed"; running: string; release?: string; previous?: string; percent?: number; reason?: string; enabled: boolean };
@@ -858,6 +930,21 @@ export interface Schemas {
   TokenRequest: { user: string; roles?: Array<"admin"> | null; lifetimeSeconds?: number | null };
   Token: { token: string; expiresAt: string };
   Error: { error: { code: string; message: string; field?: string; accepted?: string; retryAfterSeconds?: number; requestId?: string } };
+  PlacementList: { items: Array<Schemas["Placement"]> };
+  Placement: { device: string; phase: "Pending" | "Waiting" | "Running" | "Paused" | "Stopped" | "Failed" | "Refused" | "Offline"; updated: boolean; state?: string; message?: string; kind?: "Automaton" | "App"; name?: string; generation?: number; execution?: string; inputs?: Record<string, unknown>; outputs?: Record<string, unknown>; variables?: Record<string, unknown>; version?: string };
+  DeviceRewindRequest: { to: string; automata?: Array<string>; network?: boolean; dryRun?: boolean };
+  NetworkRewindRequest: { devices: Array<string>; to: string; automata?: Array<string>; network?: boolean; dryRun?: boolean };
+  Rewind: { to: string; dryRun: boolean; fingerprint: string; items: Array<Schemas["RewoundAutomaton"]> };
+  RewoundAutomaton: { device: string; automaton: string; at: string; cursor: number; eventsReplayed: number; state: string; variables: Record<string, unknown>; fingerprint: string; inFlight: Array<Record<string, unknown>> };
+  DeviceConnectionList: { items: Array<Schemas["DeviceConnection"]> };
+  DeviceConnection: { from: Schemas["ConnectionEnd"]; to: Schemas["ConnectionEnd"]; delivered: number; failed: number; dropped: number; lastError?: string; value?: unknown; valueAt?: string; latencyMilliseconds?: { last: number; average: number; max: number } };
+  ConnectionEnd: { automaton: string; output?: string; input?: string; onNode: boolean; devices: Array<string>; deviceCount: number };
+  NetworkTimeline: { devices: Array<string>; items: Array<Schemas["NetworkEvent"]>; deliveries: Array<Schemas["NetworkDelivery"]> };
+  NetworkEvent: { cursor: number; at: string; device: string; source: string; type?: string; from?: string; to?: string; transition?: string; name?: string; value?: unknown; message?: string; cause?: Record<string, unknown> };
+  NetworkDelivery: { from: Schemas["NetworkEvent"]; to: Schemas["NetworkEvent"]; name: string; value: unknown };
+  RolloutDeviceList: { items: Array<Schemas["RolloutDevice"]>; total: number };
+  RolloutDevice: { name: string; state: "Waiting" | "Sending" | "Installing" | "Soaking" | "Updated" | "Current" | "Skipped" | "Reverting" | "Reverted" | "Stranded"; failed: boolean; message: string; since: string; stage?: number; from?: string; sent?: number; size?: number };
+  FirmwareToken: { id: string; createdAt: string; device?: string; labels?: Schemas["Labels"]; token?: string; url?: string };
   SecretRotation: { sealed: number; unreadable: number };
   SwarmState: { name: string; id: string; fingerprint: string; epoch: number; view: number; primary: string; height: number; logHash: string; quorum: boolean; members: Array<Record<string, unknown>>; voters: Array<Record<string, unknown>>; validators: Array<Record<string, unknown>>; evidence: Array<Record<string, unknown>>; problems?: Array<string> };
   SwarmList: { items: Array<Record<string, unknown>>; height: number };
@@ -899,12 +986,12 @@ export interface Operations {
   "POST /v1/agents/{name}/ports": { params: { name: string }; json: { port: number; seconds?: number | null }; answer: { url?: string; expiresAt?: string } };
   "DELETE /v1/agents/{name}/ports": { params: { name: string }; answer: Record<string, unknown> };
   "POST /v1/alerts/{name}/control": { params: { name: string }; json: { action: "test" }; answer: Schemas["AlertTest"] };
-  "GET /v1/apps/{name}/state": { params: { name: string }; answer: Schemas["AppState"] };
+  "GET /v1/apps/{name}/state": { params: { name: string }; query?: { device?: string }; answer: Schemas["AppState"] };
   "GET /v1/apps/{name}/stats": { params: { name: string }; answer: Schemas["AppStatistics"] };
   "GET /v1/apps/{name}/crashes": { params: { name: string }; answer: Schemas["AppCrashList"] };
   "GET /v1/apps/{name}/audit": { params: { name: string }; answer: Schemas["AppAuditList"] };
-  "POST /v1/apps/{name}/control": { params: { name: string }; json: Schemas["AppControl"]; answer: Schemas["AppState"] };
-  "POST /v1/apps/{name}/commands": { params: { name: string }; json: Schemas["AppCommand"]; answer: Schemas["AppAnswer"] };
+  "POST /v1/apps/{name}/control": { params: { name: string }; query?: { device?: string }; json: Schemas["AppControl"]; answer: Schemas["AppState"] };
+  "POST /v1/apps/{name}/commands": { params: { name: string }; query?: { device?: string }; json: Schemas["AppCommand"]; answer: Schemas["AppAnswer"] };
   "POST /v1/apps/{name}/buttons": { params: { name: string }; json: Schemas["AppButtons"]; answer: Schemas["AppButtons"] };
   "POST /v1/apps/{name}/capabilities": { params: { name: string }; json: Schemas["AppRights"]; answer: Resource };
   "GET /v1/app-artifacts": { answer: Schemas["AppArtifactList"] };
@@ -914,12 +1001,12 @@ export interface Operations {
   "PUT /v1/app-uploads/{id}": { params: { id: string }; query: { offset: number }; body?: Body; answer: Schemas["AppUpload"] };
   "DELETE /v1/app-uploads/{id}": { params: { id: string }; answer: Record<string, unknown> };
   "POST /v1/app-uploads/{id}/commit": { params: { id: string }; query?: { install?: string }; answer: Record<string, unknown> };
-  "GET /v1/automata/{name}/state": { params: { name: string }; answer: Schemas["AutomatonState"] };
+  "GET /v1/automata/{name}/state": { params: { name: string }; query?: { device?: string }; answer: Schemas["AutomatonState"] };
   "GET /v1/automata/{name}/traces": { params: { name: string }; answer: Schemas["TraceRunList"] };
   "GET /v1/automata/{name}/events": { params: { name: string }; query?: { kinds?: string }; answer: Schemas["EventList"] };
-  "POST /v1/automata/{name}/inputs": { params: { name: string }; json: Schemas["AutomatonValues"]; answer: Schemas["AutomatonState"] };
-  "POST /v1/automata/{name}/variables": { params: { name: string }; json: Schemas["AutomatonValues"]; answer: Schemas["AutomatonState"] };
-  "POST /v1/automata/{name}/control": { params: { name: string }; json: Schemas["AutomatonControl"]; answer: Schemas["AutomatonState"] };
+  "POST /v1/automata/{name}/inputs": { params: { name: string }; query?: { device?: string }; json: Schemas["AutomatonValues"]; answer: Schemas["AutomatonState"] };
+  "POST /v1/automata/{name}/variables": { params: { name: string }; query?: { device?: string }; json: Schemas["AutomatonValues"]; answer: Schemas["AutomatonState"] };
+  "POST /v1/automata/{name}/control": { params: { name: string }; query?: { device?: string }; json: Schemas["AutomatonControl"]; answer: Schemas["AutomatonState"] };
   "POST /v1/processes/{name}/control": { params: { name: string }; json: { action: "start" | "stop" | "restart" | "reload" }; answer: Record<string, unknown> };
   "POST /v1/deployments/{name}/control": { params: { name: string }; json: { action: "start" | "stop" | "restart" | "reload" }; answer: Record<string, unknown> };
   "POST /v1/console/tickets": { json: { loopback?: boolean | null }; answer: Schemas["ConsoleTicket"] };
@@ -928,6 +1015,17 @@ export interface Operations {
   "POST /v1/console/sign-in/provider": { answer: { url: string; attempt: string } };
   "GET /v1/console/sessions": { answer: { items: Array<Schemas["ConsoleSession"]> } };
   "DELETE /v1/console/sessions/{id}": { params: { id: string }; answer: { id: string } };
+  "GET /v1/devices/{name}/metrics": { params: { name: string }; query?: { since?: string; until?: string; limit?: number }; answer: Schemas["DeviceSeriesList"] };
+  "GET /v1/devices/{name}/timeline": { params: { name: string }; query?: { since?: string; until?: string; limit?: number }; answer: Schemas["DeviceRecordList"] };
+  "POST /v1/device-tokens": { json: Schemas["DeviceTokenRequest"]; answer: Schemas["IssuedDeviceToken"] };
+  "GET /v1/device-tokens": { answer: Schemas["DeviceTokenList"] };
+  "DELETE /v1/device-tokens/{id}": { params: { id: string }; answer: Schemas["DeviceToken"] };
+  "GET /v1/device-discoveries": { answer: Schemas["DeviceDiscoveries"] };
+  "GET /v1/devices/{name}/state": { params: { name: string }; answer: Schemas["DeviceState"] };
+  "POST /v1/devices/{name}/shell": { params: { name: string }; json: { line: string }; answer: Schemas["DeviceShellResult"] };
+  "POST /v1/devices/{name}/control": { params: { name: string }; json: { action: "reboot" | "rotateKey" | "setTime"; force?: boolean }; answer: { action: string } };
+  "POST /v1/devices/{name}/commands": { params: { name: string }; json: Schemas["DeviceCommandRequest"]; answer: Schemas["DeviceCommand"] };
+  "GET /v1/devices/{name}/commands": { params: { name: string }; answer: Schemas["DeviceCommandList"] };
   "GET /v1/services": { query?: { name?: string }; answer: { items: Array<{ name: string; cell: string; network?: string; port: number; protocol: "tcp" | "udp"; addresses: Array<string>; published: Array<string>; healthy: boolean; since: string; message?: string }> } };
   "GET /v1/host/update": { answer: Schemas["HostUpdate"] };
   "POST /v1/host/update": { json: Schemas["HostUpdateRequest"]; answer: Schemas["HostUpdate"] };
@@ -975,6 +1073,19 @@ export interface Operations {
   "DELETE /v1/{kinds}/{name}": { params: { kinds: string; name: string }; answer: Resource };
   "GET /v1/{kinds}/{name}/events": { params: { kinds: string; name: string }; answer: Schemas["EventList"] };
   "POST /v1/dev/token": { json: Schemas["TokenRequest"]; answer: Schemas["Token"] };
+  "GET /v1/automata/{name}/devices": { params: { name: string }; answer: Schemas["PlacementList"] };
+  "GET /v1/apps/{name}/devices": { params: { name: string }; answer: Schemas["PlacementList"] };
+  "GET /v1/devices/{name}/placements": { params: { name: string }; answer: Schemas["PlacementList"] };
+  "POST /v1/devices/{name}/rewind": { params: { name: string }; json: Schemas["DeviceRewindRequest"]; answer: Schemas["Rewind"] };
+  "POST /v1/device-rewinds": { json: Schemas["NetworkRewindRequest"]; answer: Schemas["Rewind"] };
+  "GET /v1/device-connections": { answer: Schemas["DeviceConnectionList"] };
+  "GET /v1/device-timeline": { query?: { devices?: string; from?: string; through?: string; limit?: number }; answer: Schemas["NetworkTimeline"] };
+  "POST /v1/firmware-artifacts": { body?: Body; answer: { artifact: string; size: number } };
+  "GET /v1/rollouts/{name}/devices": { params: { name: string }; query?: { state?: "Waiting" | "Sending" | "Installing" | "Soaking" | "Updated" | "Current" | "Skipped" | "Reverting" | "Reverted" | "Stranded" | "Failed"; offset?: number; limit?: number }; answer: Schemas["RolloutDeviceList"] };
+  "POST /v1/rollouts/{name}/control": { params: { name: string }; json: { action: "pause" | "resume" | "abort" }; answer: Resource };
+  "GET /v1/firmware-tokens": { answer: { items: Array<Schemas["FirmwareToken"]> } };
+  "POST /v1/firmware-tokens": { json: { device?: string; gateway?: boolean; labels?: Schemas["Labels"] }; answer: Schemas["FirmwareToken"] };
+  "DELETE /v1/firmware-tokens/{id}": { params: { id: string }; answer: Schemas["FirmwareToken"] };
   "POST /v1/secret-keys": { answer: Schemas["SecretRotation"] };
   "GET /v1/swarms/{name}/state": { params: { name: string }; query?: { genesis?: boolean }; answer: Schemas["SwarmState"] };
   "GET /v1/swarms/{name}/initiatives": { params: { name: string }; answer: Schemas["SwarmList"] };

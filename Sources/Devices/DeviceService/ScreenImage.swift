@@ -1,3 +1,4 @@
+import Compression
 import DataItems
 
 /// Collects the results of `readScreen`.

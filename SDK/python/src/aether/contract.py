@@ -24,17 +24,18 @@ AlertSpecWebhook = TypedDict("AlertSpecWebhook", {"url": Required[str | AlertSpe
 AlertSpecMail = TypedDict("AlertSpecMail", {"server": Required[str], "from": Required[str], "to": Required[str | list[str]], "tls": Literal["starttls", "implicit", "none"], "username": str, "password": AlertSpecWebhookUrl, "authority": str, "private": bool}, total=False)
 AlertSpec = TypedDict("AlertSpec", {"watch": AlertSpecWatch, "when": AlertSpecWhen, "groupWait": str | float, "repeat": str | float, "webhook": AlertSpecWebhook, "mail": AlertSpecMail}, total=False)
 AppSpecSource = TypedDict("AppSpecSource", {"artifact": str, "data": str, "file": str}, total=False)
+AppSpecDevice = TypedDict("AppSpecDevice", {"name": str, "label": str}, total=False)
 AppSpecQuotas = TypedDict("AppSpecQuotas", {"memory": str | int, "storage": str | int, "cpu": str | float, "handles": int, "executionTimeout": str | float, "logLines": int, "network": str | int, "fuel": int}, total=False)
 AppSpecRestart = TypedDict("AppSpecRestart", {"policy": Literal["never", "onFailure"], "maxRetries": int, "delay": str | float}, total=False)
 AppSpecNetwork = TypedDict("AppSpecNetwork", {"allowLocal": bool}, total=False)
 AppSpecTrust = TypedDict("AppSpecTrust", {"unsigned": Literal["allow", "refuse"]}, total=False)
-AppSpec = TypedDict("AppSpec", {"source": Required[AppSpecSource], "manifest": dict[str, Any], "node": Literal["local"], "capabilities": list[str], "quotas": AppSpecQuotas, "restart": AppSpecRestart, "autostart": bool, "priority": int, "arguments": list[str], "environment": dict[str, str], "network": AppSpecNetwork, "trust": AppSpecTrust}, total=False)
+AppSpec = TypedDict("AppSpec", {"source": Required[AppSpecSource], "manifest": dict[str, Any], "node": Literal["local"], "device": AppSpecDevice, "capabilities": list[str], "quotas": AppSpecQuotas, "restart": AppSpecRestart, "autostart": bool, "priority": int, "arguments": list[str], "environment": dict[str, str], "network": AppSpecNetwork, "trust": AppSpecTrust}, total=False)
 AutomatonSpecBudget = TypedDict("AutomatonSpecBudget", {"instructions": int, "memory": str | int}, total=False)
 AutomatonSpecErrorPolicy = TypedDict("AutomatonSpecErrorPolicy", {"action": Required[Literal["continue", "faultState", "stop"]], "state": str}, total=False)
 AutomatonSpecRestart = TypedDict("AutomatonSpecRestart", {"policy": Literal["never", "onFailure"], "backoffMin": str | float, "backoffMax": str | float, "resetAfter": str | float, "limit": int}, total=False)
 AutomatonSpecTrace = TypedDict("AutomatonSpecTrace", {"enabled": bool, "maxSize": str | int, "maxFiles": int}, total=False)
 AutomatonSpecConnectionsItem = TypedDict("AutomatonSpecConnectionsItem", {"from": Required[str], "to": Required[str], "transform": Literal["none", "negate", "invert", "double", "half", "to_string", "scale", "offset"], "amount": float, "delayed": bool}, total=False)
-AutomatonSpec = TypedDict("AutomatonSpec", {"source": Required[str | dict[str, Any]], "onChange": Literal["keep", "restart", "reset"], "lockstep": bool, "inputs": dict[str, bool | float | str], "semantics": Literal["strict", "compat"], "tick": str | float, "seed": int, "node": Literal["local"], "suspended": bool, "budget": AutomatonSpecBudget, "errorPolicy": AutomatonSpecErrorPolicy, "restart": AutomatonSpecRestart, "trace": AutomatonSpecTrace, "connections": list[AutomatonSpecConnectionsItem]}, total=False)
+AutomatonSpec = TypedDict("AutomatonSpec", {"source": Required[str | dict[str, Any]], "onChange": Literal["keep", "restart", "reset"], "lockstep": bool, "inputs": dict[str, bool | float | str], "semantics": Literal["strict", "compat"], "tick": str | float, "seed": int, "node": Literal["local"], "device": AppSpecDevice, "suspended": bool, "budget": AutomatonSpecBudget, "errorPolicy": AutomatonSpecErrorPolicy, "restart": AutomatonSpecRestart, "trace": AutomatonSpecTrace, "connections": list[AutomatonSpecConnectionsItem]}, total=False)
 CellSpecLimitsIoItem = TypedDict("CellSpecLimitsIoItem", {"device": Required[str], "readBytes": str | int, "writeBytes": str | int, "reads": int, "writes": int}, total=False)
 CellSpecLimits = TypedDict("CellSpecLimits", {"cpu": str | float, "cpuQuota": int, "cpuPeriod": int, "cpuWeight": int, "cpus": str, "memoryNodes": str, "memory": str | int, "memoryHigh": str | int, "memoryLow": str | int, "memoryMin": str | int, "swap": str | int, "hugePages": dict[str, str | int], "ioWeight": int, "io": list[CellSpecLimitsIoItem], "processes": int}, total=False)
 CellSpecNamespaces = TypedDict("CellSpecNamespaces", {"mount": bool, "pid": bool, "network": bool, "ipc": bool, "uts": bool, "cgroup": bool, "user": bool}, total=False)
@@ -52,6 +53,11 @@ CellSpec = TypedDict("CellSpec", {"limits": CellSpecLimits, "namespaces": CellSp
 ConfigSpec = TypedDict("ConfigSpec", {"data": dict[str, str], "binary": dict[str, str]}, total=False)
 DeploymentSpecRollout = TypedDict("DeploymentSpecRollout", {"surge": int, "minReady": str | float, "timeout": str | float, "onFailure": Literal["rollback", "wait"]}, total=False)
 DeploymentSpec = TypedDict("DeploymentSpec", {"replicas": int, "stopped": bool, "cell": dict[str, Any], "process": dict[str, Any], "rollout": DeploymentSpecRollout}, total=False)
+DeviceSpecMaintenanceWindowsItem = TypedDict("DeviceSpecMaintenanceWindowsItem", {"days": list[Literal["mon", "tue", "wed", "thu", "fri", "sat", "sun"]], "start": Required[str], "duration": Required[str | float]}, total=False)
+DeviceSpecMaintenance = TypedDict("DeviceSpecMaintenance", {"timeZone": str, "windows": Required[list[DeviceSpecMaintenanceWindowsItem]]}, total=False)
+DeviceSpec = TypedDict("DeviceSpec", {"profile": Literal["desktop_v1", "esp32_lua_v1", "esp32_ir_v1", "mcxn947_lua_v1", "avr_uno_v1"], "settings": dict[str, str], "maintenance": DeviceSpecMaintenance, "keyLifetime": str | float, "disabled": bool}, total=False)
+FirmwareSpecSource = TypedDict("FirmwareSpecSource", {"artifact": str, "file": str}, total=False)
+FirmwareSpec = TypedDict("FirmwareSpec", {"source": Required[FirmwareSpecSource], "fileName": str, "version": str}, total=False)
 InitiativeSpecTasksItemDeleteItem = TypedDict("InitiativeSpecTasksItemDeleteItem", {"kind": Required[str], "name": Required[str]}, total=False)
 InitiativeSpecTasksItem = TypedDict("InitiativeSpecTasksItem", {"name": Required[str], "apply": list[dict[str, Any]], "delete": list[InitiativeSpecTasksItemDeleteItem], "expect": dict[str, str], "member": str, "until": Literal["stored", "ready", "completed"], "timeout": str | float}, total=False)
 InitiativeSpecMember = TypedDict("InitiativeSpecMember", {"name": Required[str], "action": Required[Literal["add", "remove", "change", "rotate"]], "stake": int, "capacity": int, "address": str, "invitation": str, "forced": bool}, total=False)
@@ -76,6 +82,7 @@ ProcessSpecReload = TypedDict("ProcessSpecReload", {"signal": str}, total=False)
 ProcessSpecProbesStartup = TypedDict("ProcessSpecProbesStartup", {"http": str, "tcp": int, "grpc": str, "exec": list[str], "port": int, "interval": str | float, "timeout": str | float, "failures": int}, total=False)
 ProcessSpecProbes = TypedDict("ProcessSpecProbes", {"startup": ProcessSpecProbesStartup, "readiness": ProcessSpecProbesStartup, "liveness": ProcessSpecProbesStartup}, total=False)
 ProcessSpec = TypedDict("ProcessSpec", {"command": list[str], "args": list[str], "environment": dict[str, str | AlertSpecWebhookUrl | JobSpecEnvironmentValue], "directory": str, "user": int | str, "group": int, "supplementaryGroups": list[int], "stdin": str, "tty": bool, "keepDescendants": bool, "limits": JobSpecLimits, "capabilities": list[str], "seccomp": Literal["default", "unconfined"], "restart": ProcessSpecRestart, "stop": JobSpecStop, "stopped": bool, "reload": ProcessSpecReload, "onChange": Literal["ignore", "reload", "restart"], "probes": ProcessSpecProbes, "log": JobSpecLog}, total=False)
+RolloutSpec = TypedDict("RolloutSpec", {"firmware": Required[str], "artifact": str, "device": AppSpecDevice, "stages": list[str | int], "maxFailures": str | int, "deadline": str | float, "soak": str | float, "concurrency": int, "paused": bool, "aborted": bool}, total=False)
 SecretSpec = TypedDict("SecretSpec", {"data": dict[str, str], "binary": dict[str, str], "registry": str}, total=False)
 SwarmSpecMembersItem = TypedDict("SwarmSpecMembersItem", {"name": Required[str], "stake": int, "capacity": int, "listen": str, "address": str}, total=False)
 SwarmSpecVotersItem = TypedDict("SwarmSpecVotersItem", {"name": Required[str], "stake": int, "key": Required[str]}, total=False)
@@ -115,6 +122,10 @@ Config: TypeAlias = ResourceOf[ConfigSpec]
 ConfigManifest = TypedDict("ConfigManifest", {"apiVersion": str, "kind": Required[Literal["Config"]], "metadata": Required[DeclaredMetadata], "spec": ConfigSpec}, total=False)
 Deployment: TypeAlias = ResourceOf[DeploymentSpec]
 DeploymentManifest = TypedDict("DeploymentManifest", {"apiVersion": str, "kind": Required[Literal["Deployment"]], "metadata": Required[DeclaredMetadata], "spec": DeploymentSpec}, total=False)
+Device: TypeAlias = ResourceOf[DeviceSpec]
+DeviceManifest = TypedDict("DeviceManifest", {"apiVersion": str, "kind": Required[Literal["Device"]], "metadata": Required[DeclaredMetadata], "spec": DeviceSpec}, total=False)
+Firmware: TypeAlias = ResourceOf[FirmwareSpec]
+FirmwareManifest = TypedDict("FirmwareManifest", {"apiVersion": str, "kind": Required[Literal["Firmware"]], "metadata": Required[DeclaredMetadata], "spec": FirmwareSpec}, total=False)
 Job: TypeAlias = ResourceOf[JobSpec]
 JobManifest = TypedDict("JobManifest", {"apiVersion": str, "kind": Required[Literal["Job"]], "metadata": Required[DeclaredMetadata], "spec": JobSpec}, total=False)
 MachineSnapshot: TypeAlias = ResourceOf[MachineSnapshotSpec]
@@ -123,13 +134,15 @@ Machine: TypeAlias = ResourceOf[MachineSpec]
 MachineManifest = TypedDict("MachineManifest", {"apiVersion": str, "kind": Required[Literal["Machine"]], "metadata": Required[DeclaredMetadata], "spec": MachineSpec}, total=False)
 Process: TypeAlias = ResourceOf[ProcessSpec]
 ProcessManifest = TypedDict("ProcessManifest", {"apiVersion": str, "kind": Required[Literal["Process"]], "metadata": Required[DeclaredMetadata], "spec": ProcessSpec}, total=False)
+Rollout: TypeAlias = ResourceOf[RolloutSpec]
+RolloutManifest = TypedDict("RolloutManifest", {"apiVersion": str, "kind": Required[Literal["Rollout"]], "metadata": Required[DeclaredMetadata], "spec": RolloutSpec}, total=False)
 Secret: TypeAlias = ResourceOf[SecretSpec]
 SecretManifest = TypedDict("SecretManifest", {"apiVersion": str, "kind": Required[Literal["Secret"]], "metadata": Required[DeclaredMetadata], "spec": SecretSpec}, total=False)
 Swarm: TypeAlias = ResourceOf[SwarmSpec]
 SwarmManifest = TypedDict("SwarmManifest", {"apiVersion": str, "kind": Required[Literal["Swarm"]], "metadata": Required[DeclaredMetadata], "spec": SwarmSpec}, total=False)
 Wire: TypeAlias = ResourceOf[WireSpec]
 WireManifest = TypedDict("WireManifest", {"apiVersion": str, "kind": Required[Literal["Wire"]], "metadata": Required[DeclaredMetadata], "spec": WireSpec}, total=False)
-Manifest: TypeAlias = AgentManifest | AlertManifest | AppManifest | AutomatonManifest | CellManifest | ConfigManifest | DeploymentManifest | JobManifest | MachineSnapshotManifest | MachineManifest | ProcessManifest | SecretManifest | SwarmManifest | WireManifest
+Manifest: TypeAlias = AgentManifest | AlertManifest | AppManifest | AutomatonManifest | CellManifest | ConfigManifest | DeploymentManifest | DeviceManifest | FirmwareManifest | JobManifest | MachineSnapshotManifest | MachineManifest | ProcessManifest | RolloutManifest | SecretManifest | SwarmManifest | WireManifest
 AgentState: TypeAlias = Literal["provisioning", "running", "idle", "hibernating", "stopping", "stopped", "error"]
 AgentSizeFields = TypedDict("AgentSizeFields", {"cpu_millicores": Required[int], "memory_mb": Required[int], "runtime_version": Required[str], "isolation": Literal["container", "micro_v_m", "microvm"] | None}, total=False)
 AgentSize: TypeAlias = AgentSizeFields | None
@@ -141,7 +154,7 @@ Checkpoints = TypedDict("Checkpoints", {"items": Required[list[CheckpointsItemsI
 AlertTestItemsItem = TypedDict("AlertTestItemsItem", {"receiver": Required[Literal["webhook", "mail"]], "error": str}, total=False)
 AlertTest = TypedDict("AlertTest", {"items": Required[list[AlertTestItemsItem]]}, total=False)
 AppStatistics = TypedDict("AppStatistics", {"executionMicroseconds": Required[int], "calls": Required[int], "memoryBytes": Required[int], "fuelUsed": int}, total=False)
-AppState = TypedDict("AppState", {"name": Required[str], "version": str, "state": Required[str], "sha256": Required[str], "size": int, "signed": bool, "starts": int, "crashes": int, "capabilities": Required[dict[str, Any]], "statistics": AppStatistics}, total=False)
+AppState = TypedDict("AppState", {"name": Required[str], "version": str, "device": str, "state": Required[str], "sha256": Required[str], "size": int, "signed": bool, "starts": int, "crashes": int, "capabilities": Required[dict[str, Any]], "statistics": AppStatistics}, total=False)
 AppCrashList = TypedDict("AppCrashList", {"items": Required[list[dict[str, Any]]]}, total=False)
 AppAuditList: TypeAlias = AppCrashList
 AppControl = TypedDict("AppControl", {"action": Required[Literal["start", "stop", "restart", "rollback"]]}, total=False)
@@ -154,7 +167,7 @@ AppArtifactList = TypedDict("AppArtifactList", {"items": Required[list[AppArtifa
 AppUploadRequest = TypedDict("AppUploadRequest", {"size": Required[int], "sha256": str | None}, total=False)
 AppUpload = TypedDict("AppUpload", {"id": Required[str], "received": Required[int], "size": int, "sha256": str}, total=False)
 DeviceInfo = TypedDict("DeviceInfo", {"name": Required[str], "fw_version": Required[str], "chip": Required[str]}, total=False)
-DeviceStatus = TypedDict("DeviceStatus", {"storage_free": Required[int], "storage_total": Required[int], "uptime_s": Required[int]}, total=False)
+DeviceStatus = TypedDict("DeviceStatus", {"phase": Required[Literal["Pending", "Online", "Offline", "Failed", "Terminating"]], "transport": Literal["serial", "udp", "websocket", "mqtt", "tcp", "coap", "ddi"], "address": str, "protocol": int, "attributes": dict[str, Any], "instance": str, "profile": str, "board": str, "firmware": dict[str, Any], "healthy": bool, "problems": list[str], "lastSeen": str, "enrolled": bool, "keyIssuedAt": str}, total=False)
 OlderDeviceStatus = TypedDict("OlderDeviceStatus", {"ip": Required[str], "uptime": Required[int], "mem": Required[int]}, total=False)
 DeviceTelemetryTemperaturesItem = TypedDict("DeviceTelemetryTemperaturesItem", {"sensor": Required[str], "celsius": Required[float]}, total=False)
 DeviceTelemetry = TypedDict("DeviceTelemetry", {"battery_pct": Required[int | None], "battery_mv": Required[int | None], "current_ma": Required[int | None], "charging": Required[bool | None], "load": Required[list[float]], "memory_total": Required[int], "memory_available": Required[int], "uptime_s": Required[int], "temperature_c": Required[float | None], "temperatures": Required[list[DeviceTelemetryTemperaturesItem]]}, total=False)
@@ -169,7 +182,7 @@ DeviceResult = TypedDict("DeviceResult", {"status": Required[Literal["ok"]], "na
 DeviceInstalled = TypedDict("DeviceInstalled", {"status": Required[Literal["ok"]], "name": Required[str], "size": Required[int]}, total=False)
 DeviceLogs = TypedDict("DeviceLogs", {"logs": Required[list[str]]}, total=False)
 DeviceError = TypedDict("DeviceError", {"error": Required[Any]}, total=False)
-AutomatonState = TypedDict("AutomatonState", {"name": Required[str], "execution": Required[Literal["loaded", "running", "paused", "stopped", "error"]], "state": Required[str], "states": Required[list[str]], "inputs": Required[dict[str, Any]], "outputs": Required[dict[str, Any]], "variables": Required[dict[str, Any]], "ticks": Required[int], "transitions": Required[int], "errors": Required[int], "skippedTicks": int, "latenessMaxMilliseconds": int, "startedAt": str, "clockMilliseconds": int, "resting": bool, "lastError": str, "safe": Literal["asked", "stopped", "error", "silence"], "silent": list[str], "connectionProblems": list[str]}, total=False)
+AutomatonState = TypedDict("AutomatonState", {"name": Required[str], "device": str, "execution": Required[Literal["loaded", "running", "paused", "stopped", "error"]], "state": Required[str], "states": Required[list[str]], "inputs": Required[dict[str, Any]], "outputs": Required[dict[str, Any]], "variables": Required[dict[str, Any]], "ticks": Required[int], "transitions": Required[int], "errors": Required[int], "skippedTicks": int, "latenessMaxMilliseconds": int, "startedAt": str, "clockMilliseconds": int, "resting": bool, "lastError": str, "safe": Literal["asked", "stopped", "error", "silence"], "silent": list[str], "connectionProblems": list[str]}, total=False)
 TraceRun = TypedDict("TraceRun", {"run": Required[int], "current": Required[bool], "whole": Required[bool], "files": Required[int], "bytes": Required[int], "writtenAt": Required[str]}, total=False)
 TraceRunList = TypedDict("TraceRunList", {"items": Required[list[TraceRun]]}, total=False)
 AutomatonValues: TypeAlias = dict[str, Any]
@@ -177,13 +190,29 @@ AutomatonControl = TypedDict("AutomatonControl", {"action": Required[Literal["pa
 ConsoleTicket = TypedDict("ConsoleTicket", {"url": Required[str], "expiresAt": Required[str], "notice": str}, total=False)
 ConsoleSignIn = TypedDict("ConsoleSignIn", {"ticket": str, "token": str, "code": str, "state": str, "attempt": str}, total=False)
 ConsoleSession = TypedDict("ConsoleSession", {"id": Required[str], "user": Required[str], "method": Required[Literal["ticket", "token", "provider"]], "origin": Required[str], "remote": Required[str], "browser": Required[str], "createdAt": Required[str], "usedAt": Required[str], "expiresAt": Required[str], "current": Required[bool]}, total=False)
+DeviceSeriesListItemsItem = TypedDict("DeviceSeriesListItemsItem", {"name": Required[str], "automaton": str, "points": Required[list[list[float]]]}, total=False)
+DeviceSeriesList = TypedDict("DeviceSeriesList", {"items": Required[list[DeviceSeriesListItemsItem]]}, total=False)
+DeviceRecordListItemsItem = TypedDict("DeviceRecordListItemsItem", {"cursor": Required[int], "series": Required[Literal["events", "snapshots"]], "time": Required[str], "source": Required[str], "fields": Required[dict[str, Any]]}, total=False)
+DeviceRecordList = TypedDict("DeviceRecordList", {"items": Required[list[DeviceRecordListItemsItem]]}, total=False)
+Labels: TypeAlias = dict[str, str]
+DeviceTokenRequest = TypedDict("DeviceTokenRequest", {"name": str, "prefix": str, "labels": Labels, "for": str | float, "uses": int}, total=False)
+DeviceToken = TypedDict("DeviceToken", {"id": Required[str], "name": str, "prefix": str, "labels": Labels, "uses": Required[int], "used": Required[int], "createdAt": Required[str], "expiresAt": Required[str]}, total=False)
+IssuedDeviceToken: TypeAlias = Any
+DeviceTokenList = TypedDict("DeviceTokenList", {"items": Required[list[DeviceToken]]}, total=False)
+DeviceDiscoveriesItemsItem = TypedDict("DeviceDiscoveriesItemsItem", {"transport": Required[str], "address": Required[str], "name": Required[str], "reason": Required[str], "count": Required[int], "lastSeen": Required[str]}, total=False)
+DeviceDiscoveriesPortsItem = TypedDict("DeviceDiscoveriesPortsItem", {"path": Required[str], "state": Required[str]}, total=False)
+DeviceDiscoveries = TypedDict("DeviceDiscoveries", {"servers": Required[dict[str, str]], "items": Required[list[DeviceDiscoveriesItemsItem]], "ports": Required[list[DeviceDiscoveriesPortsItem]]}, total=False)
+DeviceState = TypedDict("DeviceState", {"protocol": Required[int], "transport": Required[str], "address": Required[str], "instance": Required[str], "profile": Required[str], "problems": Required[list[str]], "description": dict[str, Any]}, total=False)
+DeviceShellResult = TypedDict("DeviceShellResult", {"output": Required[str], "status": Required[int]}, total=False)
+DeviceCommandRequest = TypedDict("DeviceCommandRequest", {"action": Required[Literal["shell", "reboot", "rotateKey", "setTime"]], "line": str, "key": str, "for": str | float, "disruptive": bool, "force": bool}, total=False)
+DeviceCommand = TypedDict("DeviceCommand", {"id": Required[int], "action": Required[str], "line": str, "key": str, "waitsForWindow": bool, "state": Required[Literal["Queued", "Sent", "Done", "Failed", "Expired"]], "createdAt": Required[str], "expiresAt": Required[str], "finishedAt": str, "output": str, "status": int, "message": str}, total=False)
+DeviceCommandList = TypedDict("DeviceCommandList", {"items": Required[list[DeviceCommand]]}, total=False)
 FirmwareStatus = TypedDict("FirmwareStatus", {"state": Required[Literal["idle"]], "percent": Required[int], "running_version": Required[str]}, total=False)
 HostUpdateRequest = TypedDict("HostUpdateRequest", {"url": Required[str]}, total=False)
 HostUpdate = TypedDict("HostUpdate", {"state": Required[Literal["idle", "receiving", "validating", "installing", "ready", "onTrial", "confirmed", "rolledBack", "failed"]], "running": Required[str], "release": str, "previous": str, "percent": int, "reason": str, "enabled": Required[bool]}, total=False)
 ImageConfiguration = TypedDict("ImageConfiguration", {"entrypoint": list[str], "command": list[str], "environment": list[str], "user": str, "directory": str, "ports": list[str], "volumes": list[str], "labels": dict[str, str], "architecture": str, "os": str}, total=False)
 Image = TypedDict("Image", {"name": Required[str], "names": Required[list[str]], "digest": Required[str], "owner": Required[str], "size": Required[int], "layers": Required[int], "createdAt": Required[str], "configuration": Required[ImageConfiguration]}, total=False)
 ImagePrune = TypedDict("ImagePrune", {"images": Required[int], "layers": Required[int], "bytes": Required[int]}, total=False)
-Labels: TypeAlias = dict[str, str]
 Roles: TypeAlias = list[str]
 Team: TypeAlias = str
 NewUser = TypedDict("NewUser", {"name": Required[str], "roles": Roles, "team": Team}, total=False)
@@ -232,6 +261,22 @@ TokenRequest = TypedDict("TokenRequest", {"user": Required[str], "roles": list[L
 Token = TypedDict("Token", {"token": Required[str], "expiresAt": Required[str]}, total=False)
 ErrorError = TypedDict("ErrorError", {"code": Required[str], "message": Required[str], "field": str, "accepted": str, "retryAfterSeconds": int, "requestId": str}, total=False)
 Error = TypedDict("Error", {"error": Required[ErrorError]}, total=False)
+Placement = TypedDict("Placement", {"device": Required[str], "phase": Required[Literal["Pending", "Waiting", "Running", "Paused", "Stopped", "Failed", "Refused", "Offline"]], "updated": Required[bool], "state": str, "message": str, "kind": Literal["Automaton", "App"], "name": str, "generation": int, "execution": str, "inputs": dict[str, Any], "outputs": dict[str, Any], "variables": dict[str, Any], "version": str}, total=False)
+PlacementList = TypedDict("PlacementList", {"items": Required[list[Placement]]}, total=False)
+DeviceRewindRequest = TypedDict("DeviceRewindRequest", {"to": Required[str], "automata": list[str], "network": bool, "dryRun": bool}, total=False)
+NetworkRewindRequest = TypedDict("NetworkRewindRequest", {"devices": Required[list[str]], "to": Required[str], "automata": list[str], "network": bool, "dryRun": bool}, total=False)
+RewoundAutomaton = TypedDict("RewoundAutomaton", {"device": Required[str], "automaton": Required[str], "at": Required[str], "cursor": Required[int], "eventsReplayed": Required[int], "state": Required[str], "variables": Required[dict[str, Any]], "fingerprint": Required[str], "inFlight": Required[list[dict[str, Any]]]}, total=False)
+Rewind = TypedDict("Rewind", {"to": Required[str], "dryRun": Required[bool], "fingerprint": Required[str], "items": Required[list[RewoundAutomaton]]}, total=False)
+ConnectionEnd = TypedDict("ConnectionEnd", {"automaton": Required[str], "output": str, "input": str, "onNode": Required[bool], "devices": Required[list[str]], "deviceCount": Required[int]}, total=False)
+DeviceConnectionLatencyMilliseconds = TypedDict("DeviceConnectionLatencyMilliseconds", {"last": Required[float], "average": Required[float], "max": Required[float]}, total=False)
+DeviceConnection = TypedDict("DeviceConnection", {"from": Required[ConnectionEnd], "to": Required[ConnectionEnd], "delivered": Required[int], "failed": Required[int], "dropped": Required[int], "lastError": str, "value": Any, "valueAt": str, "latencyMilliseconds": DeviceConnectionLatencyMilliseconds}, total=False)
+DeviceConnectionList = TypedDict("DeviceConnectionList", {"items": Required[list[DeviceConnection]]}, total=False)
+NetworkEvent = TypedDict("NetworkEvent", {"cursor": Required[int], "at": Required[str], "device": Required[str], "source": Required[str], "type": str, "from": str, "to": str, "transition": str, "name": str, "value": Any, "message": str, "cause": dict[str, Any]}, total=False)
+NetworkDelivery = TypedDict("NetworkDelivery", {"from": Required[NetworkEvent], "to": Required[NetworkEvent], "name": Required[str], "value": Required[Any]}, total=False)
+NetworkTimeline = TypedDict("NetworkTimeline", {"devices": Required[list[str]], "items": Required[list[NetworkEvent]], "deliveries": Required[list[NetworkDelivery]]}, total=False)
+RolloutDevice = TypedDict("RolloutDevice", {"name": Required[str], "state": Required[Literal["Waiting", "Sending", "Installing", "Soaking", "Updated", "Current", "Skipped", "Reverting", "Reverted", "Stranded"]], "failed": Required[bool], "message": Required[str], "since": Required[str], "stage": int, "from": str, "sent": int, "size": int}, total=False)
+RolloutDeviceList = TypedDict("RolloutDeviceList", {"items": Required[list[RolloutDevice]], "total": Required[int]}, total=False)
+FirmwareToken = TypedDict("FirmwareToken", {"id": Required[str], "createdAt": Required[str], "device": str, "labels": Labels, "token": str, "url": str}, total=False)
 SecretRotation = TypedDict("SecretRotation", {"sealed": Required[int], "unreadable": Required[int]}, total=False)
 SwarmState = TypedDict("SwarmState", {"name": Required[str], "id": Required[str], "fingerprint": Required[str], "epoch": Required[int], "view": Required[int], "primary": Required[str], "height": Required[int], "logHash": Required[str], "quorum": Required[bool], "members": Required[list[dict[str, Any]]], "voters": Required[list[dict[str, Any]]], "validators": Required[list[dict[str, Any]]], "evidence": Required[list[dict[str, Any]]], "problems": list[str]}, total=False)
 SwarmList = TypedDict("SwarmList", {"items": Required[list[dict[str, Any]]], "height": Required[int]}, total=False)
@@ -264,6 +309,7 @@ ListAgentPortsAnswer = TypedDict("ListAgentPortsAnswer", {"items": list[int]}, t
 OpenAgentPortJson = TypedDict("OpenAgentPortJson", {"port": Required[int], "seconds": int | None}, total=False)
 OpenAgentPortAnswer = TypedDict("OpenAgentPortAnswer", {"url": str, "expiresAt": str}, total=False)
 ControlAlertJson = TypedDict("ControlAlertJson", {"action": Required[Literal["test"]]}, total=False)
+AppStateQuery = TypedDict("AppStateQuery", {"device": str}, total=False)
 UploadArtifactQuery = TypedDict("UploadArtifactQuery", {"sha256": str}, total=False)
 ContinueUploadQuery = TypedDict("ContinueUploadQuery", {"offset": Required[int]}, total=False)
 CommitUploadQuery = TypedDict("CommitUploadQuery", {"install": str}, total=False)
@@ -275,6 +321,10 @@ SignInAnswer = TypedDict("SignInAnswer", {"proof": Required[str], "session": Req
 BeginSignInAtProviderAnswer = TypedDict("BeginSignInAtProviderAnswer", {"url": Required[str], "attempt": Required[str]}, total=False)
 ListConsoleSessionsAnswer = TypedDict("ListConsoleSessionsAnswer", {"items": Required[list[ConsoleSession]]}, total=False)
 EndConsoleSessionAnswer = TypedDict("EndConsoleSessionAnswer", {"id": Required[str]}, total=False)
+GetDeviceMetricsQuery = TypedDict("GetDeviceMetricsQuery", {"since": str, "until": str, "limit": int}, total=False)
+DeviceShellJson = TypedDict("DeviceShellJson", {"line": Required[str]}, total=False)
+ControlDeviceJson = TypedDict("ControlDeviceJson", {"action": Required[Literal["reboot", "rotateKey", "setTime"]], "force": bool}, total=False)
+ControlDeviceAnswer = TypedDict("ControlDeviceAnswer", {"action": Required[str]}, total=False)
 ServicesQuery = TypedDict("ServicesQuery", {"name": str}, total=False)
 ServicesAnswerItemsItem = TypedDict("ServicesAnswerItemsItem", {"name": Required[str], "cell": Required[str], "network": str, "port": Required[int], "protocol": Required[Literal["tcp", "udp"]], "addresses": Required[list[str]], "published": Required[list[str]], "healthy": Required[bool], "since": Required[str], "message": str}, total=False)
 ServicesAnswer = TypedDict("ServicesAnswer", {"items": Required[list[ServicesAnswerItemsItem]]}, total=False)
@@ -286,6 +336,11 @@ SearchAuditQuery = TypedDict("SearchAuditQuery", {"limit": int, "before": str, "
 ApplyQuery = TypedDict("ApplyQuery", {"set": str, "prune": bool, "dryRun": bool}, total=False)
 ListQuery = TypedDict("ListQuery", {"selector": str, "limit": int, "continue": str}, total=False)
 CreateQuery = TypedDict("CreateQuery", {"dryRun": bool}, total=False)
+NetworkTimelineQuery = TypedDict("NetworkTimelineQuery", {"devices": str, "from": str, "through": str, "limit": int}, total=False)
+RolloutDevicesQuery = TypedDict("RolloutDevicesQuery", {"state": Literal["Waiting", "Sending", "Installing", "Soaking", "Updated", "Current", "Skipped", "Reverting", "Reverted", "Stranded", "Failed"], "offset": int, "limit": int}, total=False)
+ControlRolloutJson = TypedDict("ControlRolloutJson", {"action": Required[Literal["pause", "resume", "abort"]]}, total=False)
+ListFirmwareTokensAnswer = TypedDict("ListFirmwareTokensAnswer", {"items": Required[list[FirmwareToken]]}, total=False)
+CreateFirmwareTokenJson = TypedDict("CreateFirmwareTokenJson", {"device": str, "gateway": bool, "labels": Labels}, total=False)
 SwarmStateQuery = TypedDict("SwarmStateQuery", {"genesis": bool}, total=False)
 ProposeJson = TypedDict("ProposeJson", {"initiative": Required[Any], "ballot": Ballot}, total=False)
 SwarmAuditQuery = TypedDict("SwarmAuditQuery", {"after": int}, total=False)
@@ -360,7 +415,7 @@ class Typed(Untyped):
     @overload
     def call(self, operation: Literal["POST /v1/alerts/{name}/control"], /, *, name: str | int, json: ControlAlertJson, headers: Headers = ...) -> AlertTest: ...
     @overload
-    def call(self, operation: Literal["GET /v1/apps/{name}/state"], /, *, name: str | int, headers: Headers = ...) -> AppState: ...
+    def call(self, operation: Literal["GET /v1/apps/{name}/state"], /, *, name: str | int, query: AppStateQuery = ..., headers: Headers = ...) -> AppState: ...
     @overload
     def call(self, operation: Literal["GET /v1/apps/{name}/stats"], /, *, name: str | int, headers: Headers = ...) -> AppStatistics: ...
     @overload
@@ -368,9 +423,9 @@ class Typed(Untyped):
     @overload
     def call(self, operation: Literal["GET /v1/apps/{name}/audit"], /, *, name: str | int, headers: Headers = ...) -> AppAuditList: ...
     @overload
-    def call(self, operation: Literal["POST /v1/apps/{name}/control"], /, *, name: str | int, json: AppControl, headers: Headers = ...) -> AppState: ...
+    def call(self, operation: Literal["POST /v1/apps/{name}/control"], /, *, name: str | int, query: AppStateQuery = ..., json: AppControl, headers: Headers = ...) -> AppState: ...
     @overload
-    def call(self, operation: Literal["POST /v1/apps/{name}/commands"], /, *, name: str | int, json: AppCommand, headers: Headers = ...) -> AppAnswer: ...
+    def call(self, operation: Literal["POST /v1/apps/{name}/commands"], /, *, name: str | int, query: AppStateQuery = ..., json: AppCommand, headers: Headers = ...) -> AppAnswer: ...
     @overload
     def call(self, operation: Literal["POST /v1/apps/{name}/buttons"], /, *, name: str | int, json: AppButtons, headers: Headers = ...) -> AppButtons: ...
     @overload
@@ -390,17 +445,17 @@ class Typed(Untyped):
     @overload
     def call(self, operation: Literal["POST /v1/app-uploads/{id}/commit"], /, *, id: str | int, query: CommitUploadQuery = ..., headers: Headers = ...) -> dict[str, Any]: ...
     @overload
-    def call(self, operation: Literal["GET /v1/automata/{name}/state"], /, *, name: str | int, headers: Headers = ...) -> AutomatonState: ...
+    def call(self, operation: Literal["GET /v1/automata/{name}/state"], /, *, name: str | int, query: AppStateQuery = ..., headers: Headers = ...) -> AutomatonState: ...
     @overload
     def call(self, operation: Literal["GET /v1/automata/{name}/traces"], /, *, name: str | int, headers: Headers = ...) -> TraceRunList: ...
     @overload
     def call(self, operation: Literal["GET /v1/automata/{name}/events"], /, *, name: str | int, query: AutomatonEventsQuery = ..., headers: Headers = ...) -> EventList: ...
     @overload
-    def call(self, operation: Literal["POST /v1/automata/{name}/inputs"], /, *, name: str | int, json: AutomatonValues, headers: Headers = ...) -> AutomatonState: ...
+    def call(self, operation: Literal["POST /v1/automata/{name}/inputs"], /, *, name: str | int, query: AppStateQuery = ..., json: AutomatonValues, headers: Headers = ...) -> AutomatonState: ...
     @overload
-    def call(self, operation: Literal["POST /v1/automata/{name}/variables"], /, *, name: str | int, json: AutomatonValues, headers: Headers = ...) -> AutomatonState: ...
+    def call(self, operation: Literal["POST /v1/automata/{name}/variables"], /, *, name: str | int, query: AppStateQuery = ..., json: AutomatonValues, headers: Headers = ...) -> AutomatonState: ...
     @overload
-    def call(self, operation: Literal["POST /v1/automata/{name}/control"], /, *, name: str | int, json: AutomatonControl, headers: Headers = ...) -> AutomatonState: ...
+    def call(self, operation: Literal["POST /v1/automata/{name}/control"], /, *, name: str | int, query: AppStateQuery = ..., json: AutomatonControl, headers: Headers = ...) -> AutomatonState: ...
     @overload
     def call(self, operation: Literal["POST /v1/processes/{name}/control"], /, *, name: str | int, json: ControlProcessJson, headers: Headers = ...) -> dict[str, Any]: ...
     @overload
@@ -417,6 +472,28 @@ class Typed(Untyped):
     def call(self, operation: Literal["GET /v1/console/sessions"], /, *, headers: Headers = ...) -> ListConsoleSessionsAnswer: ...
     @overload
     def call(self, operation: Literal["DELETE /v1/console/sessions/{id}"], /, *, id: str | int, headers: Headers = ...) -> EndConsoleSessionAnswer: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/devices/{name}/metrics"], /, *, name: str | int, query: GetDeviceMetricsQuery = ..., headers: Headers = ...) -> DeviceSeriesList: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/devices/{name}/timeline"], /, *, name: str | int, query: GetDeviceMetricsQuery = ..., headers: Headers = ...) -> DeviceRecordList: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/device-tokens"], /, *, json: DeviceTokenRequest, headers: Headers = ...) -> IssuedDeviceToken: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/device-tokens"], /, *, headers: Headers = ...) -> DeviceTokenList: ...
+    @overload
+    def call(self, operation: Literal["DELETE /v1/device-tokens/{id}"], /, *, id: str | int, headers: Headers = ...) -> DeviceToken: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/device-discoveries"], /, *, headers: Headers = ...) -> DeviceDiscoveries: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/devices/{name}/state"], /, *, name: str | int, headers: Headers = ...) -> DeviceState: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/devices/{name}/shell"], /, *, name: str | int, json: DeviceShellJson, headers: Headers = ...) -> DeviceShellResult: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/devices/{name}/control"], /, *, name: str | int, json: ControlDeviceJson, headers: Headers = ...) -> ControlDeviceAnswer: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/devices/{name}/commands"], /, *, name: str | int, json: DeviceCommandRequest, headers: Headers = ...) -> DeviceCommand: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/devices/{name}/commands"], /, *, name: str | int, headers: Headers = ...) -> DeviceCommandList: ...
     @overload
     def call(self, operation: Literal["GET /v1/services"], /, *, query: ServicesQuery = ..., headers: Headers = ...) -> ServicesAnswer: ...
     @overload
@@ -512,6 +589,32 @@ class Typed(Untyped):
     @overload
     def call(self, operation: Literal["POST /v1/dev/token"], /, *, json: TokenRequest, headers: Headers = ...) -> Token: ...
     @overload
+    def call(self, operation: Literal["GET /v1/automata/{name}/devices"], /, *, name: str | int, headers: Headers = ...) -> PlacementList: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/apps/{name}/devices"], /, *, name: str | int, headers: Headers = ...) -> PlacementList: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/devices/{name}/placements"], /, *, name: str | int, headers: Headers = ...) -> PlacementList: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/devices/{name}/rewind"], /, *, name: str | int, json: DeviceRewindRequest, headers: Headers = ...) -> Rewind: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/device-rewinds"], /, *, json: NetworkRewindRequest, headers: Headers = ...) -> Rewind: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/device-connections"], /, *, headers: Headers = ...) -> DeviceConnectionList: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/device-timeline"], /, *, query: NetworkTimelineQuery = ..., headers: Headers = ...) -> NetworkTimeline: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/firmware-artifacts"], /, *, body: Body = ..., headers: Headers = ...) -> AppArtifact: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/rollouts/{name}/devices"], /, *, name: str | int, query: RolloutDevicesQuery = ..., headers: Headers = ...) -> RolloutDeviceList: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/rollouts/{name}/control"], /, *, name: str | int, json: ControlRolloutJson, headers: Headers = ...) -> Resource: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/firmware-tokens"], /, *, headers: Headers = ...) -> ListFirmwareTokensAnswer: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/firmware-tokens"], /, *, json: CreateFirmwareTokenJson, headers: Headers = ...) -> FirmwareToken: ...
+    @overload
+    def call(self, operation: Literal["DELETE /v1/firmware-tokens/{id}"], /, *, id: str | int, headers: Headers = ...) -> FirmwareToken: ...
+    @overload
     def call(self, operation: Literal["POST /v1/secret-keys"], /, *, headers: Headers = ...) -> SecretRotation: ...
     @overload
     def call(self, operation: Literal["GET /v1/swarms/{name}/state"], /, *, name: str | int, query: SwarmStateQuery = ..., headers: Headers = ...) -> SwarmState: ...
@@ -559,6 +662,10 @@ class Typed(Untyped):
     @overload
     def get(self, plural: Literal["deployments"], name: str) -> Deployment: ...
     @overload
+    def get(self, plural: Literal["devices"], name: str) -> Device: ...
+    @overload
+    def get(self, plural: Literal["firmwares"], name: str) -> Firmware: ...
+    @overload
     def get(self, plural: Literal["jobs"], name: str) -> Job: ...
     @overload
     def get(self, plural: Literal["machinesnapshots"], name: str) -> MachineSnapshot: ...
@@ -566,6 +673,8 @@ class Typed(Untyped):
     def get(self, plural: Literal["machines"], name: str) -> Machine: ...
     @overload
     def get(self, plural: Literal["processes"], name: str) -> Process: ...
+    @overload
+    def get(self, plural: Literal["rollouts"], name: str) -> Rollout: ...
     @overload
     def get(self, plural: Literal["secrets"], name: str) -> Secret: ...
     @overload
@@ -592,6 +701,10 @@ class Typed(Untyped):
     @overload
     def list(self, plural: Literal["deployments"], *, selector: str | None = None) -> builtins.list[Deployment]: ...
     @overload
+    def list(self, plural: Literal["devices"], *, selector: str | None = None) -> builtins.list[Device]: ...
+    @overload
+    def list(self, plural: Literal["firmwares"], *, selector: str | None = None) -> builtins.list[Firmware]: ...
+    @overload
     def list(self, plural: Literal["jobs"], *, selector: str | None = None) -> builtins.list[Job]: ...
     @overload
     def list(self, plural: Literal["machinesnapshots"], *, selector: str | None = None) -> builtins.list[MachineSnapshot]: ...
@@ -599,6 +712,8 @@ class Typed(Untyped):
     def list(self, plural: Literal["machines"], *, selector: str | None = None) -> builtins.list[Machine]: ...
     @overload
     def list(self, plural: Literal["processes"], *, selector: str | None = None) -> builtins.list[Process]: ...
+    @overload
+    def list(self, plural: Literal["rollouts"], *, selector: str | None = None) -> builtins.list[Rollout]: ...
     @overload
     def list(self, plural: Literal["secrets"], *, selector: str | None = None) -> builtins.list[Secret]: ...
     @overload

@@ -1,8 +1,6 @@
-import Compression
-
 /// Encodes RGB565 pixels as PNG (ISO 15948) with 8 bits per channel and one data chunk.
-enum PNG {
-  static func encode(_ pixels: [UInt16], width: Int, height: Int) -> [UInt8] {
+public enum PNG {
+  public static func encode(_ pixels: [UInt16], width: Int, height: Int) -> [UInt8] {
     var rows: [UInt8] = []
     rows.reserveCapacity(height * (1 + width * 3))
     for row in 0..<height {
