@@ -615,7 +615,7 @@ let devices: [Module] = [
     ], resources: [.embedInCode("Contract")]),
   library(
     "DeviceAgent", in: "Sources/Devices",
-    deviceParts + ["Crypto", "HTTP", "JSON", "Linux", "Mosquitto", "Net", "System", "Version", "WebSocket"]),
+    deviceParts + ["Crypto", "Linux", "Mosquitto", "Net", "System", "WebSocket"]),
   library(
     "DeviceCommands", in: "Sources/Devices",
     deviceParts + [

@@ -136,6 +136,11 @@ final class Inbox: @unchecked Sendable {
   var messages: [Message] = []
   var isClosed = false
   var waiter: CheckedContinuation<Void, Never>?
+  /// A task is suspended for a moment on its way to waiting, and a wake-up in that moment must not be lost.
+  var isWoken = false
 
-  func wake() { waiter.take()?.resume() }
+  func wake() {
+    isWoken = true
+    waiter.take()?.resume()
+  }
 }

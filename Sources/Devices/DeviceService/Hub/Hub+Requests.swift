@@ -72,6 +72,7 @@ extension Hub {
   /// - Returns: `nil` at the deadline.
   private func next(in inbox: Inbox, of peer: Peer, until deadline: UInt64) async throws(APIError) -> Message? {
     if inbox.messages.isEmpty, !inbox.isClosed, now < deadline {
+      inbox.isWoken = false
       let timer = loop.schedule(at: MonotonicInstant(nanoseconds: deadline * 1_000_000)) { inbox.wake() }
       await wait(at: inbox)
       loop.cancel(timer)

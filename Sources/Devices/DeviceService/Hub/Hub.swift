@@ -188,7 +188,7 @@ actor Hub: Driver {
     await withTaskCancellationHandler {
       // Only a closure that uses `self` stays on the loop; elsewhere it would miss an answer that comes at once.
       self.assertIsolated()
-      await withCheckedContinuation { inbox.waiter = $0 }
+      await withCheckedContinuation { if inbox.isWoken { $0.resume() } else { inbox.waiter = $0 } }
     } onCancel: {
       loop.execute { inbox.wake() }
     }
