@@ -8,8 +8,8 @@ final class WebSocketClient {
   private enum Phase { case connecting, upgrading, open, closed }
   private enum Opcode: UInt8 { case continuation, text, binary, close = 8, ping, pong }
 
-  /// For the server's answer to the handshake, and for a message.
-  private static var bytesMax: Int { 4096 }
+  /// For the server's answer to the handshake, and for a message: Aetherium's servers send chunks of 16 KiB.
+  private static var bytesMax: Int { 17 << 10 }
 
   private let server: ServerAddress
   private let key = Array(Base64.encode(BoardCryptography.shared.random(16)).utf8)

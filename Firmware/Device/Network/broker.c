@@ -79,5 +79,8 @@ bool broker_open(const ip_addr_t *address, uint16_t port, const char *identifier
 void broker_close(void) { mqtt_disconnect(&client); }
 
 bool broker_send(const uint8_t *bytes, size_t count) {
+  // lwIP takes a ring that is filled exactly for an empty one.
+  size_t used = (client.output.put + MQTT_OUTPUT_RINGBUF_SIZE - client.output.get) % MQTT_OUTPUT_RINGBUF_SIZE;
+  if (used + count + sizeof up + HEADER_SIZE_MAX >= MQTT_OUTPUT_RINGBUF_SIZE) return false;
   return mqtt_publish(&client, up, bytes, (u16_t)count, 0, 0, NULL, NULL) == ERR_OK;
 }

@@ -8,6 +8,7 @@
 static struct {
   enum { UNUSED, WAITING, RESOLVING, CONNECTING, OPEN, FAILED } phase;
   uint32_t kind;
+  ip_addr_t server;
   uint16_t port;
   char host[DNS_MAX_NAME_LENGTH], identifier[33];
   struct udp_pcb *udp;
@@ -21,9 +22,11 @@ void link_opened(void) {
 void link_failed(void) { link.phase = FAILED; }
 
 static void receive_datagram(void *unused, struct udp_pcb *socket, struct pbuf *packet, const ip_addr_t *from, u16_t port) {
-  (void)unused, (void)socket, (void)from, (void)port;
+  (void)unused, (void)socket, (void)port;
   const uint8_t *bytes = flattened(packet);
-  if (bytes) link_received(bytes, packet->tot_len);
+  // A server with several addresses may answer from another one. Only version 2 can tell that it is the server.
+  bool is_version_2 = pbuf_memcmp(packet, 0, "\xAE\x02", 2) == 0;
+  if (bytes && (is_version_2 || ip_addr_cmp(from, &link.server))) link_received(bytes, packet->tot_len);
   pbuf_free(packet);
 }
 
@@ -58,8 +61,9 @@ static bool connect_to(const ip_addr_t *address) {
     case LINK_UDP:
       if (!(link.udp = udp_new())) return false;
       udp_recv(link.udp, receive_datagram, NULL);
+      link.server = *address;
       link_opened();
-      return udp_connect(link.udp, address, link.port) == ERR_OK;
+      return udp_connect(link.udp, IP_ADDR_ANY, link.port) == ERR_OK;
     case LINK_TCP:
       if (!(link.tcp = tcp_new())) return false;
       tcp_nagle_disable(link.tcp);
@@ -117,7 +121,7 @@ uint32_t link_state(void) {
 
 bool link_send(const uint8_t *bytes, size_t count) {
   if (link.phase != OPEN || count > UINT16_MAX) return false;
-  if (link.udp) return send_datagram(link.udp, &link.udp->remote_ip, link.port, bytes, count);
+  if (link.udp) return send_datagram(link.udp, &link.server, link.port, bytes, count);
   if (!link.tcp) return broker_send(bytes, count);
   if (tcp_write(link.tcp, bytes, (u16_t)count, TCP_WRITE_FLAG_COPY) != ERR_OK) return false;
   tcp_output(link.tcp);

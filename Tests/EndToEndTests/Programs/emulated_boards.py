@@ -194,7 +194,7 @@ def a_server_that_sends_garbage_crashes_nothing(node):
     boards = Boards(node, 1)
 
     def garbage(firsts):
-        sizes = [chance.choice([0, 1, 2, 125, 126, 1300, 4096, 4097]) for _ in range(6)]
+        sizes = [chance.choice([0, 1, 2, 125, 126, 1300, 4096, 17409]) for _ in range(6)]
         frames = bytearray(b"".join(websocket_frame(chance.choice(firsts), chance.randbytes(size)) for size in sizes))
         frames[chance.randrange(len(frames))] = chance.randrange(256)
         return frames
