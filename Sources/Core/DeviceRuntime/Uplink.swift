@@ -144,8 +144,9 @@ final class Uplink {
   }
 
   func sessionBegan() {
+    // An enrolment that gets nowhere is begun again.
+    guard isOnline else { return awaitSession() }
     (link, failures) = (.open(until: nil), 0)
-    guard isOnline else { return }
     device.note(.info, source: .text("link"), .text("online as %", device.name))
     if reconnectAt == nil { device.sessionBegan() }
   }

@@ -39,7 +39,8 @@ extension Uplink {
         fail()
       case .closed: awaitSession()
       case .refused(.busy): awaitSession()
-      case .refused: tryNextCredential()
+      case .refused(.unknownKey): tryNextCredential()
+      case .refused(.unknownSession): break
       }
     }
   }

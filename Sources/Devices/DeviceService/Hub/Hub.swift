@@ -169,7 +169,7 @@ actor Hub: Driver {
     guard turns[turn] != nil else { return turns[turn] = [] }
     let place = Inbox()
     turns[turn]?.append(place)
-    await withCheckedContinuation { place.waiter = $0 }
+    await withCheckedContinuation { if place.isWoken { $0.resume() } else { place.waiter = $0 } }
   }
 
   func acquireUnlessCancelled(_ turn: Turn) async throws(APIError) {
