@@ -73,7 +73,8 @@ public struct AetheriumArtifacts {
     sorted.states.sort { $0.name.lexicographicallyPrecedes($1.name) }
     sorted.transitions.sort { $0.name.lexicographicallyPrecedes($1.name) }
     sorted.variables.sort { $0.name.lexicographicallyPrecedes($1.name) }
-    let positions = Dictionary(sorted.states.enumerated().map { ($1.name, StateIndex($0)) }) { first, _ in first }
+    var positions: [[UInt8]: StateIndex] = [:]
+    for (index, state) in sorted.states.enumerated().reversed() { positions[state.name] = StateIndex(index) }
     func moved(_ state: StateIndex) -> StateIndex {
       state.index < model.states.count ? positions[model.states[state.index].name] ?? state : state
     }

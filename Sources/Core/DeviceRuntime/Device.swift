@@ -20,6 +20,8 @@ public final class Device {
   public private(set) var now: UInt64
   /// Whether there has been a session since the reset.
   public internal(set) var hasReachedServer = false
+  /// The server has asked for its description under its present identity, and so lists it as online.
+  public internal(set) var isDescribed = false
   /// How often the server has refused its key or token since the reset.
   public internal(set) var refusals = 0
   /// Automata and apps are not started by themselves in safe mode, so that the device can be repaired from afar.

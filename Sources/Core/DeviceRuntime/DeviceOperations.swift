@@ -28,9 +28,11 @@ extension Device {
         DataItem.Member(named: "settings", .map(shownSettings)),
       ]
       for part in parts { members += part.description }
+      if isServingServer { isDescribed = true }
       return .done(.map(members))
     case .setIdentity:
       guard isServingServer, let uplink else { return .refused(.notTrusted, "only the server gives an identity") }
+      isDescribed = false
       return uplink.setIdentity(arguments)
     case .setTime:
       let isSet = setWallTime(UInt64(clamping: arguments["time"].integer ?? 0))

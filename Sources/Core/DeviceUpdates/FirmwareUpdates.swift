@@ -17,6 +17,7 @@ public final class FirmwareUpdates: DevicePart {
   /// Why the download ended between two chunks.
   var failure: FirmwareError?
   private let device: Device
+  private let hasKeys: Bool
   private var trialBegan: UInt64
   private var healthySince: UInt64?
   private var announced: DataItem = .null
@@ -28,6 +29,7 @@ public final class FirmwareUpdates: DevicePart {
     updater = try FirmwareUpdater(device.board.flash, device.board.traits.layout) {
       cryptography.verifies($0, of: $1, publicKey: $2)
     }
+    hasKeys = try !updater.slots.keys().isEmpty
     trialBegan = device.now
   }
 
@@ -161,6 +163,7 @@ public final class FirmwareUpdates: DevicePart {
     if let previous = updater.previous { add("previous", .map(members(previous))) }
     if let rejected = updater.rejected { add("rejected", .map(members(rejected.release))) }
     add("securityCounter", .integer(Int64(updater.securityCounter)))
+    if !hasKeys { add("trustsNoKey", .bool(true)) }
     return .map(all)
   }
 

@@ -8,18 +8,24 @@ import System
 /// The device is unhealthy once that has failed, so an image on trial is then rolled back.
 final class FirmwareProgram: DevicePart {
   private static let graceMilliseconds = 2000
+  private static let setpriv = "/usr/bin/setpriv"
 
   private let device: Device
   private var process: pid_t?
   private(set) var problems: [[UInt8]] = []
 
-  init(_ device: Device, code: [UInt8], path: String) throws {
+  init(_ device: Device, code: [UInt8], isOnTrial: Bool, path: String) throws {
     self.device = device
     guard !code.isEmpty else {
       unlink(path)
       return
     }
     let isProgram = code.starts(with: "#!".utf8) || code.starts(with: "\u{7F}ELF".utf8)
+    // Such an image is likely meant for another kind of device.
+    if isOnTrial, !isProgram, access(path, X_OK) == 0 {
+      fail("would be replaced by an image that is not a program")
+      return
+    }
     try Files.replace(path, with: code, mode: isProgram ? 0o700 : 0o600)
     if isProgram { start(path) }
   }
@@ -56,9 +62,11 @@ final class FirmwareProgram: DevicePart {
     posix_spawnattr_setsigdefault(&attributes, &all)
     posix_spawnattr_setsigmask(&attributes, &none)
     posix_spawnattr_setflags(&attributes, Int16(POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETPGROUP))
-    let name = strdup(path)
-    defer { free(name) }
-    let error = posix_spawn(&pid, path, nil, &attributes, [name, nil], environ)
+    // So that it does not run twice after this process was killed.
+    let words = (access(Self.setpriv, X_OK) == 0 ? [Self.setpriv, "--pdeathsig", "KILL", "--"] : []) + [path]
+    let arguments = words.map { (word: String) in strdup(word) } + [nil]
+    defer { for word in arguments { free(word) } }
+    let error = posix_spawn(&pid, words[0], nil, &attributes, arguments, environ)
     if error == 0 { process = pid } else { fail("cannot be started: \(SystemError.message(errno: error))") }
   }
 

@@ -44,7 +44,8 @@ final class LinuxBoard: HostedBoard, @unchecked Sendable {
     }
     settings = []
     device.setWallTime(UInt64(clamping: SystemClock.wall / 1_000_000))
-    device.add(try FirmwareProgram(device, code: try code(of: image), path: folder + "/firmware"))
+    let isOnTrial = updates?.description.first?.value["state"] == "onTrial"
+    device.add(try FirmwareProgram(device, code: try code(of: image), isOnTrial: isOnTrial, path: folder + "/firmware"))
     smp = updates.map { SMPServer(device, $0) }
     if let smp { device.add(smp) }
     bluetoothPeer.take()?.close()

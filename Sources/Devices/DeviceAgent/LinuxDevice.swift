@@ -103,13 +103,15 @@ public final class LinuxDevice: Sendable {
           _ = device.configure([DataItem.Member(named: "token", .null)])
           throw AgentError(.refused, "the server does not take the token: it is wrong, used up or has expired")
         }
-        if device.isOnline, !hasToken { return String(decoding: device.name, as: UTF8.self) }
+        let isKnown = device.isDescribed || device.setting("protocol") == [UInt8].text("1")
+        if device.isOnline, !hasToken, isKnown { return String(decoding: device.name, as: UTF8.self) }
         guard MonotonicInstant.now > end else { return nil }
         let server = String(decoding: device.setting("server") ?? [], as: UTF8.self)
         throw AgentError(.unreachable, "no session with \(server): \(board.lastLinkFailure ?? "it does not answer")")
       }
+      // Also gives the last answer time to leave.
+      try await Task.sleep(for: .milliseconds(50))
       if let name { return name }
-      try await Task.sleep(for: .milliseconds(20))
     }
   }
 

@@ -187,6 +187,9 @@ enum FirmwareCommands {
   }
 
   private static func write(_ file: FirmwareFile, to path: String) throws {
+    guard (try? Files.read(path, limit: 1 << 16))?.firstRange(of: "-----BEGIN ".utf8) == nil else {
+      throw FirmwareFileError("\(path) is a key, and is not overwritten; choose another --output")
+    }
     try Files.replace(path, with: file.bytes, mode: 0o644)
     try Output.write("\(path): \(file.format.rawValue) of \(file.version), \(file.bytes.count) bytes\n")
   }

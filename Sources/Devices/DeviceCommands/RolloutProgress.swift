@@ -38,7 +38,7 @@ struct RolloutProgress {
           try Output.write(line + "\n", to: STDERR_FILENO)
           shown = line
         }
-        return (false, line)
+        return (false, "\(line); it goes on until `aether rollout abort \(name)`")
       } catch let error as APIError where error.code == .unavailable || error.code == .rateLimited {
         return (false, error.message)
       }
@@ -50,7 +50,7 @@ struct RolloutProgress {
     let device = try await devices().first ?? [:]
     let state =
       device["state"] == "Waiting" ? "waiting until it is online and in its maintenance window" : Self.state(device)
-    return "device \(device["name"].text): \(state.lowercased())"
+    return "device \(device["name"].text): \(state.prefix(1).lowercased())\(state.dropFirst())"
   }
 
   private static func state(_ device: JSON) -> String {
@@ -78,7 +78,8 @@ struct RolloutProgress {
 
   private static func line(_ rollout: JSON) -> String {
     let status = rollout["status"] ?? [:]
-    return "rollout \((rollout["metadata"]?["name"]).text) is \(status["phase"].text.lowercased()): "
+    let phase = status["phase"] == "Failed" ? "has failed" : "is " + status["phase"].text.lowercased()
+    return "rollout \((rollout["metadata"]?["name"]).text) \(phase): "
       + Readable.whole(status["message"].text)
   }
 

@@ -148,7 +148,7 @@ enum RunCommands {
 
   static func token(_ arguments: ParsedArguments) throws -> String? {
     guard let given = arguments.value("token") else { return nil }
-    let text = given == "-" ? readLine() ?? "" : given
+    let text = (given == "-" ? readLine() ?? "" : given).filter { !$0.isWhitespace && $0 != "\u{FEFF}" }
     guard EnrolmentToken(text: Array(text.utf8)) != nil else {
       throw UsageError("--token is not a token; accepted: 12 and 32 hexadecimal digits with a dot between them")
     }

@@ -38,12 +38,24 @@ enum UpdateCommands {
   ) { arguments in
     let (client, deadline) = (try APIClient(arguments), try Waiting.deadline(arguments))
     let labels = arguments.all("label").joined(separator: ",")
-    let stages = (arguments.value("stages") ?? "").split(separator: ",", omittingEmptySubsequences: false)
+    let stages = (arguments.value("stages") ?? "").filter { !$0.isWhitespace }.split(separator: ",")
     let spec = JSON.object(["stages": .array(stages.map { .string(String($0)) })]).with([
       "device": arguments.isGiven("label") ? ["label": .string(labels)] : .none,
       "maxFailures": arguments.value("max-failures").map(JSON.string),
       "concurrency": arguments.value("concurrency").map { text in Int64(text).map(JSON.integer) ?? .string(text) },
     ])
+    if !arguments.isGiven("label") {
+      let devices = try await client.list(try await client.kind("devices"), selector: nil).items
+      let boards = Set(devices.compactMap { $0["status"]?["board"]?.stringValue }).sorted()
+      if boards.count > 1 {
+        Output.error(
+          "without --label it is for all devices, of these boards: "
+            + Readable.whole(boards.prefix(8).joined(separator: ", ")))
+      }
+    }
+    if let last = stages.last, last != "100%" {
+      Output.error("devices beyond the last stage, \(last), will be skipped")
+    }
     let progress = RolloutProgress(try await declare(spec, named: arguments.value("name"), arguments, client), client)
     try Output.write("rollout \(progress.name) created\n")
     let rollout = try await progress.follow(until: deadline, toEnd: arguments.flag("wait"))

@@ -66,6 +66,7 @@ struct Fleet: Surroundings {
     var view = links.connection(of: device.key).map(DeviceView.init) ?? targets.view(of: device) ?? DeviceView()
     let opening = links.maintenance(of: device, from: now)
     view.opensAt = opening > now ? opening : nil
+    view.labels = device.metadata.labels
     view.approval = approvals.approval(of: device.key) ?? device.metadata.approval
     return view
   }
@@ -85,6 +86,8 @@ extension DeviceView {
       problems: connection.problems)
     if firmware.members == nil {
       obstacle = connection.version == 1 ? "version 1 of the protocol has no updates" : "it takes no updates"
+    } else if firmware["trustsNoKey"].bool == true {
+      obstacle = "it trusts no key for firmware; enrol it with --trust"
     }
   }
 }

@@ -70,7 +70,8 @@ def a_computer_keeps_its_work_and_runs_its_firmware(node):
     node.sh("aether firmware keygen key.pem")
     console, console_path = terminal()
     options = "--trust key.pem --set ota.confirm=600ms --set ota.deadline=2s"
-    node.sh(f"aether device enrol --once --state pi.device --token {fleet.token(name='pi')} {options}")
+    node.sh(f"aether device enrol --once --state pi.device --token ' {fleet.token(name='pi')} ' {options}")
+    until(lambda: fleet.status("pi")["phase"] != "Pending")
     process = fleet.run("pi")
     node.apply("Automaton", "counter", device={"name": "pi"}, source=COUNTER)
     for version, status in [("1.0.0", "exec sleep 600"), ("2.0.0", "exit 3")]:
@@ -79,9 +80,21 @@ def a_computer_keeps_its_work_and_runs_its_firmware(node):
     node.sh("aether device update pi 1.0.0.img")
     assert not node.succeeds("aether device update pi 2.0.0.img")
     until(lambda: read(node.folder + "/started").split() == ["1.0.0", "2.0.0", "1.0.0"])
-    process.terminate()
-    same(process.wait(), 0)
-    fleet.wait("pi", "Offline")
+    write(node.folder + "/other", "code for another kind of device")
+    node.refuses("aether firmware sign other --key key.pem --release 3.0.0 -o key.pem", "is a key")
+    node.sh("aether firmware sign other --key key.pem --release 3.0.0 -o 3.0.0.img")
+    assert not node.succeeds("aether device update pi 3.0.0.img")
+    until(lambda: read(node.folder + "/started").split()[3:] == ["1.0.0"])
+
+    node.sh("cp -a pi.device twin.device")
+    twin = node.spawn("aether device run --state twin.device 2>twin.log")
+    until(lambda: "two devices use its key" in node.sh("aether device discover"))
+    for each in [twin, process]:
+        each.terminate()
+        same(each.wait(), 0)
+
+    fleet.linux("keyless")
+    node.refuses("aether device update keyless 1.0.0.img", "it trusts no key")
 
     node.kill()
     process = node.spawn(f"aether device run --state pi.device --console {console_path}")

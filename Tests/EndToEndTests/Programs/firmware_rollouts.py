@@ -53,7 +53,7 @@ def a_good_release_survives_the_daemon_and_is_aborted(node):
     fleet = simulate(node, 6, "websocket")
     file = release(node, "1.1.0", suffix="akfw")
     node.sh(
-        f"aether rollout start {file} --stages 1%,50%,100% --soak 1s --concurrency 2 --label site=a"
+        f"aether rollout start {file} --stages '1%, 50 %, 100%' --soak 1s --concurrency 2 --label site=a"
     )
     node.sh("aether rollout pause fw-1-1-0")
     until(lambda: status(fleet, "fw-1-1-0")["stages"][0]["updated"])
@@ -80,6 +80,15 @@ def a_good_release_survives_the_daemon_and_is_aborted(node):
     )
     until(lambda: versions(fleet) == ["1.0.0"] * 5 + ["1.1.0"])
     node.refuses("aether rollout resume fw-1-1-0", "is withdrawn")
+
+
+@scenario
+def a_device_that_no_longer_matches_is_left_alone(node):
+    fleet = simulate(node, 2, "websocket")
+    node.sh(f"aether rollout start {release(node, '1.1.0')} --stages 1,100% --soak 1h --label site=a")
+    until(lambda: members(fleet, "fw-1-1-0", "?state=Soaking"))
+    fleet.declare(members(fleet, "fw-1-1-0", "?state=Waiting")[0]["name"], {"site": "b"})
+    same(until(lambda: members(fleet, "fw-1-1-0", "?state=Skipped"))[0]["message"], "its labels no longer match")
 
 
 @scenario
@@ -153,7 +162,7 @@ def files_are_bounded_backed_up_and_removed(node):
     )
     node.refuses("aether rollout start large", "the limit is 8192")
     node.refuses("aether rollout start second", "would exceed 10240 bytes")
-    node.refuses("aether rollout start cut.img", "is failed")
+    node.refuses("aether rollout start cut.img", "has failed")
     node.refuses(
         "aether apply -f -", "spec.source cannot change", manifest("one", "cut.img")
     )

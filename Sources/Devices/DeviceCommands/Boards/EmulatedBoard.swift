@@ -51,7 +51,8 @@ struct EmulatedBoard: Sendable {
     guard truncate(flashPath, Self.fileSize) == 0 else { throw SystemError("extend", flashPath, errno: errno) }
   }
 
-  /// Blocks while the board runs. A QEMU that is killed is a power cut: the board starts again.
+  /// Blocks while the board runs. A QEMU that is killed is a power cut, and a lockup of the processor, at which QEMU
+  /// aborts, a reset: the board starts again.
   ///
   /// - Returns: what QEMU has said, if it ends by itself.
   func run(started: (_ pid: pid_t, _ console: String) -> Void) throws -> String {
@@ -64,12 +65,14 @@ struct EmulatedBoard: Sendable {
         if let console = text.split(separator: " ").first(where: { $0.hasPrefix("/dev/pts/") }) {
           started(pid, String(console))
         } else {
-          said = String((said + text).suffix(1000))
+          said = String((said + text).prefix(1000))
         }
       }
       var status: Int32 = 0
       while waitpid(pid, &status, 0) < 0, errno == EINTR {}
-      guard status & 0x7F == SIGKILL else { return said.split(separator: "\n").joined(separator: "; ") }
+      let isLockedUp = said.contains("Lockup")
+      if isLockedUp { sleep(1) }
+      guard status & 0x7F == SIGKILL || isLockedUp else { return said.split(separator: "\n").joined(separator: "; ") }
     }
   }
 

@@ -29,6 +29,8 @@ final class Entry: @unchecked Sendable {
   var hellos = Allowance()
   var openings = Allowance()
   var reports = Allowance()
+  /// The instance whose open session another one has ended.
+  var displaced: UInt64?
   var isReportDue = false
   var isTransferring = false
   /// The instance that has agreed to reboot, and since when.

@@ -11,9 +11,19 @@ extension Hub {
 
   /// Makes the peer the device's only one.
   func attach(_ peer: Peer, to device: Entry) {
-    for other in device.sessions + [device.peer].compactMap(\.self) where other !== peer {
-      drop(other, "another session has replaced it")
+    var reason = "another session has replaced it"
+    if let open = device.peer, let before = open.session?.instance, let instance = peer.session?.instance,
+      before != instance
+    {
+      // An instance that has ended with a reset does not come back.
+      if device.displaced == instance {
+        reason =
+          "two devices use its key, at \(open.link.address) and \(peer.link.address); enrol one of them under another name"
+        noteStranger(on: peer.link, name: Array(device.key.name.utf8), reason, owner: device.key.owner)
+      }
+      device.displaced = before
     }
+    for other in device.sessions + [device.peer].compactMap(\.self) where other !== peer { drop(other, reason) }
     (peer.device, device.peer, device.lastSeen) = (device, peer, .now())
   }
 

@@ -34,6 +34,7 @@ struct DeviceView: Sendable {
   var opensAt: Timestamp?
   /// Why it takes no firmware at all.
   var obstacle: String?
+  var labels: [String: String] = [:]
   /// Who must approve changes to it.
   var approval: String?
 }

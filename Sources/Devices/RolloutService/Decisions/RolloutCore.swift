@@ -70,7 +70,7 @@ struct RolloutCore: Sendable {
     let ranked = devices.map { (RolloutCore.rank($0, release), $0) }.sorted(by: <)
     let members = ranked.map { _, name in
       var member = Member(name, since: now)
-      member.exempt(surroundings.view(of: name, at: now), release, approval: approval)
+      member.exempt(surroundings.view(of: name, at: now), release, spec.selector, approval: approval)
       return member
     }
     let head = Head(release: release, targets: spec.targets(of: members.count { $0.state == .waiting }), startedAt: now)
@@ -172,10 +172,12 @@ struct RolloutCore: Sendable {
     guard !members[index].isReleased else { return }
     let view = surroundings.view(of: members[index].name, at: now)
     let rules = Member.Rules(release: head.release, spec: spec, phase: head.phase, now: now)
-    let approval = approval
+    let (approval, selector) = (approval, spec.selector)
     delayed.remove(index)
     change(index) { member, actions in
-      if member.state == .waiting, !rules.isWithdrawn { member.exempt(view, rules.release, approval: approval) }
+      if member.state == .waiting, !rules.isWithdrawn {
+        member.exempt(view, rules.release, selector, approval: approval)
+      }
       member.judge(view, rules, surroundings, &actions)
     }
     let member = members[index]

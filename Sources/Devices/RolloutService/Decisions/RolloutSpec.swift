@@ -71,7 +71,7 @@ struct RolloutSpec: Sendable, Equatable {
       case .share(let share) where share > lastShare: lastShare = share
       default:
         throw .invalid(
-          "spec.stages[\(index)]", "is \(json.text())", accepted: "more than 0 and than the stages before it")
+          "spec.stages[\(index)]", "is \(json.text())", accepted: "more than 0, and more than the stage before")
       }
       stages.append(amount)
     }

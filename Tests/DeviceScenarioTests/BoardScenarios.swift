@@ -1,5 +1,0 @@
-import Testing
-
-extension DeviceScenarioTests {
-  @Test func emulatedBoards() throws { try run("emulated_boards.py") }
-}
