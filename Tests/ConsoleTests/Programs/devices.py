@@ -3,7 +3,17 @@
 import os
 import re
 
-from browser import PROJECT, SITE, console, expect, free_port, main, scenario, until, write
+from browser import (
+    PROJECT,
+    SITE,
+    console,
+    expect,
+    free_port,
+    main,
+    scenario,
+    until,
+    write,
+)
 from fleet import Fleet
 
 

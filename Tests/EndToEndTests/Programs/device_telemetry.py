@@ -9,8 +9,12 @@ import time
 from fleet import Fleet
 from google.protobuf import json_format
 from node import Collected, free_port, main, same, scenario, until, write
-from opentelemetry.proto.collector.logs.v1.logs_service_pb2 import ExportLogsServiceRequest
-from opentelemetry.proto.collector.metrics.v1.metrics_service_pb2 import ExportMetricsServiceRequest
+from opentelemetry.proto.collector.logs.v1.logs_service_pb2 import (
+    ExportLogsServiceRequest,
+)
+from opentelemetry.proto.collector.metrics.v1.metrics_service_pb2 import (
+    ExportMetricsServiceRequest,
+)
 from paho.mqtt import client as mqtt
 from prometheus_client.parser import text_string_to_metric_families
 
