@@ -80,8 +80,11 @@ SELECTED = $(foreach module,$(MODULES),$(or $(sort $(filter $(TESTED),$(notdir $
 empty :=
 comma := ,
 
-test: setup-test helper $(if $(filter Console,$(or $(MODULES),Console)),console) ## Run every test; MODULES=Apps: only those of one system or module
+test: setup-test helper $(if $(filter Console,$(MODULES)),console) ## Run every test; MODULES=Apps: only those of one system or module
 ifeq ($(MODULES),)
+	@# Each of the two keeps only one processor busy.
+	scripts/build-board & scripts/build-toolchain && wait $$!
+	@$(MAKE) --no-print-directory console
 	$(SWIFT) build --build-tests $(TEST_BUILD_FLAGS)
 	scripts/test --server
 else
