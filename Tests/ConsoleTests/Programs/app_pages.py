@@ -63,7 +63,7 @@ def apps(node):
         user.press("Screen", "link")
         until(lambda: page.get_by_role("img", name="Screen of snake").evaluate(HAS_COLOUR, GAME_OVER))
         user.check()
-        page.get_by_role("group", name="Device").press("a")
+        page.get_by_role("group", name="Device", exact=True).press("a")
         until(lambda: node.sh("aether app logs snake").count("snake: score") == 2)
         node.sh("aether app press snake a")
         until(lambda: node.sh("aether app logs snake").count("snake: score") == 3)
