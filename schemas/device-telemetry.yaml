@@ -58,8 +58,8 @@ paths:
           content: {text/plain: {schema: {type: string}}}
 components:
   parameters:
-    RecordsSince: {name: since, in: query, description: "Only records since this time (RFC 3339, UTC)", schema: {type: string, format: date-time, maxLength: 30}}
-    RecordsUntil: {name: until, in: query, description: "Only records up to this time (RFC 3339, UTC)", schema: {type: string, format: date-time, maxLength: 30}}
+    RecordsSince: {name: since, in: query, description: "Only records since this time (RFC 3339, UTC)", schema: {type: string}}
+    RecordsUntil: {name: until, in: query, description: "Only records up to this time (RFC 3339, UTC)", schema: {type: string}}
     RecordsLimit: {name: limit, in: query, description: Only so many of the newest records, schema: {type: integer, minimum: 1, maximum: 100000, default: 1000}}
   schemas:
     DeviceSeriesList:

@@ -80,7 +80,7 @@ paths:
               required: [action]
               properties:
                 action: {type: string, enum: [reboot, rotateKey, setTime]}
-                force: {type: boolean, description: "Reboot outside of the maintenance windows, too"}
+                force: {type: boolean, nullable: true, description: "Reboot outside of the maintenance windows, too"}
       responses:
         "200": {description: "The device has agreed", content: {application/json: {schema: {type: object, required: [action], properties: {action: {type: string}}}}}}
         "422": {$ref: "#/components/responses/FailedPrecondition"}
@@ -130,11 +130,11 @@ components:
       type: object
       additionalProperties: false
       properties:
-        name: {type: string, minLength: 1, maxLength: 63, description: "The one device that it is for. If that has a key, enrolment replaces it"}
-        prefix: {type: string, minLength: 1, maxLength: 40, description: "How the names of its devices begin"}
-        labels: {$ref: "#/components/schemas/Labels"}
-        for: {type: [string, number], description: "How long it is valid, from 1s to 365d; 1h by default"}
-        uses: {type: integer, minimum: 1, maximum: 100000, default: 1}
+        name: {type: string, nullable: true, minLength: 1, maxLength: 63, description: "The one device that it is for. If that has a key, enrolment replaces it"}
+        prefix: {type: string, nullable: true, minLength: 1, maxLength: 40, description: "How the names of its devices begin"}
+        labels: {type: object, nullable: true, additionalProperties: {type: string}}
+        for: {oneOf: [{type: string, nullable: true}, {type: number}], description: "How long it is valid, from 1s to 365d; 1h by default"}
+        uses: {type: integer, nullable: true, minimum: 1, maximum: 100000, default: 1}
     DeviceToken:
       type: object
       required: [id, uses, used, createdAt, expiresAt]
@@ -208,11 +208,11 @@ components:
       required: [action]
       properties:
         action: {type: string, enum: [shell, reboot, rotateKey, setTime]}
-        line: {type: string, maxLength: 512, description: "For `shell`"}
-        key: {type: string, minLength: 1, maxLength: 128, description: "A request with the key of a listed command adds no other"}
-        for: {type: [string, number], description: "How long it may wait, from 1s to 365d; 7d by default"}
-        disruptive: {type: boolean, description: "It waits for a maintenance window; `reboot` always is"}
-        force: {type: boolean, description: "It does not wait for a maintenance window"}
+        line: {type: string, nullable: true, maxLength: 512, description: "For `shell`"}
+        key: {type: string, nullable: true, minLength: 1, maxLength: 128, description: "A request with the key of a listed command adds no other"}
+        for: {oneOf: [{type: string, nullable: true}, {type: number}], description: "How long it may wait, from 1s to 365d; 7d by default"}
+        disruptive: {type: boolean, nullable: true, description: "It waits for a maintenance window; `reboot` always is"}
+        force: {type: boolean, nullable: true, description: "It does not wait for a maintenance window"}
     DeviceCommand:
       type: object
       required: [id, action, state, createdAt, expiresAt]

@@ -126,9 +126,9 @@ components:
       required: [to]
       properties:
         to: {type: string, maxLength: 64, description: "A time in RFC 3339, or how long ago, such as -30s"}
-        automata: {type: array, items: {type: string}, description: "Only these automata of the devices"}
-        network: {type: boolean, description: "Also all automata on devices that are connected with these"}
-        dryRun: {type: boolean, description: "Only tell what would be restored"}
+        automata: {type: array, nullable: true, items: {type: string}, description: "Only these automata of the devices"}
+        network: {type: boolean, nullable: true, description: "Also all automata on devices that are connected with these"}
+        dryRun: {type: boolean, nullable: true, description: "Only tell what would be restored"}
     NetworkRewindRequest:
       type: object
       additionalProperties: false
@@ -136,9 +136,9 @@ components:
       properties:
         devices: {type: array, minItems: 1, maxItems: 256, items: {type: string}}
         to: {type: string, maxLength: 64, description: "A time in RFC 3339, or how long ago, such as -30s"}
-        automata: {type: array, items: {type: string}, description: "Only these automata of the devices"}
-        network: {type: boolean, description: "Also all automata on devices that are connected with these"}
-        dryRun: {type: boolean, description: "Only tell what would be restored"}
+        automata: {type: array, nullable: true, items: {type: string}, description: "Only these automata of the devices"}
+        network: {type: boolean, nullable: true, description: "Also all automata on devices that are connected with these"}
+        dryRun: {type: boolean, nullable: true, description: "Only tell what would be restored"}
     Rewind:
       type: object
       required: [to, dryRun, fingerprint, items]

@@ -60,9 +60,9 @@ paths:
               type: object
               additionalProperties: false
               properties:
-                device: {type: string}
-                gateway: {type: boolean}
-                labels: {$ref: "#/components/schemas/Labels"}
+                device: {type: string, nullable: true}
+                gateway: {type: boolean, nullable: true}
+                labels: {type: object, nullable: true, additionalProperties: {type: string}}
       responses:
         "201": {description: "The token, which is shown only now", content: {application/json: {schema: {$ref: "#/components/schemas/FirmwareToken"}}}}
         "409": {$ref: "#/components/responses/Conflict"}

@@ -90,9 +90,13 @@ import Testing
         "--exclude-path", "/v1/live",
         // One more, a stream without an end, and one that needs a registry; NodeScenarioTests cover them.
         "--exclude-path", "/v1/runs", "--exclude-path", "/v1/events", "--exclude-path", "/v1/image-pulls",
+        // Follows a device that the test has made, without an end; device_telemetry.py covers it.
+        "--exclude-path", "/v1/devices/{name}/logs",
         // Each agent would boot a machine; the scenarios of agents cover it.
         "--exclude-operation-id", "createAgent",
       ])
-    #expect(contract.status == 0, "\(contract.output.suffix(6000))\(contract.errors.suffix(2000))")
+    #expect(
+      contract.status == 0,
+      "\(contract.output.split(separator: "= WARNINGS =")[0].suffix(6000))\(contract.errors.suffix(2000))")
   }
 }

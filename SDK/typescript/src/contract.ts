@@ -875,14 +875,14 @@ export interface Schemas {
   ConsoleSession: { id: string; user: string; method: "ticket" | "token" | "provider"; origin: string; remote: string; browser: string; createdAt: string; usedAt: string; expiresAt: string; current: boolean };
   DeviceSeriesList: { items: Array<{ name: string; automaton?: string; points: Array<Array<number>> }> };
   DeviceRecordList: { items: Array<{ cursor: number; series: "events" | "snapshots"; time: string; source: string; fields: Record<string, unknown> }> };
-  DeviceTokenRequest: { name?: string; prefix?: string; labels?: Schemas["Labels"]; for?: string | number; uses?: number };
+  DeviceTokenRequest: { name?: string | null; prefix?: string | null; labels?: Record<string, string> | null; for?: string | null | number; uses?: number | null };
   DeviceToken: { id: string; name?: string; prefix?: string; labels?: Schemas["Labels"]; uses: number; used: number; createdAt: string; expiresAt: string };
   IssuedDeviceToken: unknown;
   DeviceTokenList: { items: Array<Schemas["DeviceToken"]> };
   DeviceDiscoveries: { servers: Record<string, string>; items: Array<{ transport: string; address: string; name: string; reason: string; count: number; lastSeen: string }>; ports: Array<{ path: string; state: string }> };
   DeviceState: { protocol: number; transport: string; address: string; instance: string; profile: string; problems: Array<string>; description?: Record<string, unknown> };
   DeviceShellResult: { output: string; status: number };
-  DeviceCommandRequest: { action: "shell" | "reboot" | "rotateKey" | "setTime"; line?: string; key?: string; for?: string | number; disruptive?: boolean; force?: boolean };
+  DeviceCommandRequest: { action: "shell" | "reboot" | "rotateKey" | "setTime"; line?: string | null; key?: string | null; for?: string | null | number; disruptive?: boolean | null; force?: boolean | null };
   DeviceCommand: { id: number; action: string; line?: string; key?: string; waitsForWindow?: boolean; state: "Queued" | "Sent" | "Done" | "Failed" | "Expired"; createdAt: string; expiresAt: string; finishedAt?: string; output?: string; status?: number; message?: string };
   DeviceCommandList: { items: Array<Schemas["DeviceCommand"]> };
   FirmwareStatus: { state: "idle"; percent: number; running_version: string };
@@ -932,8 +932,8 @@ export interface Schemas {
   Error: { error: { code: string; message: string; field?: string; accepted?: string; retryAfterSeconds?: number; requestId?: string } };
   PlacementList: { items: Array<Schemas["Placement"]> };
   Placement: { device: string; phase: "Pending" | "Waiting" | "Running" | "Paused" | "Stopped" | "Failed" | "Refused" | "Offline"; updated: boolean; state?: string; message?: string; kind?: "Automaton" | "App"; name?: string; generation?: number; execution?: string; inputs?: Record<string, unknown>; outputs?: Record<string, unknown>; variables?: Record<string, unknown>; version?: string };
-  DeviceRewindRequest: { to: string; automata?: Array<string>; network?: boolean; dryRun?: boolean };
-  NetworkRewindRequest: { devices: Array<string>; to: string; automata?: Array<string>; network?: boolean; dryRun?: boolean };
+  DeviceRewindRequest: { to: string; automata?: Array<string> | null; network?: boolean | null; dryRun?: boolean | null };
+  NetworkRewindRequest: { devices: Array<string>; to: string; automata?: Array<string> | null; network?: boolean | null; dryRun?: boolean | null };
   Rewind: { to: string; dryRun: boolean; fingerprint: string; items: Array<Schemas["RewoundAutomaton"]> };
   RewoundAutomaton: { device: string; automaton: string; at: string; cursor: number; eventsReplayed: number; state: string; variables: Record<string, unknown>; fingerprint: string; inFlight: Array<Record<string, unknown>> };
   DeviceConnectionList: { items: Array<Schemas["DeviceConnection"]> };
@@ -1023,7 +1023,7 @@ export interface Operations {
   "GET /v1/device-discoveries": { answer: Schemas["DeviceDiscoveries"] };
   "GET /v1/devices/{name}/state": { params: { name: string }; answer: Schemas["DeviceState"] };
   "POST /v1/devices/{name}/shell": { params: { name: string }; json: { line: string }; answer: Schemas["DeviceShellResult"] };
-  "POST /v1/devices/{name}/control": { params: { name: string }; json: { action: "reboot" | "rotateKey" | "setTime"; force?: boolean }; answer: { action: string } };
+  "POST /v1/devices/{name}/control": { params: { name: string }; json: { action: "reboot" | "rotateKey" | "setTime"; force?: boolean | null }; answer: { action: string } };
   "POST /v1/devices/{name}/commands": { params: { name: string }; json: Schemas["DeviceCommandRequest"]; answer: Schemas["DeviceCommand"] };
   "GET /v1/devices/{name}/commands": { params: { name: string }; answer: Schemas["DeviceCommandList"] };
   "GET /v1/services": { query?: { name?: string }; answer: { items: Array<{ name: string; cell: string; network?: string; port: number; protocol: "tcp" | "udp"; addresses: Array<string>; published: Array<string>; healthy: boolean; since: string; message?: string }> } };
@@ -1084,7 +1084,7 @@ export interface Operations {
   "GET /v1/rollouts/{name}/devices": { params: { name: string }; query?: { state?: "Waiting" | "Sending" | "Installing" | "Soaking" | "Updated" | "Current" | "Skipped" | "Reverting" | "Reverted" | "Stranded" | "Failed"; offset?: number; limit?: number }; answer: Schemas["RolloutDeviceList"] };
   "POST /v1/rollouts/{name}/control": { params: { name: string }; json: { action: "pause" | "resume" | "abort" }; answer: Resource };
   "GET /v1/firmware-tokens": { answer: { items: Array<Schemas["FirmwareToken"]> } };
-  "POST /v1/firmware-tokens": { json: { device?: string; gateway?: boolean; labels?: Schemas["Labels"] }; answer: Schemas["FirmwareToken"] };
+  "POST /v1/firmware-tokens": { json: { device?: string | null; gateway?: boolean | null; labels?: Record<string, string> | null }; answer: Schemas["FirmwareToken"] };
   "DELETE /v1/firmware-tokens/{id}": { params: { id: string }; answer: Schemas["FirmwareToken"] };
   "POST /v1/secret-keys": { answer: Schemas["SecretRotation"] };
   "GET /v1/swarms/{name}/state": { params: { name: string }; query?: { genesis?: boolean }; answer: Schemas["SwarmState"] };
