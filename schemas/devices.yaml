@@ -54,7 +54,7 @@ paths:
         "422": {$ref: "#/components/responses/FailedPrecondition"}
   /v1/devices/{name}/shell:
     post:
-      operationId: deviceShell
+      operationId: runDeviceShell
       tags: [devices]
       summary: "Run one line in the shell of a device"
       parameters:
@@ -107,7 +107,7 @@ paths:
         "200": {description: "Oldest first", content: {application/json: {schema: {$ref: "#/components/schemas/DeviceCommandList"}}}}
 components:
   schemas:
-    DeviceStatus:
+    DeviceResourceStatus:
       type: object
       description: "`status` of a Device. What describes its connection stays while it is away."
       required: [phase]

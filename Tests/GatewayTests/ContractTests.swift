@@ -42,4 +42,20 @@ import YAML
     #expect(routes.subtracting(documented).sorted() == [], "routes that the contract lacks")
     #expect(documented.subtracting(routes).sorted() == [], "what the contract has and no route does")
   }
+
+  /// The parts are merged, so a name in two of them would change both.
+  @Test func namesAreUnique() throws {
+    let folder = ContractTests.root.appendingPathComponent("schemas")
+    var names: [String] = []
+    for file in try FileManager.default.contentsOfDirectory(atPath: folder.path) where file.hasSuffix(".yaml") {
+      let part = try #require(try YAML.parse([UInt8](Data(contentsOf: folder.appendingPathComponent(file)))).first)
+      for group in part.value["components"]?.objectValue?.members ?? [] {
+        names += (group.value.objectValue?.names ?? []).map { "\(group.name)/\($0)" }
+      }
+      for path in part.value["paths"]?.objectValue?.members ?? [] {
+        names += (path.value.objectValue?.members ?? []).compactMap { $0.value["operationId"]?.stringValue }
+      }
+    }
+    #expect(Dictionary(grouping: names) { $0 }.filter { $0.value.count > 1 }.keys.sorted() == [])
+  }
 }

@@ -853,7 +853,7 @@ export interface Schemas {
   AppUploadRequest: { size: number; sha256?: string | null };
   AppUpload: { id: string; received: number; size?: number; sha256?: string };
   DeviceInfo: { name: string; fw_version: string; chip: string };
-  DeviceStatus: { phase: "Pending" | "Online" | "Offline" | "Failed" | "Terminating"; transport?: "serial" | "udp" | "websocket" | "mqtt" | "tcp" | "coap" | "ddi"; address?: string; protocol?: number; attributes?: Record<string, unknown>; instance?: string; profile?: string; board?: string; firmware?: Record<string, unknown>; healthy?: boolean; problems?: Array<string>; lastSeen?: string; enrolled?: boolean; keyIssuedAt?: string };
+  DeviceStatus: { storage_free: number; storage_total: number; uptime_s: number };
   OlderDeviceStatus: { ip: string; uptime: number; mem: number };
   DeviceTelemetry: { battery_pct: number | null; battery_mv: number | null; current_ma: number | null; charging: boolean | null; load: Array<number>; memory_total: number; memory_available: number; uptime_s: number; temperature_c: number | null; temperatures: Array<{ sensor: string; celsius: number }> };
   DeviceSettings: { display_brightness?: number | null; display_timeout_en?: boolean | null; display_timeout_s?: number | null; power_dispoff_s?: number | null; power_sleep_s?: number | null; devmode_enabled?: boolean | null };
@@ -875,6 +875,7 @@ export interface Schemas {
   ConsoleSession: { id: string; user: string; method: "ticket" | "token" | "provider"; origin: string; remote: string; browser: string; createdAt: string; usedAt: string; expiresAt: string; current: boolean };
   DeviceSeriesList: { items: Array<{ name: string; automaton?: string; points: Array<Array<number>> }> };
   DeviceRecordList: { items: Array<{ cursor: number; series: "events" | "snapshots"; time: string; source: string; fields: Record<string, unknown> }> };
+  DeviceResourceStatus: { phase: "Pending" | "Online" | "Offline" | "Failed" | "Terminating"; transport?: "serial" | "udp" | "websocket" | "mqtt" | "tcp" | "coap" | "ddi"; address?: string; protocol?: number; attributes?: Record<string, unknown>; instance?: string; profile?: string; board?: string; firmware?: Record<string, unknown>; healthy?: boolean; problems?: Array<string>; lastSeen?: string; enrolled?: boolean; keyIssuedAt?: string };
   DeviceTokenRequest: { name?: string | null; prefix?: string | null; labels?: Record<string, string> | null; for?: string | null | number; uses?: number | null };
   DeviceToken: { id: string; name?: string; prefix?: string; labels?: Schemas["Labels"]; uses: number; used: number; createdAt: string; expiresAt: string };
   IssuedDeviceToken: unknown;

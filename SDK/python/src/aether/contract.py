@@ -167,7 +167,7 @@ AppArtifactList = TypedDict("AppArtifactList", {"items": Required[list[AppArtifa
 AppUploadRequest = TypedDict("AppUploadRequest", {"size": Required[int], "sha256": str | None}, total=False)
 AppUpload = TypedDict("AppUpload", {"id": Required[str], "received": Required[int], "size": int, "sha256": str}, total=False)
 DeviceInfo = TypedDict("DeviceInfo", {"name": Required[str], "fw_version": Required[str], "chip": Required[str]}, total=False)
-DeviceStatus = TypedDict("DeviceStatus", {"phase": Required[Literal["Pending", "Online", "Offline", "Failed", "Terminating"]], "transport": Literal["serial", "udp", "websocket", "mqtt", "tcp", "coap", "ddi"], "address": str, "protocol": int, "attributes": dict[str, Any], "instance": str, "profile": str, "board": str, "firmware": dict[str, Any], "healthy": bool, "problems": list[str], "lastSeen": str, "enrolled": bool, "keyIssuedAt": str}, total=False)
+DeviceStatus = TypedDict("DeviceStatus", {"storage_free": Required[int], "storage_total": Required[int], "uptime_s": Required[int]}, total=False)
 OlderDeviceStatus = TypedDict("OlderDeviceStatus", {"ip": Required[str], "uptime": Required[int], "mem": Required[int]}, total=False)
 DeviceTelemetryTemperaturesItem = TypedDict("DeviceTelemetryTemperaturesItem", {"sensor": Required[str], "celsius": Required[float]}, total=False)
 DeviceTelemetry = TypedDict("DeviceTelemetry", {"battery_pct": Required[int | None], "battery_mv": Required[int | None], "current_ma": Required[int | None], "charging": Required[bool | None], "load": Required[list[float]], "memory_total": Required[int], "memory_available": Required[int], "uptime_s": Required[int], "temperature_c": Required[float | None], "temperatures": Required[list[DeviceTelemetryTemperaturesItem]]}, total=False)
@@ -194,6 +194,7 @@ DeviceSeriesListItemsItem = TypedDict("DeviceSeriesListItemsItem", {"name": Requ
 DeviceSeriesList = TypedDict("DeviceSeriesList", {"items": Required[list[DeviceSeriesListItemsItem]]}, total=False)
 DeviceRecordListItemsItem = TypedDict("DeviceRecordListItemsItem", {"cursor": Required[int], "series": Required[Literal["events", "snapshots"]], "time": Required[str], "source": Required[str], "fields": Required[dict[str, Any]]}, total=False)
 DeviceRecordList = TypedDict("DeviceRecordList", {"items": Required[list[DeviceRecordListItemsItem]]}, total=False)
+DeviceResourceStatus = TypedDict("DeviceResourceStatus", {"phase": Required[Literal["Pending", "Online", "Offline", "Failed", "Terminating"]], "transport": Literal["serial", "udp", "websocket", "mqtt", "tcp", "coap", "ddi"], "address": str, "protocol": int, "attributes": dict[str, Any], "instance": str, "profile": str, "board": str, "firmware": dict[str, Any], "healthy": bool, "problems": list[str], "lastSeen": str, "enrolled": bool, "keyIssuedAt": str}, total=False)
 DeviceTokenRequest = TypedDict("DeviceTokenRequest", {"name": str | None, "prefix": str | None, "labels": dict[str, str] | None, "for": str | None | float, "uses": int | None}, total=False)
 Labels: TypeAlias = dict[str, str]
 DeviceToken = TypedDict("DeviceToken", {"id": Required[str], "name": str, "prefix": str, "labels": Labels, "uses": Required[int], "used": Required[int], "createdAt": Required[str], "expiresAt": Required[str]}, total=False)
@@ -322,7 +323,7 @@ BeginSignInAtProviderAnswer = TypedDict("BeginSignInAtProviderAnswer", {"url": R
 ListConsoleSessionsAnswer = TypedDict("ListConsoleSessionsAnswer", {"items": Required[list[ConsoleSession]]}, total=False)
 EndConsoleSessionAnswer = TypedDict("EndConsoleSessionAnswer", {"id": Required[str]}, total=False)
 GetDeviceMetricsQuery = TypedDict("GetDeviceMetricsQuery", {"since": str, "until": str, "limit": int}, total=False)
-DeviceShellJson = TypedDict("DeviceShellJson", {"line": Required[str]}, total=False)
+RunDeviceShellJson = TypedDict("RunDeviceShellJson", {"line": Required[str]}, total=False)
 ControlDeviceJson = TypedDict("ControlDeviceJson", {"action": Required[Literal["reboot", "rotateKey", "setTime"]], "force": bool | None}, total=False)
 ControlDeviceAnswer = TypedDict("ControlDeviceAnswer", {"action": Required[str]}, total=False)
 ServicesQuery = TypedDict("ServicesQuery", {"name": str}, total=False)
@@ -487,7 +488,7 @@ class Typed(Untyped):
     @overload
     def call(self, operation: Literal["GET /v1/devices/{name}/state"], /, *, name: str | int, headers: Headers = ...) -> DeviceState: ...
     @overload
-    def call(self, operation: Literal["POST /v1/devices/{name}/shell"], /, *, name: str | int, json: DeviceShellJson, headers: Headers = ...) -> DeviceShellResult: ...
+    def call(self, operation: Literal["POST /v1/devices/{name}/shell"], /, *, name: str | int, json: RunDeviceShellJson, headers: Headers = ...) -> DeviceShellResult: ...
     @overload
     def call(self, operation: Literal["POST /v1/devices/{name}/control"], /, *, name: str | int, json: ControlDeviceJson, headers: Headers = ...) -> ControlDeviceAnswer: ...
     @overload
