@@ -120,6 +120,7 @@ let base: [Module] = [
   library("System", in: "Sources/Base"),
   library("TimeZones", in: "Sources/Base", ["Calendar", "System"]),
   library("JSON", in: "Sources/Base"), tests("JSON"),
+  library("JSONRPC", in: "Sources/Base", ["JSON"]), tests("JSONRPC", ["JSON"]),
   library("Spelling", in: "Sources/Base"), tests("Spelling"),
   library("Arguments", in: "Sources/Base", ["Spelling"]), tests("Arguments"),
   library("Logging", in: "Sources/Base", ["JSON", "System"]), tests("Logging", ["JSON"]),
@@ -318,18 +319,19 @@ let machines: [Module] = [
 let agents: [Module] = [
   c("CAgent", in: "Sources/Agents"),
   library(
-    "AgentRuntime", in: "Sources/Agents", ["Bytes", "CAgent", "HTTP", "JSON", "System", "Version"],
+    "AgentRuntime", in: "Sources/Agents", ["Bytes", "CAgent", "HTTP", "JSON", "JSONRPC", "System", "Version"],
     linker: [.linkedLibrary("crypto")]),
   library("Egress", in: "Sources/Agents", ["CLinux", "Crypto", "HTTP", "JSON", "Model", "Net", "Node", "System"]),
   library(
     "AgentService", in: "Sources/Agents",
     [
       "Bytes", "CLinux", "Control", "Crypto", "Egress", "Gateway", "HTTP", "HTTPServer", "Identity", "Images", "JSON",
-      "Linux", "Logging", "Model", "Net", "Node", "NodeAPI", "Protobuf", "Secrets", "Store", "System", "WebSocket",
+      "JSONRPC", "Linux", "Logging", "Model", "Net", "Node", "NodeAPI", "Protobuf", "Secrets", "Store", "System",
+      "Version", "WebSocket",
     ], resources: [.embedInCode("Contract")], plugins: ["ProtobufGenerator"]),
   library(
     "AgentCommands", in: "Sources/Agents",
-    ["Arguments", "Client", "HTTPClient", "JSON", "Model", "NodeClient", "System", "WebSocket"]),
+    ["Arguments", "Client", "HTTPClient", "JSON", "JSONRPC", "Model", "NodeClient", "System", "Version", "WebSocket"]),
   tests("AgentRuntime", ["JSON", "PythonPeer", "System"]), tests("Egress", ["PythonPeer"]),
   tests("AgentService", ["JSON", "Model", "PythonPeer"]),
   Module(
@@ -641,6 +643,17 @@ let console: [Module] = [
   library("ConsoleCommands", in: "Sources/Console", ["Arguments", "Client", "JSON", "Model"]),
 ]
 
+// MARK: MCP: the API as tools for assistants
+
+let mcp: [Module] = [
+  library(
+    "MCPService", in: "Sources/MCP",
+    ["Bytes", "Crypto", "Gateway", "HTTP", "HTTPServer", "JSON", "JSONRPC", "Model", "Net", "Version", "YAML"],
+    resources: [.embedInCode("Contract")]),
+  library(
+    "MCPCommands", in: "Sources/MCP", ["Arguments", "Client", "HTTPClient", "JSON", "JSONRPC", "Model", "System"]),
+]
+
 // MARK: Programs
 
 let programs: [Module] = [
@@ -653,6 +666,7 @@ let programs: [Module] = [
       "MachineService", "Model", "Net", "SecretService", "Store", "SwarmService", "System",
       "Telemetry", "Version", "YAML", "AlertService", "JobService", "WireService", "ConsoleService",
       "AetheriumAPI", "DeviceService", "DeviceTelemetry", "PlacementService", "RolloutService", "Artifacts",
+      "MCPService",
     ]),
   executable(
     "aether", in: "Sources",
@@ -660,7 +674,7 @@ let programs: [Module] = [
       + [
         "AgentCommands", "AppCommands", "AutomatonCommands", "CellCommands", "HostCommands", "ImageCommands",
         "MachineCommands", "SecretCommands", "SwarmCommands", "AlertCommands", "JobCommands", "ConsoleCommands",
-        "DeviceCommands",
+        "DeviceCommands", "MCPCommands",
       ]),
   tests(
     "aether",
@@ -710,7 +724,7 @@ let tools: [Module] = [
 let modules =
   core + base + platform + resources + fleet + gateway + cells + machines + agents + swarm + automata + apps + host
   + images
-  + secrets + jobs + alerts + wires + devices + console
+  + secrets + jobs + alerts + wires + devices + console + mcp
   + programs
   + tools
 

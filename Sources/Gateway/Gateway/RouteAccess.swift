@@ -32,7 +32,7 @@ enum RouteAccess: Sendable, Equatable {
     "GET /v1/images": .free, "POST /v1/images": .free, "GET /v1/images/{name}": .free,
     "DELETE /v1/images/{name}": .free,
     "POST /v1/image-pulls": .free, "GET /v1/runs": .free, "GET /v1/events": .free, "GET /v1/services": .free,
-    "GET /v1/live": .free,
+    "GET /v1/live": .free, "POST /mcp": .free, "GET /mcp": .free, "DELETE /mcp": .free,
     "GET /v1/stats": .every(.get), "GET /v1/watch": .watched, "POST /v1/apply": .declared,
 
     "GET /v1/{kinds}": .list, "POST /v1/{kinds}": .declared, "GET /v1/{kinds}/{name}": .resource(.get),
@@ -81,7 +81,9 @@ enum RouteAccess: Sendable, Equatable {
     guard segments.count > 2 else { return nil }
     let word = segments[2]
     // Other systems' APIs name resources in their own ways.
-    if word == "sessions" || kinds.contains(where: { $0.plural == word && $0.lendsPath }) { return (.free, nil) }
+    if segments[1] == "e2b" || word == "sessions" || kinds.contains(where: { $0.plural == word && $0.lendsPath }) {
+      return (.free, nil)
+    }
     for kind in kinds {
       if word == kind.plural {
         segments[2] = "{kinds}"

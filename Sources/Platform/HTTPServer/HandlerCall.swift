@@ -14,7 +14,7 @@ final class HandlerCall: HTTPStreamHandler, @unchecked Sendable {
   private var reader: CheckedContinuation<[UInt8]?, any Error>?
   private var readerCancelled = false
   private var writerCancelled = false
-  private var writer: CheckedContinuation<Void, any Error>?
+  private var writers: [CheckedContinuation<Void, any Error>] = []
 
   init(_ stream: HTTPStream) {
     self.stream = stream
@@ -128,7 +128,7 @@ final class HandlerCall: HTTPStreamHandler, @unchecked Sendable {
     } onCancel: {
       stream.loop.execute {
         self.writerCancelled = true
-        self.resumeWriter(throwing: CancellationError())
+        self.resumeWriters(throwing: CancellationError())
       }
     }
   }
@@ -138,17 +138,17 @@ final class HandlerCall: HTTPStreamHandler, @unchecked Sendable {
       continuation.resume(throwing: HTTPStreamError.ended(end))
     } else if stream.isWritable {
       continuation.resume()
-    } else if writerCancelled || writer != nil {
+    } else if writerCancelled {
       continuation.resume(throwing: CancellationError())
     } else {
-      writer = continuation
+      writers.append(continuation)
     }
   }
 
-  private func resumeWriter(throwing error: (any Error)?) {
-    guard let waiting = writer else { return }
-    writer = nil
-    if let error { waiting.resume(throwing: error) } else { waiting.resume() }
+  private func resumeWriters(throwing error: (any Error)?) {
+    for waiting in exchange(&writers, with: []) {
+      if let error { waiting.resume(throwing: error) } else { waiting.resume() }
+    }
   }
 
   // MARK: Request content
@@ -210,12 +210,12 @@ final class HandlerCall: HTTPStreamHandler, @unchecked Sendable {
     waiting?.resume(returning: nil)
   }
 
-  func writable(_ stream: HTTPStream) { resumeWriter(throwing: nil) }
+  func writable(_ stream: HTTPStream) { resumeWriters(throwing: nil) }
 
   func closed(_ end: HTTPStreamEnd, on stream: HTTPStream) {
     self.end = end
     if end != .finished { task?.cancel() }
-    resumeWriter(throwing: HTTPStreamError.ended(end))
+    resumeWriters(throwing: HTTPStreamError.ended(end))
     let waiting = reader
     reader = nil
     waiting?.resume(throwing: HTTPStreamError.ended(end))
@@ -231,11 +231,16 @@ public enum HTTPStreamError: Error, Sendable, Equatable {
 
 /// Writes a response's content with back-pressure.
 public struct HTTPBodyWriter: Sendable {
-  let call: HandlerCall
+  private let sink: @Sendable ([UInt8]) async throws -> Void
+
+  init(call: HandlerCall) { sink = { try await call.write($0) } }
+
+  /// For a response that is read within this process.
+  public init(_ sink: @escaping @Sendable ([UInt8]) async throws -> Void) { self.sink = sink }
 
   /// Returns when there is room for more. Throws when the peer has disconnected.
-  public func write(_ bytes: [UInt8]) async throws { try await call.write(bytes) }
-  public func write(_ text: String) async throws { try await call.write(Array(text.utf8)) }
+  public func write(_ bytes: [UInt8]) async throws { try await sink(bytes) }
+  public func write(_ text: String) async throws { try await sink(Array(text.utf8)) }
 }
 
 /// A request's content as a stream of chunks. Unread content applies back-pressure to the peer.
