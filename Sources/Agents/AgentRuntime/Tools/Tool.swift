@@ -31,20 +31,26 @@ struct Tool: Sendable {
 
   var name: String
   var summary: String
-  var parameters: [Parameter]
+  /// The JSON Schema of its arguments, which the model is shown.
+  var schema: JSON
+  /// `nil`: whoever wrote the schema checks the arguments.
+  private var parameters: [Parameter]?
   var body: @Sendable (Call) throws -> String
+
+  /// A tool that somebody else has described.
+  init(_ name: String, _ summary: String, schema: JSON, body: @escaping @Sendable (Call) throws -> String) {
+    (self.name, self.summary, self.schema, self.body) = (name, summary, schema, body)
+  }
 
   init(_ name: String, _ summary: String, _ parameters: [Parameter], body: @escaping @Sendable (Call) throws -> String)
   {
-    (self.name, self.summary, self.parameters, self.body) = (name, summary, parameters, body)
-  }
-
-  var schema: JSON {
-    [
+    let schema: JSON = [
       "type": "object", "required": .array(parameters.filter(\.isRequired).map { .string($0.name) }),
       "properties": .object(
         JSONObject(parameters.map { ($0.name, ["type": .string($0.type), "description": .string($0.summary)]) })),
     ]
+    self.init(name, summary, schema: schema, body: body)
+    self.parameters = parameters
   }
 
   static func enabled(by configuration: Configuration) -> [Tool] {
@@ -64,11 +70,11 @@ struct Tool: Sendable {
       throw Failure("there is no tool \(json["name"].text); accepted: \(tools.map(\.name).joined(separator: ", "))")
     }
     guard let arguments = json["args"]?.objectValue else { throw Failure("the arguments are not a JSON object") }
-    if let unknown = arguments.names.first(where: { !tool.parameters.map(\.name).contains($0) }) {
-      throw Failure("there is no argument \(unknown); accepted: \(tool.parameters.map(\.name).joined(separator: ", "))")
-    }
     let call = Call(id: json["id"] ?? "", arguments: .object(arguments), workspace: workspace)
-    for parameter in tool.parameters {
+    if let names = tool.parameters?.map(\.name), let unknown = arguments.names.first(where: { !names.contains($0) }) {
+      throw Failure("there is no argument \(unknown); accepted: \(names.joined(separator: ", "))")
+    }
+    for parameter in tool.parameters ?? [] {
       switch (call[parameter.name], parameter.type) {
       case (.string, "string"), (.integer(1...1_000_000_000), "integer"), (.bool, "boolean"), (.object, "object"): break
       case (.none, _) where !parameter.isRequired: break
