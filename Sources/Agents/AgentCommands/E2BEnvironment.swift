@@ -1,0 +1,22 @@
+import Arguments
+import Client
+
+/// `aether agent e2b-env`
+enum E2BEnvironment {
+  static let command = Command(
+    "e2b-env", "Print the variables with which E2B's SDKs use this daemon",
+    discussion: "example:\n  eval \"$(aether agent e2b-env)\"; python my_e2b_script.py",
+    options: ClientEnvironment.options
+  ) { arguments in
+    let environment = try await ClientEnvironment(arguments)
+    // Some versions of the SDKs accept only keys of this form.
+    let key = "e2b_" + environment.token.utf8.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+    try Output.write(
+      environment.script(
+        [
+          ("E2B_API_KEY", key), ("E2B_API_URL", environment.origin + "/e2b"),
+          ("E2B_SANDBOX_URL", environment.origin + "/e2b/envd"),
+        ], domains: [".localhost"]))
+    return 0
+  }
+}
