@@ -84,7 +84,9 @@ final class Agent: Sendable {
   func submit(_ prompt: JSON) throws -> (turn: Int64, offset: Int) {
     defer { work.raise() }
     return try state.withLock { state in
-      if let turn = prompt["key"].flatMap(state.conversation.turn) { return (turn, try record.offset(after: turn - 1)) }
+      if let turn = prompt["key"].flatMap(state.conversation.turn), !Self.mayRunAgain(turn, state) {
+        return (turn, try record.offset(after: turn - 1))
+      }
       guard state.conversation.open.count < Self.promptsMax else {
         throw Failure("\(Self.promptsMax) prompts are waiting already", code: "rate_limited")
       }
@@ -92,6 +94,13 @@ final class Agent: Sendable {
       state.conversation.apply(entry)
       return (entry["seq"].whole, offset)
     }
+  }
+
+  /// Clients that bring their conversation repeat a request that has failed, which does no harm if it had no effects.
+  private static func mayRunAgain(_ id: Int64, _ state: State) -> Bool {
+    guard let turn = state.conversation.apart.last(where: { $0.id == id }) else { return false }
+    let effect: JSON = state.configuration?.json["speaks"] == nil ? "tool_start" : "step_start"
+    return turn.all("turn_complete").isEmpty && turn.all(effect).isEmpty
   }
 
   /// - Returns: the turns that will end because of it.
@@ -125,7 +134,8 @@ final class Agent: Sendable {
     let summary = state.withLock { state -> JSON? in
       let head = record.head
       state.conversation.forget(beyond: limit)
-      guard head.offset - state.summarizedOffset > max(state.conversation.pastBytes, 256 << 10) else { return nil }
+      let byteCount = state.conversation.pastBytes + state.conversation.apartBytes
+      guard head.offset - state.summarizedOffset > max(byteCount, 256 << 10) else { return nil }
       state.summarizedOffset = head.offset
       return state.conversation.summary.with([
         "seq": .integer(head.seq), "hash": .string(head.hash), "offset": .integer(Int64(head.offset)),

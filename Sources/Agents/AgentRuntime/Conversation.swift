@@ -21,9 +21,13 @@ struct Conversation {
     /// Known once it has ended.
     fileprivate var byteCount = 0
 
+    init(_ prompt: JSON) { entries = [prompt] }
+
     /// The `seq` of its prompt.
     var id: Int64 { prompt["seq"].whole }
     var prompt: JSON { entries[0] }
+    /// Its client has brought a ``History``, and it is no part of the agent's own conversation.
+    var isApart: Bool { prompt["messages"] != nil }
     var isInsideStep: Bool { entries.last?["type"] == "step_start" }
 
     func all(_ type: JSON) -> [JSON] { entries.filter { $0["type"] == type } }
@@ -31,19 +35,53 @@ struct Conversation {
     var next: Next {
       if entries.count == 1 { return .begin }
       guard let end = entries.lastIndex(where: { $0["type"] == "step_end" }) else { return .ask(step: 1) }
-      let (calls, done) = (entries[end]["calls"].items, entries[end...].count { $0["type"] == "tool_complete" })
-      if calls.isEmpty { return .complete }
+      let (asked, done) = (entries[end]["calls"].items, entries[end...].count { $0["type"] == "tool_complete" })
+      let calls = asked.filter { $0["for_client"] != true }
+      if calls.isEmpty || (done >= calls.count && calls.count < asked.count) { return .complete }
       if done >= calls.count { return .ask(step: Int64(all("step_end").count + 1)) }
       return entries.last?["type"] == "tool_start" ? .abandon(call: calls[done]) : .run(call: calls[done])
     }
+
+    mutating func take(_ entry: JSON) {
+      switch entry["type"].text {
+      case "text_delta": partial += entry["text"].text
+      case "thinking_delta", "tool_output", "retry": break
+      case "step_start", "step_end":
+        // A program's text is only in its deltas.
+        let lacksText = isApart && entry["type"] == "step_end" && entry["text"] == nil
+        entries.append(lacksText ? entry.with(["text": .string(partial)]) : entry)
+        partial = ""
+      default: entries.append(entry)
+      }
+    }
+
+    /// With the prompt as others are to see it.
+    func with(prompt: JSON) -> Turn {
+      var turn = self
+      turn.entries[0] = prompt
+      return turn
+    }
+  }
+
+  /// Where the record has a client's conversation: it ends with the first `kept` messages of that turn.
+  struct Place {
+    var digest: String
+    var turn: Int64
+    var kept: Int64
   }
 
   static let endings: [JSON] = ["turn_complete", "error", "cancelled"]
   private static let keysMax = 1024
   private static let pastBytesMax = 8 << 20
+  private static let apartBytesMax = 2 << 20
+  private static let placesMax = 4096
 
   private(set) var past: [Turn] = []
   private(set) var pastBytes = 0
+  /// The last turns that were apart, which saves reading them from the record.
+  private(set) var apart: [Turn] = []
+  private(set) var apartBytes = 0
+  private var places: [Place] = []
   /// The first one is in progress.
   private(set) var open: [Turn] = []
   private(set) var usage: JSONObject = ["turns": 0, "tool_calls": 0, "input_tokens": 0, "output_tokens": 0]
@@ -56,27 +94,47 @@ struct Conversation {
     let type = entry["type"] ?? ""
     if type == "prompt" {
       if let key = entry["key"] { keys = keys.suffix(Self.keysMax - 1) + [["key": key, "turn": entry["seq"] ?? 0]] }
-      return open.append(Turn(entries: [entry]))
+      return open.append(Turn(entry))
     }
     guard let index = open.firstIndex(where: { $0.id == entry["turn"].whole }) else { return }
     switch type {
-    case "text_delta": return open[index].partial += entry["text"].text
-    case "thinking_delta", "tool_output", "retry": return
     case "turn_start": count("turns", 1)
     case "tool_start": count("tool_calls", 1)
-    case "step_start": open[index].partial = ""
-    case "step_end":
-      open[index].partial = ""
-      for name in ["input_tokens", "output_tokens"] { count(name, entry[name].whole) }
+    case "step_end": for name in ["input_tokens", "output_tokens"] { count(name, entry[name].whole) }
     default: break
     }
-    open[index].entries.append(entry)
+    open[index].take(entry)
     guard Self.endings.contains(type) else { return }
     var turn = open.remove(at: index)
+    if turn.isApart { return remember(turn) }
     turn.byteCount = JSON.array(turn.entries).bytes().count
     past.append(turn)
     pastBytes += turn.byteCount
     forget(beyond: Self.pastBytesMax)
+  }
+
+  private mutating func remember(_ whole: Turn) {
+    var turn = whole.with(prompt: whole.prompt.with(["tools": .none, "instructions": .none, "system": .none]))
+    turn.byteCount = JSON.array(turn.entries).bytes().count
+    apart.append(turn)
+    apartBytes += turn.byteCount
+    while apartBytes > Self.apartBytesMax, apart.count > 1 { apartBytes -= apart.removeFirst().byteCount }
+
+    var digests = turn.prompt["messages"].items.map { $0["digest"].text }
+    if turn.entries.last?["type"] == "turn_complete", let last = digests.last, !last.isEmpty {
+      digests.append(History.digest(of: turn.answer, after: last))
+    }
+    for (index, digest) in digests.enumerated() where !digest.isEmpty {
+      places.append(Place(digest: digest, turn: turn.id, kept: Int64(index + 1)))
+    }
+    places.removeFirst(max(0, places.count - Self.placesMax))
+  }
+
+  /// - Parameter digests: of a conversation after each of its messages.
+  /// - Returns: how many of those messages the record has, and their latest place.
+  func place(ofLongest digests: some Sequence<String>) -> (count: Int, place: Place)? {
+    let counts = Dictionary(zip(digests, 1...)) { $1 }
+    return places.reversed().compactMap { place in counts[place.digest].map { ($0, place) } }.max { $0.0 < $1.0 }
   }
 
   private mutating func count(_ name: String, _ amount: Int64) { usage[name] = .integer(usage[name].whole &+ amount) }
@@ -90,11 +148,18 @@ struct Conversation {
 
   /// All of it, between two turns.
   var summary: JSON {
-    ["usage": .object(usage), "keys": .array(keys), "entries": .array((past + open).flatMap(\.entries))]
+    [
+      "usage": .object(usage), "keys": .array(keys), "entries": .array((past + apart + open).flatMap(\.entries)),
+      "places": .array(
+        places.map { ["digest": .string($0.digest), "turn": .integer($0.turn), "kept": .integer($0.kept)] }),
+    ]
   }
 
   init(summary: JSON) {
     for entry in summary["entries"].items { apply(entry) }
     (usage, keys) = (summary["usage"]?.objectValue ?? usage, summary["keys"].items)
+    places = summary["places"].items.map {
+      Place(digest: $0["digest"].text, turn: $0["turn"].whole, kept: $0["kept"].whole)
+    }
   }
 }

@@ -18,20 +18,42 @@ struct AnthropicDialect: ModelDialect {
         messages.append((role, content))
       }
     }
-    let tools = request.tools.map { tool -> JSON in
-      ["name": .string(Tool.wireName(tool.name)), "description": .string(tool.summary), "input_schema": tool.schema]
-    }
-    let settings = request.settings
+    let tools =
+      request.ownTools.map { tool -> JSON in
+        ["name": .string(Tool.wireName(tool.name)), "description": .string(tool.summary), "input_schema": tool.schema]
+      }
+      + request.clientTools.map { tool in
+        JSON.null.with([
+          "name": tool["name"], "description": tool["description"],
+          "input_schema": (tool["parameters"] ?? [:]).with(["type": "object"]),
+        ])
+      }
+    let (settings, options) = (request.settings, request.options)
+    let system = request.instructions + request.entries.filter { $0["type"] == "system" }.map { $0["text"].text }
+    let schema = options["response_format"]?["json_schema"]?["schema"]
     let body = JSON.null.with([
-      "model": settings["name"], "system": settings["instructions"], "max_tokens": settings["maxTokens"] ?? 8192,
+      "model": settings["name"], "system": system.isEmpty ? .none : .string(system.joined(separator: "\n\n")),
+      "max_tokens": request.maxTokens ?? 8192,
       "stream": true,
       "messages": .array(messages.map { ["role": $0, "content": .array($1)] }),
-      "tools": tools.isEmpty ? .none : .array(tools),
+      "tools": tools.isEmpty ? .none : .array(tools), "tool_choice": tools.isEmpty ? .none : Self.choice(options),
+      "temperature": options["temperature"], "top_p": options["top_p"], "stop_sequences": options["stop"],
+      "output_config": schema.map { ["format": ["type": "json_schema", "schema": $0]] },
     ])
     return (
       "/v1/messages",
       ["anthropic-version": "2023-06-01"], body
     )
+  }
+
+  private static func choice(_ options: JSON) -> JSON? {
+    let (choice, isSerial) = (options["tool_choice"], options["parallel_tool_calls"] == false)
+    guard choice != nil || isSerial else { return .none }
+    let name = choice?["function"]?["name"]
+    return JSON.null.with([
+      "type": name != nil ? "tool" : choice != nil ? "any" : "auto", "name": name,
+      "disable_parallel_tool_use": isSerial ? true : .none,
+    ])
   }
 
   private static func blocks(_ entry: JSON) -> [JSON] {

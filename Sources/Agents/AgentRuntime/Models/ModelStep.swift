@@ -9,6 +9,27 @@ struct ModelRequest {
   /// Entries of the record: prompts, ends of steps, results of tools.
   var entries: [JSON]
   var tools: [Tool]
+  /// The prompt, with what a client may have brought: instructions, tools, and options as chat completions name them.
+  var prompt: JSON = [:]
+
+  var options: JSON { prompt["options"] ?? [:] }
+  /// Each has a `name`, and may have `description`, `parameters` and `strict`.
+  var clientTools: [JSON] {
+    let names = prompt["callable"].items
+    return prompt["tools"].items.filter { names.contains($0["name"] ?? .null) }
+  }
+  /// The agent's, and then the client's.
+  var instructions: [String] {
+    (settings["instructions"].map { [$0.stringValue ?? ""] } ?? []) + History.instructions(of: prompt)
+  }
+  var maxTokens: JSON? {
+    [settings["maxTokens"], options["max_tokens"]].compactMap { $0?.integerValue }.min().map(JSON.integer)
+  }
+  /// Those of the agent that the model is offered: none if it must call one of the client's, whose names come first.
+  var ownTools: [Tool] {
+    let taken = prompt["tools"].items.map { $0["name"].text }
+    return options["tool_choice"] == nil ? tools.filter { !taken.contains(Tool.wireName($0.name)) } : []
+  }
 }
 
 /// What a model has said besides its text.
@@ -70,18 +91,22 @@ final class ModelStep {
     if !turn.isInsideStep { try agent.add(["type": "step_start", "step": .integer(number)]) }
     // A prompt that got no answer may be the reason why.
     var past = agent.state.withLock { $0.conversation.past }.filter {
-      !$0.all("step_end").isEmpty && $0.entries.last?["code"] != "refused"
+      !turn.isApart && !$0.all("step_end").isEmpty && $0.entries.last?["code"] != "refused"
     }
+    let opening =
+      turn.isApart
+      ? try History(of: turn.prompt, in: agent, stepBytes: agent.configuration.contextBytes).entries : [turn.prompt]
     var (attempt, shortened) = (0, 0)
     while true {
-      var entries = (past + [turn]).flatMap(\.entries)
-      let results = entries.indices.filter { entries[$0]["result"].text.utf8.count > 200 }
+      var entries = past.flatMap(\.entries) + opening + turn.entries.dropFirst()
+      // What a client has sent has no number, and is never changed.
+      let results = entries.indices.filter { entries[$0]["result"].text.utf8.count > 200 && entries[$0]["seq"] != nil }
       for index in results.prefix(shortened) {
         entries[index] = entries[index].with(["result": "[left out for lack of room]"])
       }
       let configuration = agent.configuration
       let request = ModelRequest(
-        settings: configuration.model, entries: entries, tools: Tool.enabled(by: configuration))
+        settings: configuration.model, entries: entries, tools: Tool.enabled(by: configuration), prompt: turn.prompt)
       let reply: ModelReply
       repeated = 0
       do {
@@ -118,19 +143,24 @@ final class ModelStep {
     if repeated < sent.count { try restart() }
     let calls = reply.calls.enumerated().map { index, call -> JSON in
       let isUnique = !call.id.isEmpty && !reply.calls[..<index].contains { $0.id == call.id }
+      let isForClient = request.clientTools.contains { $0["name"].text == call.name }
+      let own = isForClient ? nil : request.ownTools.first { Tool.wireName($0.name) == call.name }
       return JSON.null.with([
         "id": .string(isUnique ? call.id : "call_\(turn.id)_\(number)_\(index)"),
-        "name": .string(request.tools.first { Tool.wireName($0.name) == call.name }?.name ?? call.name),
+        "name": .string(own?.name ?? call.name),
         "args": call.arguments.isEmpty ? [:] : (try? JSON.parse(call.arguments)) ?? .string(call.arguments),
-        "opaque": call.opaque,
+        "opaque": call.opaque, "for_client": isForClient ? true : .none,
       ])
     }
     try agent.add(
       JSON.null.with([
         "type": "step_end", "text": .string(sent.text), "calls": .array(reply.isCut || reply.isRefused ? [] : calls),
         "opaque": reply.opaque,
+        "stop_reason": !turn.isApart ? .none : reply.isCut ? "length" : reply.isRefused ? "content_filter" : .none,
         "input_tokens": .integer(reply.inputTokens), "output_tokens": .integer(reply.outputTokens),
       ]))
+    // Its client is told why it has ended, and decides what that means.
+    if turn.isApart { return }
     if reply.isRefused { throw Failure("the provider has refused to answer", code: "refused") }
     if reply.isCut {
       throw Failure("the answer has ended at the limit of tokens; see spec.model.maxTokens", code: "model_error")
@@ -163,7 +193,8 @@ final class ModelStep {
     var (dialect, events) = (dialect, EventStream())
     var (path, headers, body) = dialect.encode(request)
     var members = body.objectValue ?? [:]
-    for option in request.settings["options"]?.objectValue?.members ?? [] {
+    for option in request.settings["options"]?.objectValue?.members ?? []
+    where option.value.isNull || request.options[option.name] == nil {
       members[option.name] = option.value.isNull ? .none : option.value
     }
     headers.add("content-type", "application/json")
@@ -174,7 +205,7 @@ final class ModelStep {
       .post, (base.hasSuffix("/") ? base.dropLast() : base) + path + url[base.endIndex...], headers: headers,
       body: JSON.object(members).bytes(),
       to: agent.configuration.proxy, patience: Self.silenceMax, cancel: agent.cancel)
-    guard response.status.isSuccess else { throw Self.failure(response) }
+    guard response.status.isSuccess else { throw failure(response) }
 
     func take(_ data: [UInt8]) throws {
       guard let event = try? JSON.parse(data) else {
@@ -206,16 +237,18 @@ final class ModelStep {
     return dialect.reply
   }
 
-  private static func failure(_ response: Incoming) -> Failure {
+  private func failure(_ response: Incoming) -> Failure {
     let (status, reason) = (response.status.code, response.reason())
     let pause = response.message.response?.headers["retry-after"].flatMap { UInt16($0) } ?? 0
     // Providers have no common code for it.
     let isTooLong =
       status == 413
       || (status == 400 && ["context", "too long", "token count"].contains { reason.lowercased().contains($0) })
+    let isClientsFault = turn.isApart && [400, 422].contains(status)
     return Failure(
       "the model's endpoint answers \(reason)",
-      code: isTooLong ? "context_too_long" : status == 429 ? "rate_limited" : "model_error",
+      code: isTooLong
+        ? "context_too_long" : status == 429 ? "rate_limited" : isClientsFault ? "bad_request" : "model_error",
       retryAfter: [408, 409, 429].contains(status) || status >= 500 ? .seconds(min(pause, 120)) : nil)
   }
 }

@@ -10,30 +10,30 @@ struct OpenAIDialect: ModelDialect {
 
   func encode(_ request: ModelRequest) -> (path: String, headers: HTTPHeaders, body: JSON) {
     let settings = request.settings
-    let tools = request.tools.map { tool -> JSON in
-      [
-        "type": "function",
-        "function": [
-          "name": .string(Tool.wireName(tool.name)), "description": .string(tool.summary), "parameters": tool.schema,
-        ],
-      ]
-    }
-    let system: [JSON] = settings["instructions"].map { [["role": "system", "content": $0]] } ?? []
+    let tools =
+      request.ownTools.map { tool -> JSON in
+        ["name": .string(Tool.wireName(tool.name)), "description": .string(tool.summary), "parameters": tool.schema]
+      } + request.clientTools
+    // Some chat templates take only one.
+    let instructions = request.instructions.joined(separator: "\n\n")
+    let system: [JSON] = instructions.isEmpty ? [] : [["role": "system", "content": .string(instructions)]]
     // OpenAI's newer models refuse the older name, which is the only one that many other servers know.
     let limit =
       [".openai.com", ".azure.com"].contains { settings["url"].text.contains($0) }
       ? "max_completion_tokens" : "max_tokens"
-    let body = JSON.null.with([
+    let body = request.options.with(["max_tokens": .none]).with([
       "model": settings["name"], "messages": .array(system + request.entries.compactMap(Self.message)),
-      "tools": tools.isEmpty ? .none : .array(tools),
-      limit: settings["maxTokens"], "stream": true, "stream_options": ["include_usage": true],
+      "tools": tools.isEmpty ? .none : .array(tools.map { ["type": "function", "function": $0] }),
+      "parallel_tool_calls": tools.isEmpty ? .none : request.options["parallel_tool_calls"],
+      limit: request.maxTokens, "stream": true, "stream_options": ["include_usage": true],
     ])
     return ("/chat/completions", [:], body)
   }
 
   private static func message(_ entry: JSON) -> JSON? {
     switch entry["type"].text {
-    case "prompt": return ["role": "user", "content": entry["prompt"] ?? ""]
+    case "system": return ["role": "system", "content": entry["text"] ?? ""]
+    case "prompt": return JSON.null.with(["role": "user", "content": entry["prompt"] ?? "", "name": entry["name"]])
     case "tool_complete":
       return ["role": "tool", "tool_call_id": entry["tool_id"] ?? "", "content": entry["result"] ?? ""]
     case "step_end":
@@ -44,7 +44,7 @@ struct OpenAIDialect: ModelDialect {
           "function": ["name": .string(Tool.wireName(call["name"].text)), "arguments": .string(arguments)],
         ])
       }
-      let message: JSON = ["role": "assistant", "content": entry["text"] ?? ""]
+      let message = JSON.null.with(["role": "assistant", "content": entry["text"] ?? "", "name": entry["name"]])
       if calls.isEmpty { return entry["text"].text.isEmpty ? .none : message }
       return message.with([
         "tool_calls": .array(calls), "reasoning_content": entry["opaque"]?.stringValue.map(JSON.string),

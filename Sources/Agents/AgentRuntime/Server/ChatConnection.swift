@@ -22,8 +22,9 @@ final class ChatConnection {
       throw Failure("a WebSocket upgrade of version 13 is required")
     }
     let tail = try head.number("tail").map { count in
-      agent.state.withLock { ($0.conversation.past.suffix(Int(count)) + $0.conversation.open).map { $0.id - 1 }.min() }
-        ?? .max
+      let conversation = agent.state.withLock { $0.conversation }
+      let ended = (conversation.past + conversation.apart).map(\.id).sorted().suffix(Int(count))
+      return (ended + conversation.open.map(\.id)).min().map { $0 - 1 } ?? .max
     }
     if let after = try head.number("after") ?? tail { (turns, offset) = (nil, try agent.record.offset(after: after)) }
     frames.add(request.message.rest)
@@ -76,9 +77,10 @@ final class ChatConnection {
       let message = try JSON.parse(bytes)
       request = .string((message["request_id"] ?? message["message_id"]).text.utf8.prefix(256).text)
       switch message["type"].text {
-      case "prompt", "user_message":
+      case "prompt", "user_message", "conversation":
         if dialect == .stream, message["type"] == "user_message" { dialect = .chat }
-        let (turn, start) = try agent.submit(ChatProtocol.prompt(message))
+        let (turn, start) = try agent.submit(
+          message["type"] == "conversation" ? History.prompt(message, in: agent) : ChatProtocol.prompt(message))
         if turns?.isEmpty == false, turns?.contains(turn) == false, start < offset {
           try replay(turn, from: start)
         } else {

@@ -78,6 +78,12 @@ public struct Server {
       let (start, end) = (try agent.record.offset(after: head.number("after") ?? 0), agent.record.head.offset)
       try agent.record.sync()
       try respond(file: agent.record.path, start..<end)
+    case (.get, "/turn"):
+      let turn = try agent.recordedTurn(head.number("id") ?? 0)
+      try respond(
+        turn.map {
+          ["prompt": $0.prompt.with(["messages": .none]), "answer": $0.answer, "last": $0.entries.last ?? [:]]
+        } ?? [:])
     case (.put, "/task"):
       guard let seconds = try head.number("seconds"), seconds <= 604_800 else {
         throw Failure("seconds must be 0 to 604800")
