@@ -20,13 +20,18 @@ public struct AgentService: Service {
   }
 
   public var driver: (any Driver)? { fleet }
-  public var adapter: HTTPMiddleware? { PlatformAdapter.adapt }
+  public var adapter: HTTPMiddleware? {
+    { [fleet] request, context, next in
+      if let response = try await E2BAPI.adapt(request, context, next, fleet) { return response }
+      return try await PlatformAdapter.adapt(request, context, next)
+    }
+  }
   /// Files are bounded by the agent's disk.
   public var bodyBytesMax: Int { 100 << 30 }
 
   public func routes(_ gateway: Gateway) -> [Route] {
     let api = AgentAPI(gateway: gateway, fleet: fleet)
-    return api.platformRoutes + api.sessionRoutes + api.ownRoutes + api.portRoutes
+    return api.platformRoutes + api.sessionRoutes + api.ownRoutes + api.portRoutes + E2BAPI(agents: api).routes
   }
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
@@ -61,6 +66,7 @@ public struct AgentService: Service {
       try AgentKind.check(.object(spec), against: earlier)
     }
     resource.spec = .object(spec)
+    resource.spec = try E2BSandbox.admit(resource, previous: previous)
     return resource
   }
 

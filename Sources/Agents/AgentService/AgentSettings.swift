@@ -23,6 +23,7 @@ public struct AgentSettings: ServiceSettings {
   var freeMemoryBytes: Int64 = 256 << 20
   /// Machines that wait to become agents; one for each template at most.
   var spares = 4
+  var e2b = E2BSettings()
 
   public init() {}
 
@@ -55,6 +56,7 @@ public struct AgentSettings: ServiceSettings {
       try AgentKind.definition.schema.validate(["model": json], path: Self.section)
       model = try ModelSpec(json, path: reader.path("model"), owner: Access.ownAccount, isShared: true)
     }
+    if let json = try reader.optionalObject("e2b") { e2b = try E2BSettings(json, path: reader.path("e2b")) }
     if let text = try reader.optionalString("listen") {
       listen = try? SocketAddress(parsing: text)
       guard ["127.0.0.1", "::1"].contains(listen?.host) else {

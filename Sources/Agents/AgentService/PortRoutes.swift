@@ -15,6 +15,7 @@ enum PortTicket: HTTPContextKey {
   typealias Value = String
 
   static let prefix = "/ports/"
+  static let methods: [HTTPMethod] = [.get, .post, .put, .patch, .delete, .options]
 
   static func sign(_ claim: String, key: [UInt8]) -> String {
     claim + "-" + Hex.encode(hmacSHA256(claim.utf8, key: Secret(key)).prefix(16))
@@ -57,7 +58,7 @@ extension AgentAPI {
         return .json([:] as JSON)
       },
     ]
-      + [HTTPMethod.get, .post, .put, .patch, .delete, .options].map {
+      + PortTicket.methods.map {
         Route($0, PortTicket.prefix + "{ticket}/{path...}", passToPort)
       }
   }
@@ -73,7 +74,7 @@ extension AgentAPI {
       throw APIError.invalid("seconds", "is \(seconds)", accepted: "1 to 31536000")
     }
     let (agent, expiry) = (try await find(request, context, for: .exec), Timestamp.now() + .seconds(seconds))
-    try await agent.save { @Sendable in if $0.portKey.isEmpty { $0.portKey = SecureRandom.bytes(32) } }
+    try await agent.makePortKey()
     let ticket = PortTicket.sign("\(agent.id)-\(port)-\(expiry.milliseconds)", key: await agent.record.portKey)
     // The console's listener without TLS serves nothing of workloads.
     let origin = context.peer.isSecure ? "https://\(request.head.authority)" : gateway.configuration.origin
@@ -97,13 +98,9 @@ extension AgentAPI {
       authority: "localhost:\(port)", headers: request.headers.endToEnd)
     for name in Self.hostWideHeaders { head.headers.remove(name) }
     head.headers.set("x-forwarded-prefix", base)
-    if request.headers.contains("upgrade", token: "websocket") { head.headers.set("upgrade", "websocket") }
     let lease = try await agent.lease(for: .port, on: context.peer.loop)
     var response: HTTPResponse
-    do {
-      response = try await lease.forward(
-        request, as: head, on: lease.run { try await lease.link.connect(toLocalhost: port) })
-    } catch {
+    do { response = try await lease.forward(request, as: head, toPort: port) } catch {
       throw APIError.unavailable("no HTTP server answers at 127.0.0.1:\(port) in the agent: \(error.reason)")
     }
     for name in Self.hostWideHeaders { response.headers.remove(name) }
@@ -121,7 +118,18 @@ extension AgentAPI {
   }
 }
 
+extension Agent {
+  func makePortKey() throws { if record.portKey.isEmpty { try save { $0.portKey = SecureRandom.bytes(32) } } }
+}
+
 extension Lease {
+  /// For a server of the agent's own, which may also speak WebSocket.
+  func forward(_ request: HTTPRequest, as head: HTTPRequestHead, toPort port: UInt16) async throws -> HTTPResponse {
+    var head = head
+    if request.headers.contains("upgrade", token: "websocket") { head.headers.set("upgrade", "websocket") }
+    return try await forward(request, as: head, on: run { try await self.link.connect(toLocalhost: port) })
+  }
+
   /// Sends the request's content into the agent. The response holds the lease until it has been sent.
   func forward(_ request: HTTPRequest, as head: HTTPRequestHead, on stream: ByteStream) async throws -> HTTPResponse {
     atRelease { stream.close() }

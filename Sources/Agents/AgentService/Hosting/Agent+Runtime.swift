@@ -90,6 +90,7 @@ extension Agent {
         do {
           if exchange(&saved, with: record) != record { try save { _ in } }
           try await checkDisk()
+          try await sample()
         } catch { warn("cannot look after an agent", error) }
       }
     }
@@ -152,10 +153,10 @@ extension Agent {
 
   /// Nothing but this bounds the files of a cell.
   func checkDisk() async throws {
-    guard record.lineage?.isMachine == false, case let used = try await fleet.cells.usedBytes(link.sandbox),
-      used > spec.diskBytes
-    else { return }
-    fail("evicted: its files take \(used >> 20)Mi, more than spec.disk; start it and delete some", wish)
+    guard record.lineage?.isMachine == false else { return }
+    cellBytes = try await fleet.cells.usedBytes(link.sandbox)
+    guard cellBytes > spec.diskBytes else { return }
+    fail("evicted: its files take \(cellBytes >> 20)Mi, more than spec.disk; start it and delete some", wish)
     try await request(.stop)
   }
 

@@ -213,5 +213,8 @@ extension Agent {
   }
 
   /// When the daemon ends.
-  func detach() async { await disconnect(.restart) }
+  func detach() async {
+    e2b.timer?.task.cancel()
+    await disconnect(.restart)
+  }
 }

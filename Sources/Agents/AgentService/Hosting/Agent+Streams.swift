@@ -91,15 +91,16 @@ extension Agent {
     changed()
   }
 
-  nonisolated func lease(for purpose: Lease.Purpose, on loop: EventLoop) async throws -> Lease {
-    do { return try await within(Self.wakeTime) { try await self.awake(purpose, loop) } } catch let error as APIError
-      where error.code == .requestTimeout
-    {
+  /// - Parameter wakes: otherwise an agent that hibernates refuses.
+  nonisolated func lease(for purpose: Lease.Purpose, wakes: Bool = true, on loop: EventLoop) async throws -> Lease {
+    do {
+      return try await within(Self.wakeTime) { try await self.awake(purpose, wakes, loop) }
+    } catch let error as APIError where error.code == .requestTimeout {
       throw APIError.unavailable("agent \(key.name) is still starting; try again")
     }
   }
 
-  private func awake(_ purpose: Lease.Purpose, _ loop: EventLoop) async throws -> Lease {
+  private func awake(_ purpose: Lease.Purpose, _ wakes: Bool, _ loop: EventLoop) async throws -> Lease {
     guard facts.streams < Self.streamsMax else {
       throw APIError(.rateLimited, "the agent has \(Self.streamsMax) open streams", retryAfterSeconds: 1)
     }
@@ -109,6 +110,7 @@ extension Agent {
       changed()
     }
     repeat {
+      if wish.goal == .hibernated, !wakes { throw APIError(.conflict, "agent \(key.name) hibernates") }
       if wish.goal == .hibernated { try await request(.wake) { agent, _ in agent.wish.goal == .hibernated } }
       try await until {
         if isLeaving { throw gone }

@@ -37,6 +37,9 @@ actor Agent {
   var upSince: Timestamp?
   var heartbeatAt: Timestamp?
   var reportCount = 0
+  /// Of the files of a cell, when they were last counted.
+  var cellBytes: Int64 = 0
+  var e2b = E2BState()
   /// The step in progress.
   var work: Task<Void, any Error>?
   /// The sandbox has changed during it.
@@ -132,6 +135,7 @@ actor Agent {
       try? updateRules(of: proxy?.server)
       interruptIfInVain()
     }
+    watchTimeout()
     changed()
   }
 
@@ -155,22 +159,35 @@ actor Agent {
   func request(
     _ operation: Operation, if isWanted: @Sendable (isolated Agent, AgentState) throws -> Bool = { _, _ in true }
   ) async throws -> AgentState {
+    var state = life.state
+    let isWritten = try await revise { spec in
+      state = life.state
+      guard try isWanted(self, state), operation.reboots(in: state) || operation.goal != wish.goal else { return .none }
+      let wanted = spec.with(["state": operation.goal == .running ? .none : .string(operation.goal.rawValue)])
+      return operation.reboots(in: state) ? wanted.with(["restartedAt": .string(Timestamp.now().description)]) : wanted
+    }
+    if isWritten, operation == .restart { closeSessions(.stopped) }
+    return state
+  }
+
+  /// Changes the stored specification, for an operation that has been authorized.
+  ///
+  /// - Parameter edit: returns `.none` to leave it as it is.
+  /// - Returns: whether it was written.
+  @discardableResult
+  func revise(_ edit: (JSON) throws -> JSON?) async throws -> Bool {
     for _ in 0..<100 {
       guard let stored = try await fleet.store.find(key), stored.metadata.uid == uid, !stored.isDeleting else {
         throw gone
       }
       take(stored)
-      var (wanted, state) = (resource, life.state)
-      guard try isWanted(self, state), operation.reboots(in: state) || operation.goal != wish.goal else { return state }
-      wanted.spec = wanted.spec.with(["state": operation.goal == .running ? .none : .string(operation.goal.rawValue)])
-      if operation.reboots(in: state) {
-        wanted.spec = wanted.spec.with(["restartedAt": .string(Timestamp.now().description)])
-      }
+      var wanted = resource
+      guard let spec = try edit(wanted.spec) else { return false }
+      wanted.spec = spec
       do {
         take(try await fleet.gateway().gateway.declare(wanted, expected: wanted.metadata.revision, isControl: true))
       } catch StoreError.conflict { continue }
-      if operation == .restart { closeSessions(.stopped) }
-      return state
+      return true
     }
     throw APIError(.conflict, "the agent is being changed by others")
   }

@@ -22,6 +22,7 @@ final class AgentFleet: Driver {
     var byID: [String: Agent] = [:]
     var bySandbox: [String: Agent] = [:]
     var bySession: [String: Agent] = [:]
+    var byE2BID: [String: Agent] = [:]
     /// Open chats by user.
     var connections: [ExactString: Int] = [:]
   }

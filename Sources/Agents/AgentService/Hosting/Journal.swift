@@ -49,6 +49,11 @@ final class Journal: Sendable {
     Self.reading.withLock { _ in (["logs": .array(entries(sources, seq, tail))] as JSON).bytes() }
   }
 
+  /// The same in another form, which `encode` gives them.
+  func read(tail: Int, _ encode: ([JSON]) -> JSON) -> [UInt8] {
+    Self.reading.withLock { _ in encode(entries(Source.allCases, 0, tail)).bytes() }
+  }
+
   private func entries(_ sources: [Source], _ seq: Int64, _ tail: Int) -> [JSON] {
     var all: [JSON] = []
     for source in sources {

@@ -1,0 +1,143 @@
+import Crypto
+import Gateway
+import JSON
+import Model
+import NodeAPI
+import Store
+import Synchronization
+
+/// What the node holds in memory for an agent that is a sandbox of E2B's API.
+struct E2BState {
+  struct Sample {
+    var at: Timestamp
+    var cpuNanoseconds: UInt64
+    var json: JSON
+  }
+
+  var timer: (endsAt: Timestamp, task: Task<Void, any Error>)?
+  var samples: [Sample] = []
+}
+
+/// The timeout, tokens and metrics of a sandbox.
+extension Agent {
+  enum Token: String { case envd, traffic }
+
+  private static let samplesMax = 120
+
+  var sandbox: E2BSandbox? { isErased ? nil : E2BSandbox(resource) }
+
+  // MARK: The timeout
+
+  /// Follows the specification, which has the end of the timeout, so that it outlasts the daemon.
+  func watchTimeout() {
+    let sandbox = sandbox
+    fleet.index.withLock { index in
+      if sandbox != nil || index.byE2BID[key.name] === self { index.byE2BID[key.name] = sandbox.map { _ in self } }
+    }
+    let endsAt = sandbox?.isRunning == true ? sandbox?.endsAt : nil
+    guard endsAt != e2b.timer?.endsAt else { return }
+    e2b.timer.take()?.task.cancel()
+    guard let endsAt else { return }
+    let task = Task {
+      while true {
+        // The wall clock may be set meanwhile.
+        while endsAt > .now() { try await Task.sleep(for: min(endsAt - .now(), .seconds(60))) }
+        do { return try await expire(at: endsAt) } catch {
+          // Until the daemon serves, nothing can be written.
+          let isServing = fleet.entrance.withLock { $0 != nil }
+          if isServing, !Task.isCancelled { warn("cannot end a sandbox at its timeout", error) }
+          try await Task.sleep(for: isServing ? .seconds(10) : .milliseconds(100))
+        }
+      }
+    }
+    e2b.timer = (endsAt, task)
+  }
+
+  private func expire(at endsAt: Timestamp) async throws {
+    var isGuarded = false
+    while let stored = try await fleet.store.find(key), stored.metadata.uid == uid, let sandbox = E2BSandbox(stored),
+      sandbox.isRunning, sandbox.endsAt == endsAt
+    {
+      let (gateway, state) = (try fleet.gateway().gateway, sandbox.json["onTimeout"] ?? "deleted")
+      do {
+        if state == "deleted", !isGuarded {
+          try await gateway.commit([.delete(key, uid: uid, expected: stored.metadata.revision)], by: nil)
+        } else {
+          var paused = stored
+          paused.spec = stored.spec.with(["state": isGuarded ? "hibernated" : state])
+          take(try await gateway.declare(paused, expected: stored.metadata.revision, isControl: true))
+          journal.add("paused at its timeout")
+        }
+      } catch StoreError.conflict {
+      } catch let error as APIError where error.code == .approvalPending && !isGuarded {
+        // It sleeps until its deletion is approved.
+        isGuarded = true
+      }
+    }
+  }
+
+  /// Resumes it if it is paused.
+  ///
+  /// - Parameters:
+  ///   - shortens: whether a running sandbox may end earlier than before.
+  ///   - reboots: a paused one loses its memory.
+  /// - Returns: whether it was paused.
+  @discardableResult
+  func run(for seconds: Int64, shortens: Bool, resumes: Bool = false, reboots: Bool = false) async throws -> Bool {
+    var wasPaused = false
+    try await revise { spec in
+      guard let sandbox else { throw E2BAPI.missing(key.name) }
+      wasPaused = !sandbox.isRunning
+      if wasPaused, !resumes { throw APIError(.notFound, "sandbox \(key.name) is paused; connect resumes it") }
+      guard wasPaused || shortens || sandbox.endsAt ?? .now() < .now() + .seconds(seconds) else { return .none }
+      let running = E2BSandbox.spec(spec, endingIn: seconds).with(["state": .none])
+      return wasPaused && reboots ? running.with(["restartedAt": .string(Timestamp.now().description)]) : running
+    }
+    return wasPaused
+  }
+
+  /// Waits until its specification is in effect.
+  ///
+  /// - Throws: why it is not.
+  func untilReady() async throws {
+    try await until {
+      if isLeaving { throw E2BAPI.missing(key.name) }
+      if life.state == .error { throw APIError(.failedPrecondition, life.message(facts)) }
+      return life.isSettled
+    }
+  }
+
+  // MARK: Tokens
+
+  /// Like the URLs of its ports, they end with `aether agent ports --revoke`. Each begins with the sandbox's id.
+  func token(_ token: Token) -> String? {
+    record.portKey.isEmpty ? nil : PortTicket.sign("\(key.name)-\(token)", key: record.portKey)
+  }
+
+  // MARK: Metrics
+
+  /// Measures a sandbox that is up. Only the guest of a machine knows how much of its memory and disk is used.
+  func sample() async throws {
+    guard sandbox != nil, let since = upSince, let usage = await fleet.usage(of: uid, in: nil) else { return }
+    var inside: JSON = ["mem_used": .integer(Int64(clamping: usage.memoryBytes)), "disk_used": .integer(cellBytes)]
+    if record.lineage?.isMachine == true {
+      inside = try await within(.seconds(10)) { [link] in try await link.call(.get, "/envd/metrics") }
+    }
+    let (now, last) = (Timestamp.now(), e2b.samples.last.flatMap { $0.at >= since ? $0 : nil })
+    let elapsed = Double(now.milliseconds - (last?.at ?? since).milliseconds)
+    // Clients that ask all the time must not push out the older ones.
+    guard last == nil || elapsed >= 1000 else { return }
+    let used = Double(usage.cpuNanoseconds) - Double(last?.cpuNanoseconds ?? 0)
+    let percent = used / 10 / max(1, elapsed) / Double(spec.size.millicores)
+    let json: JSON = [
+      "timestamp": .string(now.description), "timestampUnix": .integer(now.milliseconds / 1000),
+      "cpuCount": .integer((spec.size.millicores + 999) / 1000),
+      "cpuUsedPct": .number((min(100, max(0, percent)) * 100).rounded() / 100),
+      "memUsed": .integer(inside["mem_used"].whole), "memCache": .integer(inside["mem_cache"].whole),
+      "memTotal": .integer(spec.size.memoryBytes), "diskUsed": .integer(inside["disk_used"].whole),
+      "diskTotal": .integer(spec.diskBytes),
+    ]
+    e2b.samples = e2b.samples.suffix(Self.samplesMax - 1)
+    e2b.samples.append(E2BState.Sample(at: now, cpuNanoseconds: usage.cpuNanoseconds, json: json))
+  }
+}

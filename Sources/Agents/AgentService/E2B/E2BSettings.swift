@@ -1,0 +1,65 @@
+import Identity
+import JSON
+import Model
+
+/// `agents.e2b` of the daemon's configuration: what a sandbox is like where E2B's API cannot say.
+struct E2BSettings: Sendable {
+  private static let registries = [
+    "pypi.org", "files.pythonhosted.org", "registry.npmjs.org", "deb.debian.org", "security.debian.org",
+    "archive.ubuntu.com", "security.ubuntu.com", "ports.ubuntu.com", "dl-cdn.alpinelinux.org", "proxy.golang.org",
+    "sum.golang.org", "index.crates.io", "static.crates.io",
+  ]
+
+  /// `isolation`, `memory`, `cpu` and `disk`, as in an agent's specification.
+  private(set) var size: JSON = [:]
+  /// The hosts that stand for E2B's access to the Internet.
+  private(set) var egress = registries
+  /// Images by the names of templates.
+  private(set) var templates: [String: String] = [:]
+  /// Ports of sandboxes have the names below it.
+  private(set) var domain = "e2b.localhost"
+
+  init() {}
+
+  init(_ json: JSON, path: String) throws(APIError) {
+    var reader = try FieldReader(json, path: path)
+    size = size.with([
+      "isolation": reader.optional("isolation"), "memory": reader.optional("memory"), "cpu": reader.optional("cpu"),
+      "disk": reader.optional("disk"),
+    ])
+    if reader.optional("egress") != nil { egress = try reader.stringArray("egress") }
+    templates = try reader.stringMap("templates")
+    domain = try reader.optionalString("domain")?.lowercased() ?? domain
+    try reader.refuseUnknown()
+    guard case .dns = ServerNames.name(domain), domain.contains(".") else {
+      throw .invalid(
+        reader.path("domain"), "is \"\(domain.prefix(80))\"", accepted: "a name with a dot, such as sandboxes.example")
+    }
+    try Self.check(size.with(["egress": E2BNetwork.rules(egress)]), from: "spec", as: path)
+    for (name, image) in templates {
+      try Self.check(["image": .string(image)], from: "spec.image", as: reader.path("templates.\(name)"))
+    }
+  }
+
+  /// Only this machine finds such names.
+  var isDomainLocal: Bool { domain.hasSuffix(".localhost") }
+
+  private static func check(_ spec: JSON, from field: String, as setting: String) throws(APIError) {
+    do { try AgentKind.check(spec, against: .none) } catch {
+      throw APIError(
+        error.code, error.message.replacing(field, with: setting), field: error.field?.replacing(field, with: setting),
+        accepted: error.accepted)
+    }
+  }
+}
+
+extension AgentSettings {
+  /// The names that the gateway's certificate needs for the ports of sandboxes.
+  ///
+  /// - Parameter configuration: the daemon's.
+  public static func serverNames(in configuration: JSON) throws(APIError) -> [String] {
+    var settings = AgentSettings()
+    if let json = configuration[section], !json.isNull { try settings.read(json) }
+    return ["*." + settings.e2b.domain]
+  }
+}
