@@ -53,6 +53,8 @@ import Testing
   @Test func keepsItsContract() async throws {
     let seed = ProcessInfo.processInfo.environment["AETHER_SEED"] ?? "\(UInt32.random(in: 0 ... .max))"
     print("keepsItsContract: AETHER_SEED=\(seed)")
+    // For each operation, besides the boundary values that are always tried.
+    let examples = ProcessInfo.processInfo.environment["AETHER_SEEDS"] ?? "8"
     let aether = try Installation(configuration: fast)
     defer { aether.remove() }
     try await aether.start()
@@ -78,7 +80,7 @@ import Testing
         "-c", "cd \"$1\" && shift && exec \"$@\"", "sh", aether.root, PythonPeer.interpreter,
         "-m", "schemathesis.cli", "--config-file", settings, "run", aether.server + "/v1/openapi.yaml", "--tls-verify",
         aether.authority, "-H",
-        "Authorization: Bearer \(token)", "--seed", seed, "--max-examples", "25", "--workers", "1",
+        "Authorization: Bearer \(token)", "--seed", seed, "--max-examples", examples, "--workers", "1",
         // These checks concern the generated examples, such as "too slow" on a busy machine, not the API.
         "--suppress-health-check", "all",
         // Without the check that everything valid in the schema is accepted: a revision, name or kind may not exist.

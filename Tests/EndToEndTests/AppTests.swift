@@ -168,7 +168,8 @@ import Testing
     #expect(conditions.contains { $0["type"] == "Updated" && $0["status"] == "False" && $0["reason"] == "RolledBack" })
 
     // Another version follows, and by hand the one before comes back.
-    #expect(try aether.run("app", "install", try AppPrograms.build("4.0", in: aether.root)).status == 0)
+    let fourth = try AppPrograms.build("4.0", capabilities: [], in: aether.root)
+    #expect(try aether.run("app", "install", fourth).status == 0)
     try await aether.wait("4.0 runs") {
       let status = try aether.status("app", "lamp")
       return status["version"] == "4.0" && status["reason"] == nil
@@ -178,6 +179,9 @@ import Testing
     try await aether.wait("the status shows it") {
       let status = try aether.status("app", "lamp")
       return status["version"] == "2.0" && status["reason"] == "RolledBack"
+    }
+    try await aether.wait("it has what only it asks for") {
+      try aether.status("app", "lamp")["capabilities"] == ["granted": ["timer"], "denied": []]
     }
   }
 

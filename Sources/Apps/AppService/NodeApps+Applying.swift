@@ -36,7 +36,7 @@ extension NodeApps {
         throw error
       }
       record.fingerprint = spec.fingerprint.text
-      record.startedAt = records[id]?.startedAt
+      (record.startedAt, record.ceiling) = (records[id]?.startedAt, records[id]?.ceiling)
       // The app may have failed and been rolled back since.
       if record.rollback.isEmpty { record.rollback = records[id]?.rollback ?? "" }
       try write(record, tenant)
@@ -158,7 +158,9 @@ extension NodeApps {
   ) async throws(AppError) {
     let registry = options.manager.rules.capabilities
     let info = try await tenant.manager.info(record.name)
-    let most = ceiling ?? CapabilitySet(mask: registry.registered.mask & ~info.revoked.mask)
+    if let ceiling { records[record.workload]?.ceiling = ceiling }
+    let most =
+      ceiling ?? records[record.workload]?.ceiling ?? CapabilitySet(mask: registry.registered.mask & ~info.revoked.mask)
     let hasManifest = next.map { $0.manifest != AppManifest() } ?? info.hasManifest
     let asked = info.requested.union(next?.requested ?? []).union(hasManifest ? [] : given ?? info.granted)
     let granted = asked.intersection(most)
@@ -192,6 +194,7 @@ extension NodeApps.Record {
     [
       "uid": .string(workload), "name": .string(name), "fingerprint": .string(fingerprint), "source": .string(source),
       "version": .string(version), "rollback": .string(rollback), "allowsLocalAddresses": .bool(allowsLocalAddresses),
+      "ceiling": ceiling.map { .string(String($0.mask, radix: 16)) } ?? .null,
     ]
   }
 
@@ -203,6 +206,7 @@ extension NodeApps.Record {
     version = json["version"]?.stringValue ?? ""
     rollback = json["rollback"]?.stringValue ?? ""
     allowsLocalAddresses = json["allowsLocalAddresses"]?.boolValue ?? false
+    ceiling = UInt64(json["ceiling"].text, radix: 16).map(CapabilitySet.init(mask:))
   }
 }
 

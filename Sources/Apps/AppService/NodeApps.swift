@@ -73,6 +73,8 @@ public actor NodeApps {
     /// Why a different version runs, if known.
     var rollback = ""
     var allowsLocalAddresses = false
+    /// What its specification allows, which the previous version needs after a rollback. Older records lack it.
+    var ceiling: CapabilitySet?
     /// The last start, if it happened since the daemon started.
     var startedAt: Timestamp?
   }

@@ -75,13 +75,15 @@ def a_fleet_is_watched_rewound_and_updated(node):
         user.press("Logs", "link")
         expect(page.get_by_text("Streaming")).to_be_visible()
 
-        write(node.folder + "/code.bin", "simulate:unhealthy " * 100)
-        node.sh("aether firmware sign -k key.pem -r 2.0.0 -o bad.img code.bin")
+        write(node.folder + "/code.bin", "code " * 100)
+        node.sh("aether firmware sign -k key.pem -r 2.0.0 -o new.img code.bin")
         user.go("rollouts")
         user.press("New")
-        page.get_by_role("dialog").locator("input[type=file]").set_input_files(node.folder + "/bad.img")
+        page.get_by_role("dialog").locator("input[type=file]").set_input_files(node.folder + "/new.img")
         page.get_by_label("Labels").fill("site=a")
         page.get_by_label("Stages").fill("1, 100%")
+        # The second stage waits, and the rollout does not end by itself, however slow the browser is.
+        page.get_by_label("Soak time").fill("1h")
         user.press("Start")
         expect(page.get_by_role("table", name="Devices of the rollout")).to_contain_text("Waiting")
         user.press("Abort")
