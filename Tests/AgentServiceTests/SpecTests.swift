@@ -22,6 +22,7 @@ import Testing
     ("model", #"{"provider": "openai", "name": "m", "context": %}"#, #"1024 "8Mi""#, #"1023 "9Mi""#),
     ("model", #"{"provider": "%"}"#, "scripted", "openai other"), ("environment", #"{"%": ""}"#, "A", #"A=B \u0000"#),
     ("command", "%", "", #"["a"]"#), ("speaks", "%", "", #""text""#),
+    ("permissions", #""%""#, "allow", "ask never"), ("permissionTimeout", #""%""#, "1s 24h", "999ms 25h"),
   ])
   func limits(_ field: String, _ form: String, _ good: String, _ bad: String) throws {
     func check(_ value: Substring) throws {

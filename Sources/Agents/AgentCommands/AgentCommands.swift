@@ -11,7 +11,7 @@ public enum AgentCommands {
     Command(
       "agent", "Create agents, talk to them, fork them",
       discussion: "`aether get agents` lists them; `aether explain agent` has all fields.",
-      subcommands: [Creation.create, Chat.command] + actions.map(control) + [
+      subcommands: [Creation.create, Chat.command, ACPCommand.command] + actions.map(control) + [
         Creation.fork, checkpoint, rollback, delete, exec, E2BEnvironment.command,
       ] + Inspection.all)
   ])

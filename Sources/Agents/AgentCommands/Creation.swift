@@ -15,6 +15,7 @@ enum Creation {
         aether agent create coder --image python:3.12 --model anthropic/claude-sonnet-4-5 --secret anthropic --egress github.com
         aether agent create local --model openai/llama3.2 --model-url http://localhost:11434/v1
         aether agent create mine --image mine.tar -- my-agent --print
+        aether agent create theirs --image theirs.tar --speaks acp --permissions ask
 
       Without --model it has the daemon's model, or else a scripted one. A command after -- answers instead of a model.
       """,
@@ -38,7 +39,11 @@ enum Creation {
         "private", nil, "Those hosts and the model's may be in a private network; implied for localhost and addresses"),
       .value(
         "speaks", nil, "PROTOCOL", "How the command, or the image's, is spoken to [default: text]",
-        choices: ["text", "json", "websocket"]),
+        choices: ["text", "json", "acp", "websocket"]),
+      .value(
+        "permissions", nil, "POLICY",
+        "Whether what speaks acp is allowed all that it requests, or the chat is asked [default: allow]",
+        choices: ["allow", "ask"]),
       .value("env", "e", "NAME=VALUE", "Environment variable", isRepeatable: true),
       .value("sleep-after", nil, "TIME", "Idle time until it hibernates; 0s: never [default: 30m]"),
     ], operands: [Operand("AGENT", "a name for it")]
@@ -133,7 +138,7 @@ enum Creation {
         ? true : .none
     }
     var spec: JSONObject = [:]
-    for field in ["isolation", "image", "cpu", "speaks"] { spec[field] = text(field) }
+    for field in ["isolation", "image", "cpu", "speaks", "permissions"] { spec[field] = text(field) }
     for field in ["memory", "disk"] {
       spec[field] = try arguments.value(field).map { try RunOptions.size($0, option: field, arguments) }
     }

@@ -28,7 +28,7 @@ final class Agent: Sendable {
   let directory: String
   let record: Record
   let state = Mutex(State())
-  /// Raised when there may be a turn to work on.
+  /// Raised when there may be a turn to work on, or news for the one in progress.
   let work: Signal
   /// Raised while the turn in progress is to be cancelled.
   let cancel: Signal
@@ -105,7 +105,8 @@ final class Agent: Sendable {
 
   /// - Returns: the turns that will end because of it.
   func cancel(request: JSON) throws -> [Int64] {
-    try state.withLock { state in
+    defer { work.raise() }
+    return try state.withLock { state in
       try state.conversation.open.enumerated().filter { $1.prompt["request_id"] == request }.map { index, turn in
         if index == 0 { cancel.raise() } else { try add(["type": "cancelled"], to: turn, &state) }
         return turn.id
@@ -123,7 +124,7 @@ final class Agent: Sendable {
     }
   }
 
-  private func add(_ fields: JSON, to turn: Conversation.Turn, _ state: inout State) throws {
+  func add(_ fields: JSON, to turn: Conversation.Turn, _ state: inout State) throws {
     state.conversation.apply(
       try record.append(fields.with(["request_id": turn.prompt["request_id"], "turn": .integer(turn.id)])))
   }

@@ -13,6 +13,7 @@ struct Configuration {
   var contextBytes: Int { Int(model["context"]?.integerValue ?? 256 << 10) }
   var callsMax: Int { Int(tools["maxCalls"]?.integerValue ?? 100) }
   var toolTime: Duration { .milliseconds(tools["timeout"]?.integerValue ?? 60_000) }
+  var permissionTime: Duration { .milliseconds(json["permissionTimeout"]?.integerValue ?? 600_000) }
 
   /// For the programs that the agent starts.
   var environment: [String: String] {

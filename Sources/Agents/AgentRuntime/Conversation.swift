@@ -45,7 +45,7 @@ struct Conversation {
     mutating func take(_ entry: JSON) {
       switch entry["type"].text {
       case "text_delta": partial += entry["text"].text
-      case "thinking_delta", "tool_output", "retry": break
+      case "thinking_delta", "tool_output", "retry", "tool_update", "plan", "usage", "notice": break
       case "step_start", "step_end":
         // A program's text is only in its deltas.
         let lacksText = isApart && entry["type"] == "step_end" && entry["text"] == nil

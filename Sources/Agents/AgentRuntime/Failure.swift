@@ -4,9 +4,11 @@ struct Failure: Error, Equatable, CustomStringConvertible {
   var description: String
   /// Set if another attempt may succeed: the least pause before it.
   var retryAfter: Duration?
+  /// The limit that has ended a turn: `max_tokens` or `max_turn_requests`.
+  var stopReason: String?
 
-  init(_ description: String, code: String = "bad_request", retryAfter: Duration? = nil) {
-    (self.description, self.code, self.retryAfter) = (description, code, retryAfter)
+  init(_ description: String, code: String = "bad_request", retryAfter: Duration? = nil, stopReason: String? = nil) {
+    (self.description, self.code, self.retryAfter, self.stopReason) = (description, code, retryAfter, stopReason)
   }
 
   static let cancelled = Failure("the turn was cancelled", code: "cancelled")

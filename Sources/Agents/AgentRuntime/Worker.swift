@@ -48,7 +48,8 @@ final class Worker {
       case .ask(let step): try ModelStep(agent, turn, number: step).run()
       case .run where turn.all("tool_start").count >= configuration.callsMax:
         return Failure(
-          "the turn has made \(configuration.callsMax) tool calls, the limit spec.tools.maxCalls", code: "TURN_ERROR")
+          "the turn has made \(configuration.callsMax) tool calls, the limit spec.tools.maxCalls", code: "TURN_ERROR",
+          stopReason: "max_turn_requests")
       case .run(let call): try run(call, in: turn)
       case .abandon(let call):
         try complete(call, "the agent was restarted during this call, which may have had effects", isError: true)
@@ -96,7 +97,10 @@ final class Worker {
       } else if case .abandon(let call) = turn.next {
         try complete(call, "the turn ended before this call did", isError: true)
       } else {
-        if !turn.partial.isEmpty { try agent.add(["type": "step_end", "text": .string(turn.partial)]) }
+        // A program may have said more than one entry holds.
+        if !turn.partial.isEmpty {
+          try agent.add(["type": "step_end", "text": .string(turn.partial.utf8.prefix(1 << 20).text)])
+        }
         break
       }
     }
@@ -113,7 +117,10 @@ final class Worker {
         ])
       case let failure as Failure where failure == .cancelled: ["type": "cancelled"]
       case let error?:
-        ["type": "error", "error": .string("\(error)"), "code": .string((error as? Failure)?.code ?? "internal_error")]
+        JSON.null.with([
+          "type": "error", "error": .string("\(error)"), "code": .string((error as? Failure)?.code ?? "internal_error"),
+          "stop_reason": (error as? Failure)?.stopReason.map(JSON.string),
+        ])
       }
     agent.log(
       "turn \(turn?.id ?? 0): " + (error.map { "\($0)" } ?? "complete"),

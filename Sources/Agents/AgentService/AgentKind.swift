@@ -10,7 +10,7 @@ enum AgentKind {
   /// What a fork takes from its source unless it says otherwise.
   static let inherited = [
     "image", "isolation", "disk", "memory", "cpu", "model", "tools", "egress", "speaks", "command", "environment",
-    "sleepAfter",
+    "sleepAfter", "permissions", "permissionTimeout",
   ]
 
   static let definition: KindDefinition = {
@@ -55,6 +55,7 @@ enum AgentKind {
       ("disk", spec.diskBytes >> 20, 256...100 << 10, "256Mi to 100Gi"),
       ("sleepAfter", json.quantity("sleepAfter", .duration), 0...365 * 86_400_000, "up to 365d; 0s for never"),
       ("tools.timeout", json["tools"]?.quantity("timeout", .duration), 1000...86_400_000, "1s to 24h"),
+      ("permissionTimeout", json.quantity("permissionTimeout", .duration), 1000...86_400_000, "1s to 24h"),
     ]
     for case (let field, let value?, let range, let accepted) in bounds where !range.contains(value) {
       throw .invalid("spec." + field, value < range.lowerBound ? "is too small" : "is too large", accepted: accepted)
@@ -63,7 +64,11 @@ enum AgentKind {
       do { _ = try ImageReference(image) } catch { throw .invalid("spec.image", "cannot be used: \(error.message)") }
     }
     if json["speaks"] == nil, json["command"] != nil {
-      throw .invalid("spec.command", "needs spec.speaks", accepted: "text, json, websocket")
+      throw .invalid("spec.command", "needs spec.speaks", accepted: "text, json, acp, websocket")
+    }
+    if json["permissions"] == "ask", json["speaks"] != "acp" {
+      throw .invalid(
+        "spec.permissions", "is ask, but only a program that speaks acp asks", accepted: "allow, or spec.speaks: acp")
     }
     if json["speaks"] != nil, json["command"] == nil, json["image"] == nil {
       throw .invalid("spec.speaks", "needs spec.command or spec.image")

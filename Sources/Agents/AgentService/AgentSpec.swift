@@ -29,7 +29,9 @@ struct AgentSpec: WorkloadSpec {
     wish = Wish(
       goal: Wish.Goal(rawValue: json["state"].text) ?? .running,
       boot: "\(size.memoryBytes) \(size.millicores) \(program)",
-      configuration: Fingerprint(json.members("model", "tools", "egress", "speaks", "command", "environment")).text,
+      configuration: Fingerprint(
+        json.members("model", "tools", "egress", "speaks", "command", "environment", "permissions", "permissionTimeout")
+      ).text,
       restartedAt: json["restartedAt"].text,
       sleepAfter: json.quantity("sleepAfter", .duration).flatMap { $0 == 0 ? nil : .milliseconds($0) },
       isFork: json["from"] != nil)

@@ -2,6 +2,7 @@
 
 import http.server
 import json
+import shlex
 import threading
 from pathlib import Path
 
@@ -165,6 +166,44 @@ def record(user):
     expect(table).not_to_contain_text("early")
 
 
+def permissions(user):
+    """A program that speaks ACP shows a plan, and goes on when it is allowed to."""
+
+    def line(**message):
+        return "echo " + shlex.quote(json.dumps({"jsonrpc": "2.0"} | message))
+
+    def update(kind, **fields):
+        return line(method="session/update", params={"sessionId": "s", "update": {"sessionUpdate": kind} | fields})
+
+    steps = [{"content": "Look", "status": "completed"}, {"content": "Clean up", "status": "in_progress"}]
+    options = [
+        {"optionId": kind, "name": name, "kind": kind} for kind, name in [("allow_once", "Yes"), ("reject_once", "No")]
+    ]
+    call = {"toolCallId": "c", "title": "rm -r build", "kind": "execute"}
+    script = [
+        line(id=1, result={"protocolVersion": 1}),
+        line(id=2, result={"sessionId": "s"}),
+        update("plan", entries=steps),
+        line(id=1, method="session/request_permission", params={"toolCall": call, "options": options}),
+        "grep -m 1 -q allow_once",
+        update("tool_call_update", toolCallId="c", status="completed"),
+        line(id=3, result={"stopReason": "end_turn"}),
+    ]
+    command = ["sh", "-c", "\n".join(script)]
+    user.node.apply("Agent", "asker", isolation="cell", speaks="acp", permissions="ask", command=command)
+    turn = say(user.go("agents/asker/chat"), "tidy up")
+    expect(turn.get_by_role("list", name="Plan").get_by_role("listitem")).to_have_text(
+        ["Lookdone", "Clean upin progress"]
+    )
+    question = turn.get_by_role("group", name="Permission")
+    expect(question.get_by_role("button")).to_have_text(["Yes", "No"])
+    user.check()
+    user.press("Yes")
+    expect(turn).to_contain_text("executerm -r builddone")
+    expect(question).to_have_text("Allow rm -r build?Yes")
+    expect(question.get_by_role("button")).to_have_count(0)
+
+
 @scenario
 def agents(node):
     allowed, other = site(), site()
@@ -228,6 +267,7 @@ def agents(node):
         user.press("Clone", within=page.get_by_role("dialog"))
         expect(page.get_by_text("Nothing has been said yet")).to_be_visible()
         same(node.get("agent scout-3")["spec"], node.get("agent scout")["spec"])
+        permissions(user)
 
 
 main()

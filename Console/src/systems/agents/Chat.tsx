@@ -79,7 +79,9 @@ export default function Chat({ resource }: ResourceProps) {
             Earlier turns are in the <a href={hrefOf(resource, "record")}>record</a>.
           </small>
         )}
-        {turns.map((turn) => <TurnView key={turn.seq} turn={turn} />)}
+        {turns.map((turn) => (
+          <TurnView key={turn.seq} turn={turn} onAnswer={connection === "open" ? link.answer : undefined} />
+        ))}
         {pending.map(({ request, text }) => (
           <article key={request} className="agent-turn">
             <p className="agent-prompt">{text}</p>

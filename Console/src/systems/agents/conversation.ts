@@ -14,13 +14,29 @@ export interface ToolCall {
   kind: "tool";
   id: string;
   name: string;
+  /** What a program calls it. */
+  title?: string;
   input: unknown;
   /** What it has printed so far, and in the end its result. */
   output: string;
   state: "running" | "done" | "failed";
 }
 
-export type Part = ToolCall | { kind: "text" | "thinking" | "note"; text: string };
+export interface Plan {
+  kind: "plan";
+  entries: { content: string; status: string }[];
+}
+
+/** A request that was put to the chat. */
+export interface Permission {
+  kind: "permission";
+  id: string;
+  title: string;
+  options: { id: string; name: string }[];
+  answer?: { text: string; allows: boolean };
+}
+
+export type Part = ToolCall | Plan | Permission | { kind: "text" | "thinking" | "note"; text: string };
 
 export interface Turn {
   seq: number;
@@ -67,6 +83,18 @@ export function subject(input: unknown): string {
   return word(fields.command ?? fields.url ?? fields.pattern ?? fields.path ?? input).slice(0, 300);
 }
 
+const objects = (list: unknown): Record<string, unknown>[] =>
+  Array.isArray(list) ? list.slice(0, 100).map((item) => typeof item === "object" ? { ...item } : {}) : [];
+
+const titleOf = ({ title }: Entry["fields"]): string | undefined => title ? word(title) : undefined;
+
+function withAnswer(part: Part, fields: Entry["fields"]): Part {
+  if (part.kind !== "permission" || part.id !== fields.permission_id) return part;
+  const chosen = part.options.find(({ id }) => id === fields.option_id);
+  const text = fields.by === "timeout" ? "Rejected, since nobody answered" : chosen?.name ?? "Cancelled";
+  return { ...part, answer: { text, allows: fields.is_allowed === true } };
+}
+
 function withText(turn: Turn, kind: "text" | "thinking", text: string): Turn {
   const last = turn.parts.length > (turn.stepStart ?? 0) ? turn.parts[turn.parts.length - 1] : undefined;
   if (last?.kind !== kind) return { ...turn, parts: [...turn.parts, { kind, text }] };
@@ -99,10 +127,38 @@ function advance(turn: Turn, entry: Entry): Turn {
     case "retry":
       return { ...turn, parts: [...turn.parts, { kind: "note", text: `Trying again: ${word(fields.reason)}` }] };
     case "tool_start": {
-      const [id, name] = [word(fields.tool_id), word(fields.tool_name)];
-      const call: ToolCall = { kind: "tool", id, name, input: fields.args, output: "", state: "running" };
+      const [id, name, title] = [word(fields.tool_id), word(fields.tool_name), titleOf(fields)];
+      const call: ToolCall = { kind: "tool", id, name, title, input: fields.args, output: "", state: "running" };
       return { ...turn, parts: [...turn.parts, call], stepStart: undefined };
     }
+    case "tool_update":
+      return withCall(
+        turn,
+        fields.tool_id,
+        (call) => ({ title: titleOf(fields) ?? call.title, input: fields.args ?? call.input }),
+      );
+    case "notice":
+      return { ...turn, parts: [...turn.parts, { kind: "note", text: word(fields.text) }] };
+    case "plan": {
+      // Each has the whole plan.
+      const entries = objects(fields.entries).map(({ content, status }) => ({
+        content: word(content),
+        status: word(status),
+      }));
+      return { ...turn, parts: [...turn.parts.filter(({ kind }) => kind !== "plan"), { kind: "plan", entries }] };
+    }
+    case "permission_request": {
+      const options = objects(fields.options).map(({ id, name }) => ({ id: word(id), name: word(name) }));
+      const asked: Permission = {
+        kind: "permission",
+        id: word(fields.permission_id),
+        title: word(fields.title),
+        options,
+      };
+      return { ...turn, parts: [...turn.parts, asked] };
+    }
+    case "permission_answer":
+      return { ...turn, parts: turn.parts.map((part) => withAnswer(part, fields)) };
     case "tool_output":
       return withCall(
         turn,

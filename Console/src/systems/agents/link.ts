@@ -72,6 +72,11 @@ export class ChatLink {
     this.socket?.send(JSON.stringify({ type: "cancel", request_id: request }));
   }
 
+  /** Without a connection it is not sent, and the request stays open. */
+  readonly answer = (permission: string, option: string): void => {
+    this.socket?.send(JSON.stringify({ type: "permission", permission_id: permission, option_id: option }));
+  };
+
   private deliver(prompt: Prompt): void {
     this.socket?.send(messageOf(prompt));
     if (this.hasRecord) return;

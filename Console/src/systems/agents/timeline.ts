@@ -29,7 +29,19 @@ function describe(entry: Entry): [title: string, text: string, tone: Tone] {
     case "step_end":
       return ["Answer", word(fields.text), "idle"];
     case "tool_start":
-      return ["Tool call", `${word(fields.tool_name)} ${subject(fields.args)}`, "idle"];
+      return ["Tool call", `${word(fields.tool_name)} ${word(fields.title ?? subject(fields.args))}`, "idle"];
+    case "plan":
+      return ["Plan", "", "idle"];
+    case "notice":
+      return ["Notice", word(fields.text), "warn"];
+    case "permission_request":
+      return ["Permission asked", word(fields.title), "busy"];
+    case "permission_answer":
+      return [
+        fields.is_allowed ? "Allowed" : "Not allowed",
+        `${word(fields.title)}, by ${word(fields.by)}`,
+        fields.is_allowed ? "idle" : "warn",
+      ];
     case "tool_complete":
       return [fields.is_error ? "Tool failed" : "Result", word(fields.result), fields.is_error ? "warn" : "idle"];
     case "turn_complete":
@@ -70,7 +82,7 @@ export function momentsOf(entries: readonly Entry[], checkpoints: readonly Check
   for (const entry of entries) {
     addCheckpoints(entry.time);
     const [title, text, tone] = describe(entry);
-    if (entry.type === "turn_start" || (entry.type === "step_end" && !text)) continue;
+    if (["turn_start", "tool_update", "usage"].includes(entry.type) || (entry.type === "step_end" && !text)) continue;
     moments.push({ key: `${entry.seq}`, time: entry.time, title, text: text.slice(0, 300), tone, seq: entry.seq });
   }
   addCheckpoints(Infinity);

@@ -18,6 +18,7 @@ enum Chat {
         git diff | aether agent chat scout -i -m 'review this'
 
       With one message the answer goes to standard output, and tool calls to standard error; Ctrl-C cancels the turn.
+      A request for permission is answered with the number of a choice; without a terminal it waits for another chat.
       """,
     options: [
       .value("message", "m", "TEXT", "Send this, print the answer and exit"),
@@ -46,6 +47,7 @@ enum Chat {
 
   private static func ask(_ prompt: JSON, _ link: ChatLink, isQuiet: Bool) async throws -> JSON {
     let state = Mutex((transcript: Transcript(), isInsideLine: false, step: JSON?.none))
+    let question = PermissionPrompt(link)
     state.withLock { $0.transcript.take(prompt) }
     await link.send(prompt)
     signal(SIGINT, SIG_IGN)
@@ -62,7 +64,11 @@ enum Chat {
         state.transcript.take(event)
         let isOpen = state.transcript.open != nil
         if event["type"] == "retry" { Output.error("trying again: " + event["reason"].text) }
-        guard !isQuiet, !["thinking_delta", "retry"].contains(event["type"].text) else { return isOpen }
+        // Below the text that comes before it.
+        defer { question.show(state.transcript.open?.question) }
+        guard !isQuiet, !["thinking_delta", "retry", "usage", "tool_update"].contains(event["type"].text) else {
+          return isOpen
+        }
         if event["type"] == "text_delta" {
           let text = event["text"].text
           try Output.write(isatty(STDOUT_FILENO) == 1 ? Readable.plain(text) : text)
@@ -75,6 +81,13 @@ enum Chat {
         }
         if event["type"] == "tool_start", case .tool(let call) = state.transcript.open?.parts.last {
           try Output.write("● \(Readable.line(call.title))\n", to: STDERR_FILENO)
+        }
+        if event["type"] == "notice" { Output.error(event["text"].text) }
+        for entry in event["type"] == "plan" ? event["entries"].items : [] {
+          try Output.write(Readable.line(Transcript.line(ofPlan: entry)) + "\n", to: STDERR_FILENO)
+        }
+        if event["type"] == "permission_answer", event["by"] == "timeout" {
+          Output.error("rejected, since nobody answered: " + event["title"].text)
         }
         return isOpen
       }

@@ -11,14 +11,16 @@ actor ChatLink {
   private let name: String
   /// Whether it shows the last turns, and those of other clients.
   private let followsAll: Bool
+  /// Whether it wakes an agent that is hibernated in the middle of a turn.
+  private let wakesAgain: Bool
   private var socket: WebSocket?
-  /// Prompts and cancellations of turns that have not ended, by request.
+  /// Prompts, cancellations and permissions of turns that have not ended, by request.
   private var pending: [JSON] = []
-  private var seq: Int64 = 0
+  private var seq: Int64
   private var failures = 0
 
-  init(_ name: String, _ client: SocketClient, followsAll: Bool) {
-    (self.name, self.client, self.followsAll) = (name, client, followsAll)
+  init(_ name: String, _ client: SocketClient, followsAll: Bool, after seq: Int64 = 0, wakesAgain: Bool = false) {
+    (self.name, self.client, self.followsAll, self.seq, self.wakesAgain) = (name, client, followsAll, seq, wakesAgain)
   }
 
   static func prompt(_ text: String) throws(APIError) -> JSON {
@@ -28,6 +30,11 @@ actor ChatLink {
       throw .invalid("the message", "is too long", accepted: "1 MiB as JSON; aether agent files --put takes more")
     }
     return message
+  }
+
+  /// The answer to a `permission_request`.
+  static func permission(_ request: JSON, option: JSON) -> JSON {
+    request.members("request_id", "permission_id").with(["type": "permission", "option_id": option])
   }
 
   /// If that fails, it is sent on the next connection.
@@ -49,7 +56,7 @@ actor ChatLink {
       do {
         let opened = try await client.connect(AgentCommands.path(name) + "/chat" + query)
         guard let (code, reason) = try await converse(opened, take) else { return }
-        guard isResumable, [1006, 4012].contains(code) else {
+        guard isResumable, [1006, 4012].contains(code) || (wakesAgain && reason == "the agent hibernates") else {
           throw APIError(.conflict, reason.isEmpty ? "the chat has ended with \(code)" : reason)
         }
       } catch let error as APIError where error.code == .unavailable && failures > 0 && failures < Self.attemptsMax {}
@@ -75,7 +82,11 @@ actor ChatLink {
       if Transcript.endings.contains(event["type"].text) {
         pending.removeAll { $0["request_id"] == event["request_id"] }
       }
-      if try !take(event) { break }
+      if event["type"] == "permission_answer" { pending.removeAll { $0["permission_id"] == event["permission_id"] } }
+      if try !take(event) {
+        await opened.close()
+        return nil
+      }
     }
     let end = await opened.loop.run { opened.closeStatus }
     await opened.close()

@@ -56,6 +56,7 @@ struct ChatScreen {
       pane.transcript.open == nil ? "Enter send" : "Esc cancel", "^D quit", "Tab agent", "PgUp scroll", "^O output",
       "^J new line",
     ]
+    if pane.transcript.open?.question != nil { keys.insert("NUMBER Enter answer", at: 0) }
     while keys.joined(separator: " · ").count > width { keys.removeLast() }
     var main: [Line] = [
       (
@@ -72,7 +73,10 @@ struct ChatScreen {
     let list: [Line] = agents.dropFirst(first).prefix(rows).flatMap { name, phase in
       [
         (name == selected ? "1" : "", (name == selected ? "▸ " : "  ") + name),
-        (Self.colours[phase] ?? "2", "  " + (panes[name]?.transcript.open == nil ? phase : "Working")),
+        (
+          Self.colours[phase] ?? "2",
+          "  " + (panes[name]?.transcript.open.map { $0.question == nil ? "Working" : "Asking" } ?? phase)
+        ),
       ]
     }
     let all = main.prefix(rows).enumerated().map { row, line in
@@ -102,10 +106,22 @@ struct ChatScreen {
         let output = call.output.isEmpty ? [] : Self.lines("2", call.output, width, mark: "  ")
         let hidden = showsAllOutput ? 0 : max(0, output.count - Self.outputLines)
         lines += (hidden > 0 ? [("2;3", "  … \(hidden) lines")] : []) + output.dropFirst(hidden)
+      case .plan(let entries):
+        for entry in entries {
+          let style = ["completed": "2", "in_progress": "1"][entry["status"].text] ?? ""
+          lines += Self.lines(style, Transcript.line(ofPlan: entry), width)
+        }
+      case .permission(let permission) where permission.answer != nil || turn.ending != nil:
+        lines += Self.lines("35", permission.question + " " + permission.outcome, width, mark: "? ")
+      // The one that a number answers comes last.
+      case .permission: break
       }
     }
     switch turn.ending?["type"]?.stringValue {
-    case nil: return lines + [("2", "…")]
+    case nil:
+      guard let asked = turn.question else { return lines + [("2", "…")] }
+      return lines + Self.lines("1;35", asked.question, width, mark: "? ")
+        + asked.choices.flatMap { Self.lines("35", $0, width, mark: "  ") }
     case "cancelled": return lines + [("33", "cancelled")]
     case "error": return lines + Self.lines("31", (turn.ending?["error"] ?? turn.ending?["message"]).text, width)
     default: return lines

@@ -94,6 +94,11 @@ struct ChatTerminal {
     case .enter:
       let link = connect()
       guard !text.allSatisfy(\.isWhitespace) else { break }
+      if let answer = open?.question?.choose(text) {
+        (screen.pane.draft, screen.pane.scroll) = (Draft(), 0)
+        await link.send(answer)
+        break
+      }
       do {
         let prompt = try ChatLink.prompt(text)
         (screen.pane.draft, screen.pane.scroll, screen.pane.notice) = (Draft(), 0, nil)

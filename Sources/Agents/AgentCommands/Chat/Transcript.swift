@@ -6,6 +6,33 @@ struct Transcript {
     case text(String)
     case thinking(String)
     case tool(Call)
+    /// Its entries.
+    case plan([JSON])
+    case permission(Permission)
+  }
+
+  /// A request that was put to the chat.
+  struct Permission: Equatable {
+    var request: JSON
+    var answer: JSON?
+
+    var question: String { "Allow \(request["title"].text.isEmpty ? "this" : request["title"].text)?" }
+    var choices: [String] { request["options"].items.enumerated().map { "\($0 + 1) \($1["name"].text)" } }
+
+    var outcome: String {
+      let chosen = request["options"].items.first { $0["id"] == answer?["option_id"] }
+      return answer?["by"] == "timeout"
+        ? "rejected, since nobody answered" : chosen?["name"]?.stringValue ?? "cancelled"
+    }
+
+    /// - Returns: the message for the choice with that number.
+    func choose(_ typed: String) -> JSON? {
+      let options = request["options"].items
+      guard let number = Int(typed.filter { !$0.isWhitespace }), number >= 1, number <= options.count else {
+        return .none
+      }
+      return ChatLink.permission(request, option: options[number - 1]["id"] ?? .null)
+    }
   }
 
   struct Call: Equatable {
@@ -15,10 +42,16 @@ struct Transcript {
     var output = ""
     /// `nil` while it runs.
     var isError: Bool?
+    var givenTitle: String?
 
-    /// The name, and the argument that says most.
+    init(_ start: JSON) {
+      (id, name, arguments) = (start["tool_id"].text, start["tool_name"].text, start["args"] ?? [:])
+      givenTitle = start["title"]?.stringValue
+    }
+
+    /// The program's own, or the name and the argument that says most.
     var title: String {
-      name + " "
+      givenTitle ?? name + " "
         + (["command", "pattern", "path", "url"].lazy.compactMap { arguments[$0]?.stringValue }.first
           ?? arguments.text())
     }
@@ -31,6 +64,14 @@ struct Transcript {
     var ending: JSON?
     /// The number of the present step, and its first part.
     fileprivate var step: (number: Int64, start: Int) = (0, 0)
+
+    /// The first request that waits for an answer.
+    var question: Permission? {
+      for case .permission(let permission) in parts where permission.answer == nil && ending == nil {
+        return permission
+      }
+      return nil
+    }
 
     var json: JSON {
       var (texts, calls) = ([String](), [JSON]())
@@ -63,9 +104,27 @@ struct Transcript {
       case ("retry", _):
         parts.insert(
           .thinking("trying again: " + event["reason"].text), at: exchange(&step.start, with: step.start + 1))
-      case ("tool_start", _):
-        parts.append(
-          .tool(Call(id: event["tool_id"].text, name: event["tool_name"].text, arguments: event["args"] ?? [:])))
+      case ("notice", _): parts.append(.thinking(event["text"].text + "\n"))
+      case ("plan", _):
+        // Each has the whole plan.
+        parts.removeAll { if case .plan = $0 { true } else { false } }
+        step.start = min(step.start, parts.count)
+        parts.append(.plan(event["entries"].items))
+      case ("permission_request", _): parts.append(.permission(Permission(request: event)))
+      case ("permission_answer", _):
+        for case (let index, .permission(let asked)) in parts.enumerated()
+        where asked.request["permission_id"] == event["permission_id"] {
+          parts[index] = .permission(Permission(request: asked.request, answer: event))
+        }
+      case ("tool_start", _): parts.append(.tool(Call(event)))
+      case ("tool_update", _):
+        for case (let index, .tool(var call)) in parts.enumerated()
+        where call.id == event["tool_id"].text && call.isError == nil {
+          (call.arguments, call.givenTitle) = (
+            event["args"] ?? call.arguments, event["title"]?.stringValue ?? call.givenTitle
+          )
+          parts[index] = .tool(call)
+        }
       case ("tool_output", _), ("tool_complete", _):
         for case (let index, .tool(var call)) in parts.enumerated()
         where call.id == event["tool_id"].text && call.isError == nil {
@@ -83,6 +142,11 @@ struct Transcript {
   private static let turnsMax = 1000
 
   private(set) var turns: [Turn] = []
+
+  /// An entry of a plan.
+  static func line(ofPlan entry: JSON) -> String {
+    (["completed": "[x] ", "in_progress": "[>] "][entry["status"].text] ?? "[ ] ") + entry["content"].text
+  }
 
   var open: Turn? { turns.first { $0.ending == nil } }
 

@@ -163,7 +163,9 @@ final class ModelStep {
     if turn.isApart { return }
     if reply.isRefused { throw Failure("the provider has refused to answer", code: "refused") }
     if reply.isCut {
-      throw Failure("the answer has ended at the limit of tokens; see spec.model.maxTokens", code: "model_error")
+      throw Failure(
+        "the answer has ended at the limit of tokens; see spec.model.maxTokens", code: "model_error",
+        stopReason: "max_tokens")
     }
   }
 

@@ -89,7 +89,9 @@ final class ChatConnection {
       case "cancel":
         let start = agent.record.head.offset
         follow(try agent.cancel(request: request), from: start)
-      default: throw Failure("type must be prompt, user_message or cancel", code: "parse_error")
+      case "permission":
+        try agent.answerPermission(message["permission_id"] ?? .null, with: message["option_id"] ?? .null, by: "client")
+      default: throw Failure("type must be prompt, user_message, cancel or permission", code: "parse_error")
       }
     } catch {
       let code = error is JSONError ? "parse_error" : (error as? Failure)?.code ?? "internal_error"

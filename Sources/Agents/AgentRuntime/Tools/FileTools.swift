@@ -51,7 +51,7 @@ extension Tool {
     },
   ]
 
-  private static func contents(of path: String) throws -> [UInt8] {
+  static func contents(of path: String) throws -> [UInt8] {
     let (stream, size) = try Workspace.open(path)
     guard size <= fileBytesMax else {
       throw Failure("the file has \(size) bytes; accepted: up to \(fileBytesMax). A command can read parts of it")

@@ -71,11 +71,15 @@ struct Workspace {
 
   /// Replaces a file as a whole and durably; it keeps its mode and owner.
   func write(_ path: String, _ fill: (borrowing FileDescriptor) throws -> Void) throws {
-    let target = try resolve(path)
+    try Self.write(path, at: resolve(path), fill)
+  }
+
+  /// - Parameter target: the absolute path without links, anywhere in the sandbox.
+  static func write(_ path: String, at target: String, _ fill: (borrowing FileDescriptor) throws -> Void) throws {
     guard !Files.isDirectory(target) else {
       throw Failure("path \"\(path)\" is a directory; accepted: the name of a file")
     }
-    let folder = target.utf8[..<(target.utf8.lastIndex(of: 47) ?? target.endIndex)].text
+    let folder = target.utf8[...(target.utf8.lastIndex(of: 47) ?? target.startIndex)].text
     try Files.makeDirectories(folder, mode: 0o755)
     let temporary = "\(folder)/.upload-\(UInt64.random(in: 0 ... .max))"
     let file = try FileDescriptor.open(temporary, O_WRONLY | O_CREAT | O_EXCL, mode: 0o644)

@@ -57,6 +57,8 @@ extension Agent {
       "model": try model(spec).json,
       "tools": tools.with(["timeout": tools.quantity("timeout", .duration).map(JSON.integer)]),
       "speaks": spec.json["speaks"], "command": spec.json["command"] ?? .array(lineage.command.map(JSON.string)),
+      "permissions": spec.json["permissions"],
+      "permissionTimeout": spec.json.quantity("permissionTimeout", .duration).map(JSON.integer),
       "directory": lineage.directory.isEmpty ? .none : .string(lineage.directory),
       "environment": .object(JSONObject(try environment(spec).map { ($0, .string($1)) })),
       "authority": lineage.authority.isEmpty ? .none : .string(PEM.text("CERTIFICATE", lineage.authority)),

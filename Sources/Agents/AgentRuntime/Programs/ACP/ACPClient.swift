@@ -1,0 +1,134 @@
+import JSON
+import JSONRPC
+import System
+import Version
+
+/// `speaks: acp`: the client's side of the Agent Client Protocol, version 1, for one process of a program.
+final class ACPClient {
+  /// A program may first have to fetch itself, in an emulated machine.
+  private static let setupTime = Duration.seconds(300)
+
+  private let agent: Agent
+  private let connection: ACPConnection
+  private let services: ACPServices
+  /// The result of `initialize`.
+  private var introduction: JSON?
+  /// Those that this process has open, by workspace.
+  private var sessions: [String: JSON] = [:]
+  private var isInStep = true
+
+  init(_ child: Child, for agent: Agent) {
+    (self.agent, connection, services) = (agent, ACPConnection(child, for: agent), ACPServices(agent))
+  }
+
+  /// Otherwise the process is killed, and another one is started for the next prompt.
+  var isUsable: Bool { isInStep && !connection.hasEnded }
+
+  func answer(_ turn: Conversation.Turn) throws -> Program.Tokens {
+    let name = turn.prompt["workspace"]?.stringValue ?? "default"
+    let exchange = ACPTurn(turn.id, in: try Workspace(name, of: agent).root, agent, connection, services)
+    isInStep = false
+    let result: JSON
+    do {
+      if introduction == nil { introduction = try initialize(exchange) }
+      let session = try sessions[name] ?? authenticated(exchange) { try openSession(name, exchange) }
+      sessions[name] = session
+      result = try authenticated(exchange) { try exchange.prompt(turn.prompt["prompt"].text, in: session) }
+    } catch let error as RPCError {
+      // A new process reads the credentials that have been added meanwhile.
+      isInStep = error.code != .authenticationRequired
+      throw exchange.isCancelled ? Failure.cancelled : failure(error)
+    }
+    isInStep = true
+    // Some programs answer a cancellation with end_turn.
+    switch exchange.isCancelled ? "cancelled" : result["stopReason"].text {
+    case "cancelled": throw Failure.cancelled
+    case "refusal": throw Failure("the program has refused to answer", code: "refused")
+    case let limit where ["max_tokens", "max_turn_requests"].contains(limit):
+      throw Failure("the program has stopped at its limit \(limit)", code: "TURN_ERROR", stopReason: limit)
+    default: return (max(0, (result["usage"]?["inputTokens"]).whole), max(0, (result["usage"]?["outputTokens"]).whole))
+    }
+  }
+
+  private func initialize(_ exchange: ACPTurn) throws -> JSON {
+    let result = try exchange.call(
+      "initialize",
+      [
+        "protocolVersion": 1, "clientInfo": ["name": "aether", "version": .string(Version.current)],
+        "clientCapabilities": [
+          "fs": ["readTextFile": true, "writeTextFile": true], "terminal": true, "session": ["notices": [:]],
+        ],
+      ], within: Self.setupTime)
+    guard result["protocolVersion"] == 1 else {
+      throw Failure(
+        "the program speaks version \((result["protocolVersion"] ?? .null).text().prefix(40)) of ACP; accepted: 1",
+        code: "TURN_ERROR")
+    }
+    return result
+  }
+
+  /// The session's id is kept with the agent's state, so that forks and rollbacks have it.
+  private func openSession(_ name: String, _ exchange: ACPTurn) throws -> JSON {
+    let path = "\(agent.directory)/db/acp-session-\(name)"
+    var loss: String?
+    if Files.exists(path) {
+      let (session, abilities) = (JSON.string(try Files.read(path).text), introduction?["agentCapabilities"])
+      let methods =
+        (abilities?["sessionCapabilities"]?["resume"]?.objectValue != nil ? ["session/resume"] : [])
+        + (abilities?["loadSession"] == true ? ["session/load"] : [])
+      loss = "it cannot load sessions"
+      for method in methods {
+        do {
+          _ = try exchange.call(method, exchange.place.with(["sessionId": session]), within: Self.setupTime)
+          return session
+        } catch let error as RPCError where error.code != .authenticationRequired {
+          loss = "\(method): \(error.description.prefix(300))"
+        }
+      }
+    }
+    guard let id = try exchange.call("session/new", exchange.place, within: Self.setupTime)["sessionId"]?.stringValue,
+      id.utf8.count <= 4096
+    else { throw Failure("the program's answer to session/new has no usable sessionId", code: "TURN_ERROR") }
+    try Files.replace(path, with: Array(id.utf8), mode: 0o600)
+    if let loss {
+      try agent.add([
+        "type": "notice",
+        "text": .string("the program was started again, and does not know the earlier turns (\(loss))"),
+      ])
+    }
+    return .string(id)
+  }
+
+  /// Some programs use a key in their environment only when they are told to. Other methods need a person.
+  private func authenticated(_ exchange: ACPTurn, _ body: () throws -> JSON) throws -> JSON {
+    do { return try body() } catch let error as RPCError where error.code == .authenticationRequired {
+      let methods = (introduction?["authMethods"]).items.filter {
+        $0["type"] != "terminal" && $0["id"].text.lowercased().contains("key")
+      }
+      for method in methods.prefix(8) where !exchange.isCancelled {
+        do {
+          _ = try exchange.call("authenticate", ["methodId": method["id"] ?? ""], within: Self.setupTime)
+        } catch is RPCError { continue }
+        return try body()
+      }
+      throw error
+    }
+  }
+
+  private func failure(_ error: RPCError) -> Failure {
+    let detail = error.data.flatMap { $0.isNull ? nil : " " + ($0.stringValue ?? $0.text()) } ?? ""
+    let said = (error.description + detail).utf8.prefix(2000).text
+    guard error.code == .authenticationRequired else {
+      return Failure("the program has answered with the error \(error.code.number): \(said)", code: "TURN_ERROR")
+    }
+    let methods = (introduction?["authMethods"]).items.prefix(8).map { method in
+      let text = method["name"].text + (method["description"]?.stringValue.map { " (\($0))" } ?? "")
+      return text.utf8.prefix(300).text
+    }
+    return Failure(
+      "the program needs authentication: \(said). "
+        + (methods.isEmpty ? "" : "It offers: \(methods.joined(separator: "; ")). ")
+        + "Give it a key with spec.model.secret or spec.egress, or log in with aether agent exec -it",
+      code: "authentication_required")
+  }
+}
