@@ -12,7 +12,7 @@ public enum AgentCommands {
       "agent", "Create agents, talk to them, fork them",
       discussion: "`aether get agents` lists them; `aether explain agent` has all fields.",
       subcommands: [Creation.create, Chat.command, ACPCommand.command] + actions.map(control) + [
-        Creation.fork, checkpoint, rollback, delete, exec, E2BEnvironment.command,
+        Creation.fork, checkpoint, rollback, delete, exec, E2BEnvironment.command, OpenAIEnvironment.command,
       ] + Inspection.all)
   ])
 

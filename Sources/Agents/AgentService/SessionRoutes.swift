@@ -52,14 +52,13 @@ extension AgentAPI {
     guard (1...256 << 10).contains(prompt.utf8.count) else {
       throw APIError.invalid("prompt", "has \(prompt.utf8.count) bytes", accepted: "1 byte to 256 KiB")
     }
-    let agent = try await find(context, for: .exec)
-    let port = await agent.spec.servesItself ? RuntimeLink.foreignPort : RuntimeLink.port
-    let (lease, runtime) = try await agent.open(on: context.peer.loop) { try await $0.socket("/stream", port: port) }
-    lease.atRelease { runtime.abort() }
-    let answer = try await lease.run {
-      try await runtime.send((["type": "prompt", "request_id": "1", "prompt": .string(prompt)] as JSON).text())
+    let turn = try await RemoteTurn(
+      ["type": "prompt", "request_id": "1", "prompt": .string(prompt)], to: find(context, for: .exec),
+      on: context.peer.loop)
+    let answer = try await turn.lease.run {
       var text = ""
-      while case .text(let line)? = try await runtime.receive(), let event = try? JSON.parse(line) {
+      while true {
+        let event = try await turn.next()
         switch event["type"].text {
         case "step_start": text = ""
         case "text_delta" where text.utf8.count < 1 << 20: text += event["text"].text
@@ -68,9 +67,8 @@ extension AgentAPI {
         default: break
         }
       }
-      throw APIError.unavailable("the runtime has ended the turn without an answer")
     }
-    await lease.release()
+    await turn.lease.release()
     return .json(["answer": .string(answer)])
   }
 

@@ -25,6 +25,7 @@ final class AgentFleet: Driver {
     var byE2BID: [String: Agent] = [:]
     /// Open chats by user.
     var connections: [ExactString: Int] = [:]
+    var unanswered: [Unanswered] = []
   }
 
   let settings: AgentSettings

@@ -46,6 +46,9 @@ enum PlatformAdapter {
       ])
     } else if route == "ws", request.method == .get, !request.headers.contains("upgrade", token: "websocket") {
       response = enveloped(.json(["error": ["message": "a WebSocket upgrade is required"]], status: .badRequest))
+    } else if route == "openai" {
+      response = OpenAIError.enveloped(try await next(request, context))
+      response.headers.set("access-control-expose-headers", "retry-after, x-request-id, x-should-retry")
     } else {
       if request.headers["authorization"]?.hasPrefix("Bearer ") == false {
         request.head.headers.set("authorization", "malformed")
