@@ -31,7 +31,8 @@ public struct AgentService: Service {
 
   public func routes(_ gateway: Gateway) -> [Route] {
     let api = AgentAPI(gateway: gateway, fleet: fleet)
-    return api.platformRoutes + api.sessionRoutes + api.ownRoutes + api.portRoutes + api.openAIRoutes + E2BAPI(agents: api).routes
+    return api.platformRoutes + api.sessionRoutes + api.ownRoutes + api.portRoutes + api.openAIRoutes
+      + E2BAPI(agents: api).routes
   }
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {

@@ -373,7 +373,7 @@ def damaged_requests_are_answered(client):
 class Provider(http.server.BaseHTTPRequestHandler):
     """A model in either dialect that gives prepared replies, and keeps what it is asked."""
 
-    replies, asked = [], []  # noqa: RUF012
+    replies, asked = [], []
 
     def log_message(self, *_):
         pass
@@ -539,7 +539,7 @@ def programs_answer(node):
     refused(400, lambda: text.chat(user("x"), tools=CHAT_TOOLS), "tools")
     refused(400, lambda: text.chat(user("x"), response_format={"type": "json_object"}), "response_format")
 
-    loop = """while read -r line; do echo "$line" | sed 's/"type":"prompt"/"type":"text_delta"/; s/"prompt":/"text":/'; echo '{"type":"turn_complete"}'; done"""
+    loop = """while read -r line; do printf "%s\\n" "$line" | sed 's/"type":"prompt"/"type":"text_delta"/; s/"prompt":/"text":/'; echo '{"type":"turn_complete"}'; done"""
     resident = create(node, "json", speaks="json", command=["sh", "-c", loop])
     answer = resident.say(system("S"), user("one"))
     same(
