@@ -317,6 +317,20 @@ paths:
         "101": {description: "A WebSocket"}
         "409": {$ref: "#/components/responses/Conflict"}
         "426": {$ref: "#/components/responses/UpgradeRequired"}
+    post:
+      operationId: runInAgent
+      tags: [agents]
+      summary: "Run a command, without a WebSocket"
+      parameters:
+        - {$ref: "#/components/parameters/Agent"}
+        - {name: command, in: query, description: "Program and arguments; repeat the parameter for each", schema: {type: array, maxItems: 256, items: {type: string}}}
+        - {$ref: "#/components/parameters/ExecUser"}
+        - {$ref: "#/components/parameters/ExecDirectory"}
+        - {$ref: "#/components/parameters/ExecEnvironment"}
+      requestBody: {description: "Its standard input", content: {application/octet-stream: {schema: {type: string, format: binary}}}}
+      responses:
+        "200": {$ref: "#/components/responses/CommandOutput"}
+        "409": {$ref: "#/components/responses/Conflict"}
   /v1/agents/{name}/files:
     get:
       operationId: listAgentFiles

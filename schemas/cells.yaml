@@ -88,6 +88,19 @@ paths:
         "409": {$ref: "#/components/responses/Conflict"}
         "422": {$ref: "#/components/responses/FailedPrecondition"}
         "426": {$ref: "#/components/responses/UpgradeRequired"}
+    post:
+      operationId: runInCell
+      tags: [workloads]
+      summary: "Run a command inside a cell, without a WebSocket"
+      parameters:
+        - {$ref: "#/components/parameters/Name"}
+        - {name: command, in: query, description: "Program and arguments; repeat the parameter for each", schema: {type: array, maxItems: 256, items: {type: string}}}
+        - {$ref: "#/components/parameters/ExecUser"}
+        - {$ref: "#/components/parameters/ExecDirectory"}
+        - {$ref: "#/components/parameters/ExecEnvironment"}
+      requestBody: {description: "Its standard input", content: {application/octet-stream: {schema: {type: string, format: binary}}}}
+      responses:
+        "200": {$ref: "#/components/responses/CommandOutput"}
   /v1/runs:
     get:
       operationId: run
@@ -116,6 +129,12 @@ paths:
           description: "One JSON object per line, with `time` and `type`"
           content: {application/x-ndjson: {schema: {type: string}}}
 components:
+  responses:
+    CommandOutput:
+      description: "The output as it is written; closing the connection ends the command. As text, both streams, and a last line `aether: …` if the command has failed. As JSON, lines with `stdout` or `stderr` in Base64, and a last one with `code`, `signal` or `error`."
+      content:
+        text/plain: {schema: {type: string}}
+        application/x-ndjson: {schema: {type: string}}
   parameters:
     Columns: {name: columns, in: query, description: "Initial width of the terminal", schema: {type: integer, minimum: 1, maximum: 65535, default: 80}}
     Rows: {name: rows, in: query, description: "Initial height of the terminal", schema: {type: integer, minimum: 1, maximum: 65535, default: 24}}

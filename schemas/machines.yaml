@@ -86,6 +86,21 @@ paths:
           description: "The connection has been upgraded to a WebSocket"
         "422": {$ref: "#/components/responses/FailedPrecondition"}
         "426": {$ref: "#/components/responses/UpgradeRequired"}
+    post:
+      operationId: runInMachine
+      tags: [machines]
+      summary: "Run a command inside a machine, without a WebSocket"
+      parameters:
+        - {$ref: "#/components/parameters/Name"}
+        - {name: command, in: query, description: "Program and arguments; repeat the parameter for each", schema: {type: array, maxItems: 256, items: {type: string}}}
+        - {$ref: "#/components/parameters/ExecUser"}
+        - {$ref: "#/components/parameters/ExecDirectory"}
+        - {$ref: "#/components/parameters/ExecEnvironment"}
+        - {name: entrypoint, in: query, description: "`command` is optional, and follows the image's entry point", schema: {type: boolean, default: false}}
+        - {name: remove, in: query, description: "Delete the machine afterwards", schema: {type: boolean, default: false}}
+      requestBody: {description: "Its standard input", content: {application/octet-stream: {schema: {type: string, format: binary}}}}
+      responses:
+        "200": {$ref: "#/components/responses/CommandOutput"}
   /v1/machines/{name}/console:
     get:
       operationId: machineConsole

@@ -10,6 +10,7 @@ import DeviceCommands
 import HostCommands
 import ImageCommands
 import JobCommands
+import MCPCommands
 import SecretCommands
 import SwarmCommands
 
@@ -17,5 +18,5 @@ import SwarmCommands
 let systems: [CommandSet] = [
   CellCommands.all, MachineCommands.all, AgentCommands.all, AutomatonCommands.all, AppCommands.all, ImageCommands.all,
   SwarmCommands.all, SecretCommands.all, HostCommands.all, JobCommands.all, AlertCommands.all, ConsoleCommands.all,
-  DeviceCommands.all,
+  DeviceCommands.all, MCPCommands.all,
 ]

@@ -15,6 +15,7 @@ import Gateway
 import HostService
 import ImageService
 import JobService
+import MCPService
 import PlacementService
 import RolloutService
 import SecretService
@@ -29,7 +30,7 @@ let systems: [any ServicePlan] = [
   Planned<DeviceService>(), Planned<DeviceTelemetryService>(), Planned<PlacementService>(), Planned<RolloutService>(),
   Planned<AutomatonService>(), Planned<AppService>(), Planned<AgentService>(), Planned<SwarmService>(),
   Planned<JobService<CellService>>(), Planned<AlertService>(), Planned<ConsoleService>(),
-  Planned<AetheriumService>(),
+  Planned<AetheriumService>(), Planned<MCPService>(),
   // Last, and so stopped first: wires deliver safe values to apps and cells that still run.
   Planned<WireService>(),
 ]

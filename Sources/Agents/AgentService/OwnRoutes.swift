@@ -6,7 +6,6 @@ import JSON
 import Model
 import Node
 import NodeAPI
-import WebSocket
 
 /// The routes of agents that Aura Swarm does not have.
 extension AgentAPI {
@@ -31,7 +30,7 @@ extension AgentAPI {
         return await checkpoints(of: agent)
       },
       Route(.post, "/v1/agents/{name}/rollback", rollBack),
-      Route(.get, "/v1/agents/{name}/exec", exec),
+      Route(.get, "/v1/agents/{name}/exec", exec), Route(.post, "/v1/agents/{name}/exec", exec),
       Route(.get, "/v1/agents/{name}/files") { try await ask("/files", ["path", "workspace"], $0, $1) },
       Route(.get, "/v1/agents/{name}/file") {
         try await ask("/file", ["path", "workspace"], $0, $1, gives: "application/octet-stream")
@@ -92,20 +91,19 @@ extension AgentAPI {
   }
 
   @Sendable private func exec(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
-    try request.checkQuery(["tty", "stdin", "columns", "rows", "user", "directory"], repeatable: ["command", "env"])
-    var (command, hasInput) = (try ExecConnection.command(of: request), try request.queryFlag("stdin"))
+    try ExecConnection.checkQuery(of: request)
+    var (command, hasInput) = (try ExecConnection.command(of: request), try ExecConnection.hasInput(request))
     let agent = try await find(context, for: .exec)
     let (lease, host) = (try await agent.lease(for: .command, on: context.peer.loop), await agent.host)
     if command.inherited.contains(.directory) { command.directory = RuntimeLink.state + "/workspaces/default" }
     command.inherited = [.capabilities]
     command.environment.merge(try await agent.environment(agent.spec)) { own, _ in own }
-    return try WebSocketUpgrade.response(to: request, configuration: ExecConnection.configuration) {
-      [command, hasInput] socket in
-      let exit = await ExecConnection.run(command, hasInput: hasInput, socket) { () throws(NodeError) in
+    return try await ExecConnection.response(to: request) { [command, hasInput] client in
+      let exit = await ExecConnection.run(command, hasInput: hasInput, client) { () throws(NodeError) in
         do { return try await host.exec(lease.link.sandbox, command) } catch { throw NodeError(error, step: "exec") }
       }
       await lease.release()
-      try await socket.send([ExecChannel.exit.rawValue] + exit.bytes())
+      return exit
     }
   }
 

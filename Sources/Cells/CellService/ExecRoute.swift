@@ -4,20 +4,17 @@ import HTTPServer
 import JSON
 import Model
 import Node
-import WebSocket
 
 extension CellRoutes {
-  /// Runs a command inside a cell over a WebSocket.
+  /// Runs a command inside a cell.
   @Sendable func exec(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     let key = try gateway.key(kind: "Cell", context)
-    try request.checkQuery(["tty", "stdin", "columns", "rows", "user", "directory"], repeatable: ["command", "env"])
+    try ExecConnection.checkQuery(of: request)
     let command = try ExecConnection.command(of: request)
-    let hasInput = try request.queryFlag("stdin")
+    let hasInput = try ExecConnection.hasInput(request)
     let cell = try await gateway.find(key).metadata.uid
-    // A request that is not a WebSocket upgrade must not start anything, so the command starts after the handshake.
-    return try WebSocketUpgrade.response(to: request, configuration: ExecConnection.configuration) { [node] socket in
-      let exit = await ExecConnection.run(command, hasInput: hasInput, in: cell, of: node.host(of: cell), socket)
-      try await socket.send([ExecChannel.exit.rawValue] + exit.bytes())
+    return try await ExecConnection.response(to: request) { [node] client in
+      await ExecConnection.run(command, hasInput: hasInput, in: cell, of: node.host(of: cell), client)
     }
   }
 

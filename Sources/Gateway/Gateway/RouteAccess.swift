@@ -44,7 +44,7 @@ enum RouteAccess: Sendable, Equatable {
     "GET /v1/{kinds}/{name}/traces": .resource(.logs), "GET /v1/{kinds}/{name}/crashes": .resource(.logs),
     "GET /v1/{kinds}/{name}/audit": .resource(.logs), "GET /v1/{kinds}/{name}/screen": .resource(.logs),
     "GET /v1/{kinds}/{name}/frames": .resource(.logs),
-    "GET /v1/{kinds}/{name}/exec": .resource(.exec),
+    "GET /v1/{kinds}/{name}/exec": .resource(.exec), "POST /v1/{kinds}/{name}/exec": .resource(.exec),
     "GET /v1/{kinds}/{name}/console": .resource(.exec), "GET /v1/{kinds}/{name}/api": .resource(.exec),
     "POST /v1/{kinds}/{name}/control": .resource(.control),
     "POST /v1/{kinds}/{name}/commands": .resource(.send), "POST /v1/{kinds}/{name}/inputs": .resource(.send),

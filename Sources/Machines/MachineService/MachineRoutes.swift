@@ -27,7 +27,7 @@ struct MachineRoutes: Sendable {
       Route(.get, "/v1/machines/{name}/state") { try await state(of: "Machine", $0, $1) },
       Route(.get, "/v1/machinesnapshots/{name}/state") { try await state(of: "MachineSnapshot", $0, $1) },
       Route(.get, "/v1/machines/{name}/logs", logs),
-      Route(.get, "/v1/machines/{name}/exec", exec),
+      Route(.get, "/v1/machines/{name}/exec", exec), Route(.post, "/v1/machines/{name}/exec", exec),
       Route(.get, "/v1/machines/{name}/console") { try await attach($0, $1) { try await $0.attachConsole() } },
       Route(.get, "/v1/machines/{name}/api") { try await attach($0, $1) { try await $0.connectAPI() } },
     ]
@@ -117,22 +117,21 @@ struct MachineRoutes: Sendable {
   }
 
   @Sendable private func exec(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
-    try request.checkQuery(
-      ["tty", "stdin", "columns", "rows", "user", "directory", "entrypoint", "remove"], repeatable: ["command", "env"])
+    try ExecConnection.checkQuery(of: request, further: ["entrypoint", "remove"])
     let command = try ExecConnection.command(of: request, usesEntryPoint: request.queryFlag("entrypoint")).unconfined
-    let (hasInput, removes) = (try request.queryFlag("stdin"), try request.queryFlag("remove"))
+    let (hasInput, removes) = (try ExecConnection.hasInput(request), try request.queryFlag("remove"))
     let resource = try await find(context)
     if removes {
       try gateway.authorize(.delete, kind: resource.kind, name: resource.metadata.name, by: context.caller())
       try await gateway.requireApproval(toDelete: resource.key, by: context.caller())
     }
-    return try WebSocketUpgrade.response(to: request, configuration: ExecConnection.configuration) { socket in
+    return try await ExecConnection.response(to: request) { client in
       var exit: JSON
       do {
-        try await untilStarted(resource, socket, showsProgress: command.terminal != nil)
+        try await untilStarted(resource, client, showsProgress: command.terminal != nil)
         exit = try await use(resource) { machine in
-          try await socket.send([ExecChannel.ready.rawValue])
-          return await ExecConnection.run(command, hasInput: hasInput, socket) { () throws(NodeError) in
+          try await client.send(.ready, [])
+          return await ExecConnection.run(command, hasInput: hasInput, client) { () throws(NodeError) in
             try await machine.exec(command)
           }
         }
@@ -145,18 +144,17 @@ struct MachineRoutes: Sendable {
           try await gateway.store.wait(for: resource)
         }.value
       }
-      try await socket.send([ExecChannel.exit.rawValue] + exit.bytes())
+      return exit
     }
   }
 
-  private func untilStarted(_ resource: Resource, _ socket: WebSocket, showsProgress: Bool) async throws {
+  private func untilStarted(_ resource: Resource, _ client: any ExecClient, showsProgress: Bool) async throws {
     var (now, shown) = (try await settling(resource), "")
     while !now.isSettled {
-      // Fails when the client has left.
-      try await socket.ping()
+      try await client.requirePresence()
       if showsProgress, now.status["message"].text != shown {
         shown = now.status["message"].text
-        try await socket.send([ExecChannel.stderr.rawValue] + "aether: \(shown)\n".utf8)
+        try await client.send(.stderr, Array("aether: \(shown)\n".utf8))
       }
       now = try await settling(now)
     }

@@ -24,7 +24,16 @@ public enum ExecChannel: UInt8, Sendable {
   public static let subprotocol = "aether.exec.v1"
 }
 
-/// Connects a command in a cell to a WebSocket.
+/// Whoever runs a command: over a WebSocket, or with a plain request.
+public protocol ExecClient: Sendable {
+  func send(_ channel: ExecChannel, _ bytes: [UInt8]) async throws
+  /// Returns when the client disconnects.
+  func forwardInput(to session: any CommandSession) async throws
+  /// Fails when the client has left.
+  func requirePresence() async throws
+}
+
+/// Connects a command in a cell to its client.
 public enum ExecConnection {
   public static var configuration: WebSocketConfiguration {
     var configuration = WebSocketConfiguration()
@@ -37,33 +46,33 @@ public enum ExecConnection {
   ///
   /// - Returns: the content of the last message, which the caller sends.
   public static func run(
-    _ command: ProcessConfiguration, hasInput: Bool, in cell: String, of node: any CellHost, _ socket: WebSocket
+    _ command: ProcessConfiguration, hasInput: Bool, in cell: String, of node: any CellHost, _ client: any ExecClient
   ) async -> JSON {
-    await run(command, hasInput: hasInput, socket) { () throws(NodeError) in try await node.exec(cell: cell, command) }
+    await run(command, hasInput: hasInput, client) { () throws(NodeError) in try await node.exec(cell: cell, command) }
   }
 
   /// The same for a command that `start` starts.
   public static func run(
-    _ command: ProcessConfiguration, hasInput: Bool, _ socket: WebSocket,
+    _ command: ProcessConfiguration, hasInput: Bool, _ client: any ExecClient,
     start: () async throws(NodeError) -> any CommandSession
   ) async -> JSON {
     let session: any CommandSession
     do throws(NodeError) { session = try await start() } catch {
-      return await tell(error, hasTerminal: command.terminal != nil, socket)
+      return await tell(error, hasTerminal: command.terminal != nil, client)
     }
     if !hasInput, command.terminal == nil { await session.closeInput() }
-    return await run(session, socket)
+    return await run(session, client)
   }
 
   /// The same for a program that has been started.
-  public static func run(_ session: any CommandSession, _ socket: WebSocket) async -> JSON {
+  public static func run(_ session: any CommandSession, _ client: any ExecClient) async -> JSON {
     await withTaskGroup(of: Void.self) { group in
       // A failure on either side closes the connection.
-      group.addTask { try? await forwardOutput(of: session, to: socket) }
-      group.addTask { try? await forwardInput(of: socket, to: session) }
+      group.addTask { try? await forwardOutput(of: session, to: client) }
+      group.addTask { try? await client.forwardInput(to: session) }
       // While the command does not read its input, nothing is received, not even the end of the connection.
       group.addTask {
-        while (try? await Task.sleep(for: .seconds(2))) != nil, (try? await socket.ping()) != nil {}
+        while (try? await Task.sleep(for: .seconds(2))) != nil, (try? await client.requirePresence()) != nil {}
       }
       await group.next()
       await end(session)
@@ -96,29 +105,33 @@ public enum ExecConnection {
 
   /// Reports why a command could not run, with the exit codes of shells: 127 when the program does not exist, 126 when
   /// it cannot be executed.
-  private static func tell(_ error: NodeError, hasTerminal: Bool, _ socket: WebSocket) async -> JSON {
+  private static func tell(_ error: NodeError, hasTerminal: Bool, _ client: any ExecClient) async -> JSON {
     guard case .failed("execute", let program, let code) = error else { return APIError(node: error).json() }
     let message = "\(program): \(SystemError.message(errno: code))\(hasTerminal ? "\r\n" : "\n")"
-    try? await socket.send([ExecChannel.stderr.rawValue] + message.utf8)
+    try? await client.send(.stderr, Array(message.utf8))
     return ["code": code == ENOENT ? 127 : 126]
   }
 
-  private static func forwardOutput(of session: any CommandSession, to socket: WebSocket) async throws {
+  private static func forwardOutput(of session: any CommandSession, to client: any ExecClient) async throws {
     while let output = await session.read() {
       switch output {
-      case .output(let bytes): try await socket.send([ExecChannel.stdout.rawValue] + bytes)
-      case .errors(let bytes): try await socket.send([ExecChannel.stderr.rawValue] + bytes)
+      case .output(let bytes): try await client.send(.stdout, bytes)
+      case .errors(let bytes): try await client.send(.stderr, bytes)
       }
     }
     _ = await session.waitForExit()
   }
+}
 
-  /// Returns when the client disconnects.
-  private static func forwardInput(of socket: WebSocket, to session: any CommandSession) async throws {
+extension WebSocket: ExecClient {
+  public func send(_ channel: ExecChannel, _ bytes: [UInt8]) async throws { try await send([channel.rawValue] + bytes) }
+  public func requirePresence() async throws { try await ping() }
+
+  public func forwardInput(to session: any CommandSession) async throws {
     var isTaken = true
-    while let message = try await socket.receive() {
+    while let message = try await receive() {
       guard case .binary(let bytes) = message, let channel = bytes.first.flatMap(ExecChannel.init(rawValue:)) else {
-        await socket.close(.unsupportedData, reason: "a binary message of a known channel is expected")
+        await close(.unsupportedData, reason: "a binary message of a known channel is expected")
         return
       }
       switch channel {
@@ -133,7 +146,7 @@ public enum ExecConnection {
       // Fails when the command has ended.
       case .signal where bytes.count == 2: try? await session.signal(PosixSignal(rawValue: Int32(bytes[1])))
       case .terminalSize, .signal, .stdout, .stderr, .exit, .ready:
-        await socket.close(.protocolError, reason: "channel \(channel.rawValue) is not open to clients")
+        await close(.protocolError, reason: "channel \(channel.rawValue) is not open to clients")
         return
       }
     }

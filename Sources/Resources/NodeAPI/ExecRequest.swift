@@ -5,6 +5,16 @@ import Node
 
 /// The parameters of a request to run a command.
 extension ExecConnection {
+  /// - Parameter further: parameters that the caller reads.
+  public static func checkQuery(of request: HTTPRequest, further: Set<String> = []) throws(APIError) {
+    let interactive = request.method == .post ? [] : ["tty", "stdin", "columns", "rows"]
+    try request.checkQuery(further.union(interactive + ["user", "directory"]), repeatable: ["command", "env"])
+  }
+
+  public static func hasInput(_ request: HTTPRequest) throws(APIError) -> Bool {
+    try request.queryFlag("stdin") || request.method == .post
+  }
+
   public static func terminal(of request: HTTPRequest) throws(APIError) -> ProcessConfiguration.Terminal? {
     let columns = UInt16(try request.queryInteger("columns", 1...65_535) ?? 80)
     let rows = UInt16(try request.queryInteger("rows", 1...65_535) ?? 24)

@@ -1,0 +1,98 @@
+import Gateway
+import HTTP
+import HTTPServer
+import JSON
+import Model
+import Synchronization
+
+/// The daemon's REST API, called within the process with the credentials of one request. Tools have no other way to
+/// resources, so owners, rules, quotas, approval and the audit log apply as for any client.
+struct API: Sendable {
+  typealias Query = [(name: String, value: String)]
+
+  let kinds: KindRegistry
+  let progress = Progress()
+  private let router: Router
+  private let origin: HTTPRequestHead
+  private let context: HTTPContext
+
+  init(_ router: Router, _ kinds: KindRegistry, as request: HTTPRequest, _ context: HTTPContext) {
+    (self.router, self.kinds, origin, self.context) = (router, kinds, request.head, context)
+  }
+
+  func kind(_ name: String) throws(APIError) -> KindDefinition {
+    guard let kind = kinds[name.lowercased()] ?? kinds[name] else {
+      throw .invalid(
+        "kind", "is \"\(name.prefix(80))\"", accepted: kinds.kinds.map(\.singular).joined(separator: ", "))
+    }
+    return kind
+  }
+
+  @discardableResult
+  func call(_ method: HTTPMethod, _ path: String, _ query: Query = [], body: JSON? = .none) async throws -> JSON {
+    try await send(method, path, query, content: body?.bytes() ?? []).json()
+  }
+
+  /// - Throws: ``APIError`` for a response that is not a success.
+  func send(
+    _ method: HTTPMethod, _ path: String, _ query: Query = [], content: [UInt8] = [],
+    type: String = "application/json", accept: String = "application/json"
+  ) async throws -> HTTPResponse {
+    var headers: HTTPHeaders = ["content-type": type, "content-length": String(content.count), "accept": accept]
+    for name in ["authorization", "aether-owner"] { if let value = origin.headers[name] { headers.add(name, value) } }
+    let pairs = query.map { "\($0.name)=\(PercentCoding.encode($0.value))" }
+    let head = HTTPRequestHead(
+      method: method, path: path, query: pairs.isEmpty ? nil : pairs.joined(separator: "&"),
+      authority: origin.authority, headers: headers)
+    let response = try await router.respond(
+      to: HTTPRequest(head: head, body: HTTPRequestBody(content: content)), from: context.peer,
+      admission: context[Admission.self])
+    if response.status.isSuccess { return response }
+    if let error = APIError(envelope: try await response.json()) { throw error }
+    // The routes that agents share with Aura Swarm have its errors, and the cause in a header.
+    throw APIError(
+      APIError.Code.allCases.first { $0.httpStatus == response.status.code } ?? .internal,
+      response.headers["aether-reason"] ?? "the API answers \(response.status)")
+  }
+}
+
+/// A resource, by kind and name.
+struct Target: Sendable, CustomStringConvertible {
+  var kind: KindDefinition
+  var name: String
+
+  var isAgent: Bool { kind.kind == "Agent" }
+  var description: String { "\(kind.singular) \(name)" }
+  /// The path of the resource itself.
+  var resource: String { kind.collection + "/" + PercentCoding.encode(name) }
+
+  /// The path of one of its kind's own routes.
+  func route(_ suffix: String) -> String { "/v1/\(kind.plural)/\(PercentCoding.encode(name))/\(suffix)" }
+}
+
+extension KindDefinition {
+  var collection: String { "/v1/resources/" + plural }
+}
+
+extension HTTPResponse {
+  func read(_ take: @escaping @Sendable ([UInt8]) throws -> Void) async throws {
+    switch body {
+    case .bytes(let bytes): try take(bytes)
+    case .stream(_, let produce): try await produce(HTTPBodyWriter { try take($0) })
+    case .none: break
+    case .file, .upgrade: throw APIError(.internal, "the API's response cannot be read within the daemon")
+    }
+  }
+
+  func json() async throws -> JSON {
+    let content = Mutex<[UInt8]>([])
+    let limit = JSONLimits().sizeMax
+    try await read { piece in
+      try content.withLock {
+        guard $0.count + piece.count <= limit else { throw APIError(.tooLarge, "the answer exceeds \(limit) bytes") }
+        $0 += piece
+      }
+    }
+    return try JSON.parse(content.withLock { $0 })
+  }
+}

@@ -1,0 +1,115 @@
+import HTTPServer
+import JSON
+import Model
+import Synchronization
+
+/// The tools for resources of every kind.
+extension API {
+  private static let pageSize = 100
+  private static let eventsMax = 20
+  private static let logBytesMax = 64 << 10
+  private static let removalTime = Duration.seconds(120)
+
+  func get(_ arguments: JSON) async throws -> JSON {
+    if arguments["name"] != .none {
+      guard arguments["selector"] == .none, arguments["cursor"] == .none else {
+        throw APIError.invalid("arguments.name", "excludes selector and cursor, which are for lists")
+      }
+      let path = try target(arguments).resource
+      let (resource, events) = (try await call(.get, path), try await call(.get, path + "/events")["items"].items)
+      return ["resource": resource, "events": .array(events.suffix(API.eventsMax))]
+    }
+    let page = try await page(
+      of: kind(arguments["kind"].text), selector: arguments["selector"]?.stringValue,
+      from: arguments["cursor"]?.stringValue)
+    let items = page["items"].items.map { item in
+      JSON.null.with([
+        "name": item["metadata"]?["name"], "phase": item["status"]?["phase"], "message": item["status"]?["message"],
+        "labels": item["metadata"]?["labels"], "createdAt": item["metadata"]?["createdAt"],
+      ])
+    }
+    return JSON.null.with(["items": .array(items), "nextCursor": page["continue"]])
+  }
+
+  func page(of kind: KindDefinition, selector: String? = nil, from token: String?) async throws -> JSON {
+    let query = [("limit", String(API.pageSize)), ("selector", selector), ("continue", token)]
+    return try await call(.get, kind.collection, query.compactMap { name, value in value.map { (name, $0) } })
+  }
+
+  func delete(_ arguments: JSON) async throws -> JSON { ["gone": .bool(try await remove(target(arguments)))] }
+
+  /// - Returns: whether the resource was seen to be gone.
+  func remove(_ target: Target) async throws -> Bool {
+    let uid = try await call(.delete, target.resource)["metadata"]?["uid"]
+    progress.set("deleting \(target)")
+    var (pause, deadline) = (Duration.milliseconds(10), ContinuousClock.now + API.removalTime)
+    while .now < deadline {
+      do {
+        if try await call(.get, target.resource)["metadata"]?["uid"] != uid { return true }
+      } catch let error as APIError { return error.code == .notFound }
+      try await Task.sleep(for: exchange(&pause, with: min(pause * 2, .seconds(1))))
+    }
+    return false
+  }
+
+  func apply(_ arguments: JSON) async throws -> JSON {
+    let isDryRun = arguments["dryRun"] == true
+    let answer = try await send(
+      .post, "/v1/apply", [("dryRun", String(isDryRun))], content: Array(arguments["yaml"].text.utf8),
+      type: "application/yaml"
+    ).json()
+    let results = answer["results"].items.map { result in
+      result.with([
+        "kind": result["resource"]?["kind"], "name": result["resource"]?["metadata"]?["name"], "resource": .none,
+        "action": isDryRun ? .none : result["action"],
+      ])
+    }
+    return ["results": .array(results)]
+  }
+
+  func explain(_ arguments: JSON) throws(APIError) -> JSON {
+    guard let name = arguments["kind"]?.stringValue else {
+      guard arguments["field"] == .none else { throw .invalid("arguments.field", "needs kind") }
+      return ["kinds": .array(kinds.kinds.map { ["kind": .string($0.kind), "summary": .string($0.summary)] })]
+    }
+    let (kind, path) = (try kind(name), arguments["field"].text.split(separator: "."))
+    var schema = kind.schemaJSON
+    for field in path.dropFirst(path.first == "spec" ? 1 : 0) {
+      let inner = schema["items"] ?? schema
+      let fields = ([inner] + inner["oneOf"].items).flatMap { $0["properties"]?.objectValue?.members ?? [] }
+      guard let found = fields.first(where: { $0.name == field }) else {
+        throw .invalid(
+          "arguments.field", "has \"\(field.prefix(80))\"",
+          accepted: fields.isEmpty ? "nothing below that field" : fields.map(\.name).joined(separator: ", "))
+      }
+      schema = found.value
+    }
+    return ["kind": .string(kind.kind), "summary": .string(kind.summary), "schema": schema]
+  }
+
+  func readLogs(_ arguments: JSON) async throws -> JSON {
+    ["log": .string(try await log(of: target(arguments), lines: arguments["lines"].whole))]
+  }
+
+  func log(of target: Target, lines: Int64) async throws -> String {
+    let log = Mutex(Excerpt(head: 0, tail: API.logBytesMax))
+    let tail = [("tail", String(lines))]
+    guard target.isAgent else {
+      try await send(.get, target.route("logs"), tail + [("timestamps", "true")], accept: "text/plain")
+        .read { piece in log.withLock { $0.append(piece) } }
+      return log.withLock { $0.text }
+    }
+    let entries: [JSON]
+    do { entries = try await call(.get, target.route("logs"), tail)["logs"].items } catch let error as APIError
+      where error.code == .invalid
+    {
+      // Aura Swarm's route calls an unknown name a malformed id.
+      throw APIError(.notFound, "there is no \(target)")
+    }
+    for entry in entries {
+      let line = "\(entry["timestamp"].text) \(entry["level"].text) \(entry["source"].text): \(entry["message"].text)\n"
+      log.withLock { $0.append(Array(line.utf8)) }
+    }
+    return log.withLock { $0.text }
+  }
+}
