@@ -319,7 +319,7 @@ let machines: [Module] = [
 let agents: [Module] = [
   c("CAgent", in: "Sources/Agents"),
   library(
-    "AgentRuntime", in: "Sources/Agents", ["Bytes", "CAgent", "HTTP", "JSON", "JSONRPC", "System", "Version"],
+    "AgentRuntime", in: "Sources/Agents", ["Bytes", "CAgent", "CZlib", "HTTP", "JSON", "JSONRPC", "System", "Version"],
     linker: [.linkedLibrary("crypto")]),
   library("Egress", in: "Sources/Agents", ["CLinux", "Crypto", "HTTP", "JSON", "Model", "Net", "Node", "System"]),
   library(

@@ -5,13 +5,17 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/magic.h>
 #include <openssl/sha.h>
 #include <signal.h>
-#include <spawn.h>
 #include <stdio.h>
+#include <string.h>
 #include <sys/eventfd.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
+#include <sys/un.h>
+#include <sys/vfs.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -29,44 +33,104 @@ void cagent_sha256(const void *bytes, size_t count, uint8_t *digest) {
   SHA256_Final(digest, &state);
 }
 
-pid_t cagent_spawn(const char *path, char *const *arguments, char *const *environment, const char *directory, int *descriptors) {
-  posix_spawn_file_actions_t actions;
-  posix_spawnattr_t attributes;
-  sigset_t signals;
-  posix_spawn_file_actions_init(&actions);
-  posix_spawn_file_actions_addchdir_np(&actions, directory);
-  posix_spawnattr_init(&attributes);
-  posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSID | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK);
-  sigfillset(&signals);
-  posix_spawnattr_setsigdefault(&attributes, &signals);
-  sigemptyset(&signals);
-  posix_spawnattr_setsigmask(&attributes, &signals);
+// Runs in the child of vfork. The C library would change the ids of all threads of the parent.
+static void execute(const struct cagent_program *program) {
+  sigset_t none;
+  sigemptyset(&none);
+  for (int number = 1; number < NSIG; number++) signal(number, SIG_DFL);
+  if (setsid() < 0 || (program->has_terminal && ioctl(program->descriptors[0], TIOCSCTTY, 0))) return;
+  for (int i = 0; i < 3; i++)
+    if (dup2(program->descriptors[i], i) < 0) return;
+  gid_t group = program->group_count ? program->groups[0] : 0;
+  if (program->group_count &&
+      (syscall(SYS_setgroups, program->group_count, program->groups) || syscall(SYS_setresgid, group, group, group) ||
+       syscall(SYS_setresuid, program->user, program->user, program->user)))
+    return;
+  if (chdir(program->directory)) return;
+  sigprocmask(SIG_SETMASK, &none, NULL);
+  execve(program->path, program->arguments, program->environment);
+}
 
-  int theirs[3], made = 0;
-  for (int ends[2]; made < 3 && !pipe2(ends, O_CLOEXEC); made++) {
-    theirs[made] = ends[made > 0];
-    descriptors[made] = ends[made == 0];
-    fcntl(descriptors[made], F_SETFL, O_NONBLOCK);
-    posix_spawn_file_actions_adddup2(&actions, theirs[made], made);
-  }
-  pid_t pid = 0;
-  int error = made < 3 ? errno : posix_spawn(&pid, path, &actions, &attributes, arguments, environment);
-  if (!error && (descriptors[3] = (int)syscall(SYS_pidfd_open, pid, 0)) < 0) {
+pid_t cagent_spawn(const struct cagent_program *program, int *pidfd) {
+  sigset_t all, before;
+  sigfillset(&all);
+  pthread_sigmask(SIG_SETMASK, &all, &before);
+  volatile int error = 0;
+  pid_t pid = vfork();
+  if (pid == 0) {
+    execute(program);
     error = errno;
+    _exit(127);
+  }
+  if (pid < 0 || (!error && (*pidfd = (int)syscall(SYS_pidfd_open, pid, 0)) < 0)) error = errno;
+  pthread_sigmask(SIG_SETMASK, &before, NULL);
+  if (error && pid > 0) {
     kill(pid, SIGKILL);
     waitpid(pid, NULL, 0);
   }
-  for (int i = 0; i < made; i++) {
-    close(theirs[i]);
-    if (error) close(descriptors[i]);
-  }
-  posix_spawn_file_actions_destroy(&actions);
-  posix_spawnattr_destroy(&attributes);
   return error ? -error : pid;
 }
 
+int cagent_pipe(int *ends) { return pipe2(ends, O_CLOEXEC); }
+
+int cagent_terminal(int *ends) {
+  int locked = 0;
+  if ((ends[0] = open("/dev/ptmx", O_RDWR | O_NOCTTY | O_CLOEXEC)) < 0) return -1;
+  if (!ioctl(ends[0], TIOCSPTLCK, &locked) && (ends[1] = ioctl(ends[0], TIOCGPTPEER, O_RDWR | O_NOCTTY | O_CLOEXEC)) >= 0) return 0;
+  close(ends[0]);
+  return -1;
+}
+
+int cagent_resize(int terminal, unsigned short columns, unsigned short rows) {
+  return ioctl(terminal, TIOCSWINSZ, &(struct winsize){.ws_col = columns, .ws_row = rows});
+}
+
+int cagent_local_socket(const char *path, bool listens) {
+  struct sockaddr_un address = {.sun_family = AF_UNIX};
+  if (strlen(path) >= sizeof address.sun_path) return errno = ENAMETOOLONG, -1;
+  strcpy(address.sun_path, path);
+  int raw = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  if (raw < 0) return -1;
+  if (listens ? !bind(raw, (void *)&address, sizeof address) && !listen(raw, 128) : !connect(raw, (void *)&address, sizeof address)) return raw;
+  close(raw);
+  return -1;
+}
+
+bool cagent_pass_descriptors(int socket, int *descriptors, bool sends) {
+  enum { size = 3 * sizeof(int) };
+  union {
+    struct cmsghdr head;
+    char bytes[CMSG_SPACE(size)];
+  } control = {.head = {.cmsg_len = CMSG_LEN(size), .cmsg_level = SOL_SOCKET, .cmsg_type = SCM_RIGHTS}};
+  struct iovec byte = {&(char){0}, 1};
+  struct msghdr message = {.msg_iov = &byte, .msg_iovlen = 1, .msg_control = &control, .msg_controllen = CMSG_LEN(size)};
+  if (sends) {
+    memcpy(CMSG_DATA(&control.head), descriptors, size);
+    return sendmsg(socket, &message, 0) == 1;
+  }
+  if (recvmsg(socket, &message, MSG_CMSG_CLOEXEC) != 1 || !message.msg_controllen) return false;
+  size_t received = control.head.cmsg_len - CMSG_LEN(0);
+  memcpy(descriptors, CMSG_DATA(&control.head), received);
+  for (size_t i = 0; received < size && i < received / sizeof(int); i++) close(descriptors[i]);
+  return received == size;
+}
+
+bool cagent_is_remote(const char *path) {
+  struct statfs status;
+  if (statfs(path, &status)) return false;
+  unsigned type = (unsigned)status.f_type;
+  return type == NFS_SUPER_MAGIC || type == SMB_SUPER_MAGIC || type == CIFS_SUPER_MAGIC || type == SMB2_SUPER_MAGIC ||
+         type == FUSE_SUPER_MAGIC;
+}
+
+ssize_t cagent_find(const void *bytes, size_t count, const void *wanted, size_t length) {
+  const char *found = count ? memmem(bytes, count, wanted, length) : NULL;
+  return found ? found - (const char *)bytes : -1;
+}
+
+int cagent_unnamed_file(const char *directory) { return open(directory, O_TMPFILE | O_RDWR | O_CLOEXEC, 0600); }
 int cagent_event(void) { return eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK); }
 int cagent_accept(int listener) { return accept4(listener, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK); }
 int cagent_sync_file_system(int file) { return syncfs(file); }
-void cagent_reserve(int file, off_t offset, off_t length) { fallocate(file, FALLOC_FL_KEEP_SIZE, offset, length); }
+int cagent_reserve(int file, off_t offset, off_t length) { return fallocate(file, FALLOC_FL_KEEP_SIZE, offset, length); }
 int cagent_exchange(const char *first, const char *second) { return renameat2(AT_FDCWD, first, AT_FDCWD, second, RENAME_EXCHANGE); }

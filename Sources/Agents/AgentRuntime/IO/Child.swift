@@ -1,4 +1,3 @@
-import CAgent
 import Glibc
 import System
 
@@ -11,7 +10,7 @@ final class Child {
   }
 
   let pid: pid_t
-  private let process: FileDescriptor
+  private let process: Stream
   private var input: Stream?
   private var outputs: [Stream?]
   private var unsent: ArraySlice<UInt8> = []
@@ -21,24 +20,10 @@ final class Child {
   private var readsAfterExit = 0
 
   init(_ words: [String], in directory: String, environment: [String: String]) throws {
-    guard let name = words.first, !words.contains(where: { $0.utf8.contains(0) }) else {
-      throw Failure("the command is empty, or has a NUL")
-    }
-    let places = name.contains("/") ? [] : (environment["PATH"] ?? "").split(separator: ":").map { "\($0)/\(name)" }
-    let lists = [words, environment.map { "\($0)=\($1)" }].map { $0.map { strdup($0) } + [nil] }
-    defer { for text in lists.joined() { free(text) } }
-    guard let path = name.contains("/") ? name : places.first(where: { access($0, X_OK) == 0 }) else {
-      throw Failure("the program \(name) is not in the agent's image")
-    }
-    var descriptors = [Int32](repeating: -1, count: 4)
-    let pid = cagent_spawn(path, lists[0], lists[1], directory, &descriptors)
-    if pid < 0 { throw SystemError("start", name, errno: -pid) }
-    self.pid = pid
-    process = FileDescriptor(owning: descriptors[3])
-    input = Stream(owning: descriptors[0])
-    outputs = descriptors[1...2].map { Stream(owning: $0) }
-    // When memory runs out, the kernel is to end this one and not the agent. It may have ended already.
-    try? Files.write("1000", to: "/proc/\(pid)/oom_score_adj")
+    let pipes = try [true, false, false].map(Stream.pipe)
+    let spawned = try Spawned(words, in: directory, environment: environment, on: pipes.map(\.theirs))
+    (pid, process) = (spawned.pid, spawned.process)
+    (input, outputs) = (pipes[0].ours, [pipes[1].ours, pipes[2].ours])
   }
 
   deinit {
@@ -47,10 +32,10 @@ final class Child {
       waitpid(pid, nil, 0)
     }
     // What it has left in the background would die of a closed pipe.
-    for case let pipe? in outputs { try? Thread.start(name: "drain") { while (try? pipe.read()) != nil {} } }
+    for case let pipe? in outputs { pipe.drain() }
   }
 
-  var hasEnded: Bool { (try? ready([(process.raw, POLLIN)], within: .zero)) != [false] }
+  var hasEnded: Bool { (try? ready([(process.descriptor.raw, POLLIN)], within: .zero)) != [false] }
 
   /// The bytes are written while ``next(by:unless:)`` waits.
   func send(_ bytes: [UInt8], isLast: Bool) { (unsent, endsInput) = (unsent + bytes, isLast) }
@@ -62,7 +47,7 @@ final class Child {
       if unsent.isEmpty, endsInput { input = nil }
       let writer = unsent.isEmpty ? -1 : input?.descriptor.raw ?? -1
       let found = try ready(
-        [(process.raw, POLLIN), (writer, POLLOUT)] + outputs.map { ($0?.descriptor.raw ?? -1, POLLIN) },
+        [(process.descriptor.raw, POLLIN), (writer, POLLOUT)] + outputs.map { ($0?.descriptor.raw ?? -1, POLLIN) },
         within: deadline.map { $0 - .now }, unless: cancel)
       if found[1] {
         let count = unsent.withUnsafeBytes { write(writer, $0.baseAddress, $0.count) }
@@ -73,9 +58,7 @@ final class Child {
         if let bytes = try outputs[index]?.read() { return .output(bytes, isErrors: index == 1) }
         outputs[index] = nil
       } else if found[0] {
-        var raw: Int32 = 0
-        waitpid(pid, &raw, 0)
-        status = raw & 0x7f == 0 ? raw >> 8 & 0xff : 128 + raw & 0x7f
+        status = Spawned.reap(pid).status
       }
     }
   }

@@ -1,3 +1,4 @@
+import CAgent
 import Glibc
 
 /// Splits pieces of a stream into lines.
@@ -35,6 +36,11 @@ struct TextDecoder {
 }
 
 extension [UInt8] {
+  func position(of bytes: [UInt8]) -> Int? {
+    let found = cagent_find(self, count, bytes, bytes.count)
+    return found < 0 ? nil : found
+  }
+
   func position(of byte: UInt8, from start: Int = 0) -> Int? {
     withUnsafeBytes { all in
       all.baseAddress.flatMap { base in

@@ -74,6 +74,28 @@ final class Stream: Sendable {
     return socket.release()
   }
 
+  /// Serves each connection on a thread of its own; without one it is closed.
+  static func accept(from listener: Int32, _ serve: @escaping @Sendable (Stream) -> Void) -> Never {
+    while true {
+      let raw = cagent_accept(listener)
+      guard raw >= 0 else {
+        usleep(10_000)
+        continue
+      }
+      let stream = Stream(owning: raw, patience: .seconds(300))
+      try? Thread.start(name: "connection", stackBytes: 1 << 20) { serve(stream) }
+    }
+  }
+
+  /// A pipe to or from a program. Our end does not block.
+  static func pipe(isInput: Bool) throws -> (ours: Stream, theirs: Stream) {
+    var ends: [Int32] = [-1, -1]
+    if cagent_pipe(&ends) != 0 { throw SystemError("pipe", errno: errno) }
+    let ours = Stream(owning: ends[isInput ? 1 : 0])
+    ours.descriptor.setBlocking(false)
+    return (ours, Stream(owning: ends[isInput ? 0 : 1]))
+  }
+
   /// - Returns: `nil` at the end.
   func read() throws -> [UInt8]? {
     try wait(for: POLLIN)
@@ -83,6 +105,9 @@ final class Stream: Sendable {
       return count == 0 ? nil : Array(buffer[..<count])
     }
   }
+
+  /// Discards all that is still to come, in the background.
+  func drain() { try? Thread.start(name: "drain") { while (try? self.read()) != nil {} } }
 
   func write(_ bytes: [UInt8]) throws {
     var rest = bytes[...]

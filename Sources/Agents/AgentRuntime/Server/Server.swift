@@ -1,4 +1,3 @@
-import CAgent
 import Glibc
 import HTTP
 import JSON
@@ -22,20 +21,13 @@ public struct Server {
     files.rlim_cur = min(files.rlim_max, 65_536)
     setrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &files)
     let agent = try Agent(directory: state)
+    let envd = Envd(agent)
     _ = try Worker.start(agent)
     if let configuration { try agent.configure(configuration) }
-    while true {
-      let raw = cagent_accept(listener)
-      guard raw >= 0 else {
-        usleep(10_000)
-        continue
-      }
-      let stream = Stream(owning: raw, patience: .seconds(300))
-      // Without a thread or a request the connection is closed.
-      try? Thread.start(name: "connection", stackBytes: 1 << 20) {
-        guard let request = try? Incoming(.requests, from: stream), let head = request.message.request else { return }
-        Server(agent: agent, request: request, head: head).serve()
-      }
+    Stream.accept(from: listener) { stream in
+      guard let request = try? Incoming(.requests, from: stream), let head = request.message.request else { return }
+      if head.path.hasPrefix(Envd.prefix + "/") { return envd.serve(request, head) }
+      Server(agent: agent, request: request, head: head).serve()
     }
   }
 

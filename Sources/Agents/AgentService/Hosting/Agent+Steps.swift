@@ -144,6 +144,10 @@ extension Agent {
       } else {
         try await fleet.cells.discarding(sandbox.id) {
           try await fleet.cells.create(sandbox.id, owner: key.owner, image: origin.image, diskBytes: spec.diskBytes)
+          // Scripts for E2B install packages, and write anywhere.
+          if origin.image == nil, spec.json["e2b"] != nil {
+            try fleet.cells.makeRootWritable(sandbox.id)
+          }
         }
       }
     }

@@ -11,6 +11,8 @@ import System
 /// Sandboxes on the node's own kernel. Their memory cannot be saved: what lasts is `/state`, and what is written over an image.
 struct CellSandboxes: SandboxHost {
   private static let processesMax: UInt64 = 4096
+  /// Folders of a sandbox whose root is writable, by the directories of the node that a cell must not see.
+  private static let homes = ["/home": "homes", "/root": "root-home"]
 
   let directory: String
   let node: NodeRuntime
@@ -52,6 +54,12 @@ struct CellSandboxes: SandboxHost {
     try Files.sync(directory: directory)
   }
 
+  /// Lets a sandbox without an image write over the node's root, and gives it home directories of its own.
+  func makeRootWritable(_ id: String) throws {
+    for name in Self.homes.values { try Files.makeDirectories("\(folder(id))/\(name)", mode: 0o755) }
+    try Files.sync(directory: folder(id))
+  }
+
   private func origin(_ id: String) async throws -> (owner: String, image: StoredImage?, diskBytes: UInt64) {
     let json = try JSON.parse(Files.read(folder(id) + "/origin.json"))
     let image =
@@ -77,6 +85,10 @@ struct CellSandboxes: SandboxHost {
       .bind(source: try Self.runtime(), target: Sandbox.runtime),
       .bind(source: folder(id) + "/state", target: RuntimeLink.state, readOnly: false),
     ]
+    if Self.homes.values.allSatisfy({ Files.exists("\(folder(id))/\($0)") }) {
+      cell.root = RootFileSystem(layers: ["/"], mode: .overlay(upper: folder(id) + "/root"))
+      cell.provided += Self.homes.map { .bind(source: "\(folder(id))/\($1)", target: $0, readOnly: false) }
+    }
     main.resourceLimits = [ResourceLimit(.fileSize, soft: origin.diskBytes, hard: origin.diskBytes)]
     _ = try await node.createCell(cell)
     try await node.startProcess(cell: id, main)

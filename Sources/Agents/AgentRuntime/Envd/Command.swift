@@ -1,0 +1,299 @@
+import Bytes
+import CAgent
+import Glibc
+import JSON
+import Synchronization
+import System
+
+/// A process that a client has started. A thread of its own collects its output, so that it needs no connection.
+final class Command: Sendable {
+  private struct Reader {
+    let wake: Signal
+    var position: Int
+    /// The command no longer waits for it.
+    var isStalled = false
+  }
+
+  private struct State {
+    var backlog = Backlog()
+    var readers: [Int32: Reader] = [:]
+    /// How far the output has been sent to anybody.
+    var sent = 0
+    var input: Stream?
+    /// Until it has been reaped.
+    var child: Spawned?
+    var deadline: SuspendingClock.Instant?
+    var exit: Spawned.Exit?
+    /// Since when the backlog has all of its output.
+    var endedAt: SuspendingClock.Instant?
+  }
+
+  /// How long output waits for a reader that takes none.
+  private static let stallTime = Duration.seconds(30)
+  /// After its exit, for children that are about to write their last, such as `>(tee log)`.
+  private static let lingerTime = Duration.milliseconds(100)
+  /// Clients give up a little before their deadline passes here.
+  private static let deadlineSlack = Duration.seconds(5)
+
+  let pid: pid_t
+  let tag: String?
+  let configuration: JSON
+  private let hasTerminal: Bool
+  private let takesInput: Bool
+  private let state: Mutex<State>
+  /// Held while writing, so that inputs do not mix.
+  private let writing = Mutex(())
+  /// Raised when a reader has gone on, or away.
+  private let progress: Signal
+
+  init(
+    _ request: JSON, as account: Account, environment: [String: String], deadline: SuspendingClock.Instant?,
+    onEnd: @escaping @Sendable () -> Void
+  ) throws {
+    let process = request["process"] ?? [:]
+    let (size, own) = (try Self.size(request), try process.variables("envs"))
+    let environment = environment.merging(account.variables) { $1 }.merging(own) { $1 }
+    let directory = try account.resolve(process.string("cwd") ?? "")
+    guard Files.isDirectory(directory) else { throw Failure("cwd \(directory) does not exist, or is not a directory") }
+    guard var program = try process.string("cmd"), !program.isEmpty else { throw Failure("process.cmd is missing") }
+    if program == "/bin/bash", !Files.exists(program) { program = Spawned.find("bash", environment) ?? "/bin/sh" }
+    let arguments = try process.strings("args")
+    (tag, hasTerminal) = (try request.string("tag"), size != nil)
+    configuration = JSON.null.with([
+      "cmd": process["cmd"], "args": .array(arguments.map(JSON.string)), "envs": JSON(own), "cwd": process["cwd"],
+    ])
+    takesInput = try request.flag("stdin") != false || size != nil
+    progress = try Signal()
+
+    let ends = try size.map(Self.terminal) ?? [true, false, false].map(Stream.pipe)
+    // Programs open them again, as /dev/stdout or /dev/tty.
+    for end in ends { fchown(end.theirs.descriptor.raw, account.id, account.groups[0]) }
+    var theirs = ends.map(\.theirs)
+    if !takesInput { theirs[0] = Stream(owning: try FileDescriptor.open("/dev/null").release()) }
+    let child: Spawned
+    do {
+      child = try Spawned(
+        [program] + arguments, in: directory, environment: environment, on: theirs,
+        hasTerminal: size != nil, user: account.id, groups: account.groups)
+    } catch let error as SystemError where error.errno == ENOENT {
+      // Clients take "not found" to be about the sandbox or a pid.
+      throw Failure("the program \(program) is not in the sandbox")
+    }
+    pid = child.pid
+    state = Mutex(State(input: takesInput ? ends[0].ours : nil, child: child, deadline: deadline))
+    let outputs = size == nil ? ["stdout": ends[1].ours, "stderr": ends[2].ours] : ["pty": ends[0].ours]
+    do {
+      try Thread.start(name: "command") {
+        self.collect(outputs, of: child.process)
+        onEnd()
+      }
+    } catch {
+      signal(SIGKILL)
+      throw error
+    }
+  }
+
+  private static func size(_ request: JSON) throws -> (columns: UInt16, rows: UInt16)? {
+    guard try request.field("pty", \.objectValue, accepted: "an object") != nil else { return nil }
+    let size = request["pty"]?["size"] ?? [:]
+    return try (UInt16(size.number("cols", upTo: 65_535) ?? 0), UInt16(size.number("rows", upTo: 65_535) ?? 0))
+  }
+
+  private static func terminal(_ size: (columns: UInt16, rows: UInt16)) throws -> [(ours: Stream, theirs: Stream)] {
+    var ends: [Int32] = [-1, -1]
+    if cagent_terminal(&ends) != 0 { throw SystemError("open", "/dev/ptmx", errno: errno) }
+    let master = Stream(owning: ends[0])
+    master.descriptor.setBlocking(false)
+    cagent_resize(ends[0], size.columns, size.rows)
+    return Array(repeating: (master, Stream(owning: ends[1])), count: 3)
+  }
+
+  var isRunning: Bool { state.withLock { $0.exit == nil } }
+  var endedAt: SuspendingClock.Instant? { state.withLock { $0.endedAt } }
+  var heldBytes: Int { state.withLock { $0.backlog.heldBytes } }
+
+  // MARK: Control
+
+  /// To its process group. SIGKILL returns when the pid is gone.
+  func signal(_ number: Int32) {
+    let child = state.withLock { state in
+      // Once it is reaped, the number may be another's.
+      if state.child != nil { kill(-pid, number) }
+      return state.child
+    }
+    guard number == SIGKILL, let child else { return }
+    if (try? ready([(child.process.descriptor.raw, POLLIN)], within: .seconds(5))) == [true] { reap() }
+    withExtendedLifetime(child) {}
+  }
+
+  private func reap() {
+    state.withLock { state in
+      if state.child.take() != nil { (state.exit, state.input) = (Spawned.reap(pid), nil) }
+    }
+  }
+
+  func resize(_ request: JSON) throws {
+    guard let size = try Self.size(request) else { return }
+    let terminal = try input(isTerminal: true)
+    withExtendedLifetime(terminal) { _ = cagent_resize(terminal.descriptor.raw, size.columns, size.rows) }
+  }
+
+  /// Waits while the command does not read.
+  func write(_ message: JSON) throws {
+    let channel = message["pty"] == nil ? "stdin" : "pty"
+    guard let bytes = try message.field(channel, { $0.stringValue.flatMap(Self.decode) }, accepted: "Base64") else {
+      throw Failure("input has neither stdin nor pty")
+    }
+    try writing.withLock { _ in
+      let stream = try input(isTerminal: channel == "pty")
+      var rest = bytes[...]
+      while !rest.isEmpty {
+        let count = rest.withUnsafeBytes { Glibc.write(stream.descriptor.raw, $0.baseAddress, $0.count) }
+        rest = rest.dropFirst(max(0, count))
+        guard count < 0 else { continue }
+        // A child that it has left may hold the pipe without reading.
+        guard errno == EAGAIN, let child = state.withLock({ $0.child }),
+          try !ready([(child.process.descriptor.raw, POLLIN), (stream.descriptor.raw, POLLOUT)], within: nil)[0]
+        else { throw Failure(.failedPrecondition, "process \(pid) has closed its input") }
+        withExtendedLifetime((child, stream)) {}
+      }
+    }
+  }
+
+  /// Protobuf's JSON allows both alphabets.
+  private static func decode(_ text: String) -> [UInt8]? {
+    (try? Base64.decode(text)) ?? (try? Base64.decode(text, .url))
+  }
+
+  func closeInput() throws {
+    guard !hasTerminal else { throw Failure("process \(pid) has a terminal; accepted: Ctrl+D (0x04) as input") }
+    state.withLock { $0.input = nil }
+  }
+
+  private func input(isTerminal: Bool) throws -> Stream {
+    guard isTerminal == hasTerminal else {
+      throw Failure("process \(pid) has \(hasTerminal ? "a terminal; accepted: pty" : "no terminal; accepted: stdin")")
+    }
+    guard let stream = state.withLock({ $0.input }) else {
+      throw Failure(.failedPrecondition, "stdin of process \(pid) is closed, or was not asked for at its start")
+    }
+    return stream
+  }
+
+  // MARK: Output
+
+  private func collect(_ outputs: [String: Stream], of process: Stream) {
+    var open = outputs.sorted { $0.key > $1.key }
+    var (fullSince, exitedAt) = (SuspendingClock.Instant?.none, SuspendingClock.Instant?.none)
+    // What it has left in its pipes is less than this; the rest is from its children.
+    var bytesAfterExit = 2 << 20
+    while exitedAt == nil || !open.isEmpty {
+      progress.clear()
+      let (isFull, deadline) = state.withLock { state in
+        if let fullSince, fullSince + Self.stallTime <= .now {
+          let slowest = state.readers.values.filter { !$0.isStalled }.map(\.position).min()
+          for (key, reader) in state.readers where reader.position == slowest { state.readers[key]?.isStalled = true }
+        }
+        state.backlog.trim(keeping: state.readers.values.filter { !$0.isStalled }.map(\.position).min() ?? .max)
+        if let deadline = state.deadline, deadline <= .now {
+          if state.child != nil { kill(-pid, SIGKILL) }
+          state.deadline = nil
+        }
+        return (state.backlog.isFull, state.deadline)
+      }
+      fullSince = isFull ? fullSince ?? .now : nil
+      let due = [deadline, isFull ? fullSince.map { $0 + Self.stallTime } : exitedAt.map { $0 + Self.lingerTime }]
+      let wanted =
+        [exitedAt == nil ? process.descriptor.raw : -1, isFull ? progress.descriptor.raw : -1]
+        + open.map { isFull ? -1 : $0.value.descriptor.raw }
+      // Only a lack of memory makes it fail, for a moment.
+      guard let found = try? ready(wanted.map { ($0, POLLIN) }, within: due.compactMap { $0 }.min().map { $0 - .now })
+      else { continue }
+      for index in open.indices.reversed() where found[index + 2] {
+        // A terminal ends with an error.
+        guard let bytes = try? open[index].value.read() else {
+          open.remove(at: index)
+          continue
+        }
+        if exitedAt != nil { bytesAfterExit -= bytes.count }
+        publish { $0.backlog.add(bytes, from: open[index].key) }
+      }
+      if found[0] {
+        reap()
+        exitedAt = .now
+      } else if let exitedAt, !isFull, bytesAfterExit < 0 || !found.contains(true) && exitedAt + Self.lingerTime <= .now
+      {
+        break
+      }
+    }
+    publish { $0.endedAt = .now }
+    // What it has left in the background would die of a closed pipe.
+    for (_, pipe) in open { pipe.drain() }
+  }
+
+  private func publish(_ change: (inout State) -> Void) {
+    state.withLock { state in
+      change(&state)
+      for reader in state.readers.values { reader.wake.raise() }
+    }
+  }
+
+  /// Sends its events until it has ended.
+  ///
+  /// - Parameter isStart: the deadline of this call ends the command, unless the client has left well before it.
+  func follow(_ call: EnvdCall, isStart: Bool) throws {
+    let (wake, begin) = (try Signal(), SuspendingClock.now)
+    let key = wake.descriptor.raw
+    // Whoever talks to a command must not get old answers again. Others get all, since sent is not yet received.
+    var position = state.withLock { state in
+      let position = takesInput && !isStart ? state.sent : 0
+      state.readers[key] = Reader(wake: wake, position: position)
+      return position
+    }
+    defer {
+      state.withLock { state in
+        state.readers[key] = nil
+        if isStart, let deadline = state.deadline, deadline - .now > min(Self.deadlineSlack, (deadline - begin) / 2) {
+          state.deadline = nil
+        }
+      }
+      progress.raise()
+    }
+    try call.send(Self.event(["start": ["pid": .whole(pid)]]).bytes())
+    wake.raise()
+    while true {
+      try call.wait(for: key, keepAlive: Self.event(["keepalive": [:]]))
+      wake.clear()
+      let (piece, exit) = state.withLock { ($0.backlog.piece(from: position), $0.endedAt == nil ? nil : $0.exit) }
+      try call.checkDeadline()
+      if let piece {
+        if piece.start > position {
+          let notice = "[\(piece.start - position) bytes of output that nobody read were dropped]\n"
+          try call.send(Self.event(Array(notice.utf8), on: hasTerminal ? "pty" : "stderr"))
+        }
+        try call.send(Self.event(piece.bytes, on: piece.channel))
+        position = piece.end
+        state.withLock { ($0.readers[key], $0.sent) = (Reader(wake: wake, position: position), max($0.sent, position)) }
+        progress.raise()
+        wake.raise()
+      } else if let exit {
+        try call.send(Self.event(exit).bytes())
+        return try call.end()
+      }
+    }
+  }
+
+  private static func event(_ event: JSON) -> JSON { ["event": event] }
+
+  /// Base64 needs no escaping, which would take most of the time.
+  private static func event(_ bytes: [UInt8], on channel: String) -> [UInt8] {
+    Array((#"{"event":{"data":{"\#(channel)":""# + Base64.encode(bytes) + #""}}}"#).utf8)
+  }
+
+  private static func event(_ exit: Spawned.Exit) -> JSON {
+    let status = JSON.string(
+      exit.signal.map { "signal: " + String(cString: strsignal($0)).lowercased() } ?? "exit status \(exit.code)")
+    let end: JSON = ["exitCode": .whole(exit.code), "exited": .bool(exit.signal == nil), "status": status]
+    return event(["end": end.with(["error": exit.code == 0 ? .none : status])])
+  }
+}
