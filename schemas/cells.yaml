@@ -131,7 +131,7 @@ paths:
 components:
   responses:
     CommandOutput:
-      description: "The output as it is written; closing the connection ends the command. As text, both streams, and a last line `aether: …` if the command has failed. As JSON, lines with `stdout` or `stderr` in Base64, and a last one with `code`, `signal` or `error`."
+      description: "The output as it is written; closing the connection kills the command. As text, both streams, and a last line `aether: …` if the command has failed. As JSON, lines with `stdout` or `stderr` in Base64, and a last one with `code`, `signal` or `error`."
       content:
         text/plain: {schema: {type: string}}
         application/x-ndjson: {schema: {type: string}}

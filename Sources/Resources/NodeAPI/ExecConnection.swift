@@ -31,6 +31,8 @@ public protocol ExecClient: Sendable {
   func forwardInput(to session: any CommandSession) async throws
   /// Fails when the client has left.
   func requirePresence() async throws
+  /// Ends the command, if it still runs.
+  func end(_ session: any CommandSession) async
 }
 
 /// Connects a command in a cell to its client.
@@ -75,7 +77,7 @@ public enum ExecConnection {
         while (try? await Task.sleep(for: .seconds(2))) != nil, (try? await client.requirePresence()) != nil {}
       }
       await group.next()
-      await end(session)
+      await client.end(session)
       group.cancelAll()
     }
     return switch await session.waitForExit() {
@@ -87,21 +89,6 @@ public enum ExecConnection {
     case .startFailed: ["code": 127]
     }
   }
-
-  /// Ends a command whose client has disconnected, if it still runs: first with SIGTERM.
-  private static func end(_ session: any CommandSession) async {
-    // Fails when the command has already ended.
-    guard (try? await session.signal(.terminate)) != nil else { return }
-    await withTaskGroup(of: Void.self) { group in
-      group.addTask { _ = await session.waitForExit() }
-      group.addTask { try? await Task.sleep(for: endGrace) }
-      await group.next()
-      try? await session.kill()
-      group.cancelAll()
-    }
-  }
-
-  private static let endGrace = Duration.seconds(5)
 
   /// Reports why a command could not run, with the exit codes of shells: 127 when the program does not exist, 126 when
   /// it cannot be executed.
@@ -126,6 +113,21 @@ public enum ExecConnection {
 extension WebSocket: ExecClient {
   public func send(_ channel: ExecChannel, _ bytes: [UInt8]) async throws { try await send([channel.rawValue] + bytes) }
   public func requirePresence() async throws { try await ping() }
+
+  /// First with SIGTERM.
+  public func end(_ session: any CommandSession) async {
+    // Fails when the command has already ended.
+    guard (try? await session.signal(.terminate)) != nil else { return }
+    await withTaskGroup(of: Void.self) { group in
+      group.addTask { _ = await session.waitForExit() }
+      group.addTask { try? await Task.sleep(for: Self.endGrace) }
+      await group.next()
+      try? await session.kill()
+      group.cancelAll()
+    }
+  }
+
+  private static let endGrace = Duration.seconds(5)
 
   public func forwardInput(to session: any CommandSession) async throws {
     var isTaken = true

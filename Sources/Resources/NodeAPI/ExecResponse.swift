@@ -31,7 +31,7 @@ extension ExecConnection {
       body: .stream(length: nil) { writer in
         let client = PostingClient(input: (first ?? [], request.body), writer: writer, isJSON: isJSON)
         defer { client.leave() }
-        // In a task of its own: a cancelled one could not signal the command any more.
+        // In a task of its own: a cancelled one could not end the command any more.
         let work = Task { try await run(client) }
         try await client.finish(
           try await withTaskCancellationHandler {
@@ -56,6 +56,12 @@ private struct PostingClient: ExecClient {
   }
 
   func leave() { presence.continuation.finish() }
+
+  /// With all that it has started: SIGTERM would end only a shell, and leave what that waits for.
+  func end(_ session: any CommandSession) async {
+    // Fails when the cell is gone.
+    try? await session.kill()
+  }
 
   func requirePresence() throws {
     if case .terminated = presence.continuation.yield() { throw CancellationError() }

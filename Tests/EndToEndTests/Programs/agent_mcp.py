@@ -187,7 +187,7 @@ async def an_assistant_works_in_sandboxes(node):
         same(base64.b64decode(found.contents[0].blob), data)
         same((await refused(ai.client.read_resource("aether://agent/box/files/nothing"))).code, -32602)
         async with ai.client.listen(resource_subscriptions=[logs]) as changes:
-            same(await ai("prompt", name="box", prompt="read d/s"), {"answer": "a世界"})
+            same(await ai("prompt", name="box", prompt="read d/s"), {"answer": "a世界\n"})
             same((await anext(changes)).uri, logs)
         assert "fs.read" in (await ai.client.read_resource(logs)).contents[0].text
         same((await ai("read_logs", **BOX, lines=2))["log"].count("\n"), 2)

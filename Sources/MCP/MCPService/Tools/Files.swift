@@ -38,7 +38,7 @@ extension API {
     file=$1; [ ! -L "$file" ] || file=$(readlink -f "$file")
     [ ! -e "$file" ] || [ -f "$file" ] || { echo "is not a regular file" >&2; exit 1; }
     mkdir -p "${file%/*}/"; part=${file%/*}/.aether-$2
-    trap 'rm -f "$part"' EXIT; trap 'exit 1' TERM
+    trap 'rm -f "$part"' EXIT
     cat >"$part"; [ "$(stat -c %s "$part")" = "$4" ]
     if [ "$3" = true ]; then cat "$part" >>"$file"; exit; fi
     if [ -e "$file" ]; then chown "$(stat -c %u:%g "$file")" "$part" || :; chmod "$(stat -c %a "$file")" "$part"; fi
