@@ -116,7 +116,7 @@ paths:
         - {$ref: "#/components/parameters/Agent"}
         - {name: tail, in: query, description: "How many", schema: {type: integer, minimum: 0, maximum: 10000, default: 100}}
         - {name: since, in: query, description: "RFC 3339, in UTC", schema: {type: string}}
-        - {name: source, in: query, description: "Only these", schema: {type: string, enum: [node, runtime, egress]}}
+        - {name: source, in: query, description: "Only these", schema: {type: string, enum: [node, runtime, egress, tools]}}
         - {$ref: "#/components/parameters/After"}
       responses:
         "200": {description: "Oldest first", content: {application/json: {schema: {type: object, properties: {logs: {type: array, items: {type: object, properties: {seq: {type: integer}, timestamp: {type: string}, level: {type: string}, source: {type: string}, message: {type: string}}}}}}}}}
@@ -249,6 +249,23 @@ paths:
         - {$ref: "#/components/parameters/Agent"}
       responses:
         "200": {description: "The figures", content: {application/json: {schema: {type: object, properties: {turns: {type: integer}, toolCalls: {type: integer}, inputTokens: {type: integer}, outputTokens: {type: integer}, awakeSeconds: {type: integer}, starts: {type: integer}, memoryBytes: {type: integer}, recordSeq: {type: integer}, recordHash: {type: string}}}}}}
+  /v1/agents/{name}/tools:
+    get:
+      operationId: listAgentTools
+      tags: [agents]
+      summary: "What its model can call; wakes it, and starts its MCP servers"
+      parameters:
+        - {$ref: "#/components/parameters/Agent"}
+      responses:
+        "200":
+          description: "The tools, and for each MCP server why any are missing"
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  items: {type: array, items: {type: object, properties: {name: {type: string}, server: {type: string}, description: {type: string}, inputSchema: {type: object}}}}
+                  servers: {type: array, items: {type: object, properties: {name: {type: string}, protocolVersion: {type: string}, warnings: {type: array, items: {type: string}}, error: {type: string}}}}
   /v1/agents/{name}/checkpoints:
     get:
       operationId: listCheckpoints

@@ -16,6 +16,7 @@ enum Creation {
         aether agent create local --model openai/llama3.2 --model-url http://localhost:11434/v1
         aether agent create mine --image mine.tar -- my-agent --print
         aether agent create theirs --image theirs.tar --speaks acp --permissions ask
+        aether agent create helper --mcp time=image:mcp/time --mcp docs=https://docs.example/mcp
 
       Without --model it has the daemon's model, or else a scripted one. A command after -- answers instead of a model.
       """,
@@ -36,7 +37,9 @@ enum Creation {
         "egress", nil, "HOST", "A host that it may reach; HOST=SECRET adds a bearer token, HOST=USER:SECRET a password",
         isRepeatable: true),
       .flag(
-        "private", nil, "Those hosts and the model's may be in a private network; implied for localhost and addresses"),
+        "private", nil,
+        "Those hosts, the model's and those of MCP servers may be in a private network; implied for localhost and addresses"
+      ),
       .value(
         "speaks", nil, "PROTOCOL", "How the command, or the image's, is spoken to [default: text]",
         choices: ["text", "json", "acp", "websocket"]),
@@ -46,7 +49,7 @@ enum Creation {
         choices: ["allow", "ask"]),
       .value("env", "e", "NAME=VALUE", "Environment variable", isRepeatable: true),
       .value("sleep-after", nil, "TIME", "Idle time until it hibernates; 0s: never [default: 30m]"),
-    ], operands: [Operand("AGENT", "a name for it")]
+    ] + ToolServerOptions.all, operands: [Operand("AGENT", "a name for it")]
   ) { arguments in
     var (spec, client) = (try spec(arguments), try APIClient(arguments))
     for secret in ([spec["model"] ?? [:]] + spec["egress"].items).compactMap({ $0["secret"]?.stringValue }) {
@@ -63,6 +66,15 @@ enum Creation {
     if let source = arguments.value("image").map(ImageSource.init), source.isPath {
       spec["image"] = try await source.load(nil, client)["digest"]
     }
+    var servers = try ToolServerOptions.servers(arguments)
+    for (index, server) in servers.enumerated() {
+      if let url = server["url"]?.stringValue, server["private"] == nil {
+        servers[index] = server.with(["private": isPrivate(url.drop { $0 != "/" }.dropFirst(2), arguments)])
+      } else if let source = server["image"]?.stringValue.map(ImageSource.init), source.isPath {
+        servers[index] = server.with(["image": try await source.load(nil, client)["digest"]])
+      }
+    }
+    if !servers.isEmpty { spec["tools"] = ["servers": .array(servers)] }
     try await make([arguments.operand("AGENT") ?? ""], .object(spec), client)
     return 0
   }
@@ -130,13 +142,14 @@ enum Creation {
     try Output.write(report)
   }
 
+  private static func isPrivate(_ authority: Substring, _ arguments: ParsedArguments) -> JSON? {
+    let host = authority.prefix { $0 != ":" && $0 != "/" }
+    return arguments.flag("private") || host == "localhost" || host.hasPrefix("[") || inet_addr(String(host)) != .max
+      ? true : .none
+  }
+
   private static func spec(_ arguments: ParsedArguments) throws -> JSONObject {
     func text(_ option: String) -> JSON? { arguments.value(option).map(JSON.string) }
-    func isPrivate(_ authority: Substring) -> JSON? {
-      let host = authority.prefix { $0 != ":" && $0 != "/" }
-      return arguments.flag("private") || host == "localhost" || host.hasPrefix("[") || inet_addr(String(host)) != .max
-        ? true : .none
-    }
     var spec: JSONObject = [:]
     for field in ["isolation", "image", "cpu", "speaks", "permissions"] { spec[field] = text(field) }
     for field in ["memory", "disk"] {
@@ -160,13 +173,14 @@ enum Creation {
           }.map { JSON.string(String($0)) }
           return JSON.null.with([
             "host": .string(String($0[0])), "secret": credential.last, "user": credential.dropLast().first,
-            "private": isPrivate($0[0]),
+            "private": isPrivate($0[0], arguments),
           ])
         })
     }
     guard let model = arguments.value("model")?.split(separator: "/", maxSplits: 1).map({ JSON.string(String($0)) })
     else {
-      if let option = (["model-url", "secret", "instructions"] + (hosts.isEmpty ? ["private"] : [])).first(
+      let hasHosts = !hosts.isEmpty || ["mcp", "mcp-config"].contains(where: arguments.isGiven)
+      if let option = (["model-url", "secret", "instructions"] + (hasHosts ? [] : ["private"])).first(
         where: arguments.isGiven)
       {
         throw UsageError("--\(option) needs --model", path: arguments.path)
@@ -180,7 +194,7 @@ enum Creation {
     spec["model"] = JSON.null.with([
       "provider": model.first, "name": model.dropFirst().first, "url": text("model-url"), "secret": text("secret"),
       "instructions": text("instructions"),
-      "private": arguments.value("model-url").flatMap { isPrivate($0.drop { $0 != "/" }.dropFirst(2)) },
+      "private": arguments.value("model-url").flatMap { isPrivate($0.drop { $0 != "/" }.dropFirst(2), arguments) },
     ])
     return spec
   }

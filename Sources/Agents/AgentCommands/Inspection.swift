@@ -8,7 +8,7 @@ import System
 
 /// Commands that look into an agent.
 enum Inspection {
-  static let all = [logs, usage, files, ports, record]
+  static let all = [logs, usage, tools, files, ports, record]
 
   private static let operand = AgentCommands.operand
 
@@ -32,7 +32,7 @@ enum Inspection {
       .flag("follow", "f", "Keep printing new lines"),
       .value("tail", "n", "LINES", "Only the last LINES lines", default: "1000"),
       .value("since", nil, "TIME", "Only lines newer than a duration such as 10m, or since a time"),
-      .value("source", nil, "SOURCE", "Only lines of this part", choices: ["node", "runtime", "egress"]),
+      .value("source", nil, "SOURCE", "Only lines of this part", choices: ["node", "runtime", "egress", "tools"]),
       AgentCommands.output,
     ], operands: [operand]
   ) { arguments in
@@ -70,6 +70,25 @@ enum Inspection {
     return try show(
       usage, arguments, ["TURNS", "TOOL-CALLS", "TOKENS-IN", "TOKENS-OUT", "STARTS", "AWAKE", "MEMORY"],
       [counts + [Readable.age(.seconds(usage["awakeSeconds"].whole)), Readable.bytes(usage["memoryBytes"].whole)]])
+  }
+
+  private static let tools = Command(
+    "tools", "List what its model can call, and why an MCP server has no tools",
+    discussion: "It wakes the agent and starts its servers. The exit status is 1 if one of them has failed.",
+    options: [AgentCommands.output], operands: [operand]
+  ) { arguments in
+    let list = try await APIClient(arguments).call("GET", AgentCommands.path(arguments) + "/tools")
+    let rows = list["items"].items.map { tool in
+      let summary = tool["description"].text.split(whereSeparator: \.isNewline).first ?? ""
+      return [tool["name"].text, tool["server"].text, summary.count > 80 ? summary.prefix(79) + "…" : String(summary)]
+    }
+    _ = try show(list, arguments, ["NAME", "SERVER", "DESCRIPTION"], rows)
+    for server in list["servers"].items {
+      for text in server["warnings"].words + (server["error"]?.stringValue.map { ["has no tools: " + $0] } ?? []) {
+        Output.error(Readable.whole("server \(server["name"].text): \(text)"))
+      }
+    }
+    return list["servers"].items.contains { $0["error"] != nil } ? 1 : 0
   }
 
   private static let record = Command(

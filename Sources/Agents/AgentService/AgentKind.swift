@@ -32,6 +32,10 @@ enum AgentKind {
       guard spec["state"] ?? "running" == "running" else { return amounts }
       amounts[.memory] = QuotaAmounts.bounded(spec.quantity("memory", .bytes) ?? 512 << 20)
       amounts[.cpu] = QuotaAmounts.bounded(spec.quantity("cpu", .cpu) ?? 500)
+      for size in (spec["tools"]?["servers"]).items.map(ToolServerSpec.size) {
+        amounts[.memory] += QuotaAmounts.bounded(size.memoryBytes)
+        amounts[.cpu] += QuotaAmounts.bounded(size.millicores)
+      }
       return amounts
     }
     return definition
@@ -60,9 +64,7 @@ enum AgentKind {
     for case (let field, let value?, let range, let accepted) in bounds where !range.contains(value) {
       throw .invalid("spec." + field, value < range.lowerBound ? "is too small" : "is too large", accepted: accepted)
     }
-    if let image = json["image"]?.stringValue, !image.trimmingPrefix("sha256:").allSatisfy(\.isHexDigit) {
-      do { _ = try ImageReference(image) } catch { throw .invalid("spec.image", "cannot be used: \(error.message)") }
-    }
+    try check(image: json["image"], "spec.image")
     if json["speaks"] == nil, json["command"] != nil {
       throw .invalid("spec.command", "needs spec.speaks", accepted: "text, json, acp, websocket")
     }
@@ -73,17 +75,12 @@ enum AgentKind {
     if json["speaks"] != nil, json["command"] == nil, json["image"] == nil {
       throw .invalid("spec.speaks", "needs spec.command or spec.image")
     }
-    for member in json["environment"]?.objectValue?.members ?? []
-    where member.name.isEmpty || member.name.contains("=")
-      || (member.name + Optional(member.value).text).utf8.contains(0)
-    {
-      throw .invalid(
-        "spec.environment.\(member.name.prefix(80))", "cannot be a variable", accepted: "a name without =, and no NUL")
-    }
+    try check(variables: json["environment"], "spec.environment")
     if let name = json["displayName"]?.stringValue, let problem = PlatformName.problem(name) {
       throw .invalid("spec.displayName", problem)
     }
     _ = try spec.egressRules(owner: "")
+    _ = try ToolServerSpec.all(of: json, owner: "")
     if let model = json["model"] { _ = try ModelSpec(model, path: "spec.model", owner: "") }
 
     guard let old = earlier.flatMap({ try? AgentSpec($0) }) else { return }
@@ -95,9 +92,33 @@ enum AgentKind {
     }
   }
 
-  /// With its place in the specification.
+  static func check(image: JSON?, _ path: String) throws(APIError) {
+    if let image = image?.stringValue, !image.trimmingPrefix("sha256:").allSatisfy(\.isHexDigit) {
+      do { _ = try ImageReference(image) } catch { throw .invalid(path, "cannot be used: \(error.message)") }
+    }
+  }
+
+  static func check(variables: JSON?, _ path: String) throws(APIError) {
+    for member in variables?.objectValue?.members ?? []
+    where member.name.isEmpty || member.name.contains("=")
+      || (member.name + Optional(member.value).text).utf8.contains(0)
+    {
+      throw .invalid(
+        "\(path).\(member.name.prefix(80))", "cannot be a variable", accepted: "a name without =, and no NUL")
+    }
+  }
+
+  /// All that may name a secret or a private host, with its place in the specification.
   private static func endpoints(_ spec: JSON) -> [(field: String, json: JSON)] {
-    [("spec.model", spec["model"] ?? [:])] + spec["egress"].items.enumerated().map { ("spec.egress[\($0)]", $1) }
+    func items(_ list: JSON?, _ path: String) -> [(field: String, json: JSON)] {
+      list.items.enumerated().map { ("\(path)[\($0)]", $1) }
+    }
+    var all = [("spec.model", spec["model"] ?? [:])] + items(spec["egress"], "spec.egress")
+    for (path, server) in items(spec["tools"]?["servers"], "spec.tools.servers") {
+      all += [(path, server)] + items(server["egress"], path + ".egress")
+      for member in server["secrets"]?.objectValue?.members ?? [] { all.append((path + ".secrets", member.value)) }
+    }
+    return all
   }
 
   @Sendable private static func rights(_ resource: Resource) -> [NodeRight.Request] {

@@ -39,16 +39,7 @@ struct AgentSpec: WorkloadSpec {
 
   /// - Parameter owner: of the secrets.
   func egressRules(owner: String) throws(APIError) -> [EgressRule] {
-    try json["egress"].items.enumerated().map { index, item throws(APIError) in
-      let (field, host) = ("spec.egress[\(index)]", item["host"].text)
-      guard var rule = EgressRule(host) else {
-        throw .invalid(
-          field + ".host", "is \"\(host.prefix(80))\"",
-          accepted: "NAME, *.NAME or NAME:PORT, in ASCII and without a scheme")
-      }
-      try rule.read(item, field, header: "authorization", owner: owner)
-      return rule
-    }
+    try EgressRule.all(json["egress"], "spec.egress", owner: owner)
   }
 }
 
@@ -84,20 +75,9 @@ struct ModelSpec {
     where url.hasSuffix(ending) {
       url.removeLast(ending.count)
     }
-    let (isTLS, rest) = (url.hasPrefix("https://"), url.drop { $0 != "/" }.dropFirst(2).prefix { $0 != "?" })
-    guard isTLS || url.hasPrefix("http://"),
-      var rule = EgressRule(String(rest.prefix { $0 != "/" }), port: isTLS ? 443 : 80), !rule.isWildcard,
-      url.utf8.allSatisfy({ (33..<127).contains($0) })
-    else {
-      throw .invalid(
-        path + ".url", "is not such a URL", accepted: "http:// or https://, a host and a path, without a password")
-    }
-    try rule.read(model, path, header: model["provider"] == "anthropic" ? "x-api-key" : "authorization", owner: owner)
-    guard isTLS || rule.isPrivate || rule.credential == nil else {
-      throw .invalid(path + ".url", "would send the secret without TLS", accepted: "https://, or private: true")
-    }
-    rule.allowsPlainText = !isTLS
-    let base = rest.split(separator: "/").dropFirst().map { "/" + $0 }.joined()
+    var rule = try EgressRule.of(
+      url: url, model, path, header: model["provider"] == "anthropic" ? "x-api-key" : "authorization", owner: owner)
+    let base = url.prefix { $0 != "?" }.split(separator: "/").dropFirst(2).map { "/" + $0 }.joined()
     if isShared { rule.paths = ["/chat/completions", "/v1/messages"].map { base + $0 } }
     self.rule = rule
     json = model.members("provider", "name", "instructions", "maxTokens", "options").with([
@@ -107,9 +87,42 @@ struct ModelSpec {
 }
 
 extension EgressRule {
-  /// Takes the fields that `spec.model` and the items of `spec.egress` share.
-  fileprivate mutating func read(_ json: JSON, _ path: String, header standard: String, owner: String) throws(APIError)
+  /// Those of a list such as `spec.egress`.
+  static func all(_ list: JSON?, _ path: String, owner: String) throws(APIError) -> [EgressRule] {
+    try list.items.enumerated().map { index, item throws(APIError) in
+      let (field, host) = ("\(path)[\(index)]", item["host"].text)
+      guard var rule = EgressRule(host) else {
+        throw .invalid(
+          field + ".host", "is \"\(host.prefix(80))\"",
+          accepted: "NAME, *.NAME or NAME:PORT, in ASCII and without a scheme")
+      }
+      try rule.read(item, field, header: "authorization", owner: owner)
+      return rule
+    }
+  }
+
+  /// For an endpoint that `json` describes.
+  static func of(url: String, _ json: JSON, _ path: String, header: String, owner: String) throws(APIError)
+    -> EgressRule
   {
+    let (isTLS, rest) = (url.hasPrefix("https://"), url.drop { $0 != "/" }.dropFirst(2).prefix { $0 != "?" })
+    guard isTLS || url.hasPrefix("http://"),
+      var rule = EgressRule(String(rest.prefix { $0 != "/" }), port: isTLS ? 443 : 80), !rule.isWildcard,
+      url.utf8.allSatisfy({ (33..<127).contains($0) })
+    else {
+      throw .invalid(
+        path + ".url", "is not such a URL", accepted: "http:// or https://, a host and a path, without a password")
+    }
+    try rule.read(json, path, header: header, owner: owner)
+    guard isTLS || rule.isPrivate || rule.credential == nil else {
+      throw .invalid(path + ".url", "would send the secret without TLS", accepted: "https://, or private: true")
+    }
+    rule.allowsPlainText = !isTLS
+    return rule
+  }
+
+  /// Takes the fields that `spec.model` and the items of `spec.egress` share.
+  private mutating func read(_ json: JSON, _ path: String, header standard: String, owner: String) throws(APIError) {
     isPrivate = json["private"] == true
     guard isPrivate || !destination.isAddress else {
       throw .invalid(path, "has an address instead of a name", accepted: "a name, or private: true")

@@ -14,6 +14,7 @@ extension AgentAPI {
       Route(.post, "/v1/agents/{name}/control", control),
       Route(.get, "/v1/agents/{name}/state") { try await progress(of: find($0, $1, for: .get)) },
       Route(.get, "/v1/agents/{name}/usage") { .json(try await find($0, $1, for: .get).usage()) },
+      Route(.get, "/v1/agents/{name}/tools", tools),
       Route(.get, "/v1/agents/{name}/checkpoints") { try await checkpoints(of: find($0, $1, for: .get)) },
       Route(.put, "/v1/agents/{name}/checkpoints/{checkpoint}") { request, context in
         let (agent, name) = (try await find(request, context, for: .exec), context.parameter("checkpoint"))

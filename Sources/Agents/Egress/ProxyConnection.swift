@@ -62,7 +62,7 @@ struct ProxyConnection {
     if tunnel == nil, reader.targetScheme == nil || head.authority == EgressProxy.address {
       let size = if case .known(let count) = reader.length { count } else { reader.length == .none ? 0 : Int.max }
       try await proxy.pace(bytes: min(size, Self.ownBytesMax))
-      let (status, content) = try await proxy.delegate.answer(head, content: reader.collect(upTo: Self.ownBytesMax))
+      let (status, content) = try await answer(head, content: reader.collect(upTo: Self.ownBytesMax))
       try? await respond(status, content)
       return false
     }
@@ -74,6 +74,14 @@ struct ProxyConnection {
       throw APIError(.forbidden, "the tunnel is for another host")
     }
     return try await forward(reader, to: destination, rule, isTLS: isTLS)
+  }
+
+  /// The node's work is cancelled when the client leaves.
+  private func answer(_ head: HTTPRequestHead, content: [UInt8]) async throws -> (HTTPStatus, [UInt8]) {
+    let work = Task { [proxy] in try await proxy.delegate.answer(head, content: content) }
+    // It ends with the connection, which carries no further request.
+    Task { [client] in if (try? await client.read()) == nil { work.cancel() } }
+    return try await work.value
   }
 
   /// Before the name is resolved, since a query would carry data, too.
@@ -89,28 +97,6 @@ struct ProxyConnection {
     return (destination, rule)
   }
 
-  /// Connects to the very addresses that were checked.
-  private func dial(_ destination: Destination, _ rule: EgressRule, isTLS: Bool) async throws -> ByteStream {
-    var options = ConnectOptions()
-    options.connection.idleTimeout = EgressProxy.idleTime
-    if isTLS { (options.tls, options.peerName) = (try proxy.delegate.clientTLS(), .host(destination.host)) }
-    let found = try await proxy.resolve(destination)
-    let reaches = found.map { IPNetwork($0.host)?.reach }
-    let usable = zip(found, reaches).filter { $1 == .internet || ($1 == .local && rule.isPrivate) }.map(\.0)
-    var failure: any Error = APIError(
-      .forbidden,
-      reaches.contains(.local)
-        ? "the host is the node or in a private network, which needs private: true"
-        : "the host has a link-local or reserved address")
-    // The last ones are of the other family, if there are two.
-    for address in usable.prefix(1) + usable.dropFirst().reversed().prefix(3) where !Task.isCancelled {
-      do { return try await ByteStream(to: .address(address), on: proxy.loop, options: options) } catch {
-        failure = error
-      }
-    }
-    throw failure
-  }
-
   // MARK: Tunnels
 
   private mutating func connect(_ authority: String) async throws -> Bool {
@@ -120,7 +106,7 @@ struct ProxyConnection {
       tunnel = (destination, true)
       return true
     }
-    let server = try await dial(destination, rule, isTLS: false)
+    let server = try await proxy.dial(destination, rule, isTLS: false)
     defer { server.close() }
     hasResponded = true
     try await client.write(Self.established)
@@ -158,11 +144,11 @@ struct ProxyConnection {
     var secrets: [[UInt8]] = []
     if let credential = rule.credential {
       guard isTLS || rule.allowsPlainText else { throw APIError(.forbidden, "its credential is sent only with https") }
-      secrets = try await add(credential, to: &head)
+      secrets = try await proxy.add(credential, to: &head)
     } else if reader.request.headers.contains("upgrade", token: "websocket") {
       head.headers.set("upgrade", "websocket")
     }
-    let server = try await dial(destination, rule, isTLS: isTLS)
+    let server = try await proxy.dial(destination, rule, isTLS: isTLS)
     defer { server.close() }
     // A model would go on, at a price, for a turn that has been cancelled.
     await client.tie(server)
@@ -186,24 +172,6 @@ struct ProxyConnection {
     let isReusable = await reader.isReusable
     try await relay(answer, without: secrets, canChunk: reader.request.version == .http1_1, closes: !isReusable)
     return isReusable
-  }
-
-  /// - Returns: the forms of its value.
-  private func add(_ credential: EgressRule.Credential, to head: inout HTTPRequestHead) async throws -> [[UInt8]] {
-    guard head.method != .trace else { throw APIError(.forbidden, "TRACE would return the credential") }
-    // Files end with a line break.
-    let value = Array(
-      try await proxy.delegate.value(of: credential).exposed().reversed().drop { $0 <= 32 }.reversed().trimmingPrefix([
-        0xef, 0xbb, 0xbf,
-      ]))
-    let encoded = credential.user.map { Base64.encode("\($0):".utf8 + value) }
-    // Either would let a response carry the credential past the search for it.
-    head.headers.set("accept-encoding", "identity")
-    for name in ["range", credential.header] { head.headers.remove(name) }
-    guard !value.isEmpty, value.allSatisfy({ (32..<127).contains($0) }),
-      head.headers.add(credential.header, credential.prefix + (encoded ?? String(decoding: value, as: UTF8.self)))
-    else { throw APIError(.forbidden, "the value of secret \(credential.secret) is not one line of ASCII") }
-    return [value] + (encoded.map { [Array($0.utf8)] } ?? [])
   }
 
   private func relay(_ answer: MessageReader, without secrets: [[UInt8]], canChunk: Bool, closes: Bool) async throws {

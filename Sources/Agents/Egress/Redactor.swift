@@ -1,7 +1,7 @@
 import Glibc
 
 /// Overwrites a credential wherever a server repeats it, also across pieces. Lengths stay the same.
-struct Redactor {
+public struct Redactor {
   /// Shorter ones, such as the `none` that local servers are given, would be found in ordinary text.
   private static let bytesMin = 8
 
@@ -10,9 +10,9 @@ struct Redactor {
   private var held: [UInt8] = []
 
   /// - Parameter secrets: printable ASCII, so the end of a line is never held back.
-  init(_ secrets: [[UInt8]]) { self.secrets = secrets.filter { $0.count >= Self.bytesMin } }
+  public init(_ secrets: [[UInt8]]) { self.secrets = secrets.filter { $0.count >= Self.bytesMin } }
 
-  mutating func pass(_ piece: [UInt8], isLast: Bool) -> [UInt8] {
+  public mutating func pass(_ piece: [UInt8], isLast: Bool) -> [UInt8] {
     guard let longest = secrets.lazy.map(\.count).max() else { return piece }
     var bytes = exchange(&held, with: []) + piece
     for secret in secrets {

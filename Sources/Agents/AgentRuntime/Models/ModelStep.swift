@@ -106,7 +106,7 @@ final class ModelStep {
       }
       let configuration = agent.configuration
       let request = ModelRequest(
-        settings: configuration.model, entries: entries, tools: Tool.enabled(by: configuration), prompt: turn.prompt)
+        settings: configuration.model, entries: entries, tools: try Tool.offered(to: agent), prompt: turn.prompt)
       let reply: ModelReply
       repeated = 0
       do {

@@ -66,6 +66,7 @@ public struct Server {
       try agent.configure(JSON.parse(request.collect(upTo: 4 << 20)))
       try respond(agent.health(takesLogs: true))
     case (.get, "/rehearsal"): try rehearse()
+    case (.get, "/tools"): try respond(["items": .array(Tool.enabled(by: agent.configuration).map(\.json))])
     case (.get, "/record"):
       let (start, end) = (try agent.record.offset(after: head.number("after") ?? 0), agent.record.head.offset)
       try agent.record.sync()

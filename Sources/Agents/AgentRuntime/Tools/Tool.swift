@@ -53,6 +53,8 @@ struct Tool: Sendable {
     self.parameters = parameters
   }
 
+  var json: JSON { ["name": .string(name), "description": .string(summary), "inputSchema": schema] }
+
   static func enabled(by configuration: Configuration) -> [Tool] {
     let names = configuration.tools["enabled"]
     return (files + [command, request]).filter { names == nil || names.words.contains($0.name) } + ofNode(configuration)
@@ -65,9 +67,12 @@ struct Tool: Sendable {
   }
 
   static func run(_ json: JSON, in workspace: Workspace) throws -> String {
-    let tools = enabled(by: workspace.agent.configuration)
-    guard let tool = tools.first(where: { $0.name == json["name"].text }) else {
-      throw Failure("there is no tool \(json["name"].text); accepted: \(tools.map(\.name).joined(separator: ", "))")
+    let (name, configuration) = (json["name"].text, workspace.agent.configuration)
+    guard
+      let tool = enabled(by: configuration).first(where: { $0.name == name }) ?? served(named: name, by: configuration)
+    else {
+      let names = try offered(to: workspace.agent).map(\.name)
+      throw Failure("there is no tool \(name); accepted: \(names.joined(separator: ", "))")
     }
     guard let arguments = json["args"]?.objectValue else { throw Failure("the arguments are not a JSON object") }
     let call = Call(id: json["id"] ?? "", arguments: .object(arguments), workspace: workspace)

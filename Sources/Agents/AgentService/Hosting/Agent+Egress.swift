@@ -34,7 +34,9 @@ extension Agent: EgressDelegate {
   func closeProxy() async {
     let task = proxy.take()?.task
     task?.cancel()
+    pruneToolServers()
     await task?.value
+    await toolServersEnding?.value
   }
 
   private func authority() throws -> Authority {
@@ -71,6 +73,7 @@ extension Agent: EgressDelegate {
       take(report: try JSON.parse(content))
       return (.ok, (["ack": true, "commands": []] as JSON).bytes())
     }
+    if head.path == "/internal/tools" { return (.ok, try await answer(aboutTools: head.method, content).bytes()) }
     let routes: [(HTTPMethod, String, String)] = [
       (.get, "automata", "state"), (.post, "automata", "inputs"), (.post, "apps", "commands"),
     ]

@@ -7,7 +7,7 @@ import NodeAPI
 /// What the runtime is told, and what it reports.
 extension Agent {
   private static let counters = ["turns", "tool_calls", "input_tokens", "output_tokens"]
-  private static let bundleVariables = [
+  static let bundleVariables = [
     "SSL_CERT_FILE", "REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE", "NODE_EXTRA_CA_CERTS", "GIT_SSL_CAINFO",
     "npm_config_cafile", "PIP_CERT",
   ]
@@ -16,19 +16,22 @@ extension Agent {
     try spec.json["model"].map { try ModelSpec($0, path: "spec.model", owner: key.owner) } ?? fleet.settings.model
   }
 
-  /// Of the programs in the agent.
-  func environment(_ spec: AgentSpec) throws -> [String: String] {
-    let (url, model) = ("http://" + EgressProxy.address, try model(spec).json)
-    // A rule for the node's own loopback comes before the agent's.
-    let direct = ["localhost", "127.0.0.1", "::1"].filter { host in
-      proxy?.server.rules.contains { $0.destination.host == host } != true
-    }
-    var all = RuntimeLink.main.environment.merging([
-      "AGENT_ID": id, "USER_ID": userID, "CONTROL_PLANE_URL": url, "NODE_USE_ENV_PROXY": "1",
-    ]) { $1 }
+  /// What leads programs to a proxy with these rules.
+  static func proxyVariables(for rules: [EgressRule]) -> [String: String] {
+    var (all, url) = (["NODE_USE_ENV_PROXY": "1"], "http://" + EgressProxy.address)
+    // A rule for the node's own loopback comes before the sandbox's.
+    let direct = ["localhost", "127.0.0.1", "::1"].filter { host in !rules.contains { $0.destination.host == host } }
     for (name, value) in [("http_proxy", url), ("https_proxy", url), ("no_proxy", direct.joined(separator: ","))] {
       (all[name], all[name.uppercased()]) = (value, value)
     }
+    return all
+  }
+
+  /// Of the programs in the agent.
+  func environment(_ spec: AgentSpec) throws -> [String: String] {
+    let (url, model) = ("http://" + EgressProxy.address, try model(spec).json)
+    var all = RuntimeLink.main.environment.merging(["AGENT_ID": id, "USER_ID": userID, "CONTROL_PLANE_URL": url]) { $1 }
+    all.merge(Self.proxyVariables(for: proxy?.server.rules ?? [])) { $1 }
     // The node's root is read-only.
     if spec.json["image"] == nil { all["HOME"] = RuntimeLink.state + "/home" }
     if spec.servesItself { all["AURA_LISTEN_ADDR"] = "0.0.0.0:\(RuntimeLink.foreignPort)" }
@@ -55,7 +58,11 @@ extension Agent {
       "agentId": .string(id), "proxy": .string(EgressProxy.address), "ownsDisk": .bool(lineage.isMachine),
       "seqFloor": .integer(lineage.seqFloor),
       "model": try model(spec).json,
-      "tools": tools.with(["timeout": tools.quantity("timeout", .duration).map(JSON.integer)]),
+      "tools": tools.with([
+        "timeout": tools.quantity("timeout", .duration).map(JSON.integer),
+        // Their names are all that the agent learns of them.
+        "servers": tools["servers"]?.arrayValue.map { .array($0.compactMap { $0["name"] }) },
+      ]),
       "speaks": spec.json["speaks"], "command": spec.json["command"] ?? .array(lineage.command.map(JSON.string)),
       "permissions": spec.json["permissions"],
       "permissionTimeout": spec.json.quantity("permissionTimeout", .duration).map(JSON.integer),

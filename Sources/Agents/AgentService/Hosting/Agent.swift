@@ -33,6 +33,7 @@ actor Agent {
   var leases: [Int: (purpose: Lease.Purpose, end: AsyncStream<StreamEnd>.Continuation)] = [:]
   /// These exist while it is up.
   var proxy: (server: EgressProxy, task: Task<Void, Never>)?
+  var toolServers: [String: ToolServer] = [:]
   var keeper: Task<Void, Never>?
   var upSince: Timestamp?
   var heartbeatAt: Timestamp?
@@ -40,6 +41,8 @@ actor Agent {
   /// Of the files of a cell, when they were last counted.
   var cellBytes: Int64 = 0
   var e2b = E2BState()
+  /// Ends when all servers have that were taken out of `toolServers`.
+  var toolServersEnding: Task<Void, Never>?
   /// The step in progress.
   var work: Task<Void, any Error>?
   /// The sandbox has changed during it.
@@ -133,6 +136,7 @@ actor Agent {
       }
       // Access that is taken away does not wait for the step in progress. The next start reports a failure.
       try? updateRules(of: proxy?.server)
+      pruneToolServers()
       interruptIfInVain()
     }
     watchTimeout()

@@ -72,15 +72,8 @@ struct CellSandboxes: SandboxHost {
     if (try? await node.status(cell: id))?.phase == .paused { try await node.setPaused(cell: id, false) }
     if case .up(main: .running) = await state(id) { return }
     try await node.removeCell(id)
-    var (cell, main, origin) = (CellConfiguration(id: id), main, try await origin(id))
-    (cell.role, cell.owner, cell.hostname) = (.sandbox, origin.owner, "sandbox")
-    (cell.limits.memoryMax, cell.limits.processesMax) = (UInt64(size.memoryBytes), Self.processesMax)
-    cell.limits.cpuQuotaMicroseconds = UInt64(size.millicores) * cell.limits.cpuPeriodMicroseconds / 1000
-    if let image = origin.image {
-      cell.root = RootFileSystem(layers: image.layers, mode: .overlay(upper: folder(id) + "/root"))
-      (cell.root.isImage, cell.root.isDurable, cell.defaults) = (true, true, ProcessDefaults(image.configuration))
-    }
-    cell.defaults.capabilities = .container
+    var (main, origin) = (main, try await origin(id))
+    var cell = Self.cell(id, owner: origin.owner, size, image: origin.image, upper: folder(id) + "/root")
     cell.provided = [
       .bind(source: try Self.runtime(), target: Sandbox.runtime),
       .bind(source: folder(id) + "/state", target: RuntimeLink.state, readOnly: false),
@@ -92,6 +85,24 @@ struct CellSandboxes: SandboxHost {
     main.resourceLimits = [ResourceLimit(.fileSize, soft: origin.diskBytes, hard: origin.diskBytes)]
     _ = try await node.createCell(cell)
     try await node.startProcess(cell: id, main)
+  }
+
+  /// - Parameter upper: the folder for what is written over the image; `nil`: memory.
+  static func cell(_ id: String, owner: String, _ size: Sandbox.Size, image: StoredImage?, upper: String?)
+    -> CellConfiguration
+  {
+    var cell = CellConfiguration(id: id)
+    (cell.role, cell.owner, cell.hostname) = (.sandbox, owner, "sandbox")
+    (cell.limits.memoryMax, cell.limits.processesMax) = (UInt64(size.memoryBytes), processesMax)
+    cell.limits.cpuQuotaMicroseconds = UInt64(size.millicores) * cell.limits.cpuPeriodMicroseconds / 1000
+    if let image {
+      cell.root = RootFileSystem(layers: image.layers, mode: .overlay(upper: upper))
+      (cell.root.isImage, cell.root.isDurable, cell.defaults) = (
+        true, upper != nil, ProcessDefaults(image.configuration)
+      )
+    }
+    cell.defaults.capabilities = .container
+    return cell
   }
 
   private static func runtime() throws -> String {

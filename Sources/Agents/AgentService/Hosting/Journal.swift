@@ -8,7 +8,7 @@ import System
 /// The log of an agent. It is on the node, so that the agent cannot change it and need not wake for it.
 final class Journal: Sendable {
   /// Each has files of its own, so that none crowds out another.
-  enum Source: String, CaseIterable { case node, runtime, egress }
+  enum Source: String, CaseIterable { case node, runtime, egress, tools }
 
   /// Of each of a source's two files.
   private static let fileBytesMax = 4 << 20
