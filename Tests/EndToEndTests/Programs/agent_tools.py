@@ -3,15 +3,16 @@
 import atexit
 import functools
 import http.server
+import importlib.metadata
 import json
 import os
 import re
 import shlex
 import shutil
 import socket
+import ssl
 import subprocess
 import sys
-import sysconfig
 import tempfile
 import threading
 
@@ -32,9 +33,15 @@ def real():
     folder = tempfile.mkdtemp(prefix="aether-scenario-", dir="/var/tmp")
     atexit.register(shutil.rmtree, folder)
     os.chmod(folder, 0o755)
-    copy = 'cp -al "$0" "$1/lib" 2>/dev/null || cp -aT "$0" "$1/lib"; cp "$2" "$1"'
-    subprocess.run(["sh", "-ec", copy, sysconfig.get_path("purelib"), folder, HERE + "/tool_server.py"], check=True)
-    return {"command": [PYTHON, folder + "/tool_server.py"], "environment": {"PYTHONPATH": folder + "/lib"}, "cpu": 2}
+    wanted, paths = ["mcp", "cryptography"], {HERE + "/tool_server.py"}
+    for name in wanted:
+        # What other platforms need is not installed.
+        for package in importlib.metadata.distributions(name=name):
+            paths |= {package.locate_file(file.parts[0]) for file in package.files if file.parts[0] != ".."}
+            needs = {re.match(r"[\w.-]+", need)[0] for need in package.requires or [] if "extra ==" not in need}
+            wanted += needs - set(wanted)
+    subprocess.run(["cp", "-a", *filter(os.path.exists, paths), folder], check=True)
+    return {"command": [PYTHON, folder + "/tool_server.py"], "environment": {"PYTHONPATH": folder}, "cpu": 2}
 
 
 def odd(name, version="2024-11-05", **fields):
@@ -68,17 +75,25 @@ class Provider(http.server.BaseHTTPRequestHandler):
         self.server.seen.append(json.loads(self.rfile.read(int(self.headers["content-length"]))))
         self.do_GET({"choices": [{"message": {"content": "done"}, "finish_reason": "stop"}]})
 
-    def do_GET(self, body="page"):
+    def do_GET(self, body=None):
+        self.server.keys.append(self.headers["authorization"])
         self.send_response_only(200)
         self.end_headers()
-        self.wfile.write(json.dumps(body).encode())
+        self.wfile.write(json.dumps(body or "page").encode())
 
 
-def provider():
+def provider(node=None):
+    """With a node: over TLS, with the certificate mock.pem in its folder."""
     server = http.server.ThreadingHTTPServer(("127.0.0.1", free_port()), Provider)
-    server.seen = []
+    server.seen, server.keys = [], []
+    if node:
+        node.sh("""openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout key.pem -out mock.pem \
+            -subj /CN=mock -addext subjectAltName=DNS:localhost""")
+        tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        tls.load_cert_chain(node.folder + "/mock.pem", node.folder + "/key.pem")
+        server.socket = tls.wrap_socket(server.socket, server_side=True)
     threading.Thread(target=server.serve_forever, daemon=True).start()
-    return server.seen, f"127.0.0.1:{server.server_port}"
+    return server, f"localhost:{server.server_port}"
 
 
 def on_a_machine(node):
@@ -92,11 +107,12 @@ def on_a_machine(node):
 
 @scenario
 def a_server_lives_in_a_cell_of_its_own(node):
-    node.start(rate=FAST, agents={"spares": 0})
-    ada, (_, host) = User(node, "ada", role="admin"), provider()
+    site, host = provider(node)
+    node.start(rate=FAST, agents={"spares": 0, "authorities": node.folder + "/mock.pem"})
+    ada, access = User(node, "ada", role="admin"), {"private": True, "secret": "token"}
     secret(ada)
-    box = real() | {"name": "box", "secrets": {"TOKEN": {"secret": "token"}}, "egress": [{"host": host, "private": True}]}
-    ada.create("scout", tools={"servers": [box]})
+    box = real() | {"name": "box", "secrets": {"TOKEN": {"secret": "token"}}, "egress": [{"host": host} | access]}
+    ada.create("scout", tools={"servers": [box, {"name": "site", "url": f"https://{host}"} | access]})
     servers = functools.partial(pids, node, program="python3")
     use = functools.partial(call, ada, "scout")
     same(servers(), [])
@@ -122,9 +138,11 @@ def a_server_lives_in_a_cell_of_its_own(node):
     assert "box: running echo" in ada.log("scout")
     assert not node.succeeds(f"grep -rqD skip {TOKEN} {node.root} log")
     get = f"{PYTHON} -Sc 'import sys, urllib.request as u; print(u.urlopen(sys.argv[1]).read())' "
-    assert "page" in use("box__sh", command=get + f"http://{host}/")
+    assert "page" in use("box__sh", command=get + f"https://{host}/")
+    assert "not MCP" in listed["servers"][1]["error"]
+    same(set(site.keys), {"Bearer " + TOKEN})
     assert "403" in use("box__sh", command=get + "http://127.0.0.53:3128/internal/tools")
-    assert "403" in ada.ask("scout", f"fetch http://{host}/")
+    assert "403" in ada.ask("scout", f"fetch https://{host}/")
 
     first = servers()
     assert re.match("error: MCP server box: it has ended with .*3", use("box__crash"))
@@ -181,7 +199,7 @@ def remote_servers(node, ada, port):
 
 
 def faulty_servers(ada):
-    seen, host = provider()
+    mock, host = provider()
     faults = {
         "missing": (["no-such-program"], "no-such-program"),
         "failing": (["sh", "-c", "printf 'no database' >&2; exit 7"], "no database"),
@@ -194,8 +212,8 @@ def faulty_servers(ada):
     model = {"provider": "openai", "name": "m", "url": f"http://{host}", "private": True}
     ada.create("shaky", model=model, tools={"enabled": [], "servers": [*servers, odd("odd"), odd("future", "2099-01-01")]})
     same(ada.ask("shaky", "hello"), "done")
-    offered = {tool["function"]["name"]: tool["function"] for tool in seen[0]["tools"]}
-    same((len(offered), len(seen[0]["tools"])), (16, 16))
+    offered = {tool["function"]["name"]: tool["function"] for tool in mock.seen[0]["tools"]}
+    same((len(offered), len(mock.seen[0]["tools"])), (16, 16))
     for name, (_, reason) in (faults | {"future": (None, "2099-01-01")}).items():
         assert reason in offered[name + "__unavailable"]["description"], offered[name + "__unavailable"]
     assert all(re.fullmatch(r"[A-Za-z][\w-]{0,63}", name, re.ASCII) for name in offered), offered

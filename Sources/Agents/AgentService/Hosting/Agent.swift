@@ -41,7 +41,7 @@ actor Agent {
   /// Of the files of a cell, when they were last counted.
   var cellBytes: Int64 = 0
   var e2b = E2BState()
-  /// Ends when all servers have that were taken out of `toolServers`.
+  /// Waits for the end of the servers that have been taken out of `toolServers`.
   var toolServersEnding: Task<Void, Never>?
   /// The step in progress.
   var work: Task<Void, any Error>?

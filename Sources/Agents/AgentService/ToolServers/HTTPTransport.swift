@@ -17,6 +17,7 @@ actor HTTPTransport: ToolTransport {
   /// With which the session has begun.
   private var sessionHeaders = HTTPHeaders()
   private var listener: Task<Void, any Error>?
+  private var isClosed = false
 
   init(_ remote: ToolServerSpec.Remote, log: ToolServerLog) {
     (self.remote, self.log, target) = (remote, log, remote.target)
@@ -26,6 +27,7 @@ actor HTTPTransport: ToolTransport {
   func open() {}
 
   func close() async {
+    isClosed = true
     listener.take()?.cancel()
     guard session != nil else { return }
     // Sessions expire anyway. The caller may have been cancelled.
@@ -104,6 +106,7 @@ actor HTTPTransport: ToolTransport {
   private func send(
     _ method: HTTPMethod, _ own: HTTPHeaders, _ message: RPCMessage? = nil, follows: Bool = true
   ) async throws -> MessageReader {
+    guard !isClosed || method == .delete else { throw ServerGone(description: "it has been stopped") }
     let parts = target.split(separator: "?", maxSplits: 1).map(String.init)
     var head = HTTPRequestHead(
       method: method, path: parts.first ?? "/", query: parts.dropFirst().first, authority: "", headers: remote.headers)

@@ -72,7 +72,7 @@ struct ToolList: Sendable {
   private static let notesMax = 16
 
   /// The revision of MCP.
-  var version = ""
+  let version: String
   private(set) var tools: [ServedTool] = []
   private(set) var notes: [String] = []
   private var byteCount = 0

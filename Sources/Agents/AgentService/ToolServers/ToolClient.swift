@@ -48,10 +48,14 @@ actor ToolClient {
   }
 
   func tools(of spec: ToolServerSpec) async throws -> ToolList {
-    var (list, cursors) = (ToolList(version: version ?? ""), [String]())
+    var (list, cursors, share) = (ToolList(version: version ?? ""), [String](), WorkShare())
     for _ in 0..<Self.pagesMax {
       let page = try await request("tools/list", JSON.object([:]).with(["cursor": cursors.last.map(JSON.string)]))
-      for tool in page["tools"].items { list.add(tool, of: spec, hiding: log.hide) }
+      for tool in page["tools"].items {
+        let begin = ContinuousClock.now
+        list.add(tool, of: spec, hiding: log.hide)
+        try await share.pause(since: begin)
+      }
       let next = page["nextCursor"].text
       if next.isEmpty || next.utf8.count > 16 << 10 || cursors.contains(next) { break }
       cursors.append(next)

@@ -109,7 +109,7 @@ actor ToolServer {
         try await client.open()
         return try await client.tools(of: self.spec)
       }
-      client.log.add("started with \(list.tools.count) tools, MCP \(list.version)")
+      client.log.add("started; MCP \(list.version), tools: \(list.tools.count)")
       for note in list.notes { client.log.add(note, level: "warn") }
       running = (client, list)
       return (client, list)
