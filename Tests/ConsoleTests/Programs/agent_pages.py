@@ -179,7 +179,8 @@ def permissions(user):
     options = [
         {"optionId": kind, "name": name, "kind": kind} for kind, name in [("allow_once", "Yes"), ("reject_once", "No")]
     ]
-    call = {"toolCallId": "c", "title": "rm -r build", "kind": "execute"}
+    diff = {"type": "diff", "path": "/notes", "oldText": "mess", "newText": "order"}
+    call = {"toolCallId": "c", "title": "Edit notes", "kind": "edit", "content": [diff]}
     script = [
         line(id=1, result={"protocolVersion": 1}),
         line(id=2, result={"sessionId": "s"}),
@@ -197,10 +198,11 @@ def permissions(user):
     )
     question = turn.get_by_role("group", name="Permission")
     expect(question.get_by_role("button")).to_have_text(["Yes", "No"])
+    expect(turn.get_by_text("/notes - mess + order")).to_be_visible()
     user.check()
     user.press("Yes")
-    expect(turn).to_contain_text("executerm -r builddone")
-    expect(question).to_have_text("Allow rm -r build?Yes")
+    expect(turn).to_contain_text("editEdit notesdone")
+    expect(question).to_have_text("Allow Edit notes?Yes")
     expect(question.get_by_role("button")).to_have_count(0)
 
 

@@ -289,6 +289,7 @@ async def chained(node, ada, change):
         editor.choice = None
         turn = editor.begin("edit c.txt")
         await eventually(lambda: editor.questions)
+        await editor.agent.new_session(cwd="/meanwhile")
         await editor.cancel(turn)
         same(editor.text(), "cancelled")
         assert any(message.get("method") == "$/cancel_request" for message in editor.sent)
@@ -328,6 +329,7 @@ def in_terminals(node, ada, change):
             ("1 Enter", "allow_always"),
             ("Enter", "? Allow Edit e.txt? Always"),
             ("'edit f.txt' Enter", "NUMBER Enter answer"),
+            ("", "+ new"),
             ("3 Enter", "? Allow Edit f.txt? No"),
         ]:
             node.sh(f"{tmux} send-keys {keys}")
@@ -361,6 +363,15 @@ async def other_dialects(node, ada):
     async with attached(node, "text", ada) as editor:
         await editor.new()
         same(await editor.ask("quiet"), "QUIET")
+        ada.control("text", "stop")
+        await refused(editor.begin("x"), -32603, "stopped")
+
+    serve = "echo {} >/tmp/c; STATE_DIR=/tmp/s AETHER_AGENT_ADDRESS=0.0.0.0:8080 /run/aether/aether-agent serve /tmp/c"
+    ada.create("socket", speaks="websocket", command=["sh", "-c", serve])
+    async with attached(node, "socket", ada) as editor:
+        assert not (await editor.agent.initialize(protocol_version=1)).agent_capabilities.load_session
+        await editor.new()
+        same(await editor.ask("run echo own"), "own")
 
 
 @scenario

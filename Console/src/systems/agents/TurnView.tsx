@@ -15,6 +15,7 @@ function Call({ call }: { call: ToolCall }) {
         <Badge tone={tones[call.state]}>{call.state}</Badge>
       </summary>
       <pre className="muted" tabIndex={0}>{JSON.stringify(call.input, null, 2)}</pre>
+      {call.diff && <pre tabIndex={0}>{call.diff}</pre>}
       {call.output && <pre tabIndex={0}>{call.output}</pre>}
     </details>
   );

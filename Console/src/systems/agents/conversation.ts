@@ -17,6 +17,8 @@ export interface ToolCall {
   /** What a program calls it. */
   title?: string;
   input: unknown;
+  /** The changes of files that a program has announced, with `-` and `+` before the lines. */
+  diff?: string;
   /** What it has printed so far, and in the end its result. */
   output: string;
   state: "running" | "done" | "failed";
@@ -88,6 +90,13 @@ const objects = (list: unknown): Record<string, unknown>[] =>
 
 const titleOf = ({ title }: Entry["fields"]): string | undefined => title ? word(title) : undefined;
 
+const marked = (mark: string, text: unknown): string =>
+  text ? word(text).replace(/\n$/, "").replace(/^/gm, mark) + "\n" : "";
+
+const diffOf = ({ diffs }: Entry["fields"]): string | undefined =>
+  objects(diffs).map((diff) => `${word(diff.path)}\n${marked("- ", diff.old)}${marked("+ ", diff.new)}`).join("") ||
+  undefined;
+
 function withAnswer(part: Part, fields: Entry["fields"]): Part {
   if (part.kind !== "permission" || part.id !== fields.permission_id) return part;
   const chosen = part.options.find(({ id }) => id === fields.option_id);
@@ -128,14 +137,27 @@ function advance(turn: Turn, entry: Entry): Turn {
       return { ...turn, parts: [...turn.parts, { kind: "note", text: `Trying again: ${word(fields.reason)}` }] };
     case "tool_start": {
       const [id, name, title] = [word(fields.tool_id), word(fields.tool_name), titleOf(fields)];
-      const call: ToolCall = { kind: "tool", id, name, title, input: fields.args, output: "", state: "running" };
+      const call: ToolCall = {
+        kind: "tool",
+        id,
+        name,
+        title,
+        input: fields.args,
+        diff: diffOf(fields),
+        output: "",
+        state: "running",
+      };
       return { ...turn, parts: [...turn.parts, call], stepStart: undefined };
     }
     case "tool_update":
       return withCall(
         turn,
         fields.tool_id,
-        (call) => ({ title: titleOf(fields) ?? call.title, input: fields.args ?? call.input }),
+        (call) => ({
+          title: titleOf(fields) ?? call.title,
+          input: fields.args ?? call.input,
+          diff: diffOf(fields) ?? call.diff,
+        }),
       );
     case "notice":
       return { ...turn, parts: [...turn.parts, { kind: "note", text: word(fields.text) }] };

@@ -120,6 +120,7 @@ struct ChatScreen {
     switch turn.ending?["type"]?.stringValue {
     case nil:
       guard let asked = turn.question else { return lines + [("2", "…")] }
+      lines += asked.details.flatMap { Self.lines("2", $0, width, mark: "  ") }
       return lines + Self.lines("1;35", asked.question, width, mark: "? ")
         + asked.choices.flatMap { Self.lines("35", $0, width, mark: "  ") }
     case "cancelled": return lines + [("33", "cancelled")]

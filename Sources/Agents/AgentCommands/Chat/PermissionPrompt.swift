@@ -19,7 +19,8 @@ final class PermissionPrompt: Sendable {
       state.hasTerminal = hasTerminal
       let lines =
         hasTerminal ? question.choices : ["waiting for an answer in aether agent chat or the console"]
-      say((["? " + question.question] + lines.map { "  " + $0 }).map { Readable.line($0) + "\n" }.joined())
+      let all = question.details.map { "  " + $0 } + ["? " + question.question] + lines.map { "  " + $0 }
+      say(all.map { Readable.line($0) + "\n" }.joined())
       if hasTerminal { say("number: ") }
     }
   }

@@ -14,6 +14,8 @@ struct Transcript {
   /// A request that was put to the chat.
   struct Permission: Equatable {
     var request: JSON
+    /// Of its call, when it was asked.
+    var details: [String]
     var answer: JSON?
 
     var question: String { "Allow \(request["title"].text.isEmpty ? "this" : request["title"].text)?" }
@@ -43,10 +45,27 @@ struct Transcript {
     /// `nil` while it runs.
     var isError: Bool?
     var givenTitle: String?
+    /// The changes of files that a program has announced.
+    var diffs: [JSON] = []
 
     init(_ start: JSON) {
       (id, name, arguments) = (start["tool_id"].text, start["tool_name"].text, start["args"] ?? [:])
-      givenTitle = start["title"]?.stringValue
+      update(start)
+    }
+
+    fileprivate mutating func update(_ event: JSON) {
+      arguments = event["args"] ?? arguments
+      givenTitle = event["title"]?.stringValue ?? givenTitle
+      diffs = event["diffs"]?.arrayValue ?? diffs
+    }
+
+    /// What is to be allowed, as the title may not tell.
+    var details: [String] {
+      func marked(_ mark: String, _ text: JSON?) -> [String] {
+        text.text.split(whereSeparator: \.isNewline).map { mark + $0 }
+      }
+      guard !diffs.isEmpty else { return arguments == [:] ? [] : [arguments.text()] }
+      return diffs.flatMap { [$0["path"].text] + marked("- ", $0["old"]) + marked("+ ", $0["new"]) }
     }
 
     /// The program's own, or the name and the argument that says most.
@@ -110,19 +129,20 @@ struct Transcript {
         parts.removeAll { if case .plan = $0 { true } else { false } }
         step.start = min(step.start, parts.count)
         parts.append(.plan(event["entries"].items))
-      case ("permission_request", _): parts.append(.permission(Permission(request: event)))
+      case ("permission_request", _):
+        var details: [String] = []
+        for case .tool(let call) in parts where call.id == event["tool_id"].text { details = call.details }
+        parts.append(.permission(Permission(request: event, details: details)))
       case ("permission_answer", _):
         for case (let index, .permission(let asked)) in parts.enumerated()
         where asked.request["permission_id"] == event["permission_id"] {
-          parts[index] = .permission(Permission(request: asked.request, answer: event))
+          parts[index] = .permission(Permission(request: asked.request, details: [], answer: event))
         }
       case ("tool_start", _): parts.append(.tool(Call(event)))
       case ("tool_update", _):
         for case (let index, .tool(var call)) in parts.enumerated()
         where call.id == event["tool_id"].text && call.isError == nil {
-          (call.arguments, call.givenTitle) = (
-            event["args"] ?? call.arguments, event["title"]?.stringValue ?? call.givenTitle
-          )
+          call.update(event)
           parts[index] = .tool(call)
         }
       case ("tool_output", _), ("tool_complete", _):
