@@ -18,6 +18,7 @@ struct Conversation {
     fileprivate(set) var entries: [JSON]
     /// The text of a step that has not ended.
     fileprivate(set) var partial = ""
+    private var followsCall = false
     /// Known once it has ended.
     fileprivate var byteCount = 0
 
@@ -44,7 +45,13 @@ struct Conversation {
 
     mutating func take(_ entry: JSON) {
       switch entry["type"].text {
-      case "text_delta": partial += entry["text"].text
+      case "text_delta":
+        let text = entry["text"].text
+        if !text.isEmpty, exchange(&followsCall, with: false), isApart { partial.endParagraph() }
+        partial += text
+      case "tool_start":
+        followsCall = true
+        entries.append(entry)
       case "thinking_delta", "tool_output", "retry", "tool_update", "plan", "usage", "notice": break
       case "step_start", "step_end":
         // A program's text is only in its deltas.
@@ -53,13 +60,6 @@ struct Conversation {
         partial = ""
       default: entries.append(entry)
       }
-    }
-
-    /// With the prompt as others are to see it.
-    func with(prompt: JSON) -> Turn {
-      var turn = self
-      turn.entries[0] = prompt
-      return turn
     }
   }
 
@@ -114,7 +114,8 @@ struct Conversation {
   }
 
   private mutating func remember(_ whole: Turn) {
-    var turn = whole.with(prompt: whole.prompt.with(["tools": .none, "instructions": .none, "system": .none]))
+    var turn = whole
+    turn.entries[0] = whole.prompt.with(["tools": .none, "instructions": .none, "system": .none])
     turn.byteCount = JSON.array(turn.entries).bytes().count
     apart.append(turn)
     apartBytes += turn.byteCount

@@ -11,8 +11,6 @@ import Synchronization
 struct History {
   private static let bytesMax = 16 << 20
   private static let shownBytesMax = 8 << 10
-  /// Clients change the end of a conversation; after a change further back it is recorded once more.
-  private static let digestsMax = 4
 
   /// For the model.
   private(set) var entries: [JSON] = []
@@ -47,14 +45,14 @@ struct History {
 
   /// The entry for a client's `conversation`.
   static func prompt(_ request: JSON, in agent: Agent) throws -> JSON {
-    var messages = request["messages"].items
+    var room = Frames.messageBytesMax
+    var messages = try request["messages"].items.map { try resolved($0, room: &room, in: agent) }
     var prompt = try ChatProtocol.prompt(request.with(["type": "prompt", "prompt": "-"]))
     var (system, calls) = ([JSON](), [JSON]())
     if let previous = request["previous"] {
-      guard let parent = try agent.recordedTurn(previous["turn"].whole),
-        parent.prompt["request_id"] == previous["request_id"], parent.entries.last?["type"] == "turn_complete",
-        parent.prompt["client"]?["store"] != false
-      else { throw Failure("there is no such answer", code: "not_found") }
+      guard let parent = try agent.recordedTurn(previous["turn"].whole), parent.isStored(as: previous) else {
+        throw Failure("there is no such answer", code: "not_found")
+      }
       (system, calls) = (parent.prompt["system"].items, parent.answer["calls"].items)
       prompt = prompt.with(["parent": .integer(parent.id)])
     } else {
@@ -67,12 +65,14 @@ struct History {
     if request["previous"] == nil {
       var digests: [String] = []
       for message in messages { digests.append(digest(of: message, after: digests.last ?? "")) }
-      for index in messages.indices.suffix(digestsMax) {
-        messages[index] = messages[index].with(["digest": .string(digests[index])])
-      }
       if let (count, place) = agent.state.withLock({ $0.conversation.place(ofLongest: digests.dropLast()) }) {
         messages.removeFirst(count)
+        digests.removeFirst(count)
         prompt = prompt.with(["parent": .integer(place.turn), "kept": .integer(place.kept)])
+      }
+      // Clients mostly change the end. After a change further back, at least half of what precedes it is found.
+      for index in messages.indices where index >= messages.count - 4 || (index + 1).nonzeroBitCount == 1 {
+        messages[index] = messages[index].with(["digest": .string(digests[index])])
       }
     }
     return prompt.with([
@@ -82,6 +82,25 @@ struct History {
       "tools": request["tools"], "callable": request["callable"], "options": request["options"],
       "client": request["client"],
     ])
+  }
+
+  /// In place of its text or of a call, an answer may have a reference to a turn.
+  private static func resolved(_ message: JSON, room: inout Int, in agent: Agent) throws -> JSON {
+    guard message["type"] == "step_end" else { return message }
+    func value(_ json: JSON) throws -> JSON {
+      guard let id = json["turn"]?.integerValue else { return json }
+      let answer = try agent.turn(id).flatMap { $0.isStored(as: json) ? $0.answer : .none }
+      let calls = (answer?["calls"]).items
+      let found =
+        if let index = json["call"]?.integerValue { calls.dropFirst(Int(max(0, index))).first } else { answer?["text"] }
+      guard let found else { throw Failure("refers to an item that the agent's record does not have") }
+      room -= found.bytes().count
+      guard room >= 0 else { throw Failure("the items referred to have more than 1 MiB", code: "context_too_long") }
+      return found
+    }
+    let text = try value(message["text"] ?? "")
+    let calls = try message["calls"].items.map(value)
+    return message.with(["text": text, "calls": .array(calls)])
   }
 
   /// Models refuse a call without a result, and a result without a call.
@@ -125,11 +144,13 @@ struct History {
     return Hex.encode(Array(digest.prefix(16)))
   }
 
-  /// The prompt for somebody else's program: as text, and without what one that stays has been told before.
-  static func retold(_ prompt: JSON, in agent: Agent) throws -> JSON {
-    let remembers = agent.configuration.json["speaks"] != "text"
-    var messages = remembers ? prompt["messages"].items : try History(of: prompt, in: agent, stepBytes: 0).entries
-    if try !remembers || agent.turn(prompt["parent"].whole)?.prompt["setting"] != prompt["setting"] {
+  /// The prompt for somebody else's program, with the messages as text.
+  ///
+  /// - Parameter isWhole: otherwise it has only those that were new to the record.
+  static func retold(_ prompt: JSON, isWhole: Bool, in agent: Agent) throws -> JSON {
+    guard var messages = prompt["messages"]?.arrayValue else { return prompt }
+    if isWhole { messages = try History(of: prompt, in: agent, stepBytes: 0).entries }
+    if try isWhole || agent.turn(prompt["parent"].whole)?.prompt["setting"] != prompt["setting"] {
       messages = instructions(of: prompt).map { ["type": "system", "text": .string($0)] } + messages
     }
     let roles = ["system": "system", "prompt": "user", "step_end": "assistant", "tool_complete": "tool"]
@@ -138,9 +159,17 @@ struct History {
       (isBare ? "" : roles[$0["type"].text, default: ""] + ": ") + ($0["prompt"] ?? $0["text"] ?? $0["result"]).text
     }
     return [
-      "seq": prompt["seq"] ?? 0, "type": "prompt", "request_id": prompt["request_id"] ?? "",
+      "type": "prompt", "request_id": prompt["request_id"] ?? "",
       "prompt": .string(parts.joined(separator: "\n\n")),
     ]
+  }
+
+  /// The turn that this prompt goes on from, unless its client has changed that turn or the instructions.
+  static func continued(by prompt: JSON, in agent: Agent) throws -> Int64? {
+    guard let parent = try agent.turn(prompt["parent"].whole), parent.prompt["setting"] == prompt["setting"],
+      prompt["kept"]?.integerValue ?? .max > parent.prompt["messages"].items.count
+    else { return nil }
+    return parent.id
   }
 
   static func instructions(of prompt: JSON) -> [String] {
@@ -155,15 +184,26 @@ extension Conversation.Turn {
     let isStructured = prompt["options"]?["response_format"] != nil
     var text = ""
     for step in steps.suffix(isStructured ? 1 : .max) where !step["text"].text.isEmpty {
-      text += (text.isEmpty || text.utf8.last == 10 ? "" : "\n\n") + step["text"].text
+      text.endParagraph()
+      text += step["text"].text
     }
     return JSON.null.with([
       "type": "step_end", "text": .string(text), "calls": .array(clientCalls), "opaque": steps.last?["opaque"],
     ])
   }
 
+  /// Whether clients may refer to its answer, and this reference does.
+  fileprivate func isStored(as reference: JSON) -> Bool {
+    prompt["request_id"] == reference["request_id"] && entries.last?["type"] == "turn_complete"
+      && prompt["client"]?["store"] != false
+  }
+
   /// They end the turn; their results come with another one.
   var clientCalls: [JSON] { all("step_end").last?["calls"].items.filter { $0["for_client"] == true } ?? [] }
+}
+
+extension String {
+  mutating func endParagraph() { if !isEmpty, utf8.last != 10 { self += "\n\n" } }
 }
 
 extension Agent {

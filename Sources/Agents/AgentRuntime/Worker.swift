@@ -43,8 +43,7 @@ final class Worker {
       try agent.cancel.pause(.zero)
       switch turn.next {
       case .begin: try agent.add(["type": "turn_start"])
-      case .ask where configuration.json["speaks"] != nil:
-        try program.answer(turn.isApart ? turn.with(prompt: History.retold(turn.prompt, in: agent)) : turn)
+      case .ask where configuration.json["speaks"] != nil: try program.answer(turn)
       case .ask(let step): try ModelStep(agent, turn, number: step).run()
       case .run where turn.all("tool_start").count >= configuration.callsMax:
         return Failure(
@@ -106,14 +105,18 @@ final class Worker {
     }
     let steps = turn?.all("step_end") ?? []
     func sum(_ name: String) -> JSON { .integer(steps.reduce(0) { $0 &+ $1[name].whole }) }
-    let calls = turn?.clientCalls ?? []
+    // A client that has brought its conversation takes an answer that was cut short, and is told why.
+    let (calls, failure) = (turn?.clientCalls ?? [], turn?.isApart == true ? error as? Failure : nil)
+    let stopReason =
+      failure?.stopReason == "max_tokens" ? "length" : failure?.code == "refused" ? "content_filter" : nil
+    let error = stopReason == nil ? error : nil
     let ending: JSON =
       switch error {
       case nil:
         JSON.null.with([
           "type": "turn_complete", "steps": .integer(Int64(steps.count)), "input_tokens": sum("input_tokens"),
           "output_tokens": sum("output_tokens"), "calls": calls.isEmpty ? .none : .array(calls),
-          "stop_reason": steps.last?["stop_reason"],
+          "stop_reason": stopReason.map(JSON.string),
         ])
       case let failure as Failure where failure == .cancelled: ["type": "cancelled"]
       case let error?:

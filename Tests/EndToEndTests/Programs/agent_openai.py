@@ -11,7 +11,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import openai
 import pydantic
-from chats import FAST, User, ask, events, kill, pids
+from chats import FAST, User, ask, events, kill, pids, prompt
 from node import free_port, main, same, scenario, until
 from openai.types.chat import ChatCompletion, ChatCompletionChunk
 from openai.types.responses import Response, ResponseStreamEvent
@@ -31,6 +31,24 @@ def chat(socket):
         socket.send(json.dumps({"type": "text_delta", "text": "got " + message["prompt"]}))
         socket.send(json.dumps({"type": "turn_complete", "input_tokens": 1, "output_tokens": 2}))
 serve(chat, "127.0.0.1", 8080, process_request=lambda c, r: c.respond(200, "{}") if r.path == "/health" else None).serve_forever()
+"""
+
+# It answers with all that a session has been told.
+ACP = """
+import json, sys
+sessions = []
+def send(**message): print(json.dumps({"jsonrpc": "2.0"} | message), flush=True)
+def say(text): return {"sessionUpdate": "agent_message_chunk", "content": {"type": "text", "text": text}}
+for request in map(json.loads, sys.stdin):
+    result, given = {"protocolVersion": 1, "sessionId": str(len(sessions))}, request["params"]
+    if request["method"] == "session/new": sessions.append([])
+    if request["method"] == "session/prompt":
+        (told := sessions[int(given["sessionId"])]).append(given["prompt"][0]["text"])
+        call = {"sessionUpdate": "tool_call", "toolCallId": "1", "title": "Look", "status": "completed"}
+        for update in [say("Wait."), call, say("|".join(told))]:
+            send(method="session/update", params={"sessionId": given["sessionId"], "update": update})
+        result = {"stopReason": "max_tokens" if told == ["max_tokens"] else "end_turn"}
+    send(id=request["id"], result=result)
 """
 
 
@@ -131,7 +149,7 @@ def create(node, name, **spec):
 def conversations_are_apart(node, client):
     same([model.id for model in client.sdk.models.list()], ["scout"])
     same(client.sdk.models.retrieve("scout").object, "model")
-    ask(node, "scout", "say own")
+    same(client.owner.call("POST", "/v1/agents/scout/prompts", {"prompt": "say own"}), {"answer": "own\n"})
     first = client.chat(system("Be brief"), user("write note shared\nsay one"))
     choice, usage = first.choices[0], first.usage
     same((choice.finish_reason, choice.message.tool_calls, first.model), ("stop", None, "scout"))
@@ -171,6 +189,18 @@ def the_record_has_each_message_once(client):
     same([(kept.count(f"question-{n}."), kept.count(f"answer-{n}.")) for n in range(7)], [(1, 1)] * 7)
 
 
+def old_conversations_go_on(node, client):
+    """Their turns have left the runtime's memory, and it has started again from its summary."""
+    first = client.respond("say old")
+    answer = client.say(user("say older"))
+    for letter in "abc":
+        client.chat(user(letter * 800_000), assistant("x"), user("say x"))
+    node.sh("aether agent restart scout")
+    same(client.respond("history", previous_response_id=first.id).output_text, "say old\n")
+    same(client.say(user("say older"), assistant(answer), user("history")), "say older\n")
+    same(len([entry for entry in client.record() if entry["type"] == "prompt"][-1]["messages"]), 1)
+
+
 def tools_of_the_client_outlast_the_runtime(node, client):
     question = user('run echo once >>calls\ncall weather {"city": "Oslo"}\nsay done')
     choice = client.stream_chat(question, tools=CHAT_TOOLS).choices[0]
@@ -193,6 +223,9 @@ def tools_of_the_client_outlast_the_runtime(node, client):
         client.respond([question, *[item.model_dump() for item in begun.output], output], tools=TOOLS).output_text,
         "snow\ndone\n",
     )
+    references = [{"type": "item_reference", "id": item.id} for item in begun.output]
+    same(client.respond([question, *references, output], tools=TOOLS).output_text, "snow\ndone\n")
+    refused(400, lambda: client.respond([{"id": begun.output[-1].id + "1"}, output]), "input")
     same(client.file("calls"), "once\n" * 2)
 
     assert call.id in refused(400, lambda: client.chat(question, choice.message, user("x")), "messages").message
@@ -242,19 +275,28 @@ def leaving_cancels_and_retries_repeat_nothing(node, client):
         next(stream)
     same(client.idle(), "cancelled")
 
-    def impatient(text, name):
-        """As the SDK after a timeout, which here comes when the file exists."""
+    def impatient(text, is_time):
+        """As the SDK after a timeout."""
         body = json.dumps({"messages": [user(text)]})
         connection = http.client.HTTPSConnection("127.0.0.1", node.port, context=client.owner.tls)
         path, headers = "/v1/agents/scout/openai/chat/completions", {"content-type": "application/json"}
         connection.request("POST", path, body, headers | {"authorization": "Bearer " + client.owner.token})
-        until(lambda: client.file(name) if name else client.record()[-1]["type"] == "text_delta")
+        until(is_time)
         connection.close()
-        same(client.idle(), "cancelled")
-        return client.owner.send("POST", path, None, headers | {"x-stainless-retry-count": "1"}, data=body, stream=True)
+        until(lambda: client.record()[-1]["type"] == "cancelled")
+        return client.owner.send("POST", path, None, headers | {"x-stainless-retry-count": "1"}, data=body)
 
-    again = impatient("run echo x >>effects; sleep 999", "effects")
+    again = impatient("run echo x >>effects; sleep 999", lambda: client.file("effects"))
     same((again.status_code, again.headers["x-should-retry"], client.file("effects")), (409, "false", "x\n"))
+
+    with client.owner.chat("scout") as socket, ThreadPoolExecutor(1) as pool:
+        # It waits behind another turn, and so has done nothing when its client leaves.
+        prompt(socket, "run until [ -e go ]; do sleep 0.05; done")
+        events(socket, ["tool_start"])
+        again = pool.submit(impatient, "say later", lambda: client.record()[-1].get("prompt") == "say later")
+        until(lambda: [entry.get("prompt") for entry in client.record()].count("say later") == 2)
+        node.sh("aether agent exec scout -- touch go")
+        same(again.result().json()["choices"][0]["message"]["content"], "later\n")
 
     keyed = [client.chat(user("run echo y >>keyed"), extra_headers={"Idempotency-Key": "1"}) for _ in range(2)]
     same((keyed[0], client.file("keyed")), (keyed[1], "y\n"))
@@ -547,6 +589,14 @@ def programs_answer(node):
         ("system: S\n\nuser: one", "two"),
     )
 
+    talker = create(node, "acp", speaks="acp", command=["python3", "-c", ACP])
+    one, other = talker.say(user("a")), talker.stream_chat(user("b")).choices[0].message.content
+    same((one, other, ask(node, "acp", "own")), ("Wait.\n\na", "Wait.\n\nb", "Wait.\nown"))
+    same(talker.say(user("a"), assistant(one), user("c")), "Wait.\n\na|c")
+    same(talker.say(user("b"), assistant("x"), user("d")), "Wait.\n\nuser: b\n\nassistant: x\n\nuser: d")
+    cut = talker.respond("max_tokens")
+    same((cut.status, talker.sdk.responses.retrieve(cut.id).to_dict()), ("incomplete", cut.to_dict()))
+
     server = create(node, "server", speaks="websocket", command=["python3", "-c", SERVER])
     answer = server.stream_response("one", instructions="S")
     same((answer.output_text, answer.usage.total_tokens), ("got S\n\none", 3))
@@ -565,6 +615,7 @@ def scripts_for_openai_work(node):
     leaving_cancels_and_retries_repeat_nothing(node, client)
     bad_requests_are_refused(node, client)
     damaged_requests_are_answered(client)
+    old_conversations_go_on(node, client)
 
 
 @scenario

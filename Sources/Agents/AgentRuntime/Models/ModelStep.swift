@@ -156,11 +156,8 @@ final class ModelStep {
       JSON.null.with([
         "type": "step_end", "text": .string(sent.text), "calls": .array(reply.isCut || reply.isRefused ? [] : calls),
         "opaque": reply.opaque,
-        "stop_reason": !turn.isApart ? .none : reply.isCut ? "length" : reply.isRefused ? "content_filter" : .none,
         "input_tokens": .integer(reply.inputTokens), "output_tokens": .integer(reply.outputTokens),
       ]))
-    // Its client is told why it has ended, and decides what that means.
-    if turn.isApart { return }
     if reply.isRefused { throw Failure("the provider has refused to answer", code: "refused") }
     if reply.isCut {
       throw Failure(

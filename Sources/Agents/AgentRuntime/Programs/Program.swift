@@ -67,14 +67,14 @@ final class Program {
     let wanted = [json["speaks"], json["command"], json["environment"]?.with(["AGENT_ID": nil])]
     if exchange(&origin, with: wanted) != wanted { (lineResident, acpResident) = (nil, nil) }
     switch json["speaks"].text {
-    case "json": return try converseInJSON(turn.prompt)
+    case "json": return try converseInJSON(History.retold(turn.prompt, isWhole: false, in: agent))
     case "acp":
       let client =
         try acpResident.take().flatMap { $0.isUsable ? $0 : nil } ?? ACPClient(start(turn.prompt), for: agent)
       defer { if client.isUsable { acpResident = client } }
       return try client.answer(turn)
     default:
-      try converseInText(turn.prompt)
+      try converseInText(History.retold(turn.prompt, isWhole: true, in: agent))
       return nil
     }
   }

@@ -19,7 +19,7 @@ struct Answer {
   private(set) var ending: JSON?
   private var bytes: [UInt8] = []
   private var sentCount = 0
-  /// The number of the present step, and where its text begins.
+  /// The number of the present step, and where its text since the last call begins.
   private var step: (number: JSON?, start: Int) = (.none, 0)
 
   /// - Parameter isAccepted: no entry will say so.
@@ -72,10 +72,9 @@ struct Answer {
       if isStructured, sentCount == 0 { bytes = [] }
       step = (event["step"], bytes.count)
     case "prompt" where !isAccepted: (prompt, isAccepted) = (event.with(["messages": .none]), true)
-    case "tool_start", "thinking_delta": hasBegun = true
+    case "tool_start": (step.start, hasBegun) = (bytes.count, true)
+    case "thinking_delta": hasBegun = true
     case "turn_complete": ending = event
-    // So programs that speak ACP say that their model has stopped early.
-    case "error" where event["stop_reason"] == "max_tokens": ending = event.with(["stop_reason": "length"])
     case "error", "cancelled": throw OpenAIError(ending: event)
     default: break
     }

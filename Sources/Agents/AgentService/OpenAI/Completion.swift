@@ -68,9 +68,9 @@ final class Completion: Sendable {
   deinit {
     let phase = state.withLock { $0.phase }
     guard phase != .ended else { return }
-    if phase == .listening { turn.cancel() }
     let unanswered = Unanswered(digest: attempt.digest, key: attempt.key)
     fleet.index.withLock { $0.unanswered = $0.unanswered.suffix(Unanswered.countMax - 1) + [unanswered] }
+    if phase == .listening { turn.cancel() }
   }
 
   func response(in format: some AnswerFormat) async throws -> HTTPResponse {

@@ -114,7 +114,7 @@ struct CompletionRequest {
       return OpenAIError(409, "the agent runs an older runtime; aether agent restart renews it", code: "conflict")
     case "parse_error": return OpenAIError(400, "the request is nested too deeply", code: "invalid_value")
     case "bad_request": (error.message, error.parameter) = (api.rawValue + " " + error.message, api.rawValue)
-    default: error.mayBeRepeated = true
+    default: error.mayBeRepeated = error.status != 400
     }
     return error
   }

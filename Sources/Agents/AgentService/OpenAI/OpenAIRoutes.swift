@@ -65,7 +65,7 @@ extension AgentAPI {
   @Sendable private func retrieveResponse(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     let (agent, text) = (try await find(context, for: .exec), context.parameter("response"))
     if try request.queryFlag("stream") { throw OpenAIError.unsupported("stream", "a response is streamed only once") }
-    guard let id = TurnID(response: text) else { throw OpenAIError.noResponse(text) }
+    guard let id = TurnID(text) else { throw OpenAIError.noResponse(text) }
     let (lease, turn) = try await agent.open(on: context.peer.loop) { try await $0.call(.get, "/turn?id=\(id.turn)") }
     await lease.release()
     guard !turn.isNull else { throw OpenAIError(502, "the response is too large to be retrieved", code: "too_large") }

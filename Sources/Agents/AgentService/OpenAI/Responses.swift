@@ -11,9 +11,12 @@ struct TurnID {
 
   init(of answer: Answer) { (turn, key) = (answer.prompt["seq"].whole, answer.prompt["request_id"].text.printable(64)) }
 
-  init?(response id: String) {
+  /// For the runtime.
+  var reference: JSON { ["turn": .integer(turn), "request_id": .string(key)] }
+
+  init?(_ id: some StringProtocol, prefix: String = "resp") {
     let parts = id.split(separator: "_", omittingEmptySubsequences: false)
-    guard parts.count == 3, parts[0] == "resp", let turn = Int64(parts[1]), turn >= 0 else { return nil }
+    guard parts.count == 3, parts[0] == prefix, let turn = Int64(parts[1]), turn >= 0 else { return nil }
     (self.turn, key) = (turn, String(parts[2]))
   }
 }
@@ -40,10 +43,10 @@ extension CompletionRequest {
     try readFormat("format", &text)
     fields["instructions"] = try reader.optionalString("instructions").map(JSON.string)
     if let id = try reader.optionalString("previous_response_id") {
-      guard let previous = TurnID(response: id) else {
+      guard let previous = TurnID(id) else {
         throw OpenAIError.noResponse(id, parameter: "previous_response_id")
       }
-      fields["previous"] = ["turn": .integer(previous.turn), "request_id": .string(previous.key)]
+      fields["previous"] = previous.reference
     }
     for name in ["metadata", "previous_response_id", "store", "tool_choice"] { client[name] = reader.optional(name) }
 
@@ -57,26 +60,35 @@ extension CompletionRequest {
 
   private mutating func readItem(_ item: JSON, path: String) throws {
     var reader = try FieldReader(item, path: path)
-    switch try reader.optionalString("type") ?? "message" {
+    switch try reader.optionalString("type")
+      ?? (item["role"] == nil && item["id"] != nil ? "item_reference" : "message")
+    {
     case "message": try readMessage(&reader)
-    case "function_call":
-      let call = try Self.call(reader.string("call_id"), &reader)
-      if messages.last?["type"] != "step_end" { messages.append(["type": "step_end", "text": ""]) }
-      let answer = messages.removeLast()
-      guard answer["calls"].items.count < 1024 else {
-        throw APIError.invalid(path, "is one of too many calls in a row")
-      }
-      messages.append(answer.with(["calls": .array(answer["calls"].items + [call])]))
+    case "function_call": try add(call: Self.call(reader.string("call_id"), &reader), path: path)
     case "function_call_output":
       messages.append(try Self.result(reader.string("call_id"), Self.text("output", &reader)))
     // That of another server's model, which only that one can read.
     case "reasoning": break
     case "item_reference":
-      throw OpenAIError.unsupported(reader.path("type"), "send the item, or use previous_response_id")
+      let id = try reader.string("id")
+      if let turn = TurnID(id, prefix: "msg") { return messages.append(["type": "step_end", "text": turn.reference]) }
+      guard let last = id.lastIndex(of: "_"), let turn = TurnID(id[..<last], prefix: "fc"),
+        let index = UInt16(id[last...].dropFirst())
+      else { throw APIError.invalid(reader.path("id"), "is not that of an item of this agent's responses") }
+      try add(call: turn.reference.with(["call": .integer(Int64(index))]), path: path)
     case let type:
       throw OpenAIError.unsupported(
-        reader.path("type"), "it is \(type.prefix(80)); accepted: message, function_call, function_call_output")
+        reader.path("type"),
+        "it is \(type.prefix(80)); accepted: message, function_call, function_call_output, item_reference")
     }
+  }
+
+  /// A call is part of the answer before it.
+  private mutating func add(call: JSON, path: String) throws {
+    if messages.last?["type"] != "step_end" { messages.append(["type": "step_end", "text": ""]) }
+    let answer = messages.removeLast()
+    guard answer["calls"].items.count < 1024 else { throw APIError.invalid(path, "is one of too many calls in a row") }
+    messages.append(answer.with(["calls": .array(answer["calls"].items + [call])]))
   }
 }
 

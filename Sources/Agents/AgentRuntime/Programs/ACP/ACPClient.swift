@@ -7,6 +7,8 @@ import Version
 final class ACPClient {
   /// A program may first have to fetch itself, in an emulated machine.
   private static let setupTime = Duration.seconds(300)
+  /// Some programs have a process for each session.
+  private static let apartMax = 8
 
   private let agent: Agent
   private let connection: ACPConnection
@@ -15,6 +17,8 @@ final class ACPClient {
   private var introduction: JSON?
   /// Those that this process has open, by workspace.
   private var sessions: [String: JSON] = [:]
+  /// Those for conversations that clients have brought, each with its last turn.
+  private var apart: [(turn: Int64, session: JSON)] = []
   private var isInStep = true
 
   init(_ child: Child, for agent: Agent) {
@@ -31,9 +35,11 @@ final class ACPClient {
     let result: JSON
     do {
       if introduction == nil { introduction = try initialize(exchange) }
-      let session = try sessions[name] ?? authenticated(exchange) { try openSession(name, exchange) }
-      sessions[name] = session
-      result = try authenticated(exchange) { try exchange.prompt(turn.prompt["prompt"].text, in: session) }
+      if !turn.isApart, sessions[name] == nil {
+        sessions[name] = try authenticated(exchange) { try openSession(name, exchange) }
+      }
+      let (session, prompt) = try turn.isApart ? sessionApart(for: turn, exchange) : (sessions[name] ?? "", turn.prompt)
+      result = try authenticated(exchange) { try exchange.prompt(prompt["prompt"].text, in: session) }
     } catch let error as RPCError {
       // A new process reads the credentials that have been added meanwhile.
       isInStep = error.code != .authenticationRequired
@@ -86,9 +92,7 @@ final class ACPClient {
         }
       }
     }
-    guard let id = try exchange.call("session/new", exchange.place, within: Self.setupTime)["sessionId"]?.stringValue,
-      id.utf8.count <= 4096
-    else { throw Failure("the program's answer to session/new has no usable sessionId", code: "TURN_ERROR") }
+    let id = try newSession(exchange)
     try Files.replace(path, with: Array(id.utf8), mode: 0o600)
     if let loss {
       try agent.add([
@@ -97,6 +101,28 @@ final class ACPClient {
       ])
     }
     return .string(id)
+  }
+
+  private func newSession(_ exchange: ACPTurn) throws -> String {
+    guard let id = try exchange.call("session/new", exchange.place, within: Self.setupTime)["sessionId"]?.stringValue,
+      id.utf8.count <= 4096
+    else { throw Failure("the program's answer to session/new has no usable sessionId", code: "TURN_ERROR") }
+    return id
+  }
+
+  /// - Returns: the session that has had just this conversation, or else a new one; and what it has yet to be told.
+  private func sessionApart(for turn: Conversation.Turn, _ exchange: ACPTurn) throws -> (JSON, prompt: JSON) {
+    let parent = try History.continued(by: turn.prompt, in: agent)
+    let known = apart.firstIndex { $0.turn == parent }.map { apart.remove(at: $0).session }
+    if apart.count >= Self.apartMax, case let oldest = apart.removeFirst().session,
+      introduction?["agentCapabilities"]?["sessionCapabilities"]?["close"]?.objectValue != nil
+    {
+      // Its answer changes nothing.
+      _ = connection.request("session/close", ["sessionId": oldest])
+    }
+    let session = try known ?? authenticated(exchange) { .string(try newSession(exchange)) }
+    apart.append((turn.id, session))
+    return (session, try History.retold(turn.prompt, isWhole: known == nil, in: agent))
   }
 
   /// Some programs use a key in their environment only when they are told to. Other methods need a person.
