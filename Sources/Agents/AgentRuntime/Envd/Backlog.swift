@@ -1,4 +1,4 @@
-/// The recent output of a command. A position counts the bytes of all its channels.
+/// The recent output of a command, and how far its readers are. A position counts the bytes of all its channels.
 struct Backlog {
   struct Piece: Equatable {
     /// `stdout`, `stderr` or `pty`.
@@ -11,13 +11,19 @@ struct Backlog {
   static let bytesMax = 1 << 20
   private static let pieceOverhead = 128
   private static let mergedBytesMax = 32 << 10
+  /// How long a command waits for a reader that takes nothing: alone, and if another one has taken all.
+  private static let patience = (alone: Duration.seconds(30), withOthers: Duration.seconds(2))
 
   private var pieces: [Piece] = []
-  private(set) var end = 0
+  private var end = 0
+  /// The positions of the readers that are waited for.
+  private var readers: [Int32: Int] = [:]
+  private var fullSince: SuspendingClock.Instant?
+  private(set) var furthestRead = 0
 
   private var start: Int { pieces.first?.start ?? end }
   var heldBytes: Int { end - start + pieces.count * Self.pieceOverhead }
-  var isFull: Bool { heldBytes > Self.bytesMax }
+  private var isFull: Bool { heldBytes > Self.bytesMax }
 
   mutating func add(_ bytes: [UInt8], from channel: String) {
     if pieces.last?.channel == channel, pieces[pieces.count - 1].bytes.count + bytes.count <= Self.mergedBytesMax {
@@ -28,9 +34,29 @@ struct Backlog {
     end += bytes.count
   }
 
-  /// Drops the oldest output until there is room, but none from a position on.
-  mutating func trim(keeping position: Int) {
-    while isFull, let first = pieces.first, first.end <= position { pieces.removeFirst() }
+  mutating func move(_ reader: Int32, to position: Int) {
+    (readers[reader], furthestRead) = (position, max(furthestRead, position))
+  }
+
+  mutating func remove(_ reader: Int32) { readers[reader] = nil }
+
+  /// Drops the oldest output that every reader has had. One that takes none is not waited for until it moves again.
+  ///
+  /// - Returns: `nil` if there is room, or else when to try again at the latest.
+  mutating func makeRoom(at now: SuspendingClock.Instant) -> SuspendingClock.Instant? {
+    while true {
+      let slowest = readers.values.min() ?? end
+      while isFull, let first = pieces.first, first.end <= slowest {
+        pieces.removeFirst()
+        fullSince = nil
+      }
+      guard isFull else { return nil }
+      let since = fullSince ?? now
+      let due = since + (readers.values.contains(end) ? Self.patience.withOthers : Self.patience.alone)
+      fullSince = since
+      if now < due { return due }
+      readers = readers.filter { $1 != slowest }
+    }
   }
 
   /// It starts later than asked if output has been dropped.

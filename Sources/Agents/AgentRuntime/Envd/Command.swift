@@ -7,18 +7,10 @@ import System
 
 /// A process that a client has started. A thread of its own collects its output, so that it needs no connection.
 final class Command: Sendable {
-  private struct Reader {
-    let wake: Signal
-    var position: Int
-    /// The command no longer waits for it.
-    var isStalled = false
-  }
-
-  private struct State {
+  struct State {
     var backlog = Backlog()
-    var readers: [Int32: Reader] = [:]
-    /// How far the output has been sent to anybody.
-    var sent = 0
+    /// Those of the backlog's readers.
+    var wakes: [Int32: Signal] = [:]
     var input: Stream?
     /// Until it has been reaped.
     var child: Spawned?
@@ -28,23 +20,16 @@ final class Command: Sendable {
     var endedAt: SuspendingClock.Instant?
   }
 
-  /// How long output waits for a reader that takes none.
-  private static let stallTime = Duration.seconds(30)
-  /// After its exit, for children that are about to write their last, such as `>(tee log)`.
-  private static let lingerTime = Duration.milliseconds(100)
-  /// Clients give up a little before their deadline passes here.
-  private static let deadlineSlack = Duration.seconds(5)
-
   let pid: pid_t
   let tag: String?
   let configuration: JSON
-  private let hasTerminal: Bool
-  private let takesInput: Bool
-  private let state: Mutex<State>
+  let hasTerminal: Bool
+  let takesInput: Bool
+  let state: Mutex<State>
   /// Held while writing, so that inputs do not mix.
   private let writing = Mutex(())
   /// Raised when a reader has gone on, or away.
-  private let progress: Signal
+  let progress: Signal
 
   init(
     _ request: JSON, as account: Account, environment: [String: String], deadline: SuspendingClock.Instant?,
@@ -126,7 +111,7 @@ final class Command: Sendable {
     withExtendedLifetime(child) {}
   }
 
-  private func reap() {
+  func reap() {
     state.withLock { state in
       if state.child.take() != nil { (state.exit, state.input) = (Spawned.reap(pid), nil) }
     }
@@ -178,122 +163,5 @@ final class Command: Sendable {
       throw Failure(.failedPrecondition, "stdin of process \(pid) is closed, or was not asked for at its start")
     }
     return stream
-  }
-
-  // MARK: Output
-
-  private func collect(_ outputs: [String: Stream], of process: Stream) {
-    var open = outputs.sorted { $0.key > $1.key }
-    var (fullSince, exitedAt) = (SuspendingClock.Instant?.none, SuspendingClock.Instant?.none)
-    // What it has left in its pipes is less than this; the rest is from its children.
-    var bytesAfterExit = 2 << 20
-    while exitedAt == nil || !open.isEmpty {
-      progress.clear()
-      let (isFull, deadline) = state.withLock { state in
-        if let fullSince, fullSince + Self.stallTime <= .now {
-          let slowest = state.readers.values.filter { !$0.isStalled }.map(\.position).min()
-          for (key, reader) in state.readers where reader.position == slowest { state.readers[key]?.isStalled = true }
-        }
-        state.backlog.trim(keeping: state.readers.values.filter { !$0.isStalled }.map(\.position).min() ?? .max)
-        if let deadline = state.deadline, deadline <= .now {
-          if state.child != nil { kill(-pid, SIGKILL) }
-          state.deadline = nil
-        }
-        return (state.backlog.isFull, state.deadline)
-      }
-      fullSince = isFull ? fullSince ?? .now : nil
-      let due = [deadline, isFull ? fullSince.map { $0 + Self.stallTime } : exitedAt.map { $0 + Self.lingerTime }]
-      let wanted =
-        [exitedAt == nil ? process.descriptor.raw : -1, isFull ? progress.descriptor.raw : -1]
-        + open.map { isFull ? -1 : $0.value.descriptor.raw }
-      // Only a lack of memory makes it fail, for a moment.
-      guard let found = try? ready(wanted.map { ($0, POLLIN) }, within: due.compactMap { $0 }.min().map { $0 - .now })
-      else { continue }
-      for index in open.indices.reversed() where found[index + 2] {
-        // A terminal ends with an error.
-        guard let bytes = try? open[index].value.read() else {
-          open.remove(at: index)
-          continue
-        }
-        if exitedAt != nil { bytesAfterExit -= bytes.count }
-        publish { $0.backlog.add(bytes, from: open[index].key) }
-      }
-      if found[0] {
-        reap()
-        exitedAt = .now
-      } else if let exitedAt, !isFull, bytesAfterExit < 0 || !found.contains(true) && exitedAt + Self.lingerTime <= .now
-      {
-        break
-      }
-    }
-    publish { $0.endedAt = .now }
-    // What it has left in the background would die of a closed pipe.
-    for (_, pipe) in open { pipe.drain() }
-  }
-
-  private func publish(_ change: (inout State) -> Void) {
-    state.withLock { state in
-      change(&state)
-      for reader in state.readers.values { reader.wake.raise() }
-    }
-  }
-
-  /// Sends its events until it has ended.
-  ///
-  /// - Parameter isStart: the deadline of this call ends the command, unless the client has left well before it.
-  func follow(_ call: EnvdCall, isStart: Bool) throws {
-    let (wake, begin) = (try Signal(), SuspendingClock.now)
-    let key = wake.descriptor.raw
-    // Whoever talks to a command must not get old answers again. Others get all, since sent is not yet received.
-    var position = state.withLock { state in
-      let position = takesInput && !isStart ? state.sent : 0
-      state.readers[key] = Reader(wake: wake, position: position)
-      return position
-    }
-    defer {
-      state.withLock { state in
-        state.readers[key] = nil
-        if isStart, let deadline = state.deadline, deadline - .now > min(Self.deadlineSlack, (deadline - begin) / 2) {
-          state.deadline = nil
-        }
-      }
-      progress.raise()
-    }
-    try call.send(Self.event(["start": ["pid": .whole(pid)]]).bytes())
-    wake.raise()
-    while true {
-      try call.wait(for: key, keepAlive: Self.event(["keepalive": [:]]))
-      wake.clear()
-      let (piece, exit) = state.withLock { ($0.backlog.piece(from: position), $0.endedAt == nil ? nil : $0.exit) }
-      try call.checkDeadline()
-      if let piece {
-        if piece.start > position {
-          let notice = "[\(piece.start - position) bytes of output that nobody read were dropped]\n"
-          try call.send(Self.event(Array(notice.utf8), on: hasTerminal ? "pty" : "stderr"))
-        }
-        try call.send(Self.event(piece.bytes, on: piece.channel))
-        position = piece.end
-        state.withLock { ($0.readers[key], $0.sent) = (Reader(wake: wake, position: position), max($0.sent, position)) }
-        progress.raise()
-        wake.raise()
-      } else if let exit {
-        try call.send(Self.event(exit).bytes())
-        return try call.end()
-      }
-    }
-  }
-
-  private static func event(_ event: JSON) -> JSON { ["event": event] }
-
-  /// Base64 needs no escaping, which would take most of the time.
-  private static func event(_ bytes: [UInt8], on channel: String) -> [UInt8] {
-    Array((#"{"event":{"data":{"\#(channel)":""# + Base64.encode(bytes) + #""}}}"#).utf8)
-  }
-
-  private static func event(_ exit: Spawned.Exit) -> JSON {
-    let status = JSON.string(
-      exit.signal.map { "signal: " + String(cString: strsignal($0)).lowercased() } ?? "exit status \(exit.code)")
-    let end: JSON = ["exitCode": .whole(exit.code), "exited": .bool(exit.signal == nil), "status": status]
-    return event(["end": end.with(["error": exit.code == 0 ? .none : status])])
   }
 }

@@ -91,8 +91,8 @@ extension Accounts {
     var (followed, target) = (own, String?.none)
     if own.st_mode & S_IFMT == S_IFLNK {
       var text = [UInt8](repeating: 0, count: 4096)
-      target =
-        stat(path, &followed) == 0 ? Files.resolved(path) : text.prefix(max(0, readlink(path, &text, 4096))).text
+      let count = max(0, readlink(path, &text, 4096))
+      target = stat(path, &followed) == 0 ? Files.resolved(path) : text.prefix(count).text
     }
     let types: [mode_t: JSON] = [S_IFDIR: "FILE_TYPE_DIRECTORY", S_IFLNK: "FILE_TYPE_SYMLINK"]
     let letters = [S_IFDIR: "d", S_IFLNK: "L", S_IFIFO: "p", S_IFSOCK: "S", S_IFBLK: "D", S_IFCHR: "Dc"]
