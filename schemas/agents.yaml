@@ -302,7 +302,7 @@ paths:
       summary: "One turn without a chat"
       parameters:
         - {$ref: "#/components/parameters/Agent"}
-      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [prompt], properties: {prompt: {type: string}}}}}}
+      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [prompt], properties: {prompt: {type: string}, cancelOnClose: {type: boolean, nullable: true, description: "Cancel the turn if the client leaves"}}}}}}
       responses:
         "200": {description: "The text of the turn's last step", content: {application/json: {schema: {type: object, properties: {answer: {type: string}}}}}}
   /v1/agents/{name}/rollback:

@@ -47,14 +47,17 @@ extension AgentAPI {
   @Sendable private func prompt(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     try request.checkQuery([])
     var reader = try FieldReader(await request.document(), path: "")
-    let prompt = try reader.string("prompt")
+    let (prompt, isTethered) = (try reader.string("prompt"), try reader.optionalBool("cancelOnClose") ?? false)
     try reader.refuseUnknown()
     guard (1...256 << 10).contains(prompt.utf8.count) else {
       throw APIError.invalid("prompt", "has \(prompt.utf8.count) bytes", accepted: "1 byte to 256 KiB")
     }
+    // A cancellation reaches all turns with its id.
+    let id = isTethered ? String(UInt64.random(in: 2 ... .max)) : "1"
     let turn = try await RemoteTurn(
-      ["type": "prompt", "request_id": "1", "prompt": .string(prompt)], to: find(context, for: .exec),
+      ["type": "prompt", "request_id": .string(id), "prompt": .string(prompt)], to: find(context, for: .exec),
       on: context.peer.loop)
+    defer { if isTethered, Task.isCancelled { turn.cancel() } }
     let answer = try await turn.lease.run {
       var text = ""
       while true {

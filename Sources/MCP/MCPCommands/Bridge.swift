@@ -24,7 +24,8 @@ actor Bridge {
   init(_ endpoint: Endpoint) { self.endpoint = endpoint }
 
   /// Returns when the input has ended and its requests are answered.
-  func run() async {
+  func run() async throws {
+    try Thread.start(name: "mcp-client") { Bridge.exitWithClient() }
     var lines = LineSplitter(bytesMax: Bridge.messageBytesMax)
     while true {
       let piece = await Thread.run(name: "mcp-input", Bridge.readInput)
@@ -97,6 +98,14 @@ actor Bridge {
         do { try Output.write(message.bytes() + [10]) } catch { exit(OutputFailure.readerGoneStatus) }
       }
     }
+  }
+
+  /// Nobody would read the answers, and the end of the process cancels the requests. A pipe reports that as an error, and
+  /// the socket of a client on Node.js as a hang-up.
+  private static func exitWithClient() {
+    var output = pollfd(fd: STDOUT_FILENO, events: 0, revents: 0)
+    while poll(&output, 1, -1) < 0, errno == EINTR {}
+    if output.revents & Int16(POLLERR | POLLHUP) != 0 { exit(OutputFailure.readerGoneStatus) }
   }
 
   /// - Returns: `nil` at the end.

@@ -12,9 +12,8 @@ public enum MCPCommands {
         """,
       options: [.flag("read-only", nil, "Offer only the tools that change nothing")]
     ) { arguments in
-      Output.endWithReader()
       let endpoint = try Endpoint(APIClient(arguments), isReadOnly: arguments.flag("read-only"))
-      await Bridge(endpoint).run()
+      try await Bridge(endpoint).run()
       return 0
     }
   ])

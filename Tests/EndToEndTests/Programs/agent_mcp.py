@@ -103,7 +103,7 @@ async def commands(ai):
     result = await ai("run", **BOX, command=f"sleep {mark}; true", timeoutSeconds=1)
     same((result["timedOut"], "exitCode" in result), (True, False))
     until(lambda: not sleepers(mark))
-    await ai.sh(f"nohup sleep {mark} >log 2>&1 &")
+    await ai.sh(f"sleep {mark} >log 2>&1 &")
     until(lambda: sleepers(mark))
 
 
@@ -192,6 +192,13 @@ async def an_assistant_works_in_sandboxes(node):
         assert "fs.read" in (await ai.client.read_resource(logs)).contents[0].text
         same((await ai("read_logs", **BOX, lines=2))["log"].count("\n"), 2)
 
+        mark = random.randrange(10**6, 10**7)
+        async with anyio.create_task_group() as group:
+            group.start_soon(functools.partial(ai, "prompt", name="box", prompt=f"run sleep {mark}"))
+            await anyio.to_thread.run_sync(until, lambda: sleepers(mark))
+            group.cancel_scope.cancel()
+        await anyio.to_thread.run_sync(until, lambda: '"cancelled"' in ada.send("GET", "/v1/agents/box/record").text)
+
         copy = {"kind": "agent", "name": "copy"}
         await ai("fork", **BOX, newName="copy")
         await ai.sh("rm d/s")
@@ -222,6 +229,16 @@ async def an_assistant_works_in_sandboxes(node):
     for mode in "auto", "legacy":
         async with over_stdio(node, "--owner", "ada", mode=mode) as ai:
             await cancellation(ai)
+
+    # A client that dies leaves neither the server nor its command behind. Node.js connects to both by a socket.
+    client, server = socket.socketpair()
+    with client, server:
+        bridge = node.spawn("aether mcp --owner ada", stdin=server, stdout=server)
+        call = message("tools/call", name="run", arguments=BOX | {"command": f"sleep {mark}", "timeoutSeconds": 999})
+        until(lambda: not sleepers(mark))
+        client.sendall(json.dumps(call).encode() + b"\n")
+        until(lambda: sleepers(mark))
+    until(lambda: bridge.poll() is not None and not sleepers(mark))
 
     # The route behind the tools, as curl uses it.
     curl = f"curl -sS --cacert {ada.authority} -H 'Authorization: Bearer {ada.token}' -H 'Expect: 100-continue'"
@@ -403,10 +420,12 @@ async def on_a_machine(node):
     async with over_stdio(node) as ai:
         same((await ai("create", **agent, memory="256Mi"))["isolation"], "machine")
         assert "cloud" in await ai.sh("uname -r", agent)
+        await ai.sh("sleep 999 >/dev/null 2>&1 & echo $! >pid", agent)
         await ai("write_file", **agent, path="d/notes", content="kept")
         same((await ai("read_file", **agent, path="d"))["entries"], [{"name": "notes", "type": "file", "size": 4}])
         await ai("fork", **agent, newName=copy["name"])
         same((await ai("read_file", **copy, path="d/notes", offset=1))["content"], "ept")
+        await ai.sh("kill $(cat pid)", copy)
         for target in copy, agent:
             same(await ai("delete", **target), {"gone": True})
 

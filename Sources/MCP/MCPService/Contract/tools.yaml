@@ -37,7 +37,7 @@
   description: >-
     Run a command with sh -c in a sandbox, and return its exit code and output. Each call has a new shell: files stay,
     variables and the directory do not. Of a stream longer than 32 KiB the beginning and the end are returned; redirect
-    it to a file for read_file. To leave a server running: nohup COMMAND >log 2>&1 &
+    it to a file for read_file. To leave a server running: COMMAND >log 2>&1 &
   annotations: &changes {readOnlyHint: false, destructiveHint: true, idempotentHint: false, openWorldHint: true}
   inputSchema:
     type: object

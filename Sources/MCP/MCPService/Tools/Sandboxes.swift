@@ -19,6 +19,7 @@ extension API {
   func fork(_ arguments: JSON) async throws -> JSON {
     let (source, checkpoint) = (try target(arguments), arguments["checkpoint"]?.stringValue)
     let copy = Target(kind: source.kind, name: arguments["newName"].text)
+    progress.set("forking \(source)")
     if source.isAgent {
       let from: JSON = ["agent": .string(source.name)]
       if checkpoint == nil {
@@ -45,6 +46,7 @@ extension API {
   func control(_ arguments: JSON) async throws -> JSON {
     let (target, action) = (try target(arguments), arguments["action"].text)
     var checkpoint = arguments["checkpoint"]
+    progress.set("\(target): \(action)")
     switch action {
     case "checkpoint":
       checkpoint = checkpoint ?? "last"
@@ -53,7 +55,6 @@ extension API {
       guard target.isAgent else {
         throw APIError(.invalid, "a machine cannot be rolled back; fork makes a new one from its checkpoint")
       }
-      progress.set("rolling \(target) back")
       let body = JSON.null.with(["checkpoint": checkpoint])
       checkpoint = try await call(.post, target.route("rollback"), body: body)["checkpoint"]
     default:
@@ -66,12 +67,12 @@ extension API {
   func prompt(_ arguments: JSON) async throws -> JSON {
     let agent = Target(kind: try kind("agent"), name: arguments["name"].text)
     progress.set("\(agent) is working")
-    let answer = try await call(.post, agent.route("prompts"), body: ["prompt": arguments["prompt"] ?? ""])["answer"]
+    let body: JSON = ["prompt": arguments["prompt"] ?? "", "cancelOnClose": true]
+    let answer = try await call(.post, agent.route("prompts"), body: body)["answer"]
     return ["answer": .string(Excerpt(head: 32 << 10, tail: 32 << 10, of: Array(answer.text.utf8)).text)]
   }
 
   private func takeCheckpoint(_ name: String, of target: Target) async throws {
-    progress.set("taking a checkpoint of \(target)")
     if target.isAgent {
       try await call(.put, target.route("checkpoints/" + PercentCoding.encode(name)))
     } else {
@@ -90,10 +91,12 @@ extension API {
   /// Creates a resource and waits for it. After a failure or a cancellation its name is free again.
   @discardableResult
   private func make(_ target: Target, _ spec: JSON) async throws -> JSON {
+    progress.set("creating \(target)")
     try await call(.post, target.kind.collection, body: document(target, spec))
     do { return try await settle(target) } catch {
       await discard(target)
-      throw error
+      guard let error = error as? APIError, error.code == .failedPrecondition else { throw error }
+      throw APIError(.invalid, error.message + "; it has been deleted again")
     }
   }
 

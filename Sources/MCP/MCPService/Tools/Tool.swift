@@ -79,7 +79,7 @@ struct Tool: Sendable {
     case .approvalPending: "It takes effect once it is approved. Tell the user, and do not repeat the call."
     case .rateLimited: "Wait \(error.retryAfterSeconds ?? 1) s, then call again."
     case .tooLarge: "Ask for less at once."
-    case .conflict, .failedPrecondition:
+    case .conflict, .failedPrecondition, .unavailable:
       "If that is about a resource, get shows its state and events; control starts or wakes a sandbox."
     default: "It may have taken effect in part: look with get before you call again."
     }
