@@ -75,7 +75,8 @@ def run(suite, arguments):
     if arguments:
         return status(os.environ.get("AETHER_ISOLATION", "cell"), pytest + shlex.join(arguments))
     runs = [("cell", pytest + FOLDERS), ("machine", pytest + FOLDERS)]
-    runs.append(("cell", f"{python.format('agents')} {HERE}/e2b_openai_agents.py"))
+    # Without -I it would import agents.py of this folder.
+    runs.append(("cell", f"{python.format('agents')} -I {HERE}/e2b_openai_agents.py"))
     return max(abs(status(*each)) for each in runs)
 
 
