@@ -23,16 +23,21 @@ WEATHER = {
     "parameters": {"type": "object", "properties": {"city": {"type": "string"}}},
 }
 CHAT_TOOLS, TOOLS = [{"type": "function", "function": WEATHER}], [{"type": "function"} | WEATHER]
-SERVER = """
-import json
-from websockets.sync.server import serve
-def chat(socket):
-    for message in map(json.loads, socket):
-        socket.send(json.dumps({"type": "text_delta", "text": "got " + message["prompt"]}))
-        socket.send(json.dumps({"type": "turn_complete", "input_tokens": 1, "output_tokens": 2}))
-serve(chat, "127.0.0.1", 8080, process_request=lambda c, r: c.respond(200, "{}") if r.path == "/health" else None).serve_forever()
+# It serves the stream protocol itself, for short messages.
+SERVER = r"""
+import base64, hashlib, http.server, json
+class Runtime(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        if self.path != "/stream": return self.wfile.write(b"HTTP/1.0 200 OK\r\n\r\n{}")
+        key = self.headers["sec-websocket-key"] + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11"
+        accept = base64.b64encode(hashlib.sha1(key.encode()).digest())
+        self.wfile.write(b"HTTP/1.1 101 \r\nupgrade: websocket\r\nconnection: upgrade\r\nsec-websocket-accept: %s\r\n\r\n" % accept)
+        head = self.rfile.read(6)
+        asked = json.loads(bytes(byte ^ head[2 + index % 4] for index, byte in enumerate(self.rfile.read(head[1] & 127))))
+        for event in [{"type": "text_delta", "text": "got " + asked["prompt"]}, {"type": "turn_complete", "input_tokens": 1, "output_tokens": 2}]:
+            self.wfile.write(bytes([0x81, len(text := json.dumps(event).encode())]) + text)
+http.server.ThreadingHTTPServer(("127.0.0.1", 8080), Runtime).serve_forever()
 """
-
 # It answers with all that a session has been told.
 ACP = """
 import json, sys
