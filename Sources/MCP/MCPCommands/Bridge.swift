@@ -100,8 +100,8 @@ actor Bridge {
     }
   }
 
-  /// Nobody would read the answers, and the end of the process cancels the requests. A pipe reports that as an error, and
-  /// the socket of a client on Node.js as a hang-up.
+  /// Nobody would read the answers, and the end of the process cancels the requests. A pipe reports that as an error,
+  /// and the socket of a client on Node.js as a hang-up.
   private static func exitWithClient() {
     var output = pollfd(fd: STDOUT_FILENO, events: 0, revents: 0)
     while poll(&output, 1, -1) < 0, errno == EINTR {}

@@ -63,7 +63,7 @@ struct Endpoint: Sendable {
     guard try Revision(exchange.headers).hasBatches, (1...Endpoint.batchCountMax).contains(batch.count) else {
       throw RPCError(
         .invalidRequest,
-        "a batch has 1 to \(Endpoint.batchCountMax) messages, and needs revision \(Revision.march2025.rawValue) or older"
+        "a batch has 1 to \(Endpoint.batchCountMax) messages, and revision \(Revision.march2025.rawValue) or older"
       )
     }
     var answers: [JSON] = []

@@ -65,6 +65,9 @@ extension API {
   }
 
   func writeFile(_ arguments: JSON) async throws -> JSON {
+    guard arguments["path"].text.last != "/" else {
+      throw APIError.invalid("arguments.path", "ends with /", accepted: "the path of a file")
+    }
     var content = Array(arguments["content"].text.utf8)
     if arguments["encoding"] == "base64" {
       do { content = try Base64.decode(String(decoding: content.filter { $0 > 32 }, as: UTF8.self)) } catch {
