@@ -95,7 +95,8 @@ def commands(box):
     assert runs(box, "sleep.9001")
     run(box, "kill $(cat chatty)")
 
-    tree = start(box, "sleep 9002 & sudo sleep 9002; :")
+    tree = start(box, "sleep 9002 & sudo sh -c 'echo up; sleep 9002'; :")
+    read_until(tree, "up")
     assert tree.pid in [each.pid for each in box.commands.list()] and tree.kill() and not tree.kill()
     with raises(CommandExitException, "code -1"):
         tree.wait()
