@@ -11,8 +11,8 @@ import Testing
     ("tools", #"{"timeout": %}"#, #""1s" "24h""#, #""999ms" "25h""#),
     ("tools", #"{"maxCalls": %}"#, "1 1000", "0 1001"),
     (
-      "egress", #"[{"host": "%"}]"#, "a.b *.a.b A.b.:65535",
-      "* a.*.b https://a.b a.b/ a.b:0 a.b:65536 1.2.3.4 [::1] 0x7f.1 ü.de a..b"
+      "egress", #"[{"host": "%"}]"#, "a.b *.a.b A.b.:65535 * *:1",
+      "** *: *:0 a.*.b https://a.b a.b/ a.b:0 a.b:65536 1.2.3.4 [::1] 0x7f.1 ü.de a..b"
     ),
     ("egress", #"[{"host": "a", "secret": "s", "header": "%"}]"#, "X-Key", #"host content-length a:b a\nb"#),
     (

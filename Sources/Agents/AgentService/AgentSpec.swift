@@ -94,7 +94,7 @@ extension EgressRule {
       guard var rule = EgressRule(host) else {
         throw .invalid(
           field + ".host", "is \"\(host.prefix(80))\"",
-          accepted: "NAME, *.NAME or NAME:PORT, in ASCII and without a scheme")
+          accepted: "NAME, *.NAME, * or NAME:PORT, in ASCII and without a scheme")
       }
       try rule.read(item, field, header: "authorization", owner: owner)
       return rule
@@ -124,6 +124,9 @@ extension EgressRule {
   /// Takes the fields that `spec.model` and the items of `spec.egress` share.
   private mutating func read(_ json: JSON, _ path: String, header standard: String, owner: String) throws(APIError) {
     isPrivate = json["private"] == true
+    if isForAll, isPrivate || json["secret"] != nil {
+      throw .invalid(path + ".host", "is *, which is for public hosts and takes no secret", accepted: "NAME or *.NAME")
+    }
     guard isPrivate || !destination.isAddress else {
       throw .invalid(path, "has an address instead of a name", accepted: "a name, or private: true")
     }

@@ -124,14 +124,19 @@ extension Agent {
 
 extension Lease {
   /// For a server of the agent's own, which may also speak WebSocket.
-  func forward(_ request: HTTPRequest, as head: HTTPRequestHead, toPort port: UInt16) async throws -> HTTPResponse {
+  func forward(_ request: HTTPRequest, as head: HTTPRequestHead, toPort port: UInt16, capitalizes: Bool = false)
+    async throws -> HTTPResponse
+  {
     var head = head
     if request.headers.contains("upgrade", token: "websocket") { head.headers.set("upgrade", "websocket") }
-    return try await forward(request, as: head, on: run { try await self.link.connect(toLocalhost: port) })
+    let stream = try await run { try await self.link.connect(toLocalhost: port) }
+    return try await forward(request, as: head, on: stream, capitalizes: capitalizes)
   }
 
   /// Sends the request's content into the agent. The response holds the lease until it has been sent.
-  func forward(_ request: HTTPRequest, as head: HTTPRequestHead, on stream: ByteStream) async throws -> HTTPResponse {
+  func forward(_ request: HTTPRequest, as head: HTTPRequestHead, on stream: ByteStream, capitalizes: Bool = false)
+    async throws -> HTTPResponse
+  {
     atRelease { stream.close() }
     let isOpenEnded =
       request.headers.contains("transfer-encoding")
@@ -139,7 +144,7 @@ extension Lease {
     let length =
       Int(request.headers["content-length"] ?? "").map(HTTP1BodyLength.known) ?? (isOpenEnded ? .chunked : .none)
     let answer = try await run {
-      try await MessageReader.response(to: head, length, on: stream) { write in
+      try await MessageReader.response(to: head, length, on: stream, capitalizes: capitalizes) { write in
         for try await piece in request.body { try await write(piece) }
       }
     }

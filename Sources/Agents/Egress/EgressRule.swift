@@ -28,6 +28,9 @@ public struct Destination: Sendable, Equatable, CustomStringConvertible {
     guard isName || isAddress, isBracketed == host.contains(":") else { return nil }
   }
 
+  /// The root of all names, for rules.
+  fileprivate init(rootWithPort port: UInt16?) { (host, self.port) = ("", port) }
+
   public var isAddress: Bool { SocketAddress(literal: host, port: 0) != nil }
   public var description: String { authority(without: nil) }
 
@@ -66,17 +69,24 @@ public struct EgressRule: Sendable, Equatable {
   /// For a credential that users share: only posts to these paths.
   public var paths: [String]?
 
-  /// `example.com`, `*.example.com`, `example.com:8443`.
+  /// `example.com`, `*.example.com`, `example.com:8443`; `*` for all names and addresses.
   public init?(_ pattern: String, port: UInt16? = nil) {
+    if pattern == "*" || pattern.hasPrefix("*:") {
+      guard let named = Destination("any" + pattern.dropFirst(), port: port) else { return nil }
+      (destination, isWildcard) = (Destination(rootWithPort: named.port), true)
+      return
+    }
     isWildcard = pattern.hasPrefix("*.")
     guard let destination = Destination(pattern.trimmingPrefix("*."), port: port), !isWildcard || !destination.isAddress
     else { return nil }
     self.destination = destination
   }
 
+  public var isForAll: Bool { destination.host.isEmpty }
+
   func matches(_ asked: Destination) -> Bool {
     (destination.port.map { [$0] } ?? [80, 443]).contains(asked.port)
-      && (isWildcard ? asked.host.hasSuffix("." + destination.host) : asked.host == destination.host)
+      && (isWildcard ? isForAll || asked.host.hasSuffix("." + destination.host) : asked.host == destination.host)
   }
 }
 

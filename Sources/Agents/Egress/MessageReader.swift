@@ -29,8 +29,11 @@ public actor MessageReader {
   }
 
   /// Sends a request as the only one on the stream, and returns the response, which may come before all is sent.
+  ///
+  /// - Parameter capitalizes: writes `User-Agent` for `user-agent`, for servers that compare names exactly.
   public static func response(
-    to head: HTTPRequestHead, _ length: HTTP1BodyLength = .none, on stream: ByteStream, content: @escaping Content
+    to head: HTTPRequestHead, _ length: HTTP1BodyLength = .none, on stream: ByteStream, capitalizes: Bool = false,
+    content: @escaping Content
   )
     async throws -> MessageReader
   {
@@ -44,7 +47,7 @@ public actor MessageReader {
     // It ends with either connection.
     Task(executorPreference: stream.loop) { [head] in
       do {
-        try await stream.write(HTTP1Writer.bytes(head))
+        try await stream.write(capitalizes ? capitalized(HTTP1Writer.bytes(head)) : HTTP1Writer.bytes(head))
         let isChunked = head.headers.contains("transfer-encoding")
         if length != .none { try await content { try await stream.write(isChunked ? HTTP1Writer.chunk($0) : $0) } }
         if isChunked { try await stream.write(HTTP1Writer.chunk(nil)) }
@@ -59,6 +62,15 @@ public actor MessageReader {
       }
     }
     throw HTTP1Error.malformed("there is no final status")
+  }
+
+  private static func capitalized(_ head: [UInt8]) -> [UInt8] {
+    var (isInName, previous) = (false, UInt8(0))
+    return head.map { byte in
+      let beginsWord = isInName && [UInt8(ascii: "\n"), UInt8(ascii: "-")].contains(previous)
+      (isInName, previous) = (byte == UInt8(ascii: "\n") || (isInName && byte != UInt8(ascii: ":")), byte)
+      return beginsWord && (UInt8(ascii: "a")...UInt8(ascii: "z")).contains(byte) ? byte - 32 : byte
+    }
   }
 
   /// Whether another request may follow on the stream.

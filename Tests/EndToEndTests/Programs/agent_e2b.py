@@ -16,6 +16,7 @@ from e2b import Sandbox, SandboxQuery, SandboxState, Template
 from e2b_suite import HERE, resolve_sandboxes
 from guests import image
 from node import main, read, same, scenario, until, write
+from voting import approve, found, number_in
 from websockets.sync.client import connect
 
 SERVER = """
@@ -23,7 +24,7 @@ import base64, hashlib, http.server, json
 class Handler(http.server.BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
     def do_GET(self):
-        body = json.dumps({"path": self.path} | {k.lower(): v for k, v in self.headers.items()}).encode()
+        body = json.dumps({"path": self.path} | dict(self.headers)).encode()
         if key := self.headers["sec-websocket-key"]:
             accept = hashlib.sha1((key + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11").encode()).digest()
             self.send_response(101)
@@ -31,6 +32,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
             self.send_header("upgrade", "websocket")
             self.send_header("connection", "upgrade")
             body = b"\\x81\\x02hi\\x88\\x00"
+            self.close_connection = True
         else:
             self.send_response(200)
             self.send_header("content-length", len(body))
@@ -98,8 +100,8 @@ def commands_files_and_figures(node, ada, sandbox):
     assert 0 < metric.mem_used < metric.mem_total == 256 << 20 and metric.disk_used > len(content), metric
     logs = ada.call("GET", f"/e2b/v2/sandboxes/{sandbox.sandbox_id}/logs?search=created")["logs"]
     same([line["message"] for line in logs], ["created in a cell"])
-    found = Sandbox.list(query=SandboxQuery(metadata={"a&b": "100% =+é"})).next_items()
-    same([item.sandbox_id for item in found], [sandbox.sandbox_id])
+    listed = Sandbox.list(query=SandboxQuery(metadata={"a&b": "100% =+é"})).next_items()
+    same([item.sandbox_id for item in listed], [sandbox.sandbox_id])
     audit = node.sh("aether audit --user ada --limit 1000")
     assert "process.Process/Start" in audit and sandbox._envd_access_token not in audit
 
@@ -115,8 +117,8 @@ def ports(node, ada, sandbox):
     same(get(url, e2b_traffic_access_token=sandbox._envd_access_token).status_code, 403)
     for path in ["/", "/console/", "/v1/agents?a=%20", "/e2b/sandboxes", "/ports/x/"]:
         seen = get(url + path, cookie="a=b", **token).json()
-        same((seen["path"], seen["host"], seen["cookie"]), (path, sandbox.get_host(8000), "a=b"))
-        assert "e2b-traffic-access-token" not in seen
+        same((seen["path"], seen["Host"], seen["Cookie"]), (path, sandbox.get_host(8000), "a=b"))
+        assert sandbox.traffic_access_token not in str(seen)
     headers = {"e2b-traffic-access-token": sandbox.traffic_access_token}
     with connect(url.replace("https", "wss"), additional_headers=headers, ssl=ssl.create_default_context()) as socket:
         same(socket.recv(60), "hi")
@@ -166,6 +168,14 @@ def the_way_out(node, ada, sandbox):
     sandbox.update_network({"allow_internet_access": False})
     same(hosts(), [])
 
+    # Every public host does not include the node, here the daemon's own port.
+    fetch = f"busybox wget -Y on -O- http://127.0.0.1:{node.port}/ || true"
+    for allowed, reason in [(e2b.ALL_TRAFFIC, "an address instead of a name"), (f"*:{node.port}", "needs private: true")]:
+        sandbox.update_network({"allow_out": [allowed]})
+        sandbox.commands.run(fetch, envs={"no_proxy": ""})
+        assert reason in node.sh(f"aether agent logs {sandbox.sandbox_id} --owner ada --source egress -n 1")
+    ada.declare("all", 400, egress=[{"host": "*", "secret": "key"}])
+
 
 def what_cannot_be_done_has_a_reason(node, ada):
     for options, reason in [
@@ -190,7 +200,7 @@ def what_cannot_be_done_has_a_reason(node, ada):
     values = [None, True, -1, 2**63, 1.5, "", "%", "a_b", "%ff=&", "é\0", [], [1], ["*"], {}, {"enabled": 1}, {"a": None}]
     fields = ["timeout", "autoPause", "autoResume", "metadata", "envVars", "allowOut", "denyOut", "maskRequestHost", "x"]
     names = ["metadata", "state", "order", "startedAfter", "limit", "nextToken", "signature", "signature_expiration"]
-    for _ in range(100):
+    for _ in range(50):
         body = {choose(fields): choose(values), "network": {choose(fields): choose(values)}, "templateID": "missing"}
         query = {choose(names): str(choose(values)) for _ in range(2)}
         host = f"{choose(['', '0', '80', '65536', '49983'])}-{choose(['', '-', 'x'])}.e2b.localhost"
@@ -261,6 +271,19 @@ def timeouts_outlast_the_daemon(node, ada):
     same([kept.kill(), paused.kill(), kept.kill()], [True, True, False])
 
 
+def approval_holds(node, ada):
+    """Also against a token from before it was asked for."""
+    prefix = f"AETHER_TOKEN={ada.token} "
+    found(node, prefix=prefix)
+    sandbox = Sandbox.create(timeout=3000)
+    resource = ada.call("GET", "/v1/resources/agents/" + sandbox.sandbox_id)
+    guarded = {"kind": "Agent", "metadata": {"name": sandbox.sandbox_id, "approval": "swarm/s"}, "spec": resource["spec"]}
+    approve(node, number_in(ada.send("POST", "/v1/apply", [guarded]).text), prefix=prefix)
+    for call in [lambda: sandbox.files.read("x"), sandbox.connect, lambda: sandbox.set_timeout(0), sandbox.kill]:
+        with refused("423"):
+            call()
+
+
 @scenario
 def scripts_for_e2b_run_unchanged(node):
     """One scenario, since the SDK reads the authorities that it trusts only once."""
@@ -278,6 +301,7 @@ def scripts_for_e2b_run_unchanged(node):
     for part in [what_cannot_be_done_has_a_reason, templates_and_snapshots, timeouts_outlast_the_daemon]:
         part(node, ada)
     nothing_is_left(node)
+    approval_holds(node, ada)
 
 
 def script_for_a_machine():

@@ -44,6 +44,15 @@ def pytest_collection_modifyitems(config, items):
     items[:] = chosen
 
 
+def pytest_runtest_call(item):
+    """E2B's base has the command python, which Debian has not."""
+    if item.originalname == "test_ping_server":
+        from e2b import Sandbox
+
+        sandbox = item.funcargs.get("sandbox") or item.funcargs["async_sandbox"]
+        Sandbox.connect(sandbox.sandbox_id).commands.run("sudo ln -sf $(command -v python3) /usr/local/bin/python")
+
+
 def pytest_terminal_summary(terminalreporter):
     for reason, count in left_out.most_common():
         terminalreporter.write_line(f"{count:3} left out: {reason}")
@@ -56,7 +65,7 @@ def run(suite, arguments):
     def status(isolation, command):
         node = Node()
         try:
-            node.start(rate=FAST, agents={"e2b": {"isolation": isolation, "memory": "256Mi", "egress": []}})
+            node.start(rate=FAST, agents={"e2b": {"isolation": isolation, "memory": "256Mi"}})
             node.environment |= {"AETHER_ISOLATION": isolation, "PYTHONPATH": HERE, "PYTHONDONTWRITEBYTECODE": "1"}
             if isolation == "machine":
                 # Booting the template may take longer than an SDK waits.

@@ -63,19 +63,20 @@ struct E2BNetwork: Sendable {
     try reader.refuse("egressProxy", "the node connects directly; name the hosts in allowOut")
     try reader.refuse("dnsServers", "sandboxes have no name server; the node resolves the names of allowOut")
     try reader.refuseUnknown()
-    for host in allowed where EgressRule(host)?.destination.isAddress != false {
+    let named = allowed.map { $0 == Self.everything ? "*" : $0 }
+    for host in named where EgressRule(host)?.destination.isAddress != false {
       throw .invalid(
         reader.path("allowOut"), "has \"\(host.prefix(80))\", but the egress proxy allows hosts by name",
-        accepted: "NAME, *.NAME or NAME:PORT")
+        accepted: "NAME, *.NAME, NAME:PORT, or \(Self.everything) for every public host")
     }
     let isClosed = internet == false || denied.contains(Self.everything)
     if !isClosed, let address = denied.first {
       throw .invalid(
         reader.path("denyOut"),
-        "has \"\(address.prefix(80))\", but only the hosts of a list are reached anyway, and no private network",
+        "has \"\(address.prefix(80))\", but the egress proxy has no list of denied hosts; it always denies private ones",
         accepted: "\(Self.everything), with the wanted names in allowOut")
     }
-    hosts = allowed + (isClosed ? [] : settings.egress)
+    hosts = named + (isClosed ? [] : settings.egress)
   }
 
   static func rules(_ hosts: [String]) -> JSON { .array(hosts.map { ["host": .string($0)] }) }

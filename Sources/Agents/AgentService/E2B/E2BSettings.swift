@@ -4,16 +4,10 @@ import Model
 
 /// `agents.e2b` of the daemon's configuration: what a sandbox is like where E2B's API cannot say.
 struct E2BSettings: Sendable {
-  private static let registries = [
-    "pypi.org", "files.pythonhosted.org", "registry.npmjs.org", "deb.debian.org", "security.debian.org",
-    "archive.ubuntu.com", "security.ubuntu.com", "ports.ubuntu.com", "dl-cdn.alpinelinux.org", "proxy.golang.org",
-    "sum.golang.org", "index.crates.io", "static.crates.io",
-  ]
-
   /// `isolation`, `memory`, `cpu` and `disk`, as in an agent's specification.
   private(set) var size: JSON = [:]
   /// The hosts that stand for E2B's access to the Internet.
-  private(set) var egress = registries
+  private(set) var egress: [String] = []
   /// Images by the names of templates.
   private(set) var templates: [String: String] = [:]
   /// Ports of sandboxes have the names below it.
@@ -27,7 +21,7 @@ struct E2BSettings: Sendable {
       "isolation": reader.optional("isolation"), "memory": reader.optional("memory"), "cpu": reader.optional("cpu"),
       "disk": reader.optional("disk"),
     ])
-    if reader.optional("egress") != nil { egress = try reader.stringArray("egress") }
+    egress = try reader.stringArray("egress")
     templates = try reader.stringMap("templates")
     domain = try reader.optionalString("domain")?.lowercased() ?? domain
     try reader.refuseUnknown()

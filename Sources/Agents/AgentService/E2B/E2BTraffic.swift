@@ -184,6 +184,7 @@ extension E2BAPI {
     head.headers.remove(E2BTraffic.trafficHeader)
     head.headers.set("x-forwarded-host", request.head.authority)
     head.headers.set("x-forwarded-proto", "https")
-    return try await lease.forward(request, as: head, toPort: port)
+    // Servers written for E2B have only ever seen such names.
+    return try await lease.forward(request, as: head, toPort: port, capitalizes: true)
   }
 }
