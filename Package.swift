@@ -703,7 +703,7 @@ let tools: [Module] = [
   executable("aether-bench-machines", in: "Benchmarks", ["BenchDaemon", "BenchReport", "JSON", "System"]),
   executable(
     "aether-bench-agents", in: "Benchmarks",
-    ["BenchDaemon", "BenchReport", "CLinux", "HTTPServer", "JSON", "Net", "System", "WebSocket"]),
+    ["BenchDaemon", "BenchReport", "CLinux", "HTTPClient", "HTTPServer", "JSON", "JSONRPC", "Net", "System", "WebSocket"]),
   executable("aether-bench-scale", in: "Benchmarks", ["BenchDaemon", "BenchReport", "JSON"]),
   executable("aether-bench-ports", in: "Benchmarks", ["BenchDaemon", "BenchReport"]),
   executable("aether-bench-net", in: "Benchmarks", ["BenchReport", "GRPC", "HTTP", "Net", "WebSocket"]),

@@ -47,14 +47,18 @@ public struct Command: Sendable {
   /// Starts it in the background; its output is discarded.
   public func start() throws -> RunningCommand { RunningCommand(pid: try spawn(output: nil)) }
 
-  private func spawn(output: Int32?) throws -> pid_t {
+  /// Starts it in the background, with a socket as its standard streams.
+  public func start(on socket: Int32) throws -> RunningCommand {
+    RunningCommand(pid: try spawn(input: socket, output: socket))
+  }
+
+  private func spawn(input: Int32? = nil, output: Int32?) throws -> pid_t {
     var actions = posix_spawn_file_actions_t()
     posix_spawn_file_actions_init(&actions)
     defer { posix_spawn_file_actions_destroy(&actions) }
-    posix_spawn_file_actions_addopen(&actions, 0, "/dev/null", O_RDWR, 0)
-    for descriptor in 1...2 as ClosedRange<Int32> {
-      if let output {
-        posix_spawn_file_actions_adddup2(&actions, output, descriptor)
+    for (descriptor, source) in zip(Int32(0)..., [input, output, output]) {
+      if let source {
+        posix_spawn_file_actions_adddup2(&actions, source, descriptor)
       } else {
         posix_spawn_file_actions_addopen(&actions, descriptor, "/dev/null", O_RDWR, 0)
       }

@@ -11,7 +11,7 @@ func run(output: String?) async throws -> Bool {
   let settings = """
     rate: {requestsPerSecond: 100000, burst: 100000}
     quotas: {agents: unlimited, requests: unlimited}
-    agents: {connectionsPerUser: 10000}
+    agents: {connectionsPerUser: 10000, e2b: {isolation: cell}}
     """
   let daemon = try await BenchDaemon(scratch, settings: settings)
   defer { daemon.stop() }
@@ -21,6 +21,8 @@ func run(output: String?) async throws -> Bool {
   for isolation in ["machine", "cell"] { try await bench.life(in: isolation) }
   try await bench.sessionProxy()
   try await bench.egressProxy()
+  try await bench.commandsByProtocol()
+  try await bench.tokensByProtocol()
   try await bench.idleSessions()
   try await bench.storedAgents()
   return bench.report.finish(writingTo: output)
