@@ -94,6 +94,38 @@ END
   aether delete cell team >/dev/null
 }
 
+# post URL BODY
+post() { curl -sS --fail-with-body -H "Authorization: Bearer $OPENAI_API_KEY" -H 'Content-Type: application/json' "$1" -d "$2"; }
+
+serve_clients() {
+  # An MCP server with one tool.
+  local server='while read -r line; do
+    id=${line#*\"id\":}; id=${id%%,*}
+    case $line in
+    *\"initialize\"*) echo "{\"jsonrpc\":\"2.0\",\"id\":$id,\"result\":{\"protocolVersion\":\"2025-11-25\",\"capabilities\":{\"tools\":{}}}}";;
+    *tools/list*) echo "{\"jsonrpc\":\"2.0\",\"id\":$id,\"result\":{\"tools\":[{\"name\":\"ping\",\"inputSchema\":{}}]}}";;
+    *tools/call*) echo "{\"jsonrpc\":\"2.0\",\"id\":$id,\"result\":{\"content\":[{\"type\":\"text\",\"text\":\"pong\"}]}}";;
+    *\"id\"*) echo "{\"jsonrpc\":\"2.0\",\"id\":$id,\"error\":{\"code\":-32601,\"message\":\"unknown\"}}";;
+    esac
+  done'
+  local chat='{"model": "scout", "messages": [{"role": "user", "content": "call own__ping {}"}]}'
+  local run='{"jsonrpc": "2.0", "id": 1, "method": "tools/call",
+    "params": {"name": "run", "arguments": {"kind": "agent", "name": "scout", "command": "uname"}}}'
+  local start='{"process": {"cmd": "/bin/bash", "args": ["-lc", "sudo id -un >/home/user/who"]}, "stdin": false}'
+  echo "$server" >/usr/local/bin/own-server
+  check "an agent answers clients of OpenAI and MCP, with the tool of an MCP server" '
+    aether agent create scout --isolation cell --mcp "own=sh /usr/local/bin/own-server" &&
+      eval "$(aether agent openai-env scout)" && post "$OPENAI_BASE_URL/chat/completions" "$chat" | grep pong &&
+      post https://127.0.0.1:7443/mcp "$run" | grep Linux'
+  check "a client of E2B runs a command in a sandbox" '
+    eval "$(aether agent openai-env scout; aether agent e2b-env)" &&
+      token=$(post "$E2B_API_URL/sandboxes" "{\"templateID\": \"base\"}" | grep -oP "envdAccessToken\":\"\K[^\"]+") &&
+      printf "\\0\\0\\0\\0\\x$(printf %x ${#start})%s" "$start" | curl -sS -H "X-Access-Token: $token" -o /dev/null \
+        -H "Content-Type: application/connect+json" --data-binary @- "$E2B_SANDBOX_URL/process.Process/Start" &&
+      curl -sS -H "X-Access-Token: $token" "$E2B_SANDBOX_URL/files?path=who" | grep -x root'
+  aether delete agents --all >/dev/null
+}
+
 found_swarm() {
   check "a swarm is founded, and carries out what it has approved" '
     aether swarm create -f $examples/swarm/grants.yaml --members 4 &&

@@ -34,6 +34,7 @@ install_package
 run_work
 run_image
 nest_cells
+serve_clients
 found_swarm
 deploy
 enrol_device

@@ -37,6 +37,36 @@ export type AgentSpec = {
     /** In one turn. Absent: 100. */ maxCalls?: number;
     /** Those of its owner whose state it may read and whose inputs it may set. */ automata?: Array<string>;
     /** Those of its owner to which it may send commands. */ apps?: Array<string>;
+    /** MCP servers, whose tools it gets as NAME__TOOL. One with command or image runs in a cell of its own while the agent is awake. */ servers?: Array<{
+      /** A letter, then letters, digits and -, with single _ between them. */ name: string;
+      /** The only tools that the agent gets, as the server calls them. Absent: all. */ enabled?: Array<string>;
+      /** Of its start, and of one call: 1s to 10m. Absent: tools.timeout, up to that. */ timeout?: string | number;
+      /** Its root file system. Absent: the node's, read-only. */ image?: string;
+      /** A program that speaks MCP on standard input and output. Absent: the image's. */ command?: Array<string>;
+      /** Its variables. Keys belong into secrets. */ environment?: Record<string, string>;
+      /** Further variables, by name, whose values the agent does not get. */ secrets?: Record<string, {
+        /** The name of a Secret. */ secret: string;
+        /** Which of its values. Absent: its only one. */ key?: string;
+      }>;
+      /** The hosts that it may reach, in the form of the agent's egress. Absent: none. */ egress?: Array<{
+        /** As in egress. */ host: string;
+        /** As in egress. */ private?: boolean;
+        /** As in egress. */ secret?: string;
+        /** As in egress. */ key?: string;
+        /** As in egress. */ header?: string;
+        /** As in egress. */ user?: string;
+        /** As in egress. */ prefix?: string;
+      }>;
+      /** 32Mi to 8Gi, with the files that it writes. Absent: 512Mi. */ memory?: string | number;
+      /** 100m to 4. Absent: 500m. */ cpu?: string | number;
+      /** Instead of a program: the endpoint of a server with streamable HTTP. */ url?: string;
+      /** For requests to url. Keys belong into secret. */ headers?: Record<string, string>;
+      /** For url, as in egress. */ private?: boolean;
+      /** A Secret whose value the node adds to each request to url. */ secret?: string;
+      /** As in egress. */ key?: string;
+      /** As in egress. */ header?: string;
+      /** As in egress. */ prefix?: string;
+    }>;
   };
   /** The hosts that it may reach with HTTP or TLS, besides that of its model. */ egress?: Array<{
     /** NAME or *.NAME, for ports 80 and 443; or with :PORT. */ host: string;
@@ -47,9 +77,31 @@ export type AgentSpec = {
     /** The value is this user's password in Basic authentication, as git needs it. */ user?: string;
     /** Text before the value. Absent: "Basic " with user, otherwise "Bearer " in authorization. */ prefix?: string;
   }>;
-  /** A program answers instead of a model. text: one run for each prompt; json: lines of the stream protocol; websocket: Aura Swarm's runtime contract. */ speaks?: "text" | "json" | "websocket";
+  /** A program answers instead of a model. text: one run for each prompt; json: lines of the stream protocol; acp: the Agent Client Protocol; websocket: Aura Swarm's runtime contract. */ speaks?: "text" | "json" | "acp" | "websocket";
+  /** When a program that speaks acp requests a permission. allow: it gets it; ask: whoever chats decides. Absent: allow. */ permissions?: "allow" | "ask";
+  /** With permissions: ask, a request that nobody answers in this time is rejected: 1s to 24h. Absent: 10m. */ permissionTimeout?: string | number;
   /** That program. Absent: the image's. */ command?: Array<string>;
   /** Variables of its programs. Keys belong into egress. */ environment?: Record<string, string>;
+  /** It is a sandbox of E2B's API, which sets this. Without it, it stays as an ordinary agent. */ e2b?: {
+    /** What it was created from. */ template: string;
+    /** The client's, for finding it. */ metadata?: Record<string, string>;
+    /** The seconds that it was created with. A request that wakes it gives it as many, and at least 300. */ timeout?: number;
+    /** When it was last resumed. */ startedAt?: string;
+    /** The end of its timeout, which holds only while it runs. */ endsAt?: string;
+    /** What it is afterwards. Absent: deleted. */ onTimeout?: "deleted" | "hibernated" | "stopped";
+    /** Requests of E2B's SDKs and to its ports wake it. */ autoResume?: boolean;
+    /** allow_internet_access as the client gave it; spec.egress is what holds. */ internet?: boolean;
+    /** As the client gave it. */ network?: {
+      /** Its ports need no token. */ allowPublicTraffic?: boolean;
+      /** The Host that its servers see, in which ${PORT} is replaced. */ maskRequestHost?: string;
+      /** Only shown; spec.egress is what holds. */ allowOut?: Array<string>;
+      /** Only shown. */ denyOut?: Array<string>;
+    };
+    /** Hashes of the Idempotency-Key and the request that created it. */ request?: string;
+  };
+  /** It is a snapshot or a built template of E2B's API, of which sandboxes are forks. */ e2bTemplate?: {
+    /** Its name there. */ name: string;
+  };
   /** Its name in Aura Swarm's API. Absent: metadata.name. */ displayName?: string;
   /** The runtime_version that it was created with in Aura Swarm's API. */ runtimeVersion?: string;
 };
@@ -965,7 +1017,7 @@ export interface Operations {
   "POST /v1/agents/{name}/restart": { params: { name: string }; answer: { agent_id?: string; status?: Schemas["AgentState"] } };
   "POST /v1/agents/{name}/hibernate": { params: { name: string }; answer: { agent_id?: string; status?: Schemas["AgentState"] } };
   "POST /v1/agents/{name}/wake": { params: { name: string }; answer: { agent_id?: string; status?: Schemas["AgentState"] } };
-  "GET /v1/agents/{name}/logs": { params: { name: string }; query?: { tail?: number; since?: string; source?: "node" | "runtime" | "egress"; after?: number }; answer: { logs?: Array<{ seq?: number; timestamp?: string; level?: string; source?: string; message?: string }> } };
+  "GET /v1/agents/{name}/logs": { params: { name: string }; query?: { tail?: number; since?: string; source?: "node" | "runtime" | "egress" | "tools"; after?: number }; answer: { logs?: Array<{ seq?: number; timestamp?: string; level?: string; source?: string; message?: string }> } };
   "GET /v1/agents/{name}/status": { params: { name: string }; answer: { status?: Schemas["AgentState"]; uptime_seconds?: number; active_sessions?: number; last_heartbeat_at?: string; resource_usage?: { cpu_percent?: number; memory_mb?: number } } };
   "POST /v1/agents/{name}/sessions": { params: { name: string }; answer: { session_id?: string; agent_id?: string; ws_url?: string; created_at?: string } };
   "GET /v1/agents/{name}/sessions": { params: { name: string }; answer: { sessions?: Array<Schemas["SessionView"]> } };
@@ -974,10 +1026,11 @@ export interface Operations {
   "POST /v1/agents/{name}/control": { params: { name: string }; json: { action: "start" | "stop" | "restart" | "hibernate" | "wake" }; answer: Schemas["AgentProgress"] };
   "GET /v1/agents/{name}/state": { params: { name: string }; answer: Schemas["AgentProgress"] };
   "GET /v1/agents/{name}/usage": { params: { name: string }; answer: { turns?: number; toolCalls?: number; inputTokens?: number; outputTokens?: number; awakeSeconds?: number; starts?: number; memoryBytes?: number; recordSeq?: number; recordHash?: string } };
+  "GET /v1/agents/{name}/tools": { params: { name: string }; answer: { items?: Array<{ name?: string; server?: string; description?: string; inputSchema?: Record<string, unknown> }>; servers?: Array<{ name?: string; protocolVersion?: string; warnings?: Array<string>; error?: string }> } };
   "GET /v1/agents/{name}/checkpoints": { params: { name: string }; answer: Schemas["Checkpoints"] };
   "PUT /v1/agents/{name}/checkpoints/{checkpoint}": { params: { name: string; checkpoint: string }; answer: Schemas["Checkpoints"] };
   "DELETE /v1/agents/{name}/checkpoints/{checkpoint}": { params: { name: string; checkpoint: string }; answer: Schemas["Checkpoints"] };
-  "POST /v1/agents/{name}/prompts": { params: { name: string }; json: { prompt: string }; answer: { answer?: string } };
+  "POST /v1/agents/{name}/prompts": { params: { name: string }; json: { prompt: string; cancelOnClose?: boolean | null }; answer: { answer?: string } };
   "POST /v1/agents/{name}/rollback": { params: { name: string }; json: { checkpoint?: string | null }; answer: { checkpoint?: string } };
   "GET /v1/agents/{name}/files": { params: { name: string }; query?: { path?: string; workspace?: string }; answer: { items?: Array<{ name?: string; type?: string; size?: number; modified?: number }> } };
   "PUT /v1/agents/{name}/file": { params: { name: string }; query?: { path?: string; workspace?: string }; body?: Body; answer: Record<string, unknown> };

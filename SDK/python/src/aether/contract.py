@@ -12,9 +12,14 @@ from .resource import DeclaredMetadata, Resource, ResourceOf, Untyped
 
 AgentSpecFrom = TypedDict("AgentSpecFrom", {"agent": Required[str], "checkpoint": str}, total=False)
 AgentSpecModel = TypedDict("AgentSpecModel", {"provider": Required[Literal["scripted", "openai", "anthropic"]], "name": str, "url": str, "instructions": str, "maxTokens": int, "context": str | int, "options": dict[str, Any], "private": bool, "secret": str, "key": str, "header": str}, total=False)
-AgentSpecTools = TypedDict("AgentSpecTools", {"enabled": list[Literal["fs.ls", "fs.read", "fs.write", "fs.edit", "search.code", "workspace.snapshot", "workspace.restore", "cmd.run", "http.request"]], "commands": list[str], "timeout": str | float, "maxCalls": int, "automata": list[str], "apps": list[str]}, total=False)
-AgentSpecEgressItem = TypedDict("AgentSpecEgressItem", {"host": Required[str], "private": bool, "secret": str, "key": str, "header": str, "user": str, "prefix": str}, total=False)
-AgentSpec = TypedDict("AgentSpec", {"isolation": Literal["auto", "machine", "cell"], "image": str, "from": AgentSpecFrom, "memory": str | int, "cpu": str | float, "disk": str | int, "state": Literal["running", "hibernated", "stopped"], "sleepAfter": str | float, "restartedAt": str, "model": AgentSpecModel, "tools": AgentSpecTools, "egress": list[AgentSpecEgressItem], "speaks": Literal["text", "json", "websocket"], "command": list[str], "environment": dict[str, str], "displayName": str, "runtimeVersion": str}, total=False)
+AgentSpecToolsServersItemSecretsValue = TypedDict("AgentSpecToolsServersItemSecretsValue", {"secret": Required[str], "key": str}, total=False)
+AgentSpecToolsServersItemEgressItem = TypedDict("AgentSpecToolsServersItemEgressItem", {"host": Required[str], "private": bool, "secret": str, "key": str, "header": str, "user": str, "prefix": str}, total=False)
+AgentSpecToolsServersItem = TypedDict("AgentSpecToolsServersItem", {"name": Required[str], "enabled": list[str], "timeout": str | float, "image": str, "command": list[str], "environment": dict[str, str], "secrets": dict[str, AgentSpecToolsServersItemSecretsValue], "egress": list[AgentSpecToolsServersItemEgressItem], "memory": str | int, "cpu": str | float, "url": str, "headers": dict[str, str], "private": bool, "secret": str, "key": str, "header": str, "prefix": str}, total=False)
+AgentSpecTools = TypedDict("AgentSpecTools", {"enabled": list[Literal["fs.ls", "fs.read", "fs.write", "fs.edit", "search.code", "workspace.snapshot", "workspace.restore", "cmd.run", "http.request"]], "commands": list[str], "timeout": str | float, "maxCalls": int, "automata": list[str], "apps": list[str], "servers": list[AgentSpecToolsServersItem]}, total=False)
+AgentSpecE2bNetwork = TypedDict("AgentSpecE2bNetwork", {"allowPublicTraffic": bool, "maskRequestHost": str, "allowOut": list[str], "denyOut": list[str]}, total=False)
+AgentSpecE2b = TypedDict("AgentSpecE2b", {"template": Required[str], "metadata": dict[str, str], "timeout": int, "startedAt": str, "endsAt": str, "onTimeout": Literal["deleted", "hibernated", "stopped"], "autoResume": bool, "internet": bool, "network": AgentSpecE2bNetwork, "request": str}, total=False)
+AgentSpecE2bTemplate = TypedDict("AgentSpecE2bTemplate", {"name": Required[str]}, total=False)
+AgentSpec = TypedDict("AgentSpec", {"isolation": Literal["auto", "machine", "cell"], "image": str, "from": AgentSpecFrom, "memory": str | int, "cpu": str | float, "disk": str | int, "state": Literal["running", "hibernated", "stopped"], "sleepAfter": str | float, "restartedAt": str, "model": AgentSpecModel, "tools": AgentSpecTools, "egress": list[AgentSpecToolsServersItemEgressItem], "speaks": Literal["text", "json", "acp", "websocket"], "permissions": Literal["allow", "ask"], "permissionTimeout": str | float, "command": list[str], "environment": dict[str, str], "e2b": AgentSpecE2b, "e2bTemplate": AgentSpecE2bTemplate, "displayName": str, "runtimeVersion": str}, total=False)
 AlertSpecWatch = TypedDict("AlertSpecWatch", {"kinds": list[str], "names": list[str], "selector": str}, total=False)
 AlertSpecWhenRestarts = TypedDict("AlertSpecWhenRestarts", {"count": int, "within": str | float}, total=False)
 AlertSpecWhenPhase = TypedDict("AlertSpecWhenPhase", {"in": Required[list[str]], "for": str | float}, total=False)
@@ -230,7 +235,7 @@ UserRoles = TypedDict("UserRoles", {"roles": Roles}, total=False)
 UserTokensItem = TypedDict("UserTokensItem", {"id": Required[str], "createdAt": Required[str], "expiresAt": Required[str]}, total=False)
 User = TypedDict("User", {"name": Required[str], "roles": Required[Roles], "team": Team, "access": AccessRules, "createdAt": Required[str], "tokens": Required[list[UserTokensItem]]}, total=False)
 UserList = TypedDict("UserList", {"items": Required[list[User]]}, total=False)
-RemovedUser = TypedDict("RemovedUser", {"name": Required[str]}, total=False)
+RemovedUser: TypeAlias = AgentSpecE2bTemplate
 UserTokenRequest = TypedDict("UserTokenRequest", {"lifetimeSeconds": int}, total=False)
 IssuedToken = TypedDict("IssuedToken", {"token": Required[str], "id": Required[str], "expiresAt": Required[str]}, total=False)
 RevokedTokens = TypedDict("RevokedTokens", {"revoked": Required[int]}, total=False)
@@ -289,7 +294,7 @@ ListAgentsAnswer = TypedDict("ListAgentsAnswer", {"agents": Required[list[AgentV
 CreateAgentJson = TypedDict("CreateAgentJson", {"name": Required[str], "spec": AgentSize}, total=False)
 DeleteAgentQuery = TypedDict("DeleteAgentQuery", {"force": bool}, total=False)
 StartAgentAnswer = TypedDict("StartAgentAnswer", {"agent_id": str, "status": AgentState}, total=False)
-AgentLogsQuery = TypedDict("AgentLogsQuery", {"tail": int, "since": str, "source": Literal["node", "runtime", "egress"], "after": int}, total=False)
+AgentLogsQuery = TypedDict("AgentLogsQuery", {"tail": int, "since": str, "source": Literal["node", "runtime", "egress", "tools"], "after": int}, total=False)
 AgentLogsAnswerLogsItem = TypedDict("AgentLogsAnswerLogsItem", {"seq": int, "timestamp": str, "level": str, "source": str, "message": str}, total=False)
 AgentLogsAnswer = TypedDict("AgentLogsAnswer", {"logs": list[AgentLogsAnswerLogsItem]}, total=False)
 AgentStatusAnswerResourceUsage = TypedDict("AgentStatusAnswerResourceUsage", {"cpu_percent": float, "memory_mb": int}, total=False)
@@ -298,7 +303,10 @@ CreateSessionAnswer = TypedDict("CreateSessionAnswer", {"session_id": str, "agen
 ListSessionsAnswer = TypedDict("ListSessionsAnswer", {"sessions": list[SessionView]}, total=False)
 ControlAgentJson = TypedDict("ControlAgentJson", {"action": Required[Literal["start", "stop", "restart", "hibernate", "wake"]]}, total=False)
 AgentUsageAnswer = TypedDict("AgentUsageAnswer", {"turns": int, "toolCalls": int, "inputTokens": int, "outputTokens": int, "awakeSeconds": int, "starts": int, "memoryBytes": int, "recordSeq": int, "recordHash": str}, total=False)
-PromptAgentJson = TypedDict("PromptAgentJson", {"prompt": Required[str]}, total=False)
+ListAgentToolsAnswerItemsItem = TypedDict("ListAgentToolsAnswerItemsItem", {"name": str, "server": str, "description": str, "inputSchema": dict[str, Any]}, total=False)
+ListAgentToolsAnswerServersItem = TypedDict("ListAgentToolsAnswerServersItem", {"name": str, "protocolVersion": str, "warnings": list[str], "error": str}, total=False)
+ListAgentToolsAnswer = TypedDict("ListAgentToolsAnswer", {"items": list[ListAgentToolsAnswerItemsItem], "servers": list[ListAgentToolsAnswerServersItem]}, total=False)
+PromptAgentJson = TypedDict("PromptAgentJson", {"prompt": Required[str], "cancelOnClose": bool | None}, total=False)
 PromptAgentAnswer = TypedDict("PromptAgentAnswer", {"answer": str}, total=False)
 RollBackAgentJson = TypedDict("RollBackAgentJson", {"checkpoint": str | None}, total=False)
 RollBackAgentAnswer = TypedDict("RollBackAgentAnswer", {"checkpoint": str}, total=False)
@@ -389,6 +397,8 @@ class Typed(Untyped):
     def call(self, operation: Literal["GET /v1/agents/{name}/state"], /, *, name: str | int, headers: Headers = ...) -> AgentProgress: ...
     @overload
     def call(self, operation: Literal["GET /v1/agents/{name}/usage"], /, *, name: str | int, headers: Headers = ...) -> AgentUsageAnswer: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/agents/{name}/tools"], /, *, name: str | int, headers: Headers = ...) -> ListAgentToolsAnswer: ...
     @overload
     def call(self, operation: Literal["GET /v1/agents/{name}/checkpoints"], /, *, name: str | int, headers: Headers = ...) -> Checkpoints: ...
     @overload
