@@ -120,7 +120,7 @@ let base: [Module] = [
   library("System", in: "Sources/Base"),
   library("TimeZones", in: "Sources/Base", ["Calendar", "System"]),
   library("JSON", in: "Sources/Base"), tests("JSON"),
-  library("JSONRPC", in: "Sources/Base", ["JSON"]), tests("JSONRPC", ["JSON"]),
+  library("JSONRPC", in: "Sources/Base", ["JSON", "System"]), tests("JSONRPC", ["JSON"]),
   library("Spelling", in: "Sources/Base"), tests("Spelling"),
   library("Arguments", in: "Sources/Base", ["Spelling"]), tests("Arguments"),
   library("Logging", in: "Sources/Base", ["JSON", "System"]), tests("Logging", ["JSON"]),
@@ -331,7 +331,10 @@ let agents: [Module] = [
     ], resources: [.embedInCode("Contract")], plugins: ["ProtobufGenerator"]),
   library(
     "AgentCommands", in: "Sources/Agents",
-    ["Arguments", "Client", "HTTPClient", "JSON", "JSONRPC", "Model", "NodeClient", "System", "Version", "WebSocket"]),
+    [
+      "Arguments", "Bytes", "Client", "HTTPClient", "JSON", "JSONRPC", "Model", "NodeClient", "System", "Version",
+      "WebSocket",
+    ]),
   tests("AgentRuntime", ["JSON", "PythonPeer", "System"]), tests("Egress", ["PythonPeer"]),
   tests("AgentService", ["JSON", "Model", "PythonPeer"]),
   Module(
@@ -703,7 +706,10 @@ let tools: [Module] = [
   executable("aether-bench-machines", in: "Benchmarks", ["BenchDaemon", "BenchReport", "JSON", "System"]),
   executable(
     "aether-bench-agents", in: "Benchmarks",
-    ["BenchDaemon", "BenchReport", "CLinux", "HTTPClient", "HTTPServer", "JSON", "JSONRPC", "Net", "System", "WebSocket"]),
+    [
+      "BenchDaemon", "BenchReport", "CLinux", "HTTPClient", "HTTPServer", "JSON", "JSONRPC", "Net", "System",
+      "WebSocket",
+    ]),
   executable("aether-bench-scale", in: "Benchmarks", ["BenchDaemon", "BenchReport", "JSON"]),
   executable("aether-bench-ports", in: "Benchmarks", ["BenchDaemon", "BenchReport"]),
   executable("aether-bench-net", in: "Benchmarks", ["BenchReport", "GRPC", "HTTP", "Net", "WebSocket"]),

@@ -1,4 +1,3 @@
-import AgentService
 import System
 import CLinux
 import Control
@@ -143,7 +142,7 @@ enum Daemon {
     let address = try configuration.listenAddress()
     var names = PKIDirectory.Names(trustDomain: configuration.trustDomain)
     names.serverNames += configuration.serverNames.compactMap(ServerNames.name)
-    names.serverNames += try AgentSettings.serverNames(in: configuration.file).map { .dns($0) }
+    names.serverNames += configuration.services.flatMap(\.serverNames).map { .dns($0) }
     switch address {
     case .ipv4(0, _), .ipv6(0, 0, _, _): names.serverNames += ServerNames.ofMachine()
     case .ipv4(let ip, _) where ip >> 24 != 127 && ip != 0:

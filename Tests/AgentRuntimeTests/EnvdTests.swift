@@ -62,6 +62,10 @@ import Testing
 
   @Test func aReaderThatTakesNothingIsWaitedForOnlySoLong() {
     var (backlog, start) = (Backlog(), SuspendingClock.now)
+    var unread = Backlog()
+    for _ in 0..<2 { unread.add([UInt8](repeating: 0, count: Backlog.bytesMax), from: "stdout") }
+    #expect(unread.makeRoom(at: start) != nil && unread.piece(from: 0)?.start == 0)
+    backlog.remove(Backlog.starter)
     backlog.move(1, to: 0)
     for _ in 0..<16 { backlog.add(Array(repeating: 0, count: 65_536), from: "stdout") }
     #expect(backlog.makeRoom(at: start) == start + .seconds(30))

@@ -5,12 +5,6 @@ import Testing
 @testable import AgentService
 
 @Suite struct ToolServerTests {
-  @Test func aLongLineIsCutOnce() {
-    var lines = LineSplitter(bytesMax: 4)
-    let found = ["ab\r\nlo", "nger", " still\nc", "d\n"].flatMap { lines.add(Array($0.utf8)) }
-    #expect(found.map { String(decoding: $0, as: UTF8.self) } == ["ab", "longer", "cd"])
-  }
-
   @Test func aTornEventIsAskedForAgain() throws {
     var events = ResumableEvents()
     let found = try events.add(Array(": hi\nid: 1\nretry: 250\ndata: a\r\ndata:b\r\n\r\nid: 2\ndata: to".utf8))

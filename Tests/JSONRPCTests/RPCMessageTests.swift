@@ -3,6 +3,12 @@ import JSONRPC
 import Testing
 
 @Suite struct RPCMessageTests {
+  @Test func aLongLineIsCutOnce() {
+    var lines = LineSplitter(bytesMax: 4)
+    let found = ["ab\r\nlo", "nger", " still\nc", "d\n"].flatMap { lines.add(Array($0.utf8)) }
+    #expect(found.map { String(decoding: $0, as: UTF8.self) } == ["ab", "longer", "cd"])
+  }
+
   @Test(arguments: [
     RPCMessage.request(id: 0, method: "a", parameters: ["b": "line\nbreak"]),
     .request(id: "x", method: "a", parameters: [:]), .notification(method: "a", parameters: [:]), .result(id: 1, .null),

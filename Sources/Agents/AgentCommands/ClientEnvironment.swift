@@ -6,10 +6,10 @@ import Model
 
 /// What another system's client needs to call the daemon in the caller's name: an address, a token, and trust in its
 /// certificate.
-public struct ClientEnvironment: Sendable {
-  public typealias Variable = (name: String, value: String)
+struct ClientEnvironment: Sendable {
+  typealias Variable = (name: String, value: String)
 
-  public static let options = [
+  static let options = [
     Option.value(
       "for", nil, "TIME", "Make a token that is valid this long; for administrators [default: 24h, or your own token]")
   ]
@@ -21,13 +21,13 @@ public struct ClientEnvironment: Sendable {
   ]
 
   /// Such as `https://127.0.0.1:7443`.
-  public let origin: String
-  public let token: String
+  let origin: String
+  let token: String
   /// A file with the daemon's authority and those that were trusted before; `nil` if those suffice.
-  public let trustBundle: String?
+  private let trustBundle: String?
 
   /// - Parameter arguments: of a command with ``options``.
-  public init(_ arguments: ParsedArguments) async throws {
+  init(_ arguments: ParsedArguments) async throws {
     guard !arguments.isGiven("owner") else {
       throw UsageError("--owner is not for this command: a token is your own", path: arguments.path)
     }
@@ -56,13 +56,13 @@ public struct ClientEnvironment: Sendable {
   /// Lines for `eval` in a POSIX shell that set `variables`, and those that let programs reach the daemon.
   ///
   /// - Parameter domains: further names of the daemon.
-  public func script(_ variables: [Variable], domains: [String] = []) -> String {
+  func script(_ variables: [Variable], domains: [String] = []) -> String {
     let trust = trustBundle.map { path in Self.trustVariables.map { Variable($0, path) } } ?? []
     return (variables + trust + proxyExceptions(domains)).map { "export \($0.name)=\(Self.quoted($0.value))\n" }
       .joined()
   }
 
-  public static func quoted(_ text: String) -> String { "'" + text.replacing("'", with: #"'\''"#) + "'" }
+  private static func quoted(_ text: String) -> String { "'" + text.replacing("'", with: #"'\''"#) + "'" }
 
   /// A proxy cannot reach this machine's loopback, but most clients would ask it.
   private func proxyExceptions(_ domains: [String]) -> [Variable] {

@@ -1,4 +1,5 @@
 import Arguments
+import Bytes
 import Client
 
 /// `aether agent e2b-env`
@@ -10,7 +11,7 @@ enum E2BEnvironment {
   ) { arguments in
     let environment = try await ClientEnvironment(arguments)
     // Some versions of the SDKs accept only keys of this form.
-    let key = "e2b_" + environment.token.utf8.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+    let key = "e2b_" + Hex.encode(Array(environment.token.utf8))
     try Output.write(
       environment.script(
         [

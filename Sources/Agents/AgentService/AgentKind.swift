@@ -124,7 +124,12 @@ enum AgentKind {
   @Sendable private static func rights(_ resource: Resource) -> [NodeRight.Request] {
     endpoints(resource.spec).filter { $1["private"] == true }.map {
       .init($0.field + ".private", .namespace("network"))
-    }
+    } + (writesOverNode(resource.spec) ? [.init("spec.e2b", .overlay)] : [])
+  }
+
+  /// Scripts for E2B install packages, and write anywhere.
+  static func writesOverNode(_ spec: JSON) -> Bool {
+    spec["e2b"] != nil && spec["isolation"] == "cell" && spec["image"] == nil && spec["from"] == nil
   }
 
   static func accesses(of spec: JSON, isNew: Bool) -> [ResourceAccess] {

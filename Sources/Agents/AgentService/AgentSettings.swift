@@ -25,6 +25,9 @@ public struct AgentSettings: ServiceSettings {
   var spares = 4
   var e2b = E2BSettings()
 
+  /// For the ports of sandboxes.
+  public var serverNames: [String] { ["*." + e2b.domain] }
+
   public init() {}
 
   public mutating func read(_ section: JSON) throws(APIError) {

@@ -128,7 +128,6 @@ ssize_t cagent_find(const void *bytes, size_t count, const void *wanted, size_t 
   return found ? found - (const char *)bytes : -1;
 }
 
-int cagent_unnamed_file(const char *directory) { return open(directory, O_TMPFILE | O_RDWR | O_CLOEXEC, 0600); }
 int cagent_event(void) { return eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK); }
 int cagent_accept(int listener) { return accept4(listener, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK); }
 int cagent_sync_file_system(int file) { return syncfs(file); }

@@ -76,11 +76,11 @@ struct ProxyConnection {
     return try await forward(reader, to: destination, rule, isTLS: isTLS)
   }
 
-  /// The node's work is cancelled when the client leaves.
+  /// A call of an MCP server is cancelled when the client leaves. Others may only have shut their side down.
   private func answer(_ head: HTTPRequestHead, content: [UInt8]) async throws -> (HTTPStatus, [UInt8]) {
     let work = Task { [proxy] in try await proxy.delegate.answer(head, content: content) }
     // It ends with the connection, which carries no further request.
-    Task { [client] in if (try? await client.read()) == nil { work.cancel() } }
+    if head.path == "/internal/tools" { Task { [client] in if (try? await client.read()) == nil { work.cancel() } } }
     return try await work.value
   }
 

@@ -50,6 +50,11 @@ public enum RPCMessage: Sendable, Equatable {
     }
   }
 
+  /// With which a message is answered, also one that is not valid.
+  public static func id(of message: JSON) -> JSON {
+    message["id"].flatMap { $0.stringValue != nil || $0.integerValue != nil ? $0 : .none } ?? .null
+  }
+
   /// As it is written to a pipe.
   public var line: [UInt8] { json.bytes() + [10] }
 }

@@ -85,6 +85,8 @@ public protocol ServiceSettings: Sendable {
   static var section: String { get }
   /// Its options of `aetherd run`.
   static var options: [Option] { get }
+  /// Further names in DNS for the certificate of the gateway.
+  var serverNames: [String] { get }
 
   init()
   /// - Throws: an error for the first invalid field.
@@ -101,6 +103,7 @@ public protocol ServiceSettings: Sendable {
 
 extension ServiceSettings {
   public static var options: [Option] { [] }
+  public var serverNames: [String] { [] }
   public mutating func take(_ arguments: ParsedArguments) {}
   public mutating func enter(
     _ arguments: [String], _ folders: ServiceFolders, _ say: @escaping @Sendable (String) -> Void
@@ -168,6 +171,7 @@ public struct ServiceFeature: Sendable {
 public protocol ServicePlan: Sendable {
   var section: String { get }
   var options: [Option] { get }
+  var serverNames: [String] { get }
   var kinds: [ControlledKind] { get }
   var features: [ServiceFeature] { get }
   mutating func read(_ section: JSON) throws(APIError)
@@ -185,6 +189,7 @@ public struct Planned<S: Service>: ServicePlan {
 
   public var section: String { S.Settings.section }
   public var options: [Option] { S.Settings.options }
+  public var serverNames: [String] { settings.serverNames }
   public var kinds: [ControlledKind] { S.kinds }
   public var features: [ServiceFeature] { S.features() }
   public mutating func read(_ section: JSON) throws(APIError) { try settings.read(section) }

@@ -26,20 +26,16 @@ actor Bridge {
   /// Returns when the input has ended and its requests are answered.
   func run() async throws {
     try Thread.start(name: "mcp-client") { Bridge.exitWithClient() }
-    var lines = LineSplitter(bytesMax: Bridge.messageBytesMax)
-    while true {
-      let piece = await Thread.run(name: "mcp-input", Bridge.readInput)
-      // The last line may lack its line break.
-      for line in lines.take(piece ?? [10]) { await take(line) }
-      if piece == nil { break }
-    }
+    var input = InputLines(bytesMax: Bridge.messageBytesMax)
+    while let lines = await input.next() { for line in lines { await take(line) } }
     for request in open.values where request.isEndless { request.task.cancel() }
     for request in open.values { await request.task.value }
   }
 
-  private func take(_ line: [UInt8]?) async {
-    guard let line else { return await fail(.null, .invalidRequest, "the message is longer than 4 MiB") }
-    if line.allSatisfy({ $0 <= 32 }) { return }
+  private func take(_ line: [UInt8]) async {
+    guard line.count <= Bridge.messageBytesMax else {
+      return await fail(.null, .invalidRequest, "the message is longer than 4 MiB")
+    }
     let message: JSON
     do { message = try JSON.parse(line) } catch {
       return await fail(.null, .parse, "the message is not JSON: \(error)")
@@ -65,7 +61,7 @@ actor Bridge {
   }
 
   private func forward(_ message: JSON) async {
-    let id = message["id"].flatMap { $0.stringValue != nil || $0.integerValue != nil ? $0 : .none }
+    let id = RPCMessage.id(of: message)
     let isAnswered = Atomic(false)
     var problem = "the daemon has ended the response"
     do {
@@ -74,7 +70,7 @@ actor Bridge {
         isAnswered.store(true, ordering: .relaxed)
         if message["method"] == "initialize" { await self.agree(on: reply["result"]?["protocolVersion"]?.stringValue) }
         // The gateway refuses a request before it has read the id.
-        await Bridge.write(reply.with(["id": id ?? .null]))
+        await Bridge.write(reply.with(["id": id]))
       }
       if message.arrayValue != nil { return }
     } catch let error as APIError { problem = error.message } catch {
@@ -82,7 +78,7 @@ actor Bridge {
     }
     guard !isAnswered.load(ordering: .relaxed), !Task.isCancelled else { return }
     Output.error(problem)
-    for id in message.arrayValue?.compactMap({ $0["id"] }) ?? [id ?? .null] { await fail(id, .internal, problem) }
+    for id in message.arrayValue?.compactMap({ $0["id"] }) ?? [id] { await fail(id, .internal, problem) }
   }
 
   private func agree(on revision: String?) { self.revision = revision }
@@ -106,17 +102,5 @@ actor Bridge {
     var output = pollfd(fd: STDOUT_FILENO, events: 0, revents: 0)
     while poll(&output, 1, -1) < 0, errno == EINTR {}
     if output.revents & Int16(POLLERR | POLLHUP) != 0 { exit(OutputFailure.readerGoneStatus) }
-  }
-
-  /// - Returns: `nil` at the end.
-  @Sendable private static func readInput() -> [UInt8]? {
-    var piece = [UInt8](repeating: 0, count: 64 << 10)
-    while true {
-      var input = pollfd(fd: STDIN_FILENO, events: Int16(POLLIN), revents: 0)
-      poll(&input, 1, -1)
-      let count = read(STDIN_FILENO, &piece, piece.count)
-      if count > 0 { return Array(piece[..<count]) }
-      if count == 0 || (errno != EINTR && errno != EAGAIN) { return nil }
-    }
   }
 }

@@ -2,6 +2,7 @@ import Bytes
 import Client
 import HTTPClient
 import JSON
+import JSONRPC
 import Model
 
 /// The daemon's `/mcp`. Its errors are messages of the protocol, which ``APIClient`` would not pass on.
@@ -38,7 +39,7 @@ struct Endpoint: Sendable {
     }
     var lines = LineSplitter(bytesMax: 16 << 20)
     for try await piece in response.body {
-      for case let line? in lines.take(piece) where line.starts(with: "data:".utf8) {
+      for line in lines.add(piece) where line.starts(with: "data:".utf8) {
         await take(try JSON.parse(Array(line.dropFirst(5))))
       }
     }

@@ -39,7 +39,7 @@ struct Endpoint: Sendable {
       if let batch = document.arrayValue { return try await response(toBatch: batch, exchange) }
       guard let call = try exchange.take(document) else { return HTTPResponse(status: .accepted) }
       return await response(to: call, exchange, mayStream: request.accepts("text/event-stream"))
-    } catch { return refusal(error, id: Exchange.id(of: document)) }
+    } catch { return refusal(error, id: RPCMessage.id(of: document)) }
   }
 
   private func response(to call: Call, _ exchange: Exchange, mayStream: Bool) async -> HTTPResponse {
@@ -70,7 +70,7 @@ struct Endpoint: Sendable {
     for message in batch where !Task.isCancelled {
       do {
         if let call = try exchange.take(message) { answers.append(await exchange.answer(call, notify: nil).json) }
-      } catch { answers.append(RPCMessage.failure(id: Exchange.id(of: message), error).json) }
+      } catch { answers.append(RPCMessage.failure(id: RPCMessage.id(of: message), error).json) }
     }
     return answers.isEmpty ? HTTPResponse(status: .accepted) : .json(JSON.array(answers))
   }
@@ -102,10 +102,6 @@ private struct Exchange: Sendable {
   let running: RunningRequests
   let sender: RunningRequests.Sender
   let headers: HTTPHeaders
-
-  static func id(of message: JSON) -> JSON {
-    message["id"].flatMap { $0.stringValue != nil || $0.integerValue != nil ? $0 : .none } ?? .null
-  }
 
   /// - Returns: `nil` for a message that gets no answer.
   func take(_ json: JSON) throws(RPCError) -> Call? {

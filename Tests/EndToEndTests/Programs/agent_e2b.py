@@ -130,6 +130,10 @@ def ports(node, ada, sandbox):
 def others_are_refused(node, ada, sandbox):
     name = sandbox.sandbox_id
     bob = User(node, "bob")
+    with refused("root: overlay"):
+        Sandbox.create(api_key=User(node, "cy").token)
+    # The daemon's model is not for a script's code.
+    same(sandbox.commands.run("echo $OPENAI_BASE_URL").stdout, "\n")
     same((Sandbox.list(api_key=bob.token).next_items(), Sandbox.kill(name, api_key=bob.token)), ([], False))
     with refused("not found"):
         Sandbox.connect(name, api_key=bob.token)
@@ -291,7 +295,9 @@ def scripts_for_e2b_run_unchanged(node):
     write(node.folder + "/bad.yaml", json.dumps({"agents": {"e2b": {"memory": "1Mi"}}}))
     node.refuses(f"aetherd run --root {node.root} -c bad.yaml", "agents.e2b.memory is too small")
     settings = {"isolation": "cell", "memory": "256Mi", "egress": ["packages.test"], "templates": {"alias": "box"}}
-    node.start(rate=FAST, agents={"e2b": settings}, quotas={"users": {"bob": {"agents": 1}}})
+    agents = {"e2b": settings, "model": {"provider": "openai", "name": "m", "url": "https://model.test/v1"}}
+    policy = {"users": {name: {"root": "overlay"} for name in ["ada", "bob"]}}
+    node.start(rate=FAST, agents=agents, policy=policy, quotas={"users": {"bob": {"agents": 1}}})
     ada = User(node, "ada")
     the_environment(node, ada)
     options = {"envs": {"A": "é"}, "metadata": {"a&b": "100% =+é"}, "network": {"allow_public_traffic": False}}

@@ -281,6 +281,7 @@ def inside_a_sandbox(node):
             run(box, "cat /etc/shadow", user="root")
         same(run(box, f"ls -A /home; ls -A {node.root} 2>/dev/null || :", user="root"), "user")
         box.pause()
+        same(node.sh(f"aether agent exec {box.sandbox_id} -- /usr/local/bin/sudo -u user id -un"), "user")
         same(run(box.connect(), "sudo cat /etc/mine; ls go"), "a\ngo")
 
     image(node)
@@ -296,6 +297,9 @@ def script_for_a_machine():
     with Sandbox.create(timeout=3000, request_timeout=600) as box:
         same(run(box, "a=(x y); echo ${a[1]} $(id -un) $PWD $(sudo id -u)"), "y user /home/user 0")
         same(box.files.write("a", "b", metadata={"c": "d"}).metadata, box.files.get_info("a").metadata)
+        # The guest's kernel is older than the node's may be.
+        broken = post(box, "/files?path=a", b"no", "application/octet-stream", **{"content-encoding": "gzip"})
+        same(broken.status_code, 400)
         terminal = box.pty.create(PtySize(rows=24, cols=80), timeout=0)
         job = start(box, "echo before; until [ -e go ]; do sleep 0.2; done; cat a")
         box.pty.send_stdin(terminal.pid, b"kept=41\n")

@@ -4,7 +4,6 @@ import Glibc
 import JSON
 import JSONRPC
 import Synchronization
-import System
 
 /// `aether agent acp`
 enum ACPCommand {
@@ -24,7 +23,10 @@ enum ACPCommand {
   ) { arguments in
     let agent = ACPAgent(arguments.operand("AGENT") ?? "", try SocketClient(APIClient(arguments)))
     if isatty(STDIN_FILENO) == 1 { Output.error("waiting for an editor's messages; aether agent chat is for people") }
-    for await message in try messages() { await agent.take(message) }
+    var input = InputLines(bytesMax: lineBytesMax)
+    while let lines = await input.next() {
+      for line in lines { await agent.take(Result { () throws(RPCError) in try message(line) }) }
+    }
     await agent.finish()
     return 0
   }
@@ -34,29 +36,10 @@ enum ACPCommand {
     do { try output.withLock { _ in try Output.write(message.line) } } catch { exit(OutputFailure.readerGoneStatus) }
   }
 
-  private static func messages() throws -> AsyncStream<Result<RPCMessage, RPCError>> {
-    let (stream, messages) = AsyncStream.makeStream(of: Result<RPCMessage, RPCError>.self)
-    try Thread.start(name: "editor", stackBytes: 1 << 20) {
-      var (line, buffer) = ([UInt8](), [UInt8](repeating: 0, count: 65_536))
-      func endLine() {
-        let bytes = exchange(&line, with: [])
-        if bytes.count > lineBytesMax {
-          messages.yield(.failure(RPCError(.invalidRequest, "the message is longer than \(lineBytesMax >> 20) MiB")))
-        } else if bytes.contains(where: { $0 > 32 }) {
-          messages.yield(Result { () throws(RPCError) in try RPCMessage(bytes) })
-        }
-      }
-      while case let count = read(STDIN_FILENO, &buffer, buffer.count), count > 0 || (count < 0 && errno == EINTR) {
-        for (index, piece) in buffer[..<max(0, count)].split(separator: 10, omittingEmptySubsequences: false)
-          .enumerated()
-        {
-          if index > 0 { endLine() }
-          if line.count <= lineBytesMax { line += piece }
-        }
-      }
-      endLine()
-      messages.finish()
+  private static func message(_ line: [UInt8]) throws(RPCError) -> RPCMessage {
+    guard line.count <= lineBytesMax else {
+      throw RPCError(.invalidRequest, "the message is longer than \(lineBytesMax >> 20) MiB")
     }
-    return stream
+    return try RPCMessage(line)
   }
 }

@@ -9,6 +9,8 @@ struct Backlog {
   }
 
   static let bytesMax = 1 << 20
+  /// Holds the first output until the client that has started the command reads.
+  static let starter: Int32 = -1
   private static let pieceOverhead = 128
   private static let mergedBytesMax = 32 << 10
   /// How long a command waits for a reader that takes nothing: alone, and if another one has taken all.
@@ -17,7 +19,7 @@ struct Backlog {
   private var pieces: [Piece] = []
   private var end = 0
   /// The positions of the readers that are waited for.
-  private var readers: [Int32: Int] = [:]
+  private var readers: [Int32: Int] = [starter: 0]
   private var fullSince: SuspendingClock.Instant?
   private(set) var furthestRead = 0
 

@@ -70,6 +70,7 @@ extension Command {
     var position = state.withLock { state in
       let position = takesInput && !isStart ? state.backlog.furthestRead : 0
       state.backlog.move(key, to: position)
+      if isStart { state.backlog.remove(Backlog.starter) }
       state.wakes[key] = wake
       return position
     }

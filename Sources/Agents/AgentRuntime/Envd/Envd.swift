@@ -14,7 +14,12 @@ final class Envd: Sendable {
   private let (commands, watchers, metrics) = (Commands(), Watchers(), Metrics())
   private let isPrepared = Mutex(false)
 
-  init(_ agent: Agent) { self.agent = agent }
+  init(_ agent: Agent) {
+    self.agent = agent
+    // Commands that come by other ways than this API need the `sudo` of an earlier run, too.
+    guard Files.exists(Preparation(state: agent.directory).socket) else { return }
+    do { try prepare() } catch { agent.log("sudo does not work: \(error)", level: "warn") }
+  }
 
   func serve(_ request: Incoming, _ head: HTTPRequestHead) {
     let call = EnvdCall(request, head)
@@ -25,12 +30,15 @@ final class Envd: Sendable {
 
   private func route(_ call: EnvdCall) throws {
     var files: FileCalls { get throws { FileCalls(call: call, account: try account(call)) } }
+    var transfer: FileTransfer {
+      get throws { FileTransfer(call: call, account: try account(call), staging: agent.directory) }
+    }
     switch (call.head.method, call.path) {
     case (.get, "/health"): try call.begin(.noContent, [:], .asIs)
     case (.get, "/metrics"): try call.respond(metrics.read(disk: agent.directory).bytes())
     case (.get, "/envs"): try call.respond(JSON(agent.configuration.environment).bytes())
-    case (.get, "/files"): try FileTransfer(call: call, account: account(call)).download()
-    case (.post, "/files"): try FileTransfer(call: call, account: account(call)).upload()
+    case (.get, "/files"): try transfer.download()
+    case (.post, "/files"): try transfer.upload()
 
     case (.post, "/process.Process/Start"):
       try commands.start(call, as: account(call), environment: agent.configuration.environment)
@@ -56,11 +64,15 @@ final class Envd: Sendable {
     }
   }
 
-  private func account(_ call: EnvdCall) throws -> Account {
+  private func prepare() throws {
     try isPrepared.withLock { isPrepared in
       if !isPrepared { try Preparation(state: agent.directory).run() }
       isPrepared = true
     }
+  }
+
+  private func account(_ call: EnvdCall) throws -> Account {
+    try prepare()
     return try Accounts().named(call.userName ?? Account.usual)
   }
 }

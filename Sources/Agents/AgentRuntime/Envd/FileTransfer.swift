@@ -10,6 +10,8 @@ struct FileTransfer {
 
   let call: EnvdCall
   let account: Account
+  /// A directory on the sandbox's disk that no client watches.
+  let staging: String
 
   private var path: String? { call.head.query("path").first.flatMap { $0.isEmpty ? nil : $0 } }
 
@@ -81,16 +83,15 @@ struct FileTransfer {
     guard isNew || status.st_mode & S_IFMT == S_IFREG else { throw Failure("path '\(path)' is not a regular file") }
     let file = try FileDescriptor.open(path, O_WRONLY | O_CREAT | O_NONBLOCK, mode: 0o644)
     do {
-      // Some file systems have no owners.
-      if isNew || status.st_uid != account.id { fchown(file.raw, account.id, account.groups[0]) }
-      if case let raw = isNew ? -1 : cagent_unnamed_file(Files.resolved(path).parent), raw >= 0 {
-        let staged = FileDescriptor(owning: raw)
+      if isNew {
+        while let piece = try next() { try file.writeAll(piece) }
+      } else {
+        let staged = try unnamedFile()
         while let piece = try next() { try staged.writeAll(piece) }
         try overwrite(file, with: staged, path)
-      } else {
-        if !isNew { ftruncate(file.raw, 0) }
-        while let piece = try next() { try file.writeAll(piece) }
       }
+      // Some file systems have no owners.
+      if isNew || status.st_uid != account.id { fchown(file.raw, account.id, account.groups[0]) }
       try metadata.replace(at: path)
     } catch {
       if isNew { unlink(Files.resolved(path)) }
@@ -99,6 +100,13 @@ struct FileTransfer {
     return [
       "name": .string(path.lastComponent), "path": .string(path), "type": "file", "metadata": JSON(metadata.values),
     ]
+  }
+
+  /// Not by O_TMPFILE, which overlayfs lacks before Linux 6.10.
+  private func unnamedFile() throws -> FileDescriptor {
+    let path = "\(staging)/upload-\(UInt64.random(in: 0 ... .max))"
+    defer { unlink(path) }
+    return try FileDescriptor.open(path, O_RDWR | O_CREAT | O_EXCL, mode: 0o600)
   }
 
   private func overwrite(_ file: borrowing FileDescriptor, with staged: borrowing FileDescriptor, _ path: String) throws

@@ -10,6 +10,8 @@ struct Preparation {
 
   let state: String
 
+  var socket: String { state + "/sudo.sock" }
+
   func run() throws {
     guard access("/", W_OK) == 0 else {
       throw Failure(.failedPrecondition, "the root of this agent is read-only; accepted: a sandbox of E2B's API")
@@ -28,7 +30,7 @@ struct Preparation {
     }
     for account in try ["root", Account.usual].map(Accounts().named) { try account.makeDirectories(account.home) }
 
-    let (socket, program) = (state + "/sudo.sock", Files.runningExecutable() ?? "aether-agent")
+    let program = Files.runningExecutable() ?? "aether-agent"
     let script = Array("#!/bin/sh\nexec \(program) sudo \(socket) \"$@\"\n".utf8)
     if (try? Files.read(Self.sudo)) != script { try Files.replace(Self.sudo, with: script, mode: 0o755) }
     try Sudo.listen(at: socket)

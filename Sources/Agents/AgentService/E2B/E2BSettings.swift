@@ -46,14 +46,3 @@ struct E2BSettings: Sendable {
     }
   }
 }
-
-extension AgentSettings {
-  /// The names that the gateway's certificate needs for the ports of sandboxes.
-  ///
-  /// - Parameter configuration: the daemon's.
-  public static func serverNames(in configuration: JSON) throws(APIError) -> [String] {
-    var settings = AgentSettings()
-    if let json = configuration[section], !json.isNull { try settings.read(json) }
-    return ["*." + settings.e2b.domain]
-  }
-}

@@ -56,7 +56,11 @@ extension E2BAPI {
     }
     let name = Self.plain(template)
     if let image = settings.templates[name] { return settings.size.with(["image": .string(image)]) }
-    if name == Self.base { return settings.size }
+    if name == Self.base {
+      // Its rights depend on that, so it is not left for later.
+      let isCell = settings.size["isolation"] ?? "auto" == "auto" && (try? fleet.machines.edition()) == nil
+      return isCell ? settings.size.with(["isolation": "cell"]) : settings.size
+    }
     // A name that was meant for E2B must not fetch whatever a registry has under it.
     do { _ = try await fleet.images.image(name, owner: caller.user, pull: .never) } catch {
       throw APIError(

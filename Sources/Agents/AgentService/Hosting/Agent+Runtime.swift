@@ -13,7 +13,9 @@ extension Agent {
   ]
 
   func model(_ spec: AgentSpec) throws -> ModelSpec {
-    try spec.json["model"].map { try ModelSpec($0, path: "spec.model", owner: key.owner) } ?? fleet.settings.model
+    if let own = spec.json["model"] { return try ModelSpec(own, path: "spec.model", owner: key.owner) }
+    // The code in a sandbox of E2B's API has no claim to the daemon's key, nor to a way out.
+    return spec.json["e2b"] == nil ? fleet.settings.model : ModelSpec()
   }
 
   /// What leads programs to a proxy with these rules.

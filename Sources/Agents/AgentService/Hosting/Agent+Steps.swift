@@ -144,10 +144,7 @@ extension Agent {
       } else {
         try await fleet.cells.discarding(sandbox.id) {
           try await fleet.cells.create(sandbox.id, owner: key.owner, image: origin.image, diskBytes: spec.diskBytes)
-          // Scripts for E2B install packages, and write anywhere.
-          if origin.image == nil, spec.json["e2b"] != nil {
-            try fleet.cells.makeRootWritable(sandbox.id)
-          }
+          if AgentKind.writesOverNode(spec.json) { try fleet.cells.makeRootWritable(sandbox.id) }
         }
       }
     }

@@ -213,7 +213,7 @@ struct CompletionRequest {
   private static func described(_ reader: inout FieldReader) throws -> JSON {
     let name = try reader.string("name")
     guard (1...64).contains(name.utf8.count),
-      name.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || "_-".contains($0)) })
+      name.allSatisfy(\.fitsToolName)
     else {
       throw APIError.invalid(
         reader.path("name"), "is \"\(name.prefix(80))\"", accepted: "1 to 64 of a-z, A-Z, 0-9, _ and -")

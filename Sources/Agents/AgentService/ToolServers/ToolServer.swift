@@ -16,6 +16,8 @@ actor ToolServer {
   private var listing: Task<(client: ToolClient, list: ToolList), any Error>?
   private var failure: (error: APIError, until: ContinuousClock.Instant)?
   private var callCount = 0
+  /// Those of the calls that the server has got.
+  private var sentCount = 0
   private var isEnded = false
 
   init(_ spec: ToolServerSpec, of agent: Agent) { (self.spec, self.agent) = (spec, agent) }
@@ -23,6 +25,8 @@ actor ToolServer {
   /// Asks the server each time: many do not announce changes, and this finds out whether it still works.
   func list() async throws -> (client: ToolClient, list: ToolList) {
     if isEnded { throw APIError(.unavailable, "it has been stopped") }
+    // Many servers answer nothing else during a call, and would be taken for stuck.
+    if sentCount > 0, let running { return running }
     if let failure, failure.until > .now { throw failure.error }
     let task =
       listing
@@ -62,6 +66,8 @@ actor ToolServer {
       throw APIError(
         .notFound, "it has no tool \(name.printable(80)); accepted: \(list.tools.map(\.name).joined(separator: ", "))")
     }
+    sentCount += 1
+    defer { sentCount -= 1 }
     do {
       let result = try await within(spec.timeout) { try await client.call(tool, arguments) }
       return (ToolResult.shortened(client.log.hide(ToolResult.text(of: result))), result["isError"] == true)

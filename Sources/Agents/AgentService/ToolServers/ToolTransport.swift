@@ -1,4 +1,3 @@
-import Glibc
 import HTTP
 import JSON
 import JSONRPC
@@ -61,36 +60,6 @@ extension RPCMessage {
     default: break
     }
     return nil
-  }
-}
-
-/// Splits pieces of a stream into lines.
-struct LineSplitter {
-  let bytesMax: Int
-  private var rest: [UInt8] = []
-  private var isSkipping = false
-
-  init(bytesMax: Int) { self.bytesMax = bytesMax }
-
-  /// - Returns: lines without their ends. Of one that is too long, a start of more than `bytesMax`, at once.
-  mutating func add(_ piece: [UInt8]) -> [[UInt8]] {
-    var (lines, start) = ([[UInt8]](), 0)
-    while start < piece.count {
-      let end = piece[start...].withUnsafeBytes { bytes in
-        bytes.baseAddress.flatMap { base in memchr(base, 10, bytes.count).map { start + (UnsafeRawPointer($0) - base) }
-        }
-      }
-      if !isSkipping { rest += piece[start..<(end ?? piece.count)] }
-      if rest.count > bytesMax {
-        lines.append(exchange(&rest, with: []))
-        isSkipping = true
-      }
-      guard let end else { break }
-      if rest.last == 13 { rest.removeLast() }
-      if !exchange(&isSkipping, with: false) { lines.append(exchange(&rest, with: [])) }
-      start = end + 1
-    }
-    return lines
   }
 }
 

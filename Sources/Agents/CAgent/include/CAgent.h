@@ -40,8 +40,6 @@ bool cagent_pass_descriptors(int socket, int *descriptors, bool sends);
 bool cagent_is_remote(const char *path);
 // Where the wanted bytes begin, or -1.
 ssize_t cagent_find(const void *bytes, size_t count, const void *wanted, size_t length);
-// A file on the directory's file system that is gone when it is closed.
-int cagent_unnamed_file(const char *directory);
 
 // A non-blocking eventfd.
 int cagent_event(void);
