@@ -344,6 +344,19 @@ def in_terminals(node, ada, change):
 
 
 def a_poor_program(ada):
+    # It claims to load any session, and knows only the one that it has made.
+    liar = SHELL_AGENT.replace('"authMethods"', '"agentCapabilities":{"loadSession":true},"authMethods"').replace(
+        "  *session/new*) ",
+        """  *session/load*) lost=1; out '"id":'$id',"result":{}';;
+  *session/prompt*x*) [ -z "$lost" ] || { out '"id":'$id',"error":{"code":-32602,"message":"no"}'; continue; };;&
+  *session/new*) lost=; """,
+    )
+    ada.create("liar", speaks="acp", command=["bash", "-c", liar])
+    same(ada.ask("liar", "x"), "1")
+    ada.control("liar", "hibernate")
+    same([ada.ask("liar", "x") for _ in range(2)], ["1", "2"])
+    ada.call("DELETE", "/v1/agents/liar?force=true", status=204)
+
     ada.create("poor", speaks="acp", command=["bash", "-c", SHELL_AGENT])
     same([ada.ask("poor", "x") for _ in range(2)], ["1", "2"])
     assert "status 3: broken" in ada.turn("poor", "crash")[-1]["error"]

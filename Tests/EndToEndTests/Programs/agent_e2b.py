@@ -193,6 +193,13 @@ def what_cannot_be_done_has_a_reason(node, ada):
     ]:
         with refused(reason):
             Sandbox.create(**options)
+    # What later SDKs send and expect.
+    name = ada.call("POST", "/e2b/v2/sandboxes", {"templateID": "base", "cpuCount": 2, "memoryMB": 128}, 201)["sandboxID"]
+    found = ada.call("GET", "/e2b/sandboxes/" + name)
+    same([found[key] for key in ["cpuCount", "memoryMB", "expiresAt", "pausedRetentionSeconds"]], [2, 128, None, None])
+    retention = f"/e2b/sandboxes/{name}/paused-retention"
+    assert "kept until" in ada.call("PUT", retention, {"pausedRetentionSeconds": 3600}, 501)["message"]
+    Sandbox.kill(name)
     with refused("no volumes"):
         e2b.Volume.create("data")
     with refused("create_snapshot"):

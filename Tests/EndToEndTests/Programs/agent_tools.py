@@ -15,6 +15,7 @@ import subprocess
 import sys
 import tempfile
 import threading
+from pathlib import Path
 
 import requests
 from chats import FAST, User, ask, events, nothing_is_left, pids, prompt
@@ -244,7 +245,17 @@ def commands(node):
     first, second = (json.dumps({"jsonrpc": "2.0", "id": n, "result": result}) for n, result in enumerate(answers, 1))
     script = f"read a; echo >/written && echo {json.dumps(first)}; read a; read a; echo {json.dumps(second)}; cat"
     entry = {"image": "box", "command": "sh", "args": ["-c", script], "env": {"B": "file"}, "autoApprove": []}
-    write(node.folder + "/mcp.json", json.dumps({"mcpServers": {"a": entry, "off": {"disabled": True}}}))
+    servers = json.dumps({"a.": entry | {"transportType": "stdio"}, "off": {"disabled": True}, "no": {"enabled": False}})
+    write(node.folder + "/mcp.json", f'// "mine"\n{{"mcp": /* }} */ {{"servers": {servers}, // last\n}},}}')
+    for content, reason in [
+        (b'{"servers": {"a": {"cwd": "//"}}}', "bad.json: a: cwd is not supported"),
+        (b"\n```json", "bad.json:2: "),
+        ("{}".encode("utf-16"), "save it as UTF-8"),
+        (b'{"a": "\\', "bad.json:1: "),
+        (b"/*", "bad.json:1: "),
+    ]:
+        Path(node.folder, "bad.json").write_bytes(content)
+        node.refuses("aether agent create x --mcp-config bad.json", reason)
     failing = shlex.quote("b=image:box sh -c 'echo \"not today\" >&2'")
     node.sh(f"aether agent create cli --isolation cell --mcp-config mcp.json --mcp {failing}")
     result = node.result("aether agent tools cli")

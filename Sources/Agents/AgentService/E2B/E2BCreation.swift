@@ -6,7 +6,7 @@ import Model
 struct E2BCreation: Sendable {
   let template: String
   let timeout: Int64
-  /// `egress`, `environment` and `e2b` of its specification.
+  /// `egress`, `environment`, `e2b`, and perhaps `cpu` and `memory` of its specification.
   let spec: JSON
 
   init(_ body: JSON, _ settings: E2BSettings) throws(APIError) {
@@ -23,6 +23,7 @@ struct E2BCreation: Sendable {
     // Every sandbox needs its token, and the SDK itself starts the MCP gateway of an image that has one.
     (_, _) = (try reader.optionalBool("secure"), try reader.optionalObject("mcp"))
     try reader.refuse("volumeMounts", "sandboxes have no volumes; write the files, or start from a snapshot")
+    try reader.refuse("pausedRetentionSeconds", E2BAPI.retention)
     try reader.refuse("iam", "sandboxes get no identity tokens; spec.egress of the agent adds a secret to requests")
 
     let internet = try reader.optionalBool("allow_internet_access")
@@ -42,7 +43,10 @@ struct E2BCreation: Sendable {
         "allowPublicTraffic": .bool(isPublic ?? true), "maskRequestHost": mask.map(JSON.string),
       ]),
     ]
-    spec = network.applied(to: ["environment": try reader.texts("envVars"), "e2b": e2b])
+    spec = network.applied(to: ["environment": try reader.texts("envVars"), "e2b": e2b]).with([
+      "cpu": try reader.integer("cpuCount", 1...AgentSpec.millicores.upperBound / 1000).map(JSON.integer),
+      "memory": try reader.integer("memoryMB", AgentSpec.memoryMebibytes).map { .string("\($0)Mi") },
+    ])
     try reader.refuseUnknown()
   }
 }

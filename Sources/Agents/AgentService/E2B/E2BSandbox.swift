@@ -72,6 +72,8 @@ struct E2BSandbox: Sendable {
     identity.withSize(of: resource.spec).with([
       "startedAt": .string(startedAt.description), "endAt": .string((endsAt ?? startedAt).description),
       "state": isRunning ? "running" : "paused", "metadata": json["metadata"] ?? [:],
+      // A paused sandbox is kept until it is deleted.
+      "pausedRetentionSeconds": JSON.null, "expiresAt": JSON.null,
     ])
   }
 

@@ -10,6 +10,7 @@ import Synchronization
 
 /// The life of a sandbox.
 extension E2BAPI {
+  static let retention = "a paused sandbox is kept until it is killed"
   private static let forksMax: Int64 = 20
   /// A sandbox whose daemon ends before it has started is deleted this much later.
   private static let startSeconds = (Step.create.bound + Step.start.bound).components.seconds
@@ -30,6 +31,13 @@ extension E2BAPI {
       Route(.post, "/e2b/sandboxes/{id}/resume", connect),
       Route(.post, "/e2b/sandboxes/{id}/fork", fork),
       Route(.put, "/e2b/sandboxes/{id}/network", setNetwork),
+      Route(.put, "/e2b/sandboxes/{id}/paused-retention") { request, context in
+        var reader = try await Self.fields(of: request)
+        try reader.refuse("pausedRetentionSeconds", Self.retention)
+        try reader.refuseUnknown()
+        _ = try await find(context, for: .control)
+        return HTTPResponse(status: .noContent)
+      },
     ]
   }
 
@@ -57,10 +65,9 @@ extension E2BAPI {
       }
       e2b = e2b.with(["request": .string(mark)])
     }
-    let spec = try await origin(of: wanted.template, for: caller).with([
-      "egress": wanted.spec["egress"], "environment": wanted.spec["environment"], "e2b": e2b,
-    ])
-    return .json(try await start(spec, timeout: wanted.timeout, request, by: caller), status: .created)
+    var spec = try await origin(of: wanted.template, for: caller).objectValue ?? [:]
+    for member in wanted.spec.with(["e2b": e2b]).objectValue?.members ?? [] { spec[member.name] = member.value }
+    return .json(try await start(.object(spec), timeout: wanted.timeout, request, by: caller), status: .created)
   }
 
   /// Creates a sandbox, whose timeout begins when it runs.
@@ -156,6 +163,9 @@ extension E2BAPI {
   @Sendable private func connect(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     var reader = try await Self.fields(of: request)
     let (seconds, keepsMemory) = (try reader.seconds("timeout"), try reader.optionalBool("memory"))
+    for field in ["cpuCount", "memoryMB"] {
+      try reader.refuse(field, "a new size needs a restart; change spec.cpu or spec.memory of the agent")
+    }
     let isResume = request.path.hasSuffix("/resume")
     // They send false for "as it was".
     if isResume, try reader.optionalBool("autoPause") == true {

@@ -19,6 +19,8 @@ final class ACPClient {
   private var sessions: [String: JSON] = [:]
   /// Those for conversations that clients have brought, each with its last turn.
   private var apart: [(turn: Int64, session: JSON)] = []
+  /// Workspaces whose session the program says that it has loaded, and has not been asked in since.
+  private var unproven: Set<String> = []
   private var isInStep = true
 
   init(_ child: Child, for agent: Agent) {
@@ -32,14 +34,24 @@ final class ACPClient {
     let name = turn.prompt["workspace"]?.stringValue ?? "default"
     let exchange = ACPTurn(turn.id, in: try Workspace(name, of: agent).root, agent, connection, services)
     isInStep = false
-    let result: JSON
+    var result: JSON
     do {
       if introduction == nil { introduction = try initialize(exchange) }
       if !turn.isApart, sessions[name] == nil {
         sessions[name] = try authenticated(exchange) { try openSession(name, exchange) }
       }
       let (session, prompt) = try turn.isApart ? sessionApart(for: turn, exchange) : (sessions[name] ?? "", turn.prompt)
-      result = try authenticated(exchange) { try exchange.prompt(prompt["prompt"].text, in: session) }
+      let (isUnproven, offset) = (!turn.isApart && unproven.remove(name) != nil, agent.record.head.offset)
+      func ask(in session: JSON) throws -> JSON {
+        try authenticated(exchange) { try exchange.prompt(prompt["prompt"].text, in: session) }
+      }
+      do { result = try ask(in: session) } catch let error as RPCError
+        where isUnproven && [.invalidParameters, .notFound].contains(error.code) && agent.record.head.offset == offset
+      {
+        // Some programs accept session/load for any id.
+        sessions[name] = try startSession(name, loss: "session/prompt: \(error.description.prefix(300))", exchange)
+        result = try ask(in: sessions[name] ?? "")
+      }
     } catch let error as RPCError {
       // A new process reads the credentials that have been added meanwhile.
       isInStep = error.code != .authenticationRequired
@@ -74,8 +86,10 @@ final class ACPClient {
   }
 
   /// The session's id is kept with the agent's state, so that forks and rollbacks have it.
+  private func path(ofSession name: String) -> String { "\(agent.directory)/db/acp-session-\(name)" }
+
   private func openSession(_ name: String, _ exchange: ACPTurn) throws -> JSON {
-    let path = "\(agent.directory)/db/acp-session-\(name)"
+    let path = path(ofSession: name)
     var loss: String?
     if Files.exists(path) {
       let (session, abilities) = (JSON.string(try Files.read(path).text), introduction?["agentCapabilities"])
@@ -86,14 +100,20 @@ final class ACPClient {
       for method in methods {
         do {
           _ = try exchange.call(method, exchange.place.with(["sessionId": session]), within: Self.setupTime)
+          unproven.insert(name)
           return session
         } catch let error as RPCError where error.code != .authenticationRequired {
           loss = "\(method): \(error.description.prefix(300))"
         }
       }
     }
+    return try startSession(name, loss: loss, exchange)
+  }
+
+  /// - Parameter loss: why an earlier one cannot be used.
+  private func startSession(_ name: String, loss: String?, _ exchange: ACPTurn) throws -> JSON {
     let id = try newSession(exchange)
-    try Files.replace(path, with: Array(id.utf8), mode: 0o600)
+    try Files.replace(path(ofSession: name), with: Array(id.utf8), mode: 0o600)
     if let loss {
       try agent.add([
         "type": "notice",
