@@ -30,6 +30,7 @@ setup: ## Install what is needed to build and run; does nothing if it is complet
 
 setup-test: ## Also install what the tests need: browsers, emulators, brokers, other compilers
 	@scripts/setup test
+	@scripts/setup-python
 
 helper: $(HELPER)
 $(HELPER): $(wildcard Sources/Resources/aether-init/*.c Sources/Resources/aether-init/*.h) scripts/build-init
@@ -80,11 +81,12 @@ SELECTED = $(foreach module,$(MODULES),$(or $(sort $(filter $(TESTED),$(notdir $
 empty :=
 comma := ,
 
-test: setup-test helper $(if $(filter Console,$(MODULES)),console) ## Run every test; MODULES=Apps: only those of one system or module
+test: $(if $(MODULES),setup-test helper) $(if $(filter Console,$(MODULES)),console) ## Run every test; MODULES=Apps: only those of one system or module
 ifeq ($(MODULES),)
+	@scripts/setup test
 	@# Each of the two keeps only one processor busy.
-	scripts/build-board & scripts/build-toolchain && wait $$!
-	@$(MAKE) --no-print-directory console
+	{ scripts/setup-python && scripts/build-board; } & scripts/build-toolchain && wait $$!
+	@$(MAKE) --no-print-directory helper console
 	$(SWIFT) build --build-tests $(TEST_BUILD_FLAGS)
 	scripts/test --server
 else

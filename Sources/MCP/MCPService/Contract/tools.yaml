@@ -21,7 +21,7 @@
       spec:
         type: object
         additionalProperties: true
-        description: 'Further fields, which explain lists, such as {"egress": [{"host": "pypi.org"}]} for an agent.'
+        description: 'Further fields, which explain lists, such as {"egress": [{"host": "api.example.com"}]} for an agent.'
   outputSchema: &state
     type: object
     required: [kind, name, phase]
