@@ -69,7 +69,7 @@ export type AgentSpec = {
     }>;
   };
   /** The hosts that it may reach with HTTP or TLS, besides that of its model. */ egress?: Array<{
-    /** NAME or *.NAME, for ports 80 and 443; or with :PORT. */ host: string;
+    /** NAME, *.NAME, or * for every public host, for ports 80 and 443; or with :PORT. */ host: string;
     /** It may be the node, in a private network, or an address. Needs the right to the node's network. */ private?: boolean;
     /** A Secret whose value the proxy adds to each request; only https works then. */ secret?: string;
     /** Which of its values. Absent: its only one. */ key?: string;

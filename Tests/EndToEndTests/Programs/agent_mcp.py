@@ -371,7 +371,7 @@ async def the_transports_follow_the_specification(node):
         sample = chance.choice(samples)
         lines.append(json.dumps(sample | {"id": number, "params": mutated(sample["params"], chance)}))
     answers = [
-        json.loads(line) for line in node.sh("aether mcp", "\r\n".join(["{", " " * 5_000_000, *lines])).split("\n")
+        json.loads(line) for line in node.sh("aether mcp", "\r\n".join(["{", "x" * 5_000_000, *lines])).split("\n")
     ]
     same([answer["error"]["code"] for answer in answers[:2]], [-32700, -32600])
     numbers = [answer["id"] for answer in answers if isinstance(answer, dict) and answer["id"] in range(1000, 1150)]
