@@ -221,6 +221,13 @@ static int mask(int root, const char *path) {
   static int empty = -1;
   struct stat status;
   int target = open_target(root, path, 0, 0);
+  const char *slash = strrchr(path, '/');
+  if (target < 0 && errno == EACCES && slash && slash != path) {
+    // Below an overlay, a private directory of the node cannot be entered. It is masked instead, since its mode may change.
+    char parent[4096];
+    snprintf(parent, sizeof parent, "%.*s", (int)(slash - path), path);
+    return mask(root, parent);
+  }
   if (target < 0) return errno == ENOENT || errno == ENOTDIR ? 0 : -1;
   int tree;
   if (fstat(target, &status)) return -1;
