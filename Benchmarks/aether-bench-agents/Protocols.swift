@@ -32,7 +32,9 @@ extension AgentBench {
       {
         let watch = Stopwatch()
         let (answer, milliseconds) = (try await body(), watch.seconds * 1000)
-        guard answer.contains("424242") || answer.contains("NDI0MjQy") else { throw Command.Failure(description: answer) }
+        guard answer.contains("424242") || answer.contains("NDI0MjQy") else {
+          throw Command.Failure(description: answer)
+        }
         return [milliseconds]
       }
     )
@@ -52,7 +54,8 @@ extension AgentBench {
     let call: JSON = ["name": "run", "arguments": ["kind": "agent", "name": .string(name), "command": .string(line)]]
     let mcp = try StandardStreams(daemon.aether + ["mcp"])
     try mcp.call(
-      "initialize", ["protocolVersion": "2025-11-25", "capabilities": [:], "clientInfo": ["name": "a", "version": "1"]])
+      "initialize",
+      ["protocolVersion": "2025-11-25", "capabilities": [:], "clientInfo": ["name": "a", "version": "1"]])
     let exec = "/v1/agents/\(name)/exec?command=/bin/sh&command=-c&command=echo+$((424241+%2B+1))"
     try await compare(
       "a command", rounds: 200,
@@ -60,7 +63,8 @@ extension AgentBench {
         timed("exec") { try await user.send("POST", exec, "") },
         timed("E2B") { [daemon] in try await daemon.client.fetch(e2b).text },
         timed("MCP over HTTP") {
-          try await user.send("POST", "/mcp", RPCMessage.request(id: 1, method: "tools/call", parameters: call).json.text())
+          try await user.send(
+            "POST", "/mcp", RPCMessage.request(id: 1, method: "tools/call", parameters: call).json.text())
         },
         timed("MCP over standard streams") { try mcp.call("tools/call", call).text() },
       ])
@@ -149,7 +153,10 @@ extension AgentBench {
           while case .text(let event) = try await chat.receive(), !event.contains("turn_complete") { take(event) }
         }
       ),
-      ("OpenAI's chat completions", stream("chat/completions", ["messages": [["role": "user", "content": .string(text)]]])),
+      (
+        "OpenAI's chat completions",
+        stream("chat/completions", ["messages": [["role": "user", "content": .string(text)]]])
+      ),
       ("OpenAI's responses", stream("responses", ["input": .string(text)])),
       (
         "ACP",
