@@ -62,6 +62,19 @@ struct ConnectionTests {
     group.shutdown()
   }
 
+  @Test(.timeLimit(.minutes(1))) func aCancelledReadEnds() async throws {
+    let group = try EventLoopGroup(count: 1)
+    let listener = try Listener.bind(.loopback(port: 0), group: group) { _ in EchoHandler() }
+    for _ in 0..<300 {
+      let stream = try await ByteStream(to: .address(listener.address), on: group.next(), options: ConnectOptions())
+      let reader = Task { try await stream.read() }
+      reader.cancel()
+      await #expect(throws: NetError.self) { try await reader.value }
+    }
+    await listener.close()
+    group.shutdown()
+  }
+
   /// `localhost` often resolves to ::1 first, where nothing listens.
   @Test func fallsThroughToTheNextAddress() async throws {
     let group = try EventLoopGroup(count: 1)

@@ -11,6 +11,7 @@ public actor ByteStream {
   private var hasInputEnded = false
   private var end: CloseReason?
   private var dependent: ByteStream?
+  private var changeCount = 0
   private var waiters: [CheckedContinuation<Void, Never>] = []
 
   public nonisolated var unownedExecutor: UnownedSerialExecutor { loop.asUnownedSerialExecutor() }
@@ -92,8 +93,10 @@ public actor ByteStream {
   private func endOutput() { connection?.endOutput() }
 
   private func change() async {
+    let seen = changeCount
     await withTaskCancellationHandler {
-      await withCheckedContinuation { waiters.append($0) }
+      // The loop may have run in between, and its event may have been the last one.
+      await withCheckedContinuation { if changeCount == seen { waiters.append($0) } else { $0.resume() } }
     } onCancel: {
       abort()
     }
@@ -102,6 +105,7 @@ public actor ByteStream {
   private nonisolated func note(_ body: @Sendable (isolated ByteStream) -> Void) {
     assumeIsolated { stream in
       body(stream)
+      stream.changeCount += 1
       if stream.hasEnded { stream.dependent.take()?.abort() }
       if stream.end == nil, stream.input.count > Self.unreadBytesMax { stream.connection?.pauseReading() }
       for waiter in exchange(&stream.waiters, with: []) { waiter.resume() }
