@@ -117,6 +117,25 @@ import Testing
     }
   }
 
+  /// The kernel refuses to follow `..` below a root whenever anything else is renamed or mounted at that moment.
+  @Test func mountsFollowLinksOnABusyMachine() async throws {
+    try await TestNode.with { node, _ in
+      let folder = "/tmp/aether-links-\(UInt32.random(in: 0...UInt32.max))"
+      try Files.makeDirectories(folder + "/a", mode: 0o755)
+      defer { try? Files.removeTree(folder) }
+      symlink(String(repeating: "a/../", count: 10) + "a", folder + "/link")
+      _ = try await node.createCell(CellConfiguration(id: "busy"))
+      let renames = "import os\nos.mkdir('/tmp/x')\nwhile True: os.rename('/tmp/x', '/tmp/y'); os.rename('/tmp/y', '/tmp/x')"
+      try await node.startProcess(cell: "busy", ProcessConfiguration(id: "p", arguments: ["/usr/bin/python3", "-c", renames]))
+      for index in 0..<50 {
+        var cell = CellConfiguration(id: "c\(index)")
+        cell.mounts = [.bind(source: folder, target: "/mnt"), .memory(target: "/mnt/link", bytes: 65_536)]
+        _ = try await node.createCell(cell)
+        try await node.removeCell(cell.id)
+      }
+    }
+  }
+
   /// Java servers, among others, resolve their own hostname at the start.
   @Test func aCellKnowsItsOwnName() async throws {
     try await TestNode.with { node, _ in

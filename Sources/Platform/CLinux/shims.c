@@ -183,8 +183,10 @@ int clinux_open_beneath(int directory, const char *path, int flags, mode_t mode)
       .mode = flags & O_CREAT ? mode : 0,
       .resolve = RESOLVE_BENEATH | RESOLVE_NO_SYMLINKS | RESOLVE_NO_MAGICLINKS};
   long fd;
+  // EAGAIN: the path has `..`, and something on the machine was mounted or renamed meanwhile.
+  int tries = 0;
   do fd = syscall(SYS_openat2, directory, path, &how, sizeof how);
-  while (fd < 0 && errno == EINTR);
+  while (fd < 0 && (errno == EINTR || (errno == EAGAIN && ++tries < 10000)));
   return result((int)fd);
 }
 

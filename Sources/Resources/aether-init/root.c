@@ -99,10 +99,17 @@ static void act_as(uid_t user, gid_t group, int has_capabilities) {
   syscall(SYS_capset, &header, data);
 }
 
-static int open_inside(int root, const char *path, uint64_t flags) {
-  struct open_how how = {.flags = O_PATH | O_CLOEXEC | flags, .resolve = RESOLVE_IN_ROOT};
-  return (int)syscall(SYS_openat2, root, path, &how, sizeof how);
+// The kernel gives up with EAGAIN at a `..`, as in the link /etc/resolv.conf, if anything on the machine was mounted or
+// renamed meanwhile.
+static int open_in_root(int root, const char *path, uint64_t flags) {
+  struct open_how how = {.flags = O_CLOEXEC | flags, .resolve = RESOLVE_IN_ROOT};
+  for (int tries = 1;; tries++) {
+    int fd = (int)syscall(SYS_openat2, root, path, &how, sizeof how);
+    if (fd >= 0 || errno != EAGAIN || tries == 10000) return fd;
+  }
 }
+
+static int open_inside(int root, const char *path, uint64_t flags) { return open_in_root(root, path, O_PATH | flags); }
 
 // Replaces a dangling symbolic link by its target: /etc/resolv.conf often links to a file in /run, which is empty in a
 // cell.
@@ -263,10 +270,9 @@ static int is_storage(int fd) {
 static int copy_file(int root, const struct ai_mount *mount, int from, size_t left) {
   char text[4096];
   ssize_t count;
-  // Opening a FIFO in a hostile root would block until it has a reader.
-  struct open_how how = {.flags = O_WRONLY | O_TRUNC | O_NONBLOCK | O_CLOEXEC, .resolve = RESOLVE_IN_ROOT};
   int target = open_target(root, mount->target, 1, 1);
-  int to = target < 0 || !is_storage(target) ? -1 : (int)syscall(SYS_openat2, root, mount->target, &how, sizeof how);
+  // Opening a FIFO in a hostile root would block until it has a reader.
+  int to = target < 0 || !is_storage(target) ? -1 : open_in_root(root, mount->target, O_WRONLY | O_TRUNC | O_NONBLOCK);
   int result = from < 0 || to < 0 || !is_storage(to) ? -1 : 0;
   for (; !result && (count = read(from, text, left < sizeof text ? left : sizeof text)) != 0; left -= (size_t)count)
     if (count < 0 || write(to, text, (size_t)count) != count) result = -1;
