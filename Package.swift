@@ -518,7 +518,55 @@ let images: [Module] = [
     "ImageService", in: "Sources/Images",
     ["Gateway", "HTTP", "HTTPClient", "HTTPServer", "Images", "JSON", "Logging", "Model", "Secrets"],
     resources: [.embedInCode("Contract")]),
+  library(
+    "BuildService", in: "Sources/Images",
+    ["Archive", "Crypto", "Gateway", "HTTP", "HTTPServer", "Images", "JSON", "Model", "Node", "NodeAPI", "System"]),
   library("ImageCommands", in: "Sources/Images", ["Arguments", "Client", "JSON", "Model"]),
+]
+
+// MARK: Volumes: data that outlives what uses it
+
+let volumes: [Module] = [
+  library(
+    "VolumeService", in: "Sources/Volumes",
+    [
+      "Archive", "Control", "Gateway", "HTTP", "HTTPServer", "JSON", "Logging", "Model", "Node", "NodeAPI", "Store",
+      "System",
+    ]),
+  library("VolumeCommands", in: "Sources/Volumes", ["Arguments", "Client", "JSON", "Model", "NodeClient", "System"]),
+]
+
+// MARK: Routes: host names and paths to ports
+
+let routes: [Module] = [
+  library(
+    "RouteService", in: "Sources/Routes",
+    [
+      "Bytes", "Control", "Crypto", "Gateway", "HTTP", "HTTPClient", "HTTPServer", "Identity", "JSON", "Logging",
+      "Model", "Net", "Node", "Secrets", "Store", "System",
+    ])
+]
+
+// MARK: Compose: applications in the files of Docker Compose
+
+let compose: [Module] = [
+  library(
+    "ComposeCommands", in: "Sources/Compose", ["Arguments", "Client", "JSON", "Model", "NodeClient", "System", "YAML"])
+]
+
+// MARK: CRI: the node as a container runtime of Kubernetes
+
+let cri: [Module] = [
+  library(
+    "CRIService", in: "Sources/CRI",
+    [
+      "CRIStreams", "GRPC", "Gateway", "HTTPServer", "Images", "JSON", "Linux", "Logging", "Model", "Net", "Node",
+      "Protobuf", "System",
+    ]),
+
+  library(
+    "CRIStreams", in: "Sources/CRI",
+    ["Compression", "Crypto", "HTTP", "HTTPServer", "JSON", "Net", "Node", "WebSocket"]),
 ]
 
 // MARK: Secrets: passwords and keys
@@ -669,7 +717,7 @@ let programs: [Module] = [
       "MachineService", "Model", "Net", "SecretService", "Store", "SwarmService", "System",
       "Telemetry", "Version", "YAML", "AlertService", "JobService", "WireService", "ConsoleService",
       "AetheriumAPI", "DeviceService", "DeviceTelemetry", "PlacementService", "RolloutService", "Artifacts",
-      "MCPService",
+      "MCPService", "BuildService", "CRIService", "RouteService", "VolumeService",
     ]),
   executable(
     "aether", in: "Sources",
@@ -677,7 +725,7 @@ let programs: [Module] = [
       + [
         "AgentCommands", "AppCommands", "AutomatonCommands", "CellCommands", "HostCommands", "ImageCommands",
         "MachineCommands", "SecretCommands", "SwarmCommands", "AlertCommands", "JobCommands", "ConsoleCommands",
-        "DeviceCommands", "MCPCommands",
+        "DeviceCommands", "MCPCommands", "ComposeCommands", "VolumeCommands",
       ]),
   tests(
     "aether",
@@ -729,7 +777,7 @@ let tools: [Module] = [
 
 let modules =
   core + base + platform + resources + fleet + gateway + cells + machines + agents + swarm + automata + apps + host
-  + images
+  + images + volumes + routes + compose + cri
   + secrets + jobs + alerts + wires + devices + console + mcp
   + programs
   + tools

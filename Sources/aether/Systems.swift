@@ -5,6 +5,7 @@ import AppCommands
 import AutomatonCommands
 import CellCommands
 import Client
+import ComposeCommands
 import ConsoleCommands
 import DeviceCommands
 import HostCommands
@@ -13,10 +14,11 @@ import JobCommands
 import MCPCommands
 import SecretCommands
 import SwarmCommands
+import VolumeCommands
 
 /// The systems that this command line supports.
 let systems: [CommandSet] = [
   CellCommands.all, MachineCommands.all, AgentCommands.all, AutomatonCommands.all, AppCommands.all, ImageCommands.all,
   SwarmCommands.all, SecretCommands.all, HostCommands.all, JobCommands.all, AlertCommands.all, ConsoleCommands.all,
-  DeviceCommands.all, MCPCommands.all,
+  DeviceCommands.all, MCPCommands.all, VolumeCommands.all, ComposeCommands.all,
 ]

@@ -6,6 +6,8 @@ import Guest
 import AppService
 import AuraeAPI
 import AutomatonService
+import BuildService
+import CRIService
 import CellService
 import ConsoleService
 import DeviceService
@@ -18,15 +20,18 @@ import JobService
 import MCPService
 import PlacementService
 import RolloutService
+import RouteService
 import SecretService
 import SwarmService
+import VolumeService
 import WireService
 
 /// The systems of this daemon, in the order of their start: those that others use come first.
 let systems: [any ServicePlan] = [
-  Planned<SecretService>(), Planned<ImageService>(), Planned<HostService>(), Planned<CellService>(),
-  Planned<DeploymentService>(), Planned<MachineService>(), Planned<DiscoveryService>(), Planned<AuraeService>(),
-  Planned<GuestService>(),
+  Planned<SecretService>(), Planned<ImageService>(), Planned<HostService>(), Planned<VolumeService>(),
+  Planned<CellService>(), Planned<NetworkService>(), Planned<DeploymentService>(), Planned<PodService>(),
+  Planned<MachineService>(), Planned<DiscoveryService>(), Planned<AuraeService>(), Planned<GuestService>(),
+  Planned<BuildService>(), Planned<RouteService>(), Planned<CRIService>(),
   Planned<DeviceService>(), Planned<DeviceTelemetryService>(), Planned<PlacementService>(), Planned<RolloutService>(),
   Planned<AutomatonService>(), Planned<AppService>(), Planned<AgentService>(), Planned<SwarmService>(),
   Planned<JobService<CellService>>(), Planned<AlertService>(), Planned<ConsoleService>(),

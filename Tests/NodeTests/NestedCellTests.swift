@@ -28,6 +28,25 @@ import Testing
     }
   }
 
+  @Test func containersShareTheNamespacesOfTheirPod() async throws {
+    try await TestNode.with { node, _ in
+      var pod = cell("pod")
+      (pod.isPod, pod.hostname) = (true, "shop")
+      _ = try await node.createCell(pod)
+      var seen: [[Substring]] = []
+      for id in ["a", "b"] {
+        _ = try await node.createCell(cell(id, in: "pod"))
+        let script = "cd /proc/self/ns; hostname; readlink net ipc uts user mnt pid"
+        seen.append(try await node.run(script, cell: id).text.split(separator: "\n"))
+      }
+      #expect(seen[0].first == "shop")
+      #expect(zip(seen[0], seen[1]).map { $0 == $1 } == [true, true, true, true, true, false, false])
+      var published = cell("c", in: "pod")
+      published.ports = [PublishedPort(hostPort: 0, cellPort: 80)]
+      await #expect(throws: NodeError.self) { try await node.createCell(published) }
+    }
+  }
+
   @Test func endWithTheOuterCell() async throws {
     try await TestNode.with { node, _ in
       _ = try await node.createCell(cell("a"))

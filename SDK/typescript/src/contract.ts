@@ -305,6 +305,7 @@ export type CellSpec = {
   /** NIS domain name inside the cell. Absent: that of the node. */ domainname?: string;
   /** Give the cell an identity and the programs of Aether: a process without a command is then an aetherd of its own, on port 7443. */ daemon?: boolean;
   /** It is one of several cells NAME/..., which share their ports and are found in their network as NAME while they are ready. Deployments set this. */ replica?: boolean;
+  /** The cells inside it are its containers: they share its network, IPC, host name and users. Pods set this. */ pod?: boolean;
   /** Delete the cell when all its processes have ended and will not be restarted. */ autoRemove?: boolean;
   /** Services that the cell announces. While one is healthy, cells of the same network find it as NAME.service. */ services?: Array<{
     /** Several cells may announce the same name. */ name: string;

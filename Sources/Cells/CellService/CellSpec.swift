@@ -57,6 +57,8 @@ public struct CellSpec: WorkloadSpec, Equatable {
   public var publishedPorts: [PublishedPort]
   /// It shares its ports with the other cells of its parent's name.
   public var isReplica: Bool
+  /// The cells inside it share its network, IPC, host name and users.
+  public var isPod: Bool
   /// `nil`: loopback only.
   public var network: CellNetworkSpec?
   public var isPaused: Bool
@@ -106,10 +108,11 @@ public struct CellSpec: WorkloadSpec, Equatable {
     services = try ServiceSpec.list(spec["services"], path: "spec.services")
     publishedPorts = (spec["ports"]?.arrayValue ?? []).map(PublishedPort.init(spec:))
     isReplica = spec.flag("replica") ?? false
+    isPod = spec.flag("pod") ?? false
     network = try spec["network"].map { json throws(APIError) in try CellNetworkSpec(json, path: "spec.network") }
     isPaused = spec.flag("paused") ?? false
     isInMachine = spec["isolation"] == "machine"
-    var fixed = spec.members("namespaces", "root", "mounts", "hostname", "domainname", "daemon", "replica")
+    var fixed = spec.members("namespaces", "root", "mounts", "hostname", "domainname", "daemon", "replica", "pod")
     if isInMachine {
       // The limits decide the size of the machine.
       fixed = ["machine": fixed, "size": spec["limits"]?.members("memory", "cpu", "cpuQuota", "cpuPeriod") ?? [:]]

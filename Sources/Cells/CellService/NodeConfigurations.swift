@@ -40,6 +40,7 @@ extension CellDriver {
       case .readWrite: .readWrite
       case .overlay: .overlay(upper: nil)
       }
+    cell.isPod = spec.isPod
     cell.domainname = spec.domainname
     cell.mounts = spec.mounts.compactMap { mount in
       switch mount.source {

@@ -31,7 +31,8 @@ enum RouteAccess: Sendable, Equatable {
     "GET /v1/quota": .free, "GET /v1/identities/daemon": .free, "GET /v1/identities/certificates/{name}": .free,
     "GET /v1/images": .free, "POST /v1/images": .free, "GET /v1/images/{name}": .free,
     "DELETE /v1/images/{name}": .free,
-    "POST /v1/image-pulls": .free, "GET /v1/runs": .free, "GET /v1/events": .free, "GET /v1/services": .free,
+    "POST /v1/image-pulls": .free, "POST /v1/image-builds": .free, "GET /v1/runs": .free, "GET /v1/events": .free,
+    "GET /v1/services": .free,
     "GET /v1/live": .free, "POST /mcp": .free, "GET /mcp": .free, "DELETE /mcp": .free,
     "GET /v1/stats": .every(.get), "GET /v1/watch": .watched, "POST /v1/apply": .declared,
 
@@ -46,6 +47,8 @@ enum RouteAccess: Sendable, Equatable {
     "GET /v1/{kinds}/{name}/frames": .resource(.logs),
     "GET /v1/{kinds}/{name}/exec": .resource(.exec), "POST /v1/{kinds}/{name}/exec": .resource(.exec),
     "GET /v1/{kinds}/{name}/console": .resource(.exec), "GET /v1/{kinds}/{name}/api": .resource(.exec),
+    "GET /v1/{kinds}/{name}/files": .resource(.exec), "PUT /v1/{kinds}/{name}/files": .resource(.exec),
+    "GET /v1/{kinds}/{name}/port-forward": .resource(.exec),
     "POST /v1/{kinds}/{name}/control": .resource(.control),
     "POST /v1/{kinds}/{name}/commands": .resource(.send), "POST /v1/{kinds}/{name}/inputs": .resource(.send),
     "POST /v1/{kinds}/{name}/buttons": .resource(.send),

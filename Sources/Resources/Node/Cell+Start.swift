@@ -7,10 +7,12 @@ import Net
 /// Creating, adopting and removing a cell.
 extension Cell {
   /// Creates the cell. When it throws, nothing of it is left.
-  func start(secrets: [SecretFiles]) async throws(NodeError) {
+  func start(secrets: [SecretFiles], pod: Cell?) async throws(NodeError) {
     let hadState = Files.isDirectory(context.directories.cell(id))
     do throws(NodeError) {
-      try launch(secrets)
+      let shared = try await pod?.open(configuration.podNamespaces) ?? []
+      defer { for namespace in shared { close(namespace.descriptor) } }
+      try launch(secrets, shared)
       try persist()
       if let error = await untilReady() { throw error }
       do { try group?.allowChildren() } catch { throw NodeError(error, step: "create cell") }
@@ -28,7 +30,7 @@ extension Cell {
     }
   }
 
-  private func launch(_ secrets: [SecretFiles]) throws(NodeError) {
+  private func launch(_ secrets: [SecretFiles], _ shared: [SharedNamespace]) throws(NodeError) {
     let directories = context.directories
     do {
       try prepareDirectories()
@@ -41,8 +43,8 @@ extension Cell {
       let listener = try MessageSocket.bound(in: run, name: "init.sock")
       chmod(directories.runCell(id) + "/init.sock", 0o600)
       let logs = try FileDescriptor.directory(directories.logs(id))
-      var descriptors = [listener.descriptor.raw, logs.raw]
-      var roles = [AI_FD_LISTENER, AI_FD_LOGS]
+      var descriptors = [listener.descriptor.raw, logs.raw] + shared.map(\.descriptor)
+      var roles = [AI_FD_LISTENER, AI_FD_LOGS] + shared.map(\.role)
       let joins = try group?.openForJoining() ?? []
       defer { for join in joins { close(join) } }
       descriptors += joins
@@ -78,7 +80,7 @@ extension Cell {
       defer { if let into { close(into) } }
       let (pid, pidfd) = try InitLauncher.start(
         executable: context.initExecutable, control: theirs, name: configuration.name,
-        namespaces: isTwoStage ? [] : configuration.namespaces.subtracting(ownNamespaces).subtracting(.cgroup),
+        namespaces: isTwoStage ? [] : newNamespaces.subtracting(ownNamespaces).subtracting(.cgroup),
         group: into)
       supervisorPid = pid
       if isTwoStage {
@@ -110,11 +112,13 @@ extension Cell {
     }
   }
 
+  private var newNamespaces: Namespaces { configuration.namespaces.subtracting(configuration.podNamespaces) }
+
   /// The namespaces that the supervisor creates itself, because they belong to the cell's user namespace. Mount and pid
   /// namespaces do not: they are created with the node's rights.
   private var ownNamespaces: Namespaces {
-    if isTwoStage { return configuration.namespaces.subtracting(.cgroup) }
-    return hasUsers ? configuration.namespaces.intersection([.user, .network, .ipc, .uts]) : []
+    if isTwoStage { return newNamespaces.subtracting(.cgroup) }
+    return hasUsers ? newNamespaces.intersection([.user, .network, .ipc, .uts]) : []
   }
 
   private func setup(roles: [ai_fd_role], secrets: [SecretFiles]) throws(SystemError) -> InitRequest {
@@ -122,11 +126,12 @@ extension Cell {
     var flags: UInt32 = 0
     if hasUsers { flags |= (isTwoStage ? AI_CELL_TWO_STAGES : AI_CELL_USER_NAMESPACE).rawValue }
     if namespaces.contains(.mount) { flags |= AI_CELL_OWN_ROOT.rawValue }
-    if namespaces.contains(.network), configuration.role != .jail { flags |= AI_CELL_LOOPBACK_UP.rawValue }
+    if newNamespaces.contains(.network), configuration.role != .jail { flags |= AI_CELL_LOOPBACK_UP.rawValue }
     if namespaces.contains(.cgroup) { flags |= AI_CELL_CGROUP_NAMESPACE.rawValue }
     if !namespaces.contains(.pid) { flags |= AI_CELL_NO_PID_NAMESPACE.rawValue }
     if configuration.allowsNewPrivileges { flags |= AI_CELL_ALLOWS_NEW_PRIVILEGES.rawValue }
     if configuration.replicaOf != nil { flags |= AI_CELL_REPLICA.rawValue }
+    if configuration.isPod { flags |= AI_CELL_POD.rawValue }
     if !context.isRoot { flags |= AI_CELL_DENY_SETGROUPS.rawValue }
     var message = InitRequest(AI_SETUP, request: 0, capacity: 4096)
     message.field(AI_TAG_FD_ROLES, roles.map { UInt8($0.rawValue) })
@@ -138,7 +143,7 @@ extension Cell {
       message.field(AI_TAG_UID_MAP, IDMapping.text(userMap))
       message.field(AI_TAG_GID_MAP, IDMapping.text(groupMap))
     }
-    if namespaces.contains(.uts) {
+    if newNamespaces.contains(.uts) {
       message.field(AI_TAG_HOSTNAME, configuration.effectiveHostname)
       if let name = configuration.domainname { message.field(AI_TAG_DOMAINNAME, name) }
     }

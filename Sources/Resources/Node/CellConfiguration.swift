@@ -12,6 +12,8 @@ public struct CellConfiguration: Sendable, Equatable {
     case machineWork
     /// Another system keeps it, as a sandbox.
     case sandbox
+    /// A pod or container of a kubelet.
+    case kubernetes
   }
 
   public var role = Role.declared
@@ -27,6 +29,10 @@ public struct CellConfiguration: Sendable, Equatable {
   public var ancestors: [String] = []
   public var limits: CgroupLimits
   public var namespaces: Namespaces
+  /// The cells directly inside it are its containers: they share its network, IPC, host name and users.
+  public var isPod = false
+  /// Those of `namespaces` that belong to its pod; set by the node.
+  public internal(set) var podNamespaces: Namespaces = []
   public var root: RootFileSystem
   /// Mounted into the root, in this order.
   public var mounts: [Mount]

@@ -84,6 +84,15 @@ extension CgroupLimits {
   }
 }
 
+extension Namespaces {
+  fileprivate var json: JSON { .array(Namespaces.all.filter { contains($0.namespace) }.map { .string($0.name) }) }
+
+  fileprivate init(json: JSON?) {
+    let names = Set((json?.arrayValue ?? []).compactMap(\.stringValue))
+    self = Namespaces.all.reduce(into: []) { if names.contains($1.name) { $0.insert($1.namespace) } }
+  }
+}
+
 extension IDMapping {
   fileprivate static func json(_ maps: [IDMapping]) -> JSON {
     .array(maps.map { .array([.integer(Int64($0.inside)), .integer(Int64($0.outside)), .integer(Int64($0.count))]) })
@@ -114,10 +123,8 @@ extension CellConfiguration {
       ("labels", labelsJSON(labels)), ("ancestors", ancestors.isEmpty ? nil : .array(ancestors.map { .string($0) })),
       ("limits", limits.json), ("role", role == .declared ? nil : .string(role.rawValue)),
       ("defaults", defaults == ProcessDefaults() ? nil : defaults.json),
-      (
-        "namespaces",
-        .array(Namespaces.all.filter { namespaces.contains($0.namespace) }.map { .string($0.name) })
-      ),
+      ("namespaces", namespaces.json), ("isPod", isPod ? true : nil),
+      ("podNamespaces", podNamespaces.isEmpty ? nil : podNamespaces.json),
       ("layers", .array(root.layers.map { .string($0) })), ("mode", mode), ("upper", upper),
       ("isImage", root.isImage ? true : nil),
       ("mounts", .array(mounts.map(\.json))), ("hostname", hostname.map { .string($0) }),
@@ -148,8 +155,9 @@ extension CellConfiguration {
     ancestors = (json["ancestors"]?.arrayValue ?? []).compactMap(\.stringValue)
     defaults = ProcessDefaults(json: json["defaults"])
     limits = CgroupLimits(json: json["limits"])
-    let names = Set((json["namespaces"]?.arrayValue ?? []).compactMap(\.stringValue))
-    namespaces = Namespaces.all.reduce(into: []) { if names.contains($1.name) { $0.insert($1.namespace) } }
+    namespaces = Namespaces(json: json["namespaces"])
+    isPod = json["isPod"] == true
+    podNamespaces = Namespaces(json: json["podNamespaces"])
     root.isImage = json["isImage"]?.boolValue ?? false
     root.layers = (json["layers"]?.arrayValue ?? []).compactMap(\.stringValue)
     switch json["mode"]?.stringValue {

@@ -207,12 +207,15 @@ public actor NodeRuntime {
     -> CellStatus
   {
     var configuration = configuration
+    var pod: Cell?
     if let parent = configuration.ancestors.last {
       guard try cell(parent).configuration.role != .jail else {
         throw .invalid(field: "metadata.name", message: "a cell with isolation: machine cannot contain other cells")
       }
       configuration.ancestors = try cell(parent).configuration.ancestors + [parent]
+      if try cell(parent).configuration.isPod { pod = try cell(parent) }
     }
+    if let pod { try configuration.join(pod.configuration) }
     try configuration.validate()
     if isShutDown { throw .notRunning("node") }
     if cells[configuration.id] != nil { throw .cellExists(configuration.id) }
@@ -222,7 +225,7 @@ public actor NodeRuntime {
     next += 1
     cells[configuration.id] = cell
     do throws(NodeError) {
-      try await cell.start(secrets: secrets)
+      try await cell.start(secrets: secrets, pod: pod)
     } catch {
       cells[configuration.id] = nil
       throw error

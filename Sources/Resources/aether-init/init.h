@@ -63,6 +63,7 @@ struct cell {
   uint32_t connection_count;
   int kept[AI_KEPT_MAX];       // mounts with AI_MOUNT_KEEP
   uint32_t kept_count;
+  int shared[AI_SHARED_COUNT];  // namespaces, with AI_CELL_POD
 };
 
 struct port {
@@ -105,6 +106,10 @@ int new_mount(const char *type, const char *options, unsigned attributes);  // a
 // open(2) for paths that the cell controls: a link to /proc/self/fd would lead to the supervisor's directories of the node.
 int open_in_cell(const char *path, int flags);
 int build_root(const struct ai_setup *setup, struct failure *failure);
+
+// pod.c
+int keep_namespaces(struct failure *failure);                        // for the containers of this cell
+int join_namespaces(struct ai_bytes roles, struct failure *failure);  // those of this cell's pod
 
 // users.c
 int make_user_namespace(const struct ai_setup *setup, struct failure *failure);

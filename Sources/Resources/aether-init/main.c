@@ -175,6 +175,12 @@ static void handle_message(void) {
       else
         refuse(header.request, AI_STEP_MOUNT, ENOENT, "files");
       return;
+    case AI_NAMESPACE:
+      if (cell.flags & AI_CELL_POD && small.number < AI_SHARED_COUNT)
+        reply_fd(AI_DONE, header.request, AI_FD_NAMESPACE, cell.shared[small.number]);
+      else
+        refuse(header.request, AI_STEP_NAMESPACE, ENOENT, "pod");
+      return;
     case AI_SIGNAL:
     case AI_SIGNAL_GROUP:
     case AI_FORGET:
@@ -272,9 +278,11 @@ static int second_stage(const struct ai_setup *setup, struct failure *failure) {
     return 0;
   }
   int proc = open("/proc", O_PATH | O_DIRECTORY | O_CLOEXEC);
-  if ((setup->flags & AI_CELL_DENY_SETGROUPS && write_map(proc, (pid_t)pid, "setgroups", "deny")) ||
-      (setup->gid_map && write_map(proc, (pid_t)pid, "gid_map", setup->gid_map)) ||
-      (setup->uid_map && write_map(proc, (pid_t)pid, "uid_map", setup->uid_map))) {
+  // A container has joined the user namespace of its pod.
+  if (setup->namespaces & CLONE_NEWUSER &&
+      ((setup->flags & AI_CELL_DENY_SETGROUPS && write_map(proc, (pid_t)pid, "setgroups", "deny")) ||
+       (setup->gid_map && write_map(proc, (pid_t)pid, "gid_map", setup->gid_map)) ||
+       (setup->uid_map && write_map(proc, (pid_t)pid, "uid_map", setup->uid_map)))) {
     fail(failure, AI_STEP_USER_MAP, setup->uid_map);
     reply_failure(0, failure);
     _exit(1);
@@ -317,8 +325,10 @@ static int start(struct failure *failure) {
     cell.filter = (struct ai_bytes){copy, setup.filter.count};
   }
   if (join_groups(setup.roles, AI_FD_JOIN, failure)) return -1;
+  if (join_namespaces(setup.roles, failure)) return -1;
   if (setup.flags & AI_CELL_TWO_STAGES && second_stage(&setup, failure)) return -1;
   if (setup.flags & AI_CELL_USER_NAMESPACE && make_user_namespace(&setup, failure)) return -1;
+  if (setup.flags & AI_CELL_POD && keep_namespaces(failure)) return -1;
   if (setup.flags & AI_CELL_NO_PID_NAMESPACE) prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0);
   if (setup.flags & AI_CELL_TWO_STAGES) {
     // In the user namespace the daemon's user appears as the overflow uid unless it is mapped.

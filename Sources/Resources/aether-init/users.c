@@ -50,9 +50,15 @@ static int take_namespaces(int proc, pid_t pid, uint64_t namespaces) {
   return 0;
 }
 
+static int keep_maps(const struct ai_setup *setup, struct failure *failure) {
+  if (setup->uid_map && setup->gid_map && (uid_map = strdup(setup->uid_map)) && (gid_map = strdup(setup->gid_map))) return 0;
+  return fail(failure, AI_STEP_MEMORY, "map");
+}
+
 int make_user_namespace(const struct ai_setup *setup, struct failure *failure) {
   struct clone_args arguments;
   int end[2];
+  if ((cell.users = take_fd(setup->roles, AI_FD_USERS)) >= 0) return keep_maps(setup, failure);
   // Pids in /proc are those of the pid namespace in which it was mounted; the node's may differ.
   int proc = new_mount("proc", "", 0);
   if (proc < 0) return fail(failure, AI_STEP_NAMESPACE, "proc");
@@ -75,8 +81,8 @@ int make_user_namespace(const struct ai_setup *setup, struct failure *failure) {
     result = fail(failure, AI_STEP_USER_MAP, setup->uid_map);
   else if (take_namespaces(proc, (pid_t)pid, setup->namespaces))
     result = fail(failure, AI_STEP_NAMESPACE, "join");
-  else if (!(uid_map = strdup(setup->uid_map)) || !(gid_map = strdup(setup->gid_map)))
-    result = fail(failure, AI_STEP_MEMORY, "map");
+  else
+    result = keep_maps(setup, failure);
   close(end[0]);
   close(end[1]);
   waitpid((pid_t)pid, NULL, 0);

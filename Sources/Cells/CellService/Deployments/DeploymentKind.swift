@@ -31,7 +31,7 @@ enum DeploymentKind {
     var properties = schema["properties"]?.objectValue ?? [:]
     for kind in [CellKind.definition, ProcessKind.definition] {
       var (part, fields) = (properties[kind.singular]?.objectValue, kind.schemaJSON["properties"]?.objectValue ?? [:])
-      for field in ["replica", "autoRemove", "paused", "stopped"] { fields[field] = nil }
+      for field in ["replica", "pod", "autoRemove", "paused", "stopped"] { fields[field] = nil }
       part?["additionalProperties"] = false
       part?["properties"] = .object(fields)
       properties[kind.singular] = part.map { .object($0) }

@@ -1,0 +1,6 @@
+import Client
+
+/// `aether compose`.
+public enum ComposeCommands {
+  public static let all = CommandSet([])
+}
