@@ -205,6 +205,7 @@ let resources: [Module] = [
   library(
     "NodeClient", in: "Sources/Resources",
     ["Arguments", "Client", "HTTPClient", "JSON", "Model", "System", "WebSocket"]),
+  library("Tunnels", in: "Sources/Resources", ["Net", "WebSocket"]),
   library("Packages", in: "Sources/Resources"),
   library("Records", in: "Sources/Resources", ["Bytes", "Crypto", "JSON", "System"]),
   library("Signing", in: "Sources/Resources", ["Crypto", "Packages", "System"]),
@@ -566,7 +567,7 @@ let cri: [Module] = [
 
   library(
     "CRIStreams", in: "Sources/CRI",
-    ["Compression", "Crypto", "HTTP", "HTTPServer", "JSON", "Net", "Node", "WebSocket"]),
+    ["Bytes", "CZlib", "Crypto", "HTTP", "HTTPServer", "JSON", "Net", "Node", "NodeAPI", "Tunnels", "WebSocket"]),
 ]
 
 // MARK: Secrets: passwords and keys
