@@ -130,6 +130,12 @@ int ai_parse_setup(const void *message, size_t count, struct ai_setup *setup) {
         if (value.count > AI_FDS_MAX) return -1;
         setup->roles = value;
         break;
+      case AI_TAG_SYSCTL: {
+        if (setup->sysctl_count == AI_SYSCTLS_MAX) return -1;
+        const char **sysctl = setup->sysctls[setup->sysctl_count++];
+        if (!(sysctl[0] = take_text(&value)) || !(sysctl[1] = text(value))) return -1;
+        break;
+      }
       case AI_TAG_MOUNT: {
         if (setup->mount_count == AI_MOUNTS_MAX || value.count < 8) return -1;
         struct ai_mount *mount = &setup->mounts[setup->mount_count++];

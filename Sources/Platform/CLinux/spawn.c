@@ -161,3 +161,5 @@ int clinux_spawn_init(int executable, int control, const char *name, uint64_t na
   *pidfd = made;
   return (int)pid;
 }
+
+int clinux_use_pid_namespace(int namespace_fd) { return setns(namespace_fd, CLONE_NEWPID) ? -errno : 0; }

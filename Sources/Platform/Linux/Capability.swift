@@ -45,6 +45,7 @@ public struct Capabilities: OptionSet, Sendable, Hashable {
   public static let sysChroot = bit(18)
   public static let sysAdmin = bit(21)
   public static let sysResource = bit(24)
+  public static let mknod = bit(27)
   public static let setfcap = bit(31)
 
   /// The usual capabilities of root in a container. Most processes need none of them.

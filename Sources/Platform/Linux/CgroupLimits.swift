@@ -51,6 +51,8 @@ public struct CgroupLimits: Sendable, Equatable {
   public var memoryMin: UInt64?
   /// Swap in bytes, in addition to memory. nil: none if memory is limited, since swapped memory does not count there.
   public var swapMax: UInt64?
+  /// When the kernel kills a process for lack of memory, it kills all of the group. v2 only.
+  public var diesTogether = false
   /// Maximum number of processes and threads.
   public var processesMax: UInt64?
   /// Bytes in huge pages, by page size. v2 only.
@@ -68,7 +70,7 @@ public struct CgroupLimits: Sendable, Equatable {
     var controllers: Set<String> = []
     if cpuWeight != nil || cpuQuotaMicroseconds != nil || cpuPeriodMicroseconds != 100_000 { controllers.insert("cpu") }
     if cpus != nil || memoryNodes != nil { controllers.insert("cpuset") }
-    if memoryMax != nil || memoryHigh != nil || memoryLow != nil || memoryMin != nil || swapMax != nil {
+    if memoryMax != nil || memoryHigh != nil || memoryLow != nil || memoryMin != nil || swapMax != nil || diesTogether {
       controllers.insert("memory")
     }
     if processesMax != nil { controllers.insert("pids") }
@@ -210,6 +212,7 @@ extension CgroupLimits {
       add("memory.low", memoryLow)
       add("memory.high", memoryHigh)
       add("memory.max", memoryMax)
+      add("memory.oom.group", diesTogether ? 1 : nil)
       if let swap = swapMax ?? (memoryMax == nil ? nil : 0) {
         writes.append(CgroupWrite(controller, "memory.swap.max", "\(swap)", mayBeMissing: swap == 0))
       }
@@ -252,6 +255,7 @@ extension CgroupLimits {
     case "memory":
       if memoryHigh != nil { throw .onlyUnified(limit: "memoryHigh") }
       if memoryMin != nil { throw .onlyUnified(limit: "memoryMin") }
+      if diesTogether { throw .onlyUnified(limit: "oomGroup") }
       add("memory.soft_limit_in_bytes", memoryLow)
       if let memoryMax {
         let swap = swapMax ?? 0

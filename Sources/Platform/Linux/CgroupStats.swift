@@ -11,6 +11,16 @@ public struct CgroupStats: Sendable, Equatable {
     public var fullTotalMicroseconds: UInt64
   }
 
+  /// From `memory.stat`, including the groups below.
+  public struct Memory: Sendable, Equatable {
+    public var anonymousBytes: UInt64
+    /// The part of the page cache that the kernel takes back first.
+    public var inactiveFileBytes: UInt64
+    public var pageFaults: UInt64
+    public var majorPageFaults: UInt64
+    public var swapBytes: UInt64?
+  }
+
   public var cpuNanoseconds: UInt64 = 0
   public var cpuUserNanoseconds: UInt64 = 0
   public var cpuSystemNanoseconds: UInt64 = 0
@@ -98,6 +108,19 @@ extension Cgroup {
     stats.tasks = number(directory(of: "pids"), "pids.current") ?? UInt64(threadCount())
     readIO(into: &stats)
     return stats
+  }
+
+  /// What the memory in use consists of; nil without a memory controller.
+  public func memory() -> CgroupStats.Memory? {
+    guard let directory = directory(of: "memory"), let text = try? Files.text(directory + "/memory.stat") else {
+      return nil
+    }
+    let values = FlatKeyed(text)
+    func value(_ name: String) -> UInt64 { values["total_" + name] ?? values[name] ?? 0 }
+    return CgroupStats.Memory(
+      anonymousBytes: values["anon"] ?? value("rss"), inactiveFileBytes: value("inactive_file"),
+      pageFaults: value("pgfault"), majorPageFaults: value("pgmajfault"),
+      swapBytes: values["total_swap"] ?? (try? Files.text(directory + "/memory.swap.current")).flatMap { UInt64($0) })
   }
 
   /// Including those of the groups below it.

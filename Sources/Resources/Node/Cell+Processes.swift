@@ -32,7 +32,7 @@ extension Cell {
     // Kept in a local variable: the table's entry may be replaced during the await.
     var made: Cgroup?
     do {
-      if let groups = context.groups {
+      if let groups {
         made = try await makeGroup(configuration, groups)
         processes[configuration.id]?.group = made
         context.processEvents.register(made, of: configuration, in: self.configuration)
@@ -102,6 +102,10 @@ extension Cell {
         descriptors.append(oom)
         roles.append(AI_FD_OOM)
       }
+    }
+    if let path = configuration.logFile, !isTethered {
+      descriptors.append(try openLog(path, of: configuration.id).release())
+      roles.append(AI_FD_LOG_FILE)
     }
     if case .bytes(let bytes) = configuration.input {
       descriptors.append(try FileDescriptor.sealed(bytes, name: "stdin").release())
@@ -174,6 +178,9 @@ extension Cell {
     flags |= isTethered ? AI_SPAWN_TETHERED.rawValue : AI_SPAWN_LOG.rawValue
     if isImage { flags |= AI_SPAWN_MAKE_DIRECTORY.rawValue }
     if configuration.input == .open { flags |= AI_SPAWN_INPUT.rawValue }
+    if let listed = configuration.hasListedGroups {
+      flags |= (listed ? AI_SPAWN_LISTED_GROUPS : AI_SPAWN_NO_LISTED_GROUPS).rawValue
+    }
     message.field(AI_TAG_ID, configuration.id)
     message.field(AI_TAG_SPAWN_FLAGS, numbers: flags)
     for argument in configuration.arguments { message.field(AI_TAG_ARGUMENT, argument) }

@@ -7,12 +7,12 @@ import Net
 /// Creating, adopting and removing a cell.
 extension Cell {
   /// Creates the cell. When it throws, nothing of it is left.
-  func start(secrets: [SecretFiles], pod: Cell?) async throws(NodeError) {
+  func start(secrets: [SecretFiles], pod: Cell?, pids: Cell? = nil) async throws(NodeError) {
     let hadState = Files.isDirectory(context.directories.cell(id))
     do throws(NodeError) {
       let shared = try await pod?.open(configuration.podNamespaces) ?? []
       defer { for namespace in shared { close(namespace.descriptor) } }
-      try launch(secrets, shared)
+      try launch(secrets, shared, pidsOf: try await pids?.runningSupervisor())
       try persist()
       if let error = await untilReady() { throw error }
       do { try group?.allowChildren() } catch { throw NodeError(error, step: "create cell") }
@@ -30,11 +30,12 @@ extension Cell {
     }
   }
 
-  private func launch(_ secrets: [SecretFiles], _ shared: [SharedNamespace]) throws(NodeError) {
+  private func launch(_ secrets: [SecretFiles], _ shared: [SharedNamespace], pidsOf: Int32?) throws(NodeError) {
     let directories = context.directories
     do {
       try prepareDirectories()
-      if let groups = context.groups {
+      if let groups {
+        try prepareGroupParent()
         group = try groups.make(configuration.groupPath, limits: configuration.limits, figures: true, hasChildren: true)
       } else if !configuration.limits.isEmpty {
         throw NodeError.unavailable(feature: "limits", reason: context.groupsReason)
@@ -81,7 +82,7 @@ extension Cell {
       let (pid, pidfd) = try InitLauncher.start(
         executable: context.initExecutable, control: theirs, name: configuration.name,
         namespaces: isTwoStage ? [] : newNamespaces.subtracting(ownNamespaces).subtracting(.cgroup),
-        group: into)
+        group: into, pidsOf: pidsOf)
       supervisorPid = pid
       if isTwoStage {
         // The first process exits by itself; the supervisor proper announces itself with a message.
@@ -147,6 +148,9 @@ extension Cell {
       message.field(AI_TAG_HOSTNAME, configuration.effectiveHostname)
       if let name = configuration.domainname { message.field(AI_TAG_DOMAINNAME, name) }
     }
+    for (name, value) in configuration.sysctls.sorted(by: { $0.key < $1.key }) {
+      message.field(AI_TAG_SYSCTL, Sysctl.path(name) + "\0" + value)
+    }
     if namespaces.contains(.mount) {
       let run = context.directories.runCell(id)
       let files = EtcFiles(
@@ -184,7 +188,7 @@ extension Cell {
 
   /// Takes over a cell whose supervisor still runs. Throws when it no longer does.
   func adopt() async throws(NodeError) {
-    group = context.groups?.find(configuration.groupPath)
+    group = groups?.find(configuration.groupPath)
     do {
       let run = try FileDescriptor.directory(context.directories.runCell(id))
       let socket = try MessageSocket.connected(in: run, name: "init.sock")
@@ -221,7 +225,7 @@ extension Cell {
         continue
       }
       processes[found.id] = Process(
-        configuration: found, group: context.groups?.find("\(configuration.groupPath)/\(found.id)"))
+        configuration: found, group: groups?.find("\(configuration.groupPath)/\(found.id)"))
       context.processEvents.register(processes[found.id]?.group, of: found, in: configuration)
     }
   }

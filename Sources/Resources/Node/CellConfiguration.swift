@@ -43,6 +43,16 @@ public struct CellConfiguration: Sendable, Equatable {
   public var allowsNesting = false
   /// It has the kernel's own /dev and /sys, writable, as befits the only cell of a guest; not stored.
   public var ownsKernel = false
+  /// Kernel settings of its own namespaces, by names such as `net.core.somaxconn`.
+  public var sysctls: [String: String] = [:]
+  /// Devices of the node that it may read and write.
+  public var devices: [CellDevice] = []
+  /// Not stored.
+  public var exposure = Exposure()
+  /// Without a pid namespace of its own: the id of the cell whose pids it shares instead of the node's. Not stored.
+  public var pidsOf: String?
+  /// The control group that it lies in instead of the daemon's, such as `kubepods/besteffort`; inner cells inherit it.
+  public var groupParent: String?
   /// The NIS domain name; nil: that of the node. Not stored.
   public var domainname: String?
   /// nil: the id, truncated to 64 bytes.

@@ -124,6 +124,8 @@ extension CellConfiguration {
       ("limits", limits.json), ("role", role == .declared ? nil : .string(role.rawValue)),
       ("defaults", defaults == ProcessDefaults() ? nil : defaults.json),
       ("namespaces", namespaces.json), ("isPod", isPod ? true : nil),
+      ("sysctls", labelsJSON(sysctls)), ("groupParent", groupParent.map { .string($0) }),
+      ("devices", devices.isEmpty ? nil : .array(devices.map { [.string($0.source), .string($0.target)] })),
       ("podNamespaces", podNamespaces.isEmpty ? nil : podNamespaces.json),
       ("layers", .array(root.layers.map { .string($0) })), ("mode", mode), ("upper", upper),
       ("isImage", root.isImage ? true : nil),
@@ -157,6 +159,12 @@ extension CellConfiguration {
     limits = CgroupLimits(json: json["limits"])
     namespaces = Namespaces(json: json["namespaces"])
     isPod = json["isPod"] == true
+    sysctls = labelsFrom(json["sysctls"])
+    groupParent = json["groupParent"]?.stringValue
+    devices = (json["devices"]?.arrayValue ?? []).compactMap { device in
+      guard let paths = device.arrayValue?.compactMap(\.stringValue), paths.count == 2 else { return nil }
+      return CellDevice(source: paths[0], target: paths[1])
+    }
     podNamespaces = Namespaces(json: json["podNamespaces"])
     root.isImage = json["isImage"]?.boolValue ?? false
     root.layers = (json["layers"]?.arrayValue ?? []).compactMap(\.stringValue)

@@ -190,7 +190,7 @@ extension Cell {
 
   /// Removes the control groups of commands whose descendants have ended since.
   private func removeEmptyExecGroups() {
-    guard let groups = context.groups, let own = group else { return }
+    guard let groups, let own = group else { return }
     for name in (try? Files.names(in: own.unifiedDirectory)) ?? []
     where name.hasPrefix(Cell.execPrefix) && processes[name] == nil {
       groups.find("\(configuration.groupPath)/\(name)")?.remove(retries: 0)

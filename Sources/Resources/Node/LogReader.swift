@@ -54,6 +54,12 @@ public actor LogReader {
     }
   }
 
+  /// Opens the log now, so that it can be read even if its cell is removed before the first call of `next`.
+  public func start() async {
+    if !hasStarted { await begin() }
+    if file == nil { open(0) }
+  }
+
   /// Ends a followed log after the lines written so far.
   public func finish() {
     isFinishing = true
@@ -112,6 +118,7 @@ public actor LogReader {
     while !isOver, search.step() { await Task.yield() }
     file = search.takeFile()
     identity = LogReader.identity(file?.raw ?? -1)
+    watchFile()
     skipCount = search.skipCount
     if !sequence.follow { byteCountMax = search.byteCount }
   }
@@ -120,6 +127,7 @@ public actor LogReader {
     file = try? .open(LogFiles.path(sequence.process, number, in: sequence.directory))
     identity = LogReader.identity(file?.raw ?? -1)
     rest = []
+    watchFile()
   }
 
   private static func identity(_ descriptor: Int32) -> UInt64 {
@@ -149,8 +157,8 @@ public actor LogReader {
       guard stat(LogFiles.path(sequence.process, number, in: sequence.directory), &status) == 0 else { continue }
       if UInt64(status.st_ino) == identity { return index + 1 < chain.count ? chain[index + 1] : nil }
     }
-    // The open file has been rotated out and deleted.
-    return chain.first
+    // The open file has been rotated out and deleted. A link leads nowhere while somebody else rotates its file.
+    return chain.first { access(LogFiles.path(sequence.process, $0, in: sequence.directory), F_OK) == 0 }
   }
 
   private func readPiece(_ ready: inout [LogEntry]) -> Bool {
@@ -203,6 +211,12 @@ public actor LogReader {
       guard let self else { return }
       self.assumeIsolated { $0.changed(raw) }
     }
+  }
+
+  /// The directory reports nothing about a file that it has only a link to (``ProcessConfiguration/logFile``).
+  private func watchFile() {
+    guard let raw = notifier?.raw, let file = file?.raw else { return }
+    inotify_add_watch(raw, "/proc/self/fd/\(file)", UInt32(IN_MODIFY))
   }
 
   private func changed(_ raw: Int32) {

@@ -97,8 +97,9 @@ struct MountPlan {
     steps.append(
       ownSys
         ? MountStep(
-          AI_MOUNT_FILE_SYSTEM, [.readOnly, .noSetUser, .noDevices, .noExecute, .create], source: "sysfs",
-          target: "/sys")
+          AI_MOUNT_FILE_SYSTEM,
+          [cell.exposure.isPrivileged ? [] : .readOnly, .noSetUser, .noDevices, .noExecute, .create],
+          source: "sysfs", target: "/sys")
         : MountStep(AI_MOUNT_BIND, [.recursive, .readOnly, .create], source: "/sys", target: "/sys"))
     if ownSys, cell.namespaces.contains(.cgroup), hasUnifiedControllers {
       steps.append(
@@ -106,7 +107,7 @@ struct MountPlan {
           AI_MOUNT_FILE_SYSTEM, [.readOnly, .noSetUser, .noDevices, .noExecute], source: "cgroup2",
           target: "/sys/fs/cgroup"))
     }
-    steps.append(MountStep(AI_MOUNT_DEVICES, .create, target: "/dev"))
+    steps += MountPlan.devices(cell)
     if cell.ownsKernel {
       steps += ["/sys", "/dev"].map { MountStep(AI_MOUNT_BIND, .recursive, source: $0, target: $0) }
     }
@@ -114,7 +115,7 @@ struct MountPlan {
     for index in steps.indices where cell.root.isImage && ["/proc", "/sys", "/dev"].contains(steps[index].target) {
       steps[index].attributes.insert(.noLink)
     }
-    if isHost || isReadOnly {
+    if isHost || isReadOnly && cell.exposure.hasScratch {
       // Also hides the sockets of the node's daemons: a read-only mount would not prevent connections to them.
       for (path, mode) in [("/run", "755"), ("/tmp", "1777")] {
         steps.append(
@@ -126,10 +127,11 @@ struct MountPlan {
     steps += masks(cell)
     steps += files
     steps += cell.defaults.directories.map { MountStep(AI_MOUNT_DIRECTORY, .create, target: $0) }
-    steps += (cell.provided + cell.mounts).flatMap(self.steps)
-    if cell.allowsNesting || cell.ownsKernel { return steps }
-    steps += hidden.kernel.map { MountStep(AI_MOUNT_MASK, target: $0) }
-    if ownProc { steps += MountPlan.readOnly.map { MountStep(AI_MOUNT_READ_ONLY, target: $0) } }
+    steps += (cell.provided + cell.mounts).flatMap { cell.exposure.adjust(self.steps($0)) }
+    if cell.allowsNesting || cell.ownsKernel || cell.exposure.isPrivileged { return steps }
+    steps += (cell.exposure.masked ?? hidden.kernel).map { MountStep(AI_MOUNT_MASK, target: $0) }
+    let readOnly = cell.exposure.readOnly ?? MountPlan.readOnly
+    if ownProc { steps += readOnly.map { MountStep(AI_MOUNT_READ_ONLY, target: $0) } }
     return steps
   }
 

@@ -100,7 +100,7 @@ func stepName(_ step: UInt32) -> String {
     "raise loopback interface", "make mounts private", "mount root file system", "mount", "change root",
     "set hostname", "limit capabilities", "listen", "exists", "find process", "start process", "open terminal",
     "open pipe", "set resource limit", "become user", "apply seccomp filter", "enter directory", "execute",
-    "send signal", "open socket", "allocate memory", "keep owners",
+    "send signal", "open socket", "allocate memory", "keep owners", "set sysctl",
   ]
   return Int(step) < names.count ? names[Int(step)] : "step \(step)"
 }

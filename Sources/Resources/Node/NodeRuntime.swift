@@ -213,6 +213,7 @@ public actor NodeRuntime {
         throw .invalid(field: "metadata.name", message: "a cell with isolation: machine cannot contain other cells")
       }
       configuration.ancestors = try cell(parent).configuration.ancestors + [parent]
+      configuration.groupParent = try cell(parent).configuration.groupParent
       if try cell(parent).configuration.isPod { pod = try cell(parent) }
     }
     if let pod { try configuration.join(pod.configuration) }
@@ -220,12 +221,14 @@ public actor NodeRuntime {
     if isShutDown { throw .notRunning("node") }
     if cells[configuration.id] != nil { throw .cellExists(configuration.id) }
     try checkFeatures(configuration)
+    try configuration.checkDevices()
+    let pids = try configuration.pidsOf.map(cell)
     configuration = try placed(configuration)
     let cell = Cell(configuration, context: context, loop: group.loops[next % group.loops.count], portLoop: portLoop)
     next += 1
     cells[configuration.id] = cell
     do throws(NodeError) {
-      try await cell.start(secrets: secrets, pod: pod)
+      try await cell.start(secrets: secrets, pod: pod, pids: pids)
     } catch {
       cells[configuration.id] = nil
       throw error
@@ -374,7 +377,7 @@ public actor NodeRuntime {
     try await cell(id).setPaused(paused)
   }
 
-  private func cell(_ id: String) throws(NodeError) -> Cell {
+  func cell(_ id: String) throws(NodeError) -> Cell {
     guard let cell = cells[id] else { throw .noSuchCell(id) }
     return cell
   }

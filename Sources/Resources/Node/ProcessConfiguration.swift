@@ -71,6 +71,10 @@ public struct ProcessConfiguration: Sendable, Equatable {
   /// nil: the user's group in the cell's /etc/passwd, or the same number as the user id.
   public var group: UInt32?
   public var supplementaryGroups: [UInt32]
+  /// Whether `userName` adds the groups that list the user in /etc/group; nil: unless it names a group. Not stored.
+  public var hasListedGroups: Bool?
+  /// A file of the node for its output, which somebody else rotates, instead of `log`. Not stored.
+  public var logFile: String?
   public var input: Input
   /// nil: no terminal; standard output and standard error are separate.
   public var terminal: Terminal?

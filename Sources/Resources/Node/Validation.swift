@@ -30,6 +30,7 @@ extension CellConfiguration {
     if namespaces.contains(.pid), !namespaces.contains(.mount) {
       throw .invalid(field: "namespaces.pid", message: "needs a mount namespace, whose /proc shows the processes")
     }
+    try validateExposure()
     if ports.count > 64 { throw .invalid(field: "ports", message: "at most 64") }
     for port in ports {
       if port.cellPort == 0 { throw .invalid(field: "ports.cellPort", message: "accepted is 1 to 65535") }
@@ -97,7 +98,7 @@ private func validateID(_ id: String, field: String) throws(NodeError) {
   }
 }
 
-private func validatePath(_ path: String, field: String, isLayer: Bool = false) throws(NodeError) {
+func validatePath(_ path: String, field: String, isLayer: Bool = false) throws(NodeError) {
   guard path.hasPrefix("/"), path.utf8.count < 3000, !path.utf8.contains(0) else {
     throw .invalid(field: field, message: "an absolute path is needed, not '\(path.prefix(100))'")
   }

@@ -27,7 +27,8 @@ struct packet {
 };
 
 struct log {
-  int fd;  // -1: not open
+  int fd;     // -1: not open
+  int given;  // AI_FD_LOG_FILE; -1: the files are in the cell's directory
   uint64_t size, size_max;
   uint32_t files_max;
   uint64_t dropped, told;  // bytes; how many of them were reported to the daemon, and when
@@ -152,6 +153,7 @@ void end_flows(const struct port *port);
 // log.c
 int log_output(struct process *process, int is_errors);  // 0: read something, 1: would block, -1: end, and closed
 void end_output(struct process *process, int is_errors);
+void continue_log(struct process *process, int fd);      // in that file
 uint64_t oom_kills(int fd);
 uint64_t now_ns(void);
 

@@ -132,12 +132,21 @@ static int open_log(struct process *process) {
   struct stat status;
   struct log *log = &process->log;
   rotated_name(name, sizeof name, process->id, 0);
-  log->fd = openat(cell.logs, name, O_RDWR | O_APPEND | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0640);
+  log->fd = log->given >= 0 ? fcntl(log->given, F_DUPFD_CLOEXEC, 3)
+                            : openat(cell.logs, name, O_RDWR | O_APPEND | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0640);
   if (log->fd < 0) return -1;
   log->size = fstat(log->fd, &status) ? 0 : (uint64_t)status.st_size;
   if (!log->size || !mend(log)) return 0;
   close_log(log);
   return -1;
+}
+
+void continue_log(struct process *process, int fd) {
+  struct log *log = &process->log;
+  if (log->fd >= 0) close_log(log);
+  if (log->given >= 0) close(log->given);
+  log->given = fd;
+  log->size_max = 0;
 }
 
 // Writes as many whole records as fit. -1: some were not written; the next call repairs the file first.

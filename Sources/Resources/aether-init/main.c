@@ -89,6 +89,10 @@ static void handle_process_request(const struct ai_header *header, const struct 
       forget(process);
       reply(AI_DONE, header->request);
       return;
+    case AI_REOPEN_LOG:
+      continue_log(process, take_fd(small->roles, AI_FD_LOG_FILE));
+      reply(AI_DONE, header->request);
+      return;
     case AI_INPUT:
       if (process->input < 0)
         refuse(header->request, AI_STEP_PIPE, EPIPE, process->id);
@@ -187,6 +191,7 @@ static void handle_message(void) {
     case AI_INPUT:
     case AI_END_INPUT:
     case AI_RESIZE:
+    case AI_REOPEN_LOG:
       handle_process_request(&header, &small);
       return;
     default:

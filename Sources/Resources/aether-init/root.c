@@ -178,6 +178,15 @@ static int open_target(int root, const char *path, int create, int is_file) {
   return parent;
 }
 
+static int mount_on_itself(int directory, const char *name) {
+  int file = openat(directory, name, O_PATH | O_CLOEXEC), tree = clone_tree(directory, name, 0);
+  if (file < 0 || tree < 0 || attach(tree, file)) return -1;
+  close(file);
+  close(tree);
+  return 0;
+}
+
+// With MOUNT_ATTR_NODEV, devices that the cell makes later cannot be opened.
 static int make_devices(int root, const struct ai_mount *mount) {
   static const struct {
     const char *name, *path;
@@ -191,12 +200,14 @@ static int make_devices(int root, const struct ai_mount *mount) {
                                          {"/proc/self/fd/2", "stderr"}};
   int target = open_target(root, mount->target, (mount->attributes & AI_MOUNT_CREATE) != 0, 0);
   if (target < 0) return -1;
+  int is_closed = (mount->attributes & MOUNT_ATTR_NODEV) != 0;
   int dev = new_mount("tmpfs", "mode=755,size=64k", MOUNT_ATTR_NOSUID | MOUNT_ATTR_NOEXEC);
   if (dev < 0 || attach(dev, target)) return -1;
   close(target);
   for (size_t i = 0; i < sizeof nodes / sizeof nodes[0]; i++) {
     if (!mknodat(dev, nodes[i].name, S_IFCHR | 0666, makedev(nodes[i].major, nodes[i].minor))) {
       if (fchmodat(dev, nodes[i].name, 0666, 0)) return -1;
+      if (is_closed && mount_on_itself(dev, nodes[i].name)) return -1;
       continue;
     }
     // mknod is not permitted in a user namespace or a container with a device list: bind the node's device instead,
@@ -210,6 +221,7 @@ static int make_devices(int root, const struct ai_mount *mount) {
   }
   for (size_t i = 0; i < sizeof links / sizeof links[0]; i++)
     if (symlinkat(links[i][0], dev, links[i][1])) return -1;
+  if (is_closed && set_attributes(dev, MOUNT_ATTR_NODEV, 0)) return -1;
   if (mkdirat(dev, "pts", 0755) || mkdirat(dev, "shm", 0755)) return -1;
   int pts = new_mount("devpts", "ptmxmode=0666,mode=0620", MOUNT_ATTR_NOSUID | MOUNT_ATTR_NOEXEC);
   int shm = new_mount("tmpfs", "mode=1777,size=64m", MOUNT_ATTR_NOSUID | MOUNT_ATTR_NODEV | MOUNT_ATTR_NOEXEC);
@@ -283,6 +295,33 @@ static int copy_file(int root, const struct ai_mount *mount, int from, size_t le
   return result;
 }
 
+// Bind mounts that stay connected to their sources. They are cloned before the mounts of this namespace become private.
+static struct {
+  const struct ai_mount *mount;
+  int tree;
+} connected[64];
+
+static int connect_mounts(const struct ai_setup *setup, struct failure *failure) {
+  size_t count = 0;
+  for (const struct ai_mount *mount = setup->mounts; mount < setup->mounts + setup->mount_count; mount++) {
+    struct mount_attr change = {.propagation = strstr(mount->options, AI_BIND_FOLLOWS) ? MS_SLAVE : 0};
+    if (mount->op != AI_MOUNT_BIND || (!change.propagation && !strstr(mount->options, AI_BIND_SHARES))) continue;
+    errno = E2BIG;
+    int tree = count < sizeof connected / sizeof connected[0] ? clone_tree(AT_FDCWD, mount->source, 1) : -1;
+    if (tree < 0 || syscall(SYS_mount_setattr, tree, "", AT_EMPTY_PATH | AT_RECURSIVE, &change, sizeof change))
+      return fail(failure, AI_STEP_MOUNT, mount->source);
+    connected[count].mount = mount;
+    connected[count++].tree = tree;
+  }
+  return 0;
+}
+
+static int clone_source(const struct ai_mount *mount, int recursive) {
+  for (size_t i = 0; i < sizeof connected / sizeof connected[0] && connected[i].mount; i++)
+    if (connected[i].mount == mount) return connected[i].tree;
+  return clone_tree(AT_FDCWD, mount->source, recursive);
+}
+
 static int do_mount(int root, const struct ai_mount *mount, int secrets) {
   unsigned attributes = mount->attributes & AI_MOUNT_KERNEL_ATTRIBUTES;
   int recursive = (mount->attributes & AI_MOUNT_RECURSIVE) != 0;
@@ -319,7 +358,11 @@ static int do_mount(int root, const struct ai_mount *mount, int secrets) {
     case AI_MOUNT_BIND:
       if (stat(mount->source, &status)) return SOURCE_IS_MISSING;
       is_file = !S_ISDIR(status.st_mode);
-      tree = clone_tree(AT_FDCWD, mount->source, recursive);
+      tree = clone_source(mount, recursive);
+      if (tree >= 0 && strstr(mount->options, AI_BIND_TOP_ONLY)) {
+        if (set_attributes(tree, attributes & MOUNT_ATTR_RDONLY, 0)) goto end;
+        attributes &= ~(unsigned)MOUNT_ATTR_RDONLY;
+      }
       break;
     case AI_MOUNT_FILE_SYSTEM:
       tree = new_mount(mount->source, mount->options, attributes);
@@ -485,6 +528,7 @@ static int mount_directory(const struct ai_setup *setup, int stage, int *is_open
 static int build(const struct ai_setup *setup, struct failure *failure) {
   uint32_t layers = 0;
   int is_open = 0;
+  if (connect_mounts(setup, failure)) return -1;
   if (mount(NULL, "/", NULL, 0x44000 /* MS_REC | MS_PRIVATE */, NULL))
     return fail(failure, AI_STEP_PRIVATE_MOUNTS, "/");
   while (layers < setup->mount_count && setup->mounts[layers].op == AI_MOUNT_LAYER) layers++;

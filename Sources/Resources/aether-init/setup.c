@@ -6,6 +6,7 @@
 #include <linux/capability.h>
 #include <net/if.h>
 #include <sched.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/prctl.h>
@@ -57,6 +58,24 @@ static void open_network(void) {
   }
 }
 
+// The kernel applies a setting to the namespaces of whoever opens its file.
+static int set_sysctls(const struct ai_setup *setup, struct failure *failure) {
+  for (uint32_t i = 0; i < setup->sysctl_count; i++) {
+    const char *name = setup->sysctls[i][0], *value = setup->sysctls[i][1];
+    char path[512];
+    snprintf(path, sizeof path, "/proc/sys/%s", name);
+    // Those of IPC belong to user 0 of the cell.
+    int is_ipc = strncmp(name, "net/", 4) && strcmp(name, "kernel/domainname");
+    if (is_ipc && seteuid(outside_uid(0))) return fail(failure, AI_STEP_SYSCTL, name);
+    int fd = open(path, O_WRONLY | O_CLOEXEC);
+    int result = fd < 0 || write(fd, value, strlen(value)) < 0 ? fail(failure, AI_STEP_SYSCTL, name) : 0;
+    if (fd >= 0) close(fd);
+    if (is_ipc && seteuid(0)) return fail(failure, AI_STEP_SYSCTL, name);
+    if (result) return -1;
+  }
+  return 0;
+}
+
 int limit_capabilities(uint64_t keep) {
   struct __user_cap_header_struct header = {_LINUX_CAPABILITY_VERSION_3, 0};
   struct __user_cap_data_struct data[2], held[2];
@@ -87,6 +106,7 @@ int build_cell(const struct ai_setup *setup, struct failure *failure) {
     return fail(failure, AI_STEP_HOSTNAME, setup->hostname);
   if (setup->domainname && setdomainname(setup->domainname, strlen(setup->domainname)))
     return fail(failure, AI_STEP_HOSTNAME, setup->domainname);
+  if (set_sysctls(setup, failure)) return -1;
   if (setup->flags & AI_CELL_OWN_ROOT && build_root(setup, failure)) return -1;
   if (!(setup->flags & AI_CELL_OWN_ROOT) && chdir("/")) return fail(failure, AI_STEP_DIRECTORY, "/");
   // The capabilities needed to start processes, and those that processes may have. With a user namespace, processes get

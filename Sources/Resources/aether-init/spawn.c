@@ -45,6 +45,7 @@ void forget(struct process *process) {
   close_if_open(&process->oom);
   close_if_open(&process->kill);
   close_if_open(&process->log.fd);
+  close_if_open(&process->log.given);
   process->used = 0;
 }
 
@@ -65,6 +66,7 @@ static struct process *new_process(uint32_t *slot) {
   struct process *process = cell.processes[*slot];
   memset(process, 0, sizeof *process);
   process->output = process->errors = process->input = process->oom = process->kill = process->log.fd = -1;
+  process->log.given = -1;
   process->used = 1;
   return process;
 }
@@ -269,7 +271,13 @@ static int resolve_user(struct ai_spawn *request) {
   request->uid = number;
   // The permitted set of user 0 survives an exec; other users need ambient capabilities.
   if (!number) request->ambient = 0;
-  return group && *group ? resolve_groups(request, login, group) : *login ? resolve_groups(request, login, NULL) : 0;
+  int has_group = group && *group;
+  if (has_group && resolve_groups(request, login, group)) return -1;
+  // As a supplementary group it survives a set-group-id program, which could otherwise be used to get rid of it.
+  if (request->flags & (AI_SPAWN_LISTED_GROUPS | AI_SPAWN_NO_LISTED_GROUPS) && request->group_count < AI_GROUPS_MAX)
+    request->groups[request->group_count++] = request->gid;
+  int adds_listed = request->flags & AI_SPAWN_LISTED_GROUPS || (!has_group && !(request->flags & AI_SPAWN_NO_LISTED_GROUPS));
+  return *login && adds_listed ? resolve_groups(request, login, NULL) : 0;
 }
 
 static int become_user(struct ai_spawn *request) {
@@ -565,6 +573,8 @@ struct process *spawn(struct ai_spawn *request, int *pidfd, struct failure *fail
   process->state.flags = request->flags;
   process->log.size_max = request->log_size_max;
   process->log.files_max = request->log_files_max;
+  int log_file = take_fd(request->roles, AI_FD_LOG_FILE);
+  if (log_file >= 0) continue_log(process, log_file);
   child.group = take_fd(request->roles, AI_FD_GROUP);
   process->oom = take_fd(request->roles, AI_FD_OOM);
   process->kill = take_fd(request->roles, AI_FD_KILL);

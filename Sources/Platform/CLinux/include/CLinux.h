@@ -20,6 +20,8 @@ extern const uint64_t clinux_new_mount, clinux_new_pid, clinux_new_network, clin
 // directory of the cgroup v2 to start in, or -1. The cost does not depend on the size of the caller, because the child
 // shares its memory until the exec. Returns the pid.
 int clinux_spawn_init(int executable, int control, const char *name, uint64_t namespaces, int group, int *pidfd);
+// Children of the calling thread start in the pid namespace of this descriptor from now on.
+int clinux_use_pid_namespace(int namespace_fd);
 
 int clinux_pidfd_open(pid_t pid);
 int clinux_pidfd_signal(int pidfd, int signal);
