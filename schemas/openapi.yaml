@@ -950,6 +950,7 @@ components:
             `requestBytes`: bytes of concurrent requests and list responses.
             `requestsPerSecond`: average rate of requests.
             `agents`: number of declared agents.
+            `volumes`: sum of the sizes of volumes in bytes.
           additionalProperties: {$ref: "#/components/schemas/Quota"}
     EventList:
       type: object

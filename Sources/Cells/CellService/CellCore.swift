@@ -43,7 +43,11 @@ struct CellCore: WorkloadCore {
     return summary
   }
 
-  var references: [ResourceKey] { declared.spec?.references.map { $0.resource(of: declared.key.owner) } ?? [] }
+  var references: [ResourceKey] {
+    guard let spec = declared.spec else { return [] }
+    let owner = declared.key.owner
+    return spec.references.map { $0.resource(of: owner) } + spec.volumes.map { $0.resource(of: owner) }
+  }
 
   mutating func portClaims(at now: Timestamp) -> [PortClaim] {
     // A specification that can no longer be read keeps the ports it had.
@@ -63,7 +67,8 @@ struct CellCore: WorkloadCore {
     let progress = decide(cell, view, &plan)
     filesVersion = cell?.filesVersion ?? ""
     if plan.command?.isRemoval == true { isExpected = false }
-    problem = hosting == .notYet && progress.phase == "Failed" ? progress.message : ""
+    let hasProblem = progress.phase == "Failed" || progress.reason == CellSpec.noVolume
+    problem = hosting == .notYet && hasProblem ? progress.message : ""
     plan.wantsDeletion =
       declared.spec?.removesItself == true && !view.children.isEmpty && view.children.allSatisfy(\.hasEnded)
     plan.status = status(progress, cell, view)
@@ -120,6 +125,10 @@ struct CellCore: WorkloadCore {
         message: "cell \(name) is not ready yet" + (parent.problem.isEmpty ? "" : ": \(parent.problem)"),
         isUpdated: false)
     }
+    if view.inFlight == nil, let waiting = spec.waitForVolumes(view) {
+      plan.isTransient = true
+      return waiting
+    }
     var spec = spec
     switch spec.references.version(in: view) {
     case .known(let version): spec.filesVersion = version
@@ -166,7 +175,7 @@ struct CellCore: WorkloadCore {
     _ cell: CellObservation, _ spec: CellSpec, _ view: WorkloadView, _ plan: inout Plan
   ) -> Progress {
     // A cell is paused together with the one around it.
-    let isPaused = spec.isPaused || (isInside && view.parent?.hosting == .paused)
+    let isPaused = spec.isPaused || spec.isPausedByVolume(view) || (isInside && view.parent?.hosting == .paused)
     let serving = decideServing(cell, spec, view, &plan)
     if cell.liveFingerprint != spec.liveFingerprint, let holder = view.portHolder, view.inFlight == nil {
       hosting = cell.isPaused ? .paused : .ready

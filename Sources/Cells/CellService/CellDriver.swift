@@ -42,6 +42,7 @@ public struct CellDriver: Driver {
         do throws(NodeFailure) {
           secrets = try await supplies.files(spec.mounts, owner: key.owner)
           try await supplies.supply(&cell, spec)
+          try await supplies.mountVolumes(of: spec, in: &cell)
         } catch {
           return .failure(error)
         }
@@ -138,7 +139,10 @@ public struct CellDriver: Driver {
     (any WorkloadObservation)?, NodeFailure
   > {
     switch (command, error) {
-    case (.removeCell, .noSuchCell), (.stopProcess, .noSuchCell), (.stopProcess, .noSuchProcess),
+    case (.removeCell(let id), .noSuchCell):
+      supplies.release(id)
+      return .success(nil)
+    case (.stopProcess, .noSuchCell), (.stopProcess, .noSuchProcess),
       (.removeProcess, .noSuchCell), (.removeProcess, .noSuchProcess):
       return .success(nil)
     case (.stopProcess(let id, let cell, _), .notRunning): return .success(await present(id, cell))

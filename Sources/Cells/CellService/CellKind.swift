@@ -121,6 +121,7 @@ enum CellKind {
     if !spec.mounts.isEmpty, !spec.namespaces.mount {
       throw .invalid("spec.mounts", "needs spec.namespaces.mount")
     }
+    try VolumeMount.check(resource.spec["mounts"], path: "spec.mounts")
     var targets: [String: Int] = [:]
     for (index, mount) in spec.mounts.enumerated() {
       if let first = targets.updateValue(index, forKey: mount.target) {

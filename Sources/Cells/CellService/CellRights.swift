@@ -33,6 +33,10 @@ extension CellService {
     let (spec, name) = (resource.spec, resource.metadata.name)
     let values = (spec["mounts"]?.arrayValue ?? []) + (spec["environment"]?.objectValue?.members ?? []).map(\.value)
     var accesses: [ResourceAccess] = values.compactMap(ValueReference.init).map { (.get, $0.kind.name, $0.name) }
+    // It reads and writes the files, as a backup and a restore do.
+    accesses += (spec["mounts"]?.arrayValue ?? []).compactMap(VolumeMount.init).map {
+      (.exec, VolumeMount.kind, $0.name)
+    }
     // It gets the clients of the others.
     if spec["replica"] == true { accesses.append((.exec, DeploymentKind.name, ResourceName.parent(name) ?? "")) }
     func commands(_ spec: JSON?) -> [JSON] { (spec?["services"]?.arrayValue ?? []).compactMap { $0["check"]?["exec"] } }

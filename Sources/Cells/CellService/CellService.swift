@@ -46,6 +46,8 @@ public struct CellService: Service, NodeProvider {
     supplies.tenants = context.certificates.map {
       TenantDaemons(directory: context.folders.runtime + "/tenants", certificates: $0)
     }
+    supplies.volumes = context.service((any VolumeProvider).self)
+    supplies.volumes?.adopt(await node.list().map(\.configuration))
     supplies.keepOnly(Set(await node.list().map(\.configuration.id)))
     supplies.changes = try ValueChanges(store, key: context.folders.state + "/node/values.key")
     cells = CellDriver(node, supplies)

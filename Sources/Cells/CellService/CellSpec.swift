@@ -32,6 +32,7 @@ public struct CellSpec: WorkloadSpec, Equatable {
       case tmpfs(sizeBytes: Int64)
       /// Files with the values of a secret or config.
       case values(ValueReference)
+      case volume(VolumeMount)
     }
     public var source: Source
     public var target: String
@@ -96,6 +97,7 @@ public struct CellSpec: WorkloadSpec, Equatable {
       let target = mount["target"]?.stringValue ?? ""
       if let size = mount.quantity("tmpfs", .bytes) { return Mount(source: .tmpfs(sizeBytes: size), target: target) }
       if let reference = ValueReference(mount) { return Mount(source: .values(reference), target: target) }
+      if let volume = VolumeMount(mount) { return Mount(source: .volume(volume), target: target) }
       let path = mount["source"]?.stringValue ?? ""
       return Mount(
         source: .bind(path: path, isWritable: mount["mode"] == "readWrite"), target: target,

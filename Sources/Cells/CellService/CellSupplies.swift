@@ -8,10 +8,11 @@ import Node
 import Secrets
 import Synchronization
 
-/// What cells and processes get from other systems: images, secrets and identities.
+/// What cells and processes get from other systems: images, secrets, volumes and identities.
 public struct CellSupplies: Sendable {
   private let images: (any ImageProvider)?
   private let secrets: (any SecretSource)?
+  var volumes: (any VolumeProvider)?
   var tenants: TenantDaemons?
   var changes: ValueChanges?
   /// Images that cells wait for.
@@ -105,6 +106,7 @@ public struct CellSupplies: Sendable {
 
   func release(_ cell: WorkloadID) {
     images?.release(cell)
+    volumes?.release(cell)
     tenants?.release(cell)
   }
 

@@ -44,7 +44,7 @@ extension CellDriver {
     cell.domainname = spec.domainname
     cell.mounts = spec.mounts.compactMap { mount in
       switch mount.source {
-      case .values: nil
+      case .values, .volume: nil
       case .bind(let path, let isWritable):
         .bind(source: path, target: mount.target, readOnly: !isWritable, keepsOwners: mount.keepsOwners)
       case .tmpfs(let size): .memory(target: mount.target, bytes: UInt64(size))

@@ -67,6 +67,8 @@ public struct KindDefinition: Sendable {
   public var lendsPath = false
   /// Whether `metadata.approval` of other resources can name one of this kind.
   public var approves = false
+  /// Whether its deletion destroys data that no file can declare again: it is not pruned, nor deleted with its file.
+  public var holdsData = false
 
   public init(
     kind: String, plural: String, singular: String, shortNames: [String] = [], summary: String, schemaJSON: JSON,
@@ -109,7 +111,7 @@ public struct KindDefinition: Sendable {
       "kind": .string(kind), "plural": .string(plural), "singular": .string(singular),
       "shortNames": .array(shortNames.map { .string($0) }), "summary": .string(summary),
       "parentKind": parentKind.map { .string($0) } ?? .null, "columns": .array(columns.map(\.json)),
-      "schema": schemaJSON,
+      "schema": schemaJSON, "holdsData": .bool(holdsData),
       "path": .string((lendsPath ? "/v1/resources/" : "/v1/") + plural),
     ]
   }

@@ -21,13 +21,15 @@ public enum Quota: Int, Sendable, CaseIterable {
   case requestsPerSecond
   /// Number of declared agents.
   case agents
+  /// Sum of the sizes of volumes in bytes.
+  case volumes
 
   public var name: String { "\(self)" }
 
   /// `nil`: a plain number.
   public var unit: Quantity.Unit? {
     switch self {
-    case .storage, .memory, .logs, .requestBytes: .bytes
+    case .storage, .memory, .logs, .requestBytes, .volumes: .bytes
     case .cpu: .cpu
     case .resources, .processes, .requests, .requestsPerSecond, .agents: nil
     }

@@ -11,6 +11,8 @@ public struct KindDescription: Sendable {
   public var columns: [PrinterColumn]
   public var summary: String
   public var schema: JSON
+  /// Its deletion destroys data.
+  public var holdsData: Bool
   private var listPath: String
 
   public init(_ json: JSON) throws(APIError) {
@@ -22,6 +24,7 @@ public struct KindDescription: Sendable {
     parentKind = try reader.optionalString("parentKind")
     summary = try reader.optionalString("summary") ?? ""
     schema = try reader.optionalObject("schema") ?? [:]
+    holdsData = try reader.optionalBool("holdsData") ?? false
     listPath = try reader.optionalString("path") ?? "/v1/\(plural)"
     columns = []
     for item in try reader.array("columns") { columns.append(try PrinterColumn(json: item)) }

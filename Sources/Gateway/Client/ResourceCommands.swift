@@ -48,6 +48,7 @@ public enum ResourceCommands {
       options: [
         fileOption, selectorOption, .flag("all", nil, "All resources of that kind"),
         .flag("ignore-missing", nil, "Succeed if the resource does not exist"),
+        .flag("with-data", nil, "With -f: also delete the volumes that the files declare"),
         .flag("no-wait", nil, "Do not wait until the resources are gone"),
         .value("timeout", nil, "TIME", "How long to wait", default: "60s"),
       ] + Variables.options, operands: targetOperands
@@ -74,6 +75,11 @@ public enum ResourceCommands {
             throw UsageError("what to delete is missing: KIND and NAME, or -f FILE", path: arguments.path)
           }
         }
+      } else if !arguments.flag("with-data") {
+        for (kind, name) in targets where kind.holdsData {
+          try Output.write("\(kind.singular) \(name) kept: it holds data, which --with-data deletes\n")
+        }
+        targets.removeAll { $0.kind.holdsData }
       }
       var waiting: [(kind: KindDescription, name: String, uid: String)] = []
       // Missing resources do not prevent deleting the others.

@@ -84,6 +84,10 @@ extension Gateway {
     }
     for member in members {
       let key = member.key
+      if kinds[key.kind]?.holdsData == true {
+        pruning.kept.append((key, "it holds data; delete it by its name"))
+        continue
+      }
       var other = resources.map(\.key).first { isInside($0, key) }
       for inner in try await keys(inside: key) where other == nil && !leaving.contains(inner) {
         // What a controller made for a member, such as the run of a job, has its uid and ends with it anyway.

@@ -54,6 +54,7 @@ final class Jail: Sendable {
     cell.root = RootFileSystem(layers: [empty])
     cell.root.isImage = true
     cell.mounts = layout.shared + layout.lent
+    cell.lentDirectories = layout.cell.lentDirectories
     cell.provided =
       (installation(of: program) + (fileServer?.arguments.prefix(1) ?? [])).map {
         .bind(source: Files.resolved($0), target: $0, recursive: false)

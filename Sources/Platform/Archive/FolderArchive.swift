@@ -7,24 +7,44 @@ public final class FolderArchive {
   private let writer: TarWriter
   private let buffer = UnsafeMutableRawBufferPointer.allocate(byteCount: 256 << 10, alignment: 4096)
   private let device: dev_t
+  private let includes: (TreePath) -> Bool
   /// The first name of each file that has several, by its number on the file system.
   private var linked: [ino_t: TreePath] = [:]
 
   /// Writes everything below `folder` to `output`. Sockets are left out, and so is what other file systems, such as
   /// `/proc`, have mounted there.
   ///
-  /// - Parameter output: takes the next bytes; false ends the archive with an error.
+  /// - Parameters:
+  ///   - includes: false leaves out a file, or a folder with its contents.
+  ///   - output: takes the next bytes; false ends the archive with an error.
   public static func write(
-    _ folder: String, to output: @escaping (UnsafeRawBufferPointer) -> Bool
+    _ folder: String, including includes: @escaping (TreePath) -> Bool = { _ in true },
+    to output: @escaping (UnsafeRawBufferPointer) -> Bool
   ) throws(TarError) {
     let top = try reading { () throws(SystemError) in try FileDescriptor.directory(folder) }
-    let archive = FolderArchive(writer: try TarWriter(output), device: status(of: top).st_dev)
+    let archive = FolderArchive(writer: try TarWriter(output), device: status(of: top).st_dev, includes: includes)
     try archive.add(top, .top)
     try archive.writer.finish()
   }
 
-  private init(writer: TarWriter, device: dev_t) {
+  /// Writes the file, link or folder `name` of `folder`, under that name.
+  public static func write(
+    _ name: String, in folder: String, to output: @escaping (UnsafeRawBufferPointer) -> Bool
+  ) throws(TarError) {
+    let top = try reading { () throws(SystemError) in try FileDescriptor.directory(folder) }
+    var status = stat()
+    guard fstatat(top.raw, name, &status, AT_SYMLINK_NOFOLLOW) == 0 else {
+      throw TarError("\(SystemError("stat", name, errno: errno))")
+    }
+    guard let path = TreePath.top.appending(Array(name.utf8)[...]) else { throw TarError("\(name) names no file") }
+    let archive = FolderArchive(writer: try TarWriter(output), device: status.st_dev) { _ in true }
+    try archive.add(path, in: top)
+    try archive.writer.finish()
+  }
+
+  private init(writer: TarWriter, device: dev_t, includes: @escaping (TreePath) -> Bool) {
     self.writer = writer
+    self.includes = includes
     self.device = device
   }
 
@@ -48,7 +68,7 @@ public final class FolderArchive {
     try writer.add(TarEntry(name: name, kind: .folder, attributes: try attributes(of: folder, path)))
     if Self.status(of: folder).st_dev != device { return }
     for name in try names(in: folder, path) {
-      if let path = path.appending(name[...]) { try add(path, in: folder) }
+      if let path = path.appending(name[...]), includes(path) { try add(path, in: folder) }
     }
   }
 
@@ -76,6 +96,8 @@ public final class FolderArchive {
   }
 
   private func add(_ path: TreePath, in folder: borrowing FileDescriptor) throws(TarError) {
+    // It could not be unpacked; this also bounds the recursion.
+    guard path.bytes.count < PATH_MAX else { throw TarError("the path \(path) has \(PATH_MAX) bytes or more") }
     var status = stat()
     // What was removed meanwhile is left out.
     guard path.withName({ fstatat(folder.raw, $0, &status, AT_SYMLINK_NOFOLLOW) }) == 0 else { return }
@@ -91,6 +113,10 @@ public final class FolderArchive {
     switch type {
     case S_IFDIR, S_IFREG:
       let raw = path.withName { openat(folder.raw, $0, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC) }
+      if raw < 0, errno == ENOENT {
+        linked[status.st_ino] = nil
+        return
+      }
       guard raw >= 0 else { throw TarError("\(SystemError("open", path.description, errno: errno))") }
       let file = FileDescriptor(owning: raw)
       if type == S_IFDIR { try add(file, path) } else { try add(file: file, path) }

@@ -82,6 +82,9 @@ public final class TarReader {
     return try TarEntry(entry)
   }
 
+  /// After the last entry: whether blocks of zeros followed it. An archive that was cut between two entries lacks them.
+  public var hasEndMark: Bool { archive_filter_bytes(archive, 0) - archive_read_header_position(archive) >= 512 }
+
   /// Whether the last warning is only about the conversion of names.
   private var hasPlainNames: Bool {
     archive_error_string(archive).map { String(cString: $0).hasSuffix("to current locale.") } ?? false

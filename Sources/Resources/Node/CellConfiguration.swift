@@ -34,10 +34,13 @@ public struct CellConfiguration: Sendable, Equatable {
   /// Those of `namespaces` that belong to its pod; set by the node.
   public internal(set) var podNamespaces: Namespaces = []
   public var root: RootFileSystem
-  /// Mounted into the root, in this order.
+  /// Mounted into the root in this order, but each before those whose targets lie in it.
   public var mounts: [Mount]
   /// Mounted before `mounts`. The daemon has chosen them, so they may lie in its own directories; not stored.
   public var provided: [Mount] = []
+  /// Directories of the daemon, such as volumes, that are or contain sources of `mounts`. Since cells write there, the
+  /// path of such a source must not have a symbolic link.
+  public var lentDirectories: [String] = []
   /// Whether processes can create cells of their own. Nothing in /proc and /sys is masked then, since the kernel would
   /// refuse to mount them again; not stored.
   public var allowsNesting = false
@@ -85,6 +88,11 @@ public struct CellConfiguration: Sendable, Equatable {
     groupMap = []
     capabilities = .container
     allowsNewPrivileges = false
+  }
+
+  /// Compares bytes: as characters, a slash and a combining mark after it would be one.
+  func isLent(_ source: String) -> Bool {
+    lentDirectories.contains { (source + "/").utf8.starts(with: ($0 + "/").utf8) }
   }
 
   /// The cell's control group, relative to the driver's parent.

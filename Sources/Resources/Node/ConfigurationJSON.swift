@@ -129,6 +129,7 @@ extension CellConfiguration {
       ("podNamespaces", podNamespaces.isEmpty ? nil : podNamespaces.json),
       ("layers", .array(root.layers.map { .string($0) })), ("mode", mode), ("upper", upper),
       ("isImage", root.isImage ? true : nil),
+      ("lentDirectories", lentDirectories.isEmpty ? nil : .array(lentDirectories.map { .string($0) })),
       ("mounts", .array(mounts.map(\.json))), ("hostname", hostname.map { .string($0) }),
       (
         "ports",
@@ -174,6 +175,7 @@ extension CellConfiguration {
     default: root.mode = .readOnly
     }
     mounts = (json["mounts"]?.arrayValue ?? []).compactMap { Mount(json: $0) }
+    lentDirectories = (json["lentDirectories"]?.arrayValue ?? []).compactMap(\.stringValue)
     hostname = json["hostname"]?.stringValue
     ports = (json["ports"]?.arrayValue ?? []).compactMap { port in
       guard let address = port["hostAddress"]?.stringValue, let host = port["hostPort"]?.integerValue,

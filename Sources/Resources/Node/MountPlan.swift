@@ -93,7 +93,7 @@ struct MountPlan {
         ? MountStep(
           AI_MOUNT_FILE_SYSTEM, [.noSetUser, .noDevices, .noExecute, .create], source: "proc", target: "/proc")
         : MountStep(AI_MOUNT_BIND, [.recursive, .readOnly, .create], source: "/proc", target: "/proc"))
-    if cell.root.isShared { return steps + masks(cell) + files + cell.mounts.flatMap(self.steps) }
+    if cell.root.isShared { return steps + masks(cell) + files + declared(cell) }
     steps.append(
       ownSys
         ? MountStep(
@@ -127,7 +127,7 @@ struct MountPlan {
     steps += masks(cell)
     steps += files
     steps += cell.defaults.directories.map { MountStep(AI_MOUNT_DIRECTORY, .create, target: $0) }
-    steps += (cell.provided + cell.mounts).flatMap { cell.exposure.adjust(self.steps($0)) }
+    steps += cell.provided.flatMap { cell.exposure.adjust(self.steps($0)) } + declared(cell)
     if cell.allowsNesting || cell.ownsKernel || cell.exposure.isPrivileged { return steps }
     steps += (cell.exposure.masked ?? hidden.kernel).map { MountStep(AI_MOUNT_MASK, target: $0) }
     let readOnly = cell.exposure.readOnly ?? MountPlan.readOnly
@@ -175,6 +175,24 @@ struct MountPlan {
           AI_MOUNT_FILE_SYSTEM, [.noSetUser, .noDevices, .create], source: "tmpfs", target: path,
           options: "mode=755,size=64k")
         : MountStep(AI_MOUNT_MASK, target: path)
+    }
+  }
+
+  /// A mount comes before those inside it, which it would hide.
+  private func declared(_ cell: CellConfiguration) -> [MountStep] {
+    var ordered: [Mount] = []
+    for mount in cell.mounts {
+      let parts = mount.target.split(separator: "/")
+      let inner = ordered.firstIndex {
+        let others = $0.target.split(separator: "/")
+        return others.count > parts.count && others.starts(with: parts)
+      }
+      ordered.insert(mount, at: inner ?? ordered.count)
+    }
+    return ordered.flatMap { mount in
+      var steps = cell.exposure.adjust(self.steps(mount))
+      if let first = steps.first, cell.isLent(first.source) { steps[0].options += ",nosymlinks" }
+      return steps
     }
   }
 

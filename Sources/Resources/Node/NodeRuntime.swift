@@ -266,6 +266,7 @@ public actor NodeRuntime {
     }
     for (index, mount) in configuration.mounts.enumerated() {
       guard case .bind(let source, let target, let readOnly, let recursive, let keepsOwners) = mount else { continue }
+      if configuration.isLent(source) { continue }
       placed.mounts[index] = .bind(
         source: try visible(source, field: "mounts[\(index)].source"), target: target, readOnly: readOnly,
         recursive: recursive, keepsOwners: keepsOwners)

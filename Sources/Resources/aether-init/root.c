@@ -319,7 +319,15 @@ static int connect_mounts(const struct ai_setup *setup, struct failure *failure)
 static int clone_source(const struct ai_mount *mount, int recursive) {
   for (size_t i = 0; i < sizeof connected / sizeof connected[0] && connected[i].mount; i++)
     if (connected[i].mount == mount) return connected[i].tree;
-  return clone_tree(AT_FDCWD, mount->source, recursive);
+  if (!strstr(mount->options, "nosymlinks")) return clone_tree(AT_FDCWD, mount->source, recursive);
+  // What is mounted is what was opened, whatever another cell puts at that path meanwhile (CVE-2021-25741).
+  struct open_how how = {.flags = O_PATH | O_CLOEXEC, .resolve = RESOLVE_NO_SYMLINKS};
+  int source = (int)syscall(SYS_openat2, AT_FDCWD, mount->source, &how, sizeof how);
+  if (source < 0) return -1;
+  int tree = clone_tree(source, "", recursive), error = errno;
+  close(source);
+  errno = error;
+  return tree;
 }
 
 static int do_mount(int root, const struct ai_mount *mount, int secrets) {

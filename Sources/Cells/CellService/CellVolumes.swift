@@ -1,0 +1,52 @@
+import Control
+import Node
+import NodeAPI
+
+extension CellSpec {
+  static let noVolume = "NoVolume"
+
+  var volumes: [VolumeMount] {
+    mounts.compactMap { if case .volume(let mount) = $0.source { mount } else { nil } }
+  }
+
+  /// `nil`: all its volumes can be mounted.
+  func waitForVolumes(_ view: WorkloadView) -> Progress? {
+    for mount in volumes {
+      let access = access(to: mount, view)
+      if access == .open { continue }
+      let message =
+        access.map { "waits for the \($0) of volume \(mount.name)" }
+        ?? "waits for volume \(mount.name), which does not exist, is not ready or is being deleted"
+      return Progress(phase: "Pending", reason: Self.noVolume, message: message, isUpdated: false)
+    }
+    return nil
+  }
+
+  func isPausedByVolume(_ view: WorkloadView) -> Bool {
+    volumes.contains { $0.isWritable && access(to: $0, view) == .backup }
+  }
+
+  private func access(to mount: VolumeMount, _ view: WorkloadView) -> VolumeAccess? {
+    VolumeAccess(view.values[mount.resource(of: view.resource.metadata.owner)])
+  }
+}
+
+extension CellSupplies {
+  /// - Parameter cell: has its image already. After a failure it holds nothing.
+  func mountVolumes(of spec: CellSpec, in cell: inout CellConfiguration) async throws(NodeFailure) {
+    // Those that the image fills come first: a `subPath` that is created would make the volume not empty.
+    for mount in spec.volumes.filter(\.copies) + spec.volumes.filter({ !$0.copies }) {
+      do throws(NodeFailure) {
+        guard let volumes else {
+          throw NodeFailure(.node, code: CellSpec.noVolume, message: "this daemon has no volumes")
+        }
+        let directory = try await volumes.lend(mount, to: cell)
+        cell.lentDirectories.append(directory)
+        cell.mounts.append(mount.mount(from: directory))
+      } catch {
+        release(cell.id)
+        throw error
+      }
+    }
+  }
+}

@@ -1,0 +1,78 @@
+import Control
+import JSON
+import Model
+import Node
+
+/// Volumes for the systems that mount them, which find it among the daemon's services.
+public protocol VolumeProvider: Sendable {
+  /// Prepares a mount for a cell that is about to be created. The volume is kept until ``release(_:)``.
+  ///
+  /// - Returns: the volume's directory, for `CellConfiguration.lentDirectories`.
+  func lend(_ mount: VolumeMount, to cell: CellConfiguration) async throws(NodeFailure) -> String
+  /// Tells of cells that an earlier daemon has created.
+  func adopt(_ cells: [CellConfiguration])
+  func release(_ cell: WorkloadID)
+}
+
+/// An item of `spec.mounts` that names a volume.
+public struct VolumeMount: Sendable, Equatable {
+  public static let kind = "Volume"
+
+  public var name: String
+  public var target: String
+  public var isWritable: Bool
+  /// The parts of `subPath`; empty: the whole volume.
+  public var subPath: [String]
+  /// Whether an empty volume gets what the image has at the target.
+  public var copies: Bool
+
+  /// - Parameter json: validated against the schema; `nil` for other mounts.
+  public init?(_ json: JSON) {
+    guard let name = json["volume"]?.stringValue else { return nil }
+    self.name = name
+    target = json["target"]?.stringValue ?? ""
+    isWritable = json["mode"] != "readOnly"
+    subPath = (json["subPath"]?.stringValue ?? "").utf8.split(separator: UInt8(ascii: "/"))
+      .map { String(decoding: $0, as: UTF8.self) }.filter { $0 != "." }
+    copies = json.flag("copy") ?? subPath.isEmpty
+  }
+
+  /// Refuses what the schema cannot, in a list of mounts at `path`.
+  public static func check(_ mounts: JSON?, path: String) throws(APIError) {
+    for (index, json) in (mounts?.arrayValue ?? []).enumerated() {
+      guard let mount = VolumeMount(json), let text = json["subPath"]?.stringValue else { continue }
+      if text.utf8.first == UInt8(ascii: "/") || text.utf8.contains(0) || mount.subPath.contains("..") {
+        throw .invalid("\(path)[\(index)].subPath", "leads out of the volume", accepted: "a relative path without ..")
+      }
+      if mount.copies, !mount.subPath.isEmpty {
+        throw .invalid("\(path)[\(index)].copy", "cannot be combined with subPath", accepted: "false")
+      }
+    }
+  }
+
+  public func resource(of owner: String) -> ResourceKey { ResourceKey(owner: owner, kind: Self.kind, name: name) }
+
+  /// - Parameter directory: the volume's.
+  public func mount(from directory: String) -> Mount {
+    .bind(
+      source: ([directory] + subPath).joined(separator: "/"), target: target, readOnly: !isWritable, recursive: false,
+      keepsOwners: true)
+  }
+}
+
+/// What a volume asks of the cells that mount it. The control loop has it as the values of the volume; one that is not
+/// ready has none.
+public enum VolumeAccess: String, Sendable {
+  case open
+  /// They are paused while it is read.
+  case backup
+  /// None is created while its contents are replaced.
+  case restore
+
+  public init?(_ values: ValueDigests?) {
+    guard let text = values?["access"] else { return nil }
+    self.init(rawValue: text)
+  }
+
+  public var values: ValueDigests { ["access": rawValue] }
+}
