@@ -531,10 +531,16 @@ let volumes: [Module] = [
   library(
     "VolumeService", in: "Sources/Volumes",
     [
-      "Archive", "Control", "Gateway", "HTTP", "HTTPServer", "JSON", "Logging", "Model", "Node", "NodeAPI", "Store",
-      "System",
+      "Archive", "Control", "Gateway", "HTTP", "HTTPServer", "JSON", "Linux", "Logging", "Model", "Node", "NodeAPI",
+      "Store", "System", "TarStreams",
+    ], resources: [.embedInCode("Contract")]),
+  library(
+    "VolumeCommands", in: "Sources/Volumes",
+    [
+      "Archive", "Arguments", "Client", "Compression", "HTTPClient", "JSON", "Model", "NodeClient", "System",
+      "TarStreams",
     ]),
-  library("VolumeCommands", in: "Sources/Volumes", ["Arguments", "Client", "JSON", "Model", "NodeClient", "System"]),
+  library("TarStreams", in: "Sources/Volumes", ["Archive", "System"]),
 ]
 
 // MARK: Routes: host names and paths to ports

@@ -1,7 +1,13 @@
+import Control
 import Gateway
 import HTTPServer
 import JSON
+import Logging
 import Model
+import Node
+import NodeAPI
+import Store
+import System
 
 /// Volumes, as the daemon keeps them.
 public struct VolumeService: Service {
@@ -12,10 +18,56 @@ public struct VolumeService: Service {
     public mutating func read(_ section: JSON) throws(APIError) { throw .invalid(Self.section, "has no settings") }
   }
 
-  public static var contract: [UInt8] { [] }
+  public static let kinds = VolumeDriver.kinds
+  public static var contract: [UInt8] { PackageResources.volumes_yaml }
 
-  public init(_ settings: Settings, _ context: ServiceContext) {}
+  public static func features() -> [ServiceFeature] {
+    [ServiceFeature(name: "sizes of volumes", reason: SizedDirectory.obstacle)]
+  }
 
-  public func routes(_ gateway: Gateway) -> [Route] { [] }
-  public func stop(endsWork: Bool) {}
+  private let volumes: VolumeDriver
+  private let folders: ServiceFolders
+
+  public init(_ settings: Settings, _ context: ServiceContext) async throws {
+    folders = context.folders
+    volumes = try VolumeDriver(
+      directory: Self.directory(folders), declared: try await context.store.all(kind: VolumeMount.kind))
+  }
+
+  private static func directory(_ folders: ServiceFolders) -> String { folders.state + "/volumes" }
+
+  public var driver: (any Driver)? { volumes }
+  public var bodyBytesMax: Int { Int(VolumeKind.sizeMax) }
+  public func routes(_ gateway: Gateway) -> [Route] { VolumeRoutes(driver: volumes, gateway: gateway).all }
+
+  public func admit(_ resource: Resource, previous: Resource?) throws(APIError) -> Resource {
+    if resource.spec["size"] != nil, previous?.spec["size"] == nil, let obstacle = SizedDirectory.obstacle {
+      throw .invalid("spec.size", "cannot be enforced: \(obstacle)", accepted: "no size")
+    }
+    return resource
+  }
+
+  public func stop(endsWork: Bool) async {
+    guard endsWork else { return }
+    do { try await Self.endWork(Settings(), folders) } catch {
+      Logger("volumes").error("volumes stay mounted", ["error": .init(error)])
+    }
+  }
+
+  public static func endWork(_ settings: Settings, _ folders: ServiceFolders) async throws {
+    let directory = directory(folders)
+    guard Files.isDirectory(directory) else { return }
+    try await Thread.run(name: "aether-volumes") {
+      Result { for name in try Files.names(in: directory) { try VolumeFolder(path: "\(directory)/\(name)").unmount() } }
+    }.get()
+  }
+}
+
+extension VolumeService: VolumeProvider {
+  public func lend(_ mount: VolumeMount, to cell: CellConfiguration) async throws(NodeFailure) -> String {
+    try await volumes.lend(mount, to: cell)
+  }
+
+  public func adopt(_ cells: [CellConfiguration]) { volumes.adopt(cells) }
+  public func release(_ cell: WorkloadID) { volumes.release(cell) }
 }

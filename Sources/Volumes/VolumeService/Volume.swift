@@ -1,0 +1,208 @@
+import Archive
+import Control
+import Glibc
+import Model
+import Node
+import NodeAPI
+import Synchronization
+import System
+
+/// A volume on the node. What changes its files runs one call after the other, on a queue that may wait.
+actor Volume {
+  struct State {
+    var version = 0
+    var sizeBytes: Int64?
+    var isReady = false
+    var isClosed = false
+    /// The names of the cells that have it mounted, by id.
+    var users: [WorkloadID: String] = [:]
+    /// Those of them that can write to it.
+    var writers: Set<WorkloadID> = []
+    /// A backup or a restore is running.
+    var isTransferring = false
+    var access = VolumeAccess.open
+
+    var userNames: [String] { users.values.sorted() }
+
+    var use: String? {
+      guard !users.isEmpty else { return isTransferring ? "a backup or restore is running" : nil }
+      let more = users.count > 5 ? " and \(users.count - 5) more" : ""
+      return "used by cell\(users.count > 1 ? "s" : "") \(userNames.prefix(5).joined(separator: ", "))\(more)"
+    }
+
+    fileprivate var values: ValueDigests? { isReady && !isClosed ? access.values : nil }
+  }
+
+  nonisolated let id: WorkloadID
+  nonisolated let key: ResourceKey
+  nonisolated let folder: VolumeFolder
+  private nonisolated let shared = Mutex(State())
+  private nonisolated let reports: AsyncStream<NodeReport>.Continuation
+  /// A larger size that it gets as soon as nothing uses it.
+  private var awaitedSize: Int64?
+
+  private nonisolated let executor = QueueExecutor("aether.volume")
+  nonisolated var unownedExecutor: UnownedSerialExecutor { executor.asUnownedSerialExecutor() }
+
+  init(id: WorkloadID, key: ResourceKey, folder: VolumeFolder, reports: AsyncStream<NodeReport>.Continuation) {
+    (self.id, self.key, self.folder, self.reports) = (id, key, folder, reports)
+  }
+
+  nonisolated var state: State { shared.withLock { $0 } }
+  nonisolated var observation: VolumeObservation { observation(state) }
+
+  private nonisolated func observation(_ state: State) -> VolumeObservation {
+    VolumeObservation(
+      workload: id, version: state.version, sizeBytes: state.sizeBytes, isReady: state.isReady,
+      isClosed: state.isClosed, use: state.isClosed ? state.use : nil)
+  }
+
+  /// Tells the control loop, in the order of the changes.
+  private nonisolated func change(_ body: (inout State) -> Void) {
+    shared.withLock { state in
+      let values = state.values
+      body(&state)
+      state.version += 1
+      if state.values != values { reports.yield(.values(key, state.values)) }
+      reports.yield(.observed(observation(state)))
+    }
+  }
+
+  // MARK: Life
+
+  func prepare(sizeBytes: Int64?) throws(NodeFailure) {
+    // From now on a deletion has something to remove.
+    change { _ in }
+    do throws(SystemError) {
+      if !state.isReady { try open(sizeBytes: sizeBytes) }
+    } catch {
+      let hasData = folder.live.exists || folder.old.exists
+      throw NodeFailure(.node, code: hasData ? "NotMounted" : VolumeCore.notCreated, message: "\(error)")
+    }
+    if let problem = VolumeKind.obstacle(toChange: state.sizeBytes, to: sizeBytes) {
+      throw NodeFailure(.node, code: "NotResized", message: "spec.size \(problem)")
+    }
+    awaitedSize = state.sizeBytes == sizeBytes ? nil : sizeBytes
+    do throws(SystemError) { try grow() } catch {
+      let message =
+        error.errno == EPERM ? "without CAP_SYS_RESOURCE it grows only while no cell has it mounted" : "\(error)"
+      throw NodeFailure(.node, code: "NotResized", message: message)
+    }
+  }
+
+  private func open(sizeBytes: Int64?) throws(SystemError) {
+    try folder.recover()
+    if !folder.live.exists {
+      try Files.makeDirectory(folder.path, mode: 0o700)
+      try Files.replace(folder.path + "/name", with: Array("\(key.owner) \(key.name)\n".utf8))
+      try folder.new.create(sizeBytes: sizeBytes)
+      try folder.commit()
+      try Files.sync(directory: folder.path + "/..")
+    }
+    try folder.live.mount()
+    try folder.live.finishFilling()
+    let size = try folder.live.size()
+    change { ($0.sizeBytes, $0.isReady) = (size, true) }
+  }
+
+  private func grow() throws(SystemError) {
+    guard let bytes = awaitedSize else { return }
+    try folder.live.mount()
+    do throws(SystemError) { try folder.live.sized.grow(to: bytes) } catch {
+      guard error.errno == EPERM, state.use == nil else { throw error }
+      try folder.live.sized.growUnmounted(to: bytes)
+    }
+    try folder.live.setSize(bytes)
+    awaitedSize = nil
+    change { $0.sizeBytes = bytes }
+  }
+
+  func close() { change { $0.isClosed = true } }
+
+  func remove() throws(NodeFailure) {
+    if let use = state.use { throw NodeFailure(.node, code: "InUse", message: use) }
+    shared.withLock { $0.isClosed = true }
+    reports.yield(.values(key, nil))
+    do throws(SystemError) {
+      try folder.unmount()
+      try Storage.remove(folder.path)
+    } catch { throw NodeFailure(.node, code: "NotRemoved", message: "\(error)") }
+  }
+
+  // MARK: Cells
+
+  /// - Returns: the directory that cells see.
+  func lend(_ mount: VolumeMount, to cell: CellConfiguration) throws(NodeFailure) -> String {
+    func failure(_ code: String, _ message: String) -> NodeFailure {
+      NodeFailure(.node, code: code, message: "volume \(key.name): \(message)")
+    }
+    guard state.values == VolumeAccess.open.values else { throw failure("NoVolume", "it is not available at present") }
+    // The only moment without users when its one cell is created anew. A failure is in the volume's status.
+    if state.use == nil { try? grow() }
+    let storage = folder.live
+    do {
+      if mount.copies, cell.root.isImage { try storage.fill(from: cell.root.layers, at: mount.target) }
+    } catch { throw failure("VolumeNotFilled", "copying \(mount.target) of the image failed: \(error)") }
+    do throws(SystemError) { try storage.makeSubPath(mount.subPath) } catch {
+      let problem = error.errno == ELOOP ? "\(error.subject) is a symbolic link" : "\(error)"
+      throw failure("InvalidSubPath", "subPath \(mount.subPath.joined(separator: "/")): \(problem)")
+    }
+    add(cell, writes: mount.isWritable)
+    return storage.data
+  }
+
+  nonisolated func add(_ cell: CellConfiguration, writes: Bool) {
+    change {
+      $0.users[cell.id] = cell.name
+      if writes { $0.writers.insert(cell.id) }
+    }
+  }
+
+  nonisolated func release(_ cell: WorkloadID) {
+    change {
+      $0.users[cell] = nil
+      $0.writers.remove(cell)
+    }
+  }
+
+  // MARK: Backup and restore
+
+  /// Why no backup or restore can begin.
+  nonisolated func checkTransfer(_ access: VolumeAccess) throws(APIError) {
+    let state = state
+    guard state.isReady else { throw APIError(.failedPrecondition, "volume \(key.name) is not ready") }
+    if state.isTransferring { throw APIError(.conflict, "a backup or restore of volume \(key.name) is running") }
+    // Its cells may have mounted it already, but no longer hear from it.
+    if state.isClosed, access != .open || state.users.isEmpty {
+      throw APIError(.failedPrecondition, "volume \(key.name) is being deleted")
+    }
+    if access == .restore, let use = state.use {
+      throw APIError(.failedPrecondition, "volume \(key.name) is \(use), and cannot be restored until it is not")
+    }
+  }
+
+  func beginTransfer(_ access: VolumeAccess) throws(APIError) {
+    try checkTransfer(access)
+    change { ($0.isTransferring, $0.access) = (true, access) }
+  }
+
+  nonisolated func endTransfer() { change { ($0.isTransferring, $0.access) = (false, .open) } }
+
+  /// Makes empty storage of the same size, for a restore.
+  func stage() throws(SystemError) -> Storage {
+    try folder.recover()
+    try folder.new.create(sizeBytes: state.sizeBytes)
+    return folder.new
+  }
+
+  func commit() throws(SystemError) {
+    try folder.new.markFilled()
+    try FileTree.syncFileSystem(of: folder.new.data)
+    try folder.commit()
+    let size = try folder.live.size()
+    change { $0.sizeBytes = size }
+  }
+
+  /// Removes the old contents, or the new ones if they were not committed.
+  func unstage() throws(SystemError) { try folder.recover() }
+}

@@ -1,0 +1,103 @@
+import Archive
+import Gateway
+import Glibc
+import HTTP
+import HTTPServer
+import JSON
+import Logging
+import Model
+import NodeAPI
+import System
+import TarStreams
+
+/// Backup and restore: the files of a volume as a tar archive.
+struct VolumeRoutes: Sendable {
+  let driver: VolumeDriver
+  let gateway: Gateway
+
+  var all: [Route] {
+    [Route(.get, "/v1/volumes/{name}/files", backup), Route(.put, "/v1/volumes/{name}/files", restore)]
+  }
+
+  private func volume(_ context: HTTPContext) async throws -> Volume {
+    let resource = try await gateway.find(try gateway.key(kind: VolumeMount.kind, context))
+    guard let volume = driver[resource.metadata.uid] else {
+      throw APIError(.failedPrecondition, "volume \(resource.metadata.name) is not ready")
+    }
+    return volume
+  }
+
+  @Sendable private func backup(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    try request.checkQuery(["pause"])
+    try request.requireAccept("application/x-tar")
+    let access: VolumeAccess = try request.queryFlag("pause") ? .backup : .open
+    let volume = try await volume(context)
+    try volume.checkTransfer(access)
+    if access == .backup {
+      for cell in writers(of: volume) {
+        try gateway.authorize(.apply, kind: "Cell", name: cell.name, by: try context.caller())
+      }
+    }
+    // It begins only with the body, which is never asked for if the client has left.
+    let body = HTTPResponse.Body.stream(length: nil) { writer in
+      try await volume.beginTransfer(access)
+      defer { volume.endTransfer() }
+      do {
+        if access == .backup { try await untilPaused(volume) }
+        try await TarStream.write({ try FolderArchive.write(volume.folder.live.data, to: $0) }, to: writer.write)
+      } catch {
+        Logger("volumes").warning("a backup ended early", ["volume": .init("\(volume.key)"), "error": .init(error)])
+        throw error
+      }
+    }
+    return HTTPResponse(headers: ["content-type": "application/x-tar"], body: body)
+  }
+
+  private func writers(of volume: Volume) -> [ResourceKey] {
+    let state = volume.state
+    return state.writers.compactMap { state.users[$0] }.map {
+      ResourceKey(owner: volume.key.owner, kind: "Cell", name: $0)
+    }
+  }
+
+  /// The cells pause themselves (``VolumeAccess``), so that a daemon that is killed leaves none paused.
+  private func untilPaused(_ volume: Volume) async throws {
+    for _ in 0..<3000 {
+      var running = 0
+      for cell in writers(of: volume) where try await gateway.present(cell)?.phase != "Paused" { running += 1 }
+      if running == 0 { return }
+      try await Task.sleep(for: .milliseconds(20))
+    }
+    throw APIError(.unavailable, "its cells were not paused within a minute")
+  }
+
+  @Sendable private func restore(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    try request.checkQuery([])
+    let volume = try await volume(context)
+    try await volume.beginTransfer(.restore)
+    defer { volume.endTransfer() }
+    var failure: (any Error)?
+    do {
+      let storage = try await volume.stage()
+      try await TarStream.read(request.body) { try Extraction(into: storage.data, isExact: true).unpack($0) }
+      try await volume.commit()
+    } catch { failure = error }
+    do { try await volume.unstage() } catch {
+      Logger("volumes").warning(
+        "files of a restore are left", ["volume": .init("\(volume.key)"), "error": .init(error)])
+    }
+    if let failure { throw Self.explained(failure, volume) }
+    return HTTPResponse(status: .noContent)
+  }
+
+  private static func explained(_ error: any Error, _ volume: Volume) -> any Error {
+    let unchanged = "volume \(volume.key.name) is unchanged"
+    switch error {
+    case let error as SystemError where [ENOSPC, EDQUOT, EFBIG].contains(error.errno):
+      return APIError(.tooLarge, "the archive does not fit (\(error)); \(unchanged)")
+    case is TarError, is SystemError:
+      return APIError(.invalid, "the archive cannot be unpacked: \(error); \(unchanged)")
+    default: return error
+    }
+  }
+}

@@ -1,0 +1,54 @@
+import Control
+import JSON
+import Synchronization
+import System
+
+/// How full volumes are. Those without a size have to be measured, which happens on request and one at a time.
+actor VolumeUsage {
+  private struct Measure {
+    var bytes: Int64?
+    /// `nil` while it is measured.
+    var validUntil: ContinuousClock.Instant?
+  }
+
+  private nonisolated let measures = Mutex<[WorkloadID: Measure]>([:])
+  private nonisolated let executor = QueueExecutor("aether.volume-usage")
+  nonisolated var unownedExecutor: UnownedSerialExecutor { executor.asUnownedSerialExecutor() }
+
+  /// Waits a quarter of a second for new figures, then gives the last ones.
+  nonisolated func statuses(of volumes: [Volume]) async -> [WorkloadID: JSONObject] {
+    let stale = measures.withLock { measures in
+      let stale = volumes.filter { volume in
+        volume.state.sizeBytes == nil && (measures[volume.id].map { $0.validUntil.map { $0 < .now } ?? false } ?? true)
+      }
+      for volume in stale { measures[volume.id, default: Measure()].validUntil = nil }
+      return stale
+    }
+    if let last = stale.last {
+      Task { for volume in stale { await measure(volume) } }
+      for _ in 0..<50 where measures.withLock({ $0[last.id]?.validUntil == nil }) {
+        try? await Task.sleep(for: .milliseconds(5))
+      }
+    }
+    var statuses: [WorkloadID: JSONObject] = [:]
+    for volume in volumes {
+      if volume.state.sizeBytes != nil, let usage = volume.folder.live.sized.usage {
+        statuses[volume.id] = ["used": .integer(usage.usedBytes), "free": .integer(usage.freeBytes)]
+      } else if let bytes = measures.withLock({ $0[volume.id]?.bytes }) {
+        statuses[volume.id] = ["used": .integer(bytes)]
+      }
+    }
+    return statuses
+  }
+
+  private func measure(_ volume: Volume) {
+    let start = ContinuousClock.now
+    // The status then has no figure.
+    let bytes = try? volume.folder.live.measure()
+    // However often it is asked for, measuring takes at most a twentieth of the time.
+    let validUntil = ContinuousClock.now + max(.seconds(2), (.now - start) * 20)
+    measures.withLock { if $0[volume.id] != nil { $0[volume.id] = Measure(bytes: bytes, validUntil: validUntil) } }
+  }
+
+  nonisolated func forget(_ id: WorkloadID) { measures.withLock { $0[id] = nil } }
+}

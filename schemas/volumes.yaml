@@ -1,0 +1,29 @@
+paths:
+  /v1/volumes/{name}/files:
+    get:
+      operationId: backUpVolume
+      tags: [workloads]
+      summary: "All files of a volume as a tar archive"
+      description: "After a failure the response ends without its last chunk."
+      parameters:
+        - {$ref: "#/components/parameters/Name"}
+        - {name: pause, in: query, description: "Pause the cells that can write to it meanwhile", schema: {type: boolean}}
+      responses:
+        "200":
+          description: "A POSIX archive with owners, modes, extended attributes, hard links and holes"
+          content: {application/x-tar: {schema: {type: string, format: binary}}}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/FailedPrecondition"}
+    put:
+      operationId: restoreVolume
+      tags: [workloads]
+      summary: "Replace all files of a volume by those of a tar archive"
+      description: "All or nothing. No cell may have the volume mounted."
+      parameters:
+        - {$ref: "#/components/parameters/Name"}
+      requestBody: {required: true, content: {application/x-tar: {schema: {type: string, format: binary}}}}
+      responses:
+        "204":
+          description: "The files are on the disk"
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/FailedPrecondition"}
