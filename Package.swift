@@ -550,8 +550,9 @@ let routes: [Module] = [
     "RouteService", in: "Sources/Routes",
     [
       "Bytes", "Control", "Crypto", "Gateway", "HTTP", "HTTPClient", "HTTPServer", "Identity", "JSON", "Logging",
-      "Model", "Net", "Node", "Secrets", "Store", "System",
-    ])
+      "Model", "Net", "Node", "Secrets", "Store", "System", "Telemetry",
+    ], resources: [.embedInCode("Contract")]),
+  tests("RouteService", ["HTTP", "JSON", "Model", "Net"]),
 ]
 
 // MARK: Compose: applications in the files of Docker Compose

@@ -13,13 +13,15 @@ public struct NodePolicy: Sendable, Equatable {
     var ports: [ClosedRange<UInt16>] = []
     /// `nil`: all addresses.
     var addresses: [String]? = []
+    /// Names, `*.DOMAIN` for all below a domain, or `*`.
+    var hosts: [String] = []
     var namespaces: Set<String> = []
     var capabilities: Set<String> = []
     var allowsUnconfined = false
     var allowsOverlay = false
   }
 
-  private var everyone = Rules(ports: [1024...65_535], addresses: nil)
+  private var everyone = Rules(ports: [1024...65_535], addresses: nil, hosts: ["*.localhost"])
   /// Keyed by the bytes of their names: names that only look alike are different users.
   private var users: [[UInt8]: Rules] = [:]
   private var roles: [[UInt8]: Rules] = [:]
@@ -69,6 +71,12 @@ public struct NodePolicy: Sendable, Equatable {
       if rules.contains(where: { $0.addresses?.contains(address) ?? true }) { return }
       problem = "is \(address): only administrators may listen on this address"
       setting = "hostAddresses: [\"\(address)\"]"
+    case .host(let name):
+      if rules.flatMap(\.hosts).contains(where: { $0 == name || $0.hasPrefix("*") && name.hasSuffix($0.dropFirst()) }) {
+        return
+      }
+      problem = "is \(name): only administrators may claim this host name"
+      setting = "hosts: [\(NodePolicy.scalar(name))]"
     case .namespace(let name):
       if rules.contains(where: { $0.namespaces.contains(name) }) { return }
       problem = "shares the node's \(name) namespace, which only administrators may do"
@@ -167,7 +175,7 @@ extension NodePolicy {
 extension NodePolicy.Rules {
   static let namespaceNames = ["mount", "pid", "network", "ipc", "uts", "cgroup", "user"]
 
-  /// Given ports and addresses replace the defaults; everything else is added to them.
+  /// Given ports, addresses and hosts replace the defaults; everything else is added to them.
   fileprivate mutating func read(_ reader: inout FieldReader) throws(APIError) {
     for (index, text) in try reader.stringArray("hostPaths").enumerated() {
       let isReadOnly = text.hasSuffix(":ro")
@@ -197,6 +205,11 @@ extension NodePolicy.Rules {
       }
     }
     if reader.optional("hostAddresses") != nil { addresses = try reader.stringArray("hostAddresses") }
+    if reader.optional("hosts") != nil { hosts = try reader.stringArray("hosts") }
+    for (index, name) in hosts.enumerated() where name != "*" && !HostPattern.isValid(name) {
+      throw .invalid(
+        reader.path("hosts[\(index)]"), "is \"\(name.prefix(80))\"", accepted: "\(HostPattern.accepted), or *")
+    }
     for (index, name) in try reader.stringArray("namespaces").enumerated() {
       guard Self.namespaceNames.contains(name) else {
         throw .invalid(

@@ -5,6 +5,8 @@ public enum NodeRight: Sendable, Hashable {
   case port(UInt16)
   /// An address on which a port listens, other than loopback.
   case address(String)
+  /// The host name of a route, which may begin with `*.`.
+  case host(String)
   /// A namespace shared with the node, by its name in `spec.namespaces`.
   case namespace(String)
   /// A Linux capability, without `CAP_`.

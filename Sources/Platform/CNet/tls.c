@@ -145,6 +145,25 @@ int cnet_tls_set_alpn(SSL_CTX *context, int is_server, const uint8_t *names, siz
   return 1;
 }
 
+const uint8_t *cnet_tls_hello_host(SSL *session, size_t *length) {
+  const uint8_t *list;
+  size_t size;
+  // Two bytes for the length of the list, one for the type of its only name, two for the name's length.
+  if (!SSL_client_hello_get0_ext(session, TLSEXT_TYPE_server_name, &list, &size) || size <= 5) return NULL;
+  *length = (size_t)list[3] << 8 | list[4];
+  return list[2] == TLSEXT_NAMETYPE_host_name && *length == size - 5 ? list + 5 : NULL;
+}
+
+const uint8_t *cnet_tls_hello_protocol(SSL *session, size_t *length) {
+  const uint8_t *list;
+  size_t size;
+  // Two bytes for the length of the list, one for that of the first name.
+  if (!SSL_client_hello_get0_ext(session, TLSEXT_TYPE_application_layer_protocol_negotiation, &list, &size) || size <= 3)
+    return NULL;
+  *length = list[2];
+  return *length == size - 3 ? list + 3 : NULL;
+}
+
 SSL *cnet_tls_session(SSL_CTX *context, int descriptor, int is_server) {
   ERR_clear_error();
   SSL *session = SSL_new(context);

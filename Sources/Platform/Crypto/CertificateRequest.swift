@@ -10,13 +10,13 @@ public struct CertificateRequest: Sendable {
 
   public var pem: String { PEM.text("CERTIFICATE REQUEST", der) }
 
-  public init(subject: DistinguishedName, altNames: [SubjectAltName] = [], key: PrivateKey) throws(CryptoError) {
+  public init(subject: DistinguishedName?, altNames: [SubjectAltName] = [], key: PrivateKey) throws(CryptoError) {
     guard let request = X509_REQ_new() else { throw failure("make request") }
     defer { X509_REQ_free(request) }
     guard X509_REQ_set_version(request, 0) == 1, X509_REQ_set_pubkey(request, key.handle.pointer) == 1 else {
       throw failure("make request")
     }
-    try subject.write(to: X509_REQ_get_subject_name(request))
+    try subject?.write(to: X509_REQ_get_subject_name(request))
     if !altNames.isEmpty {
       let names = try SubjectAltName.encode(altNames)
       defer { GENERAL_NAMES_free(names) }

@@ -1,3 +1,4 @@
+import Bytes
 import COpenSSL
 
 /// The contents of a certificate to be issued.
@@ -22,6 +23,8 @@ public struct CertificateTemplate: Sendable {
   public var role: Role
   /// For a leaf; an authority's key only signs certificates and revocation lists.
   public var keyUsage: Set<KeyUsage> = [.digitalSignature]
+  /// The SHA-256 with which the certificate answers a challenge of ACME (RFC 8737 section 3).
+  public var acmeIdentifier: [UInt8]?
   public var notBefore: UnixTime
   public var notAfter: UnixTime
 
@@ -77,6 +80,14 @@ public struct CertificateTemplate: Sendable {
       let names = try SubjectAltName.encode(altNames)
       defer { GENERAL_NAMES_free(names) }
       try Self.add(NID_subject_alt_name, UnsafeMutableRawPointer(names), critical: false, to: pointer)
+    }
+    if let acmeIdentifier {
+      let value = "critical,DER:0420" + Hex.encode(acmeIdentifier)
+      guard let proof = X509V3_EXT_nconf(nil, nil, "1.3.6.1.5.5.7.1.31", value) else {
+        throw failure("issue certificate")
+      }
+      defer { X509_EXTENSION_free(proof) }
+      guard X509_add_ext(pointer, proof, -1) == 1 else { throw failure("issue certificate") }
     }
     guard X509_sign(pointer, signer.handle.pointer, signer.algorithm.digest) > 0 else {
       throw failure("sign certificate")

@@ -72,13 +72,20 @@ extension HTTPHeaders {
   /// Without the fields that are about one connection, or the framing of a message on it (RFC 9110 section 7.6.1).
   public var endToEnd: HTTPHeaders {
     var headers = self
-    let named = values(of: "connection").flatMap { $0.lowercased().split { $0 == "," || $0 == " " } }.map(String.init)
-    for name in named + Self.hopByHop { headers.remove(name) }
+    var named: Set<[UInt8]> = []
+    forEachBytes { name, value in
+      guard name.elementsEqual("connection".utf8), !HTTPToken.equal(value, "keep-alive".utf8) else { return }
+      named.formUnion(value.split { $0 == UInt8(ascii: ",") || $0 <= 32 }.map { $0.map(HTTPToken.lowercased) })
+    }
+    headers.removeAll { name in
+      Self.hopByHop.contains { $0.count == name.count && $0.elementsEqual(name) }
+        || (!named.isEmpty && named.contains(Array(name)))
+    }
     return headers
   }
 
   private static let hopByHop = [
     "connection", "content-length", "expect", "host", "keep-alive", "proxy-authenticate", "proxy-authorization",
     "proxy-connection", "te", "trailer", "transfer-encoding", "upgrade",
-  ]
+  ].map { Array($0.utf8) }
 }

@@ -79,6 +79,9 @@ public final class HTTP1Parser {
   public unowned(unsafe) let delegate: any HTTP1ParserDelegate
   public private(set) var limits: HTTP1Limits
 
+  /// The next response is to a HEAD request, and has no content whatever its head announces.
+  public var answersHead = false
+
   /// Properties of the last request whose head was delivered.
   public private(set) var keepsAlive = true
   public private(set) var expectsContinue = false
@@ -248,7 +251,7 @@ public final class HTTP1Parser {
     }
     if isStopped { return fail(.malformed("stopped")) }
     let complete = role == .requests ? deliverRequest(version) : deliverResponse(version)
-    return complete == 0 && isStopped ? fail(.malformed("stopped")) : complete
+    return complete != HPE_USER.rawValue && isStopped ? fail(.malformed("stopped")) : complete
   }
 
   private func deliverRequest(_ version: HTTPVersion) -> Int32 {
@@ -274,7 +277,8 @@ public final class HTTP1Parser {
     headers = HTTPHeaders()
     let flags = Int32(machine.pointee.flags)
     var body = HTTP1BodyLength.none
-    if status.allowsContent {
+    let allowsContent = status.allowsContent && !answersHead
+    if allowsContent {
       if flags & Int32(F_CHUNKED.rawValue) != 0 {
         body = .chunked
       } else if flags & Int32(F_CONTENT_LENGTH.rawValue) != 0 {
@@ -284,7 +288,8 @@ public final class HTTP1Parser {
       }
     }
     delegate.http1(self, received: head, body: body)
-    return 0
+    // 1 tells llhttp that no content follows.
+    return allowsContent ? 0 : 1
   }
 
   /// Origin form, absolute form, `*`, or authority form for CONNECT (RFC 9112 section 3.2).

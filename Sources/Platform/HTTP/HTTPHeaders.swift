@@ -79,6 +79,16 @@ public struct HTTPHeaders: Sendable {
     fields = fields.filter { !matches($0, name) }
   }
 
+  /// Removes fields by the bytes of their names, without creating strings.
+  public mutating func removeAll(where isUnwanted: (_ name: UnsafeRawBufferPointer) -> Bool) {
+    let bytes = bytes
+    bytes.withUnsafeBytes { all in
+      fields.removeAll {
+        isUnwanted(UnsafeRawBufferPointer(rebasing: all[Int($0.start)..<Int($0.start + $0.nameCount)]))
+      }
+    }
+  }
+
   /// The first value with that name.
   public subscript(name: String) -> String? {
     guard let index = index(of: name) else { return nil }

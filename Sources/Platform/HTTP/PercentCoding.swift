@@ -5,9 +5,14 @@ public enum PercentCoding {
     if !text.utf8.contains(where: { $0 == UInt8(ascii: "%") || (plusIsSpace && $0 == UInt8(ascii: "+")) }) {
       return String(text)
     }
+    return bytes(of: text.utf8, plusIsSpace: plusIsSpace).flatMap { String(validating: $0, as: UTF8.self) }
+  }
+
+  /// - Returns: nil for an incomplete or non-hexadecimal escape.
+  public static func bytes(of text: some Collection<UInt8>, plusIsSpace: Bool = false) -> [UInt8]? {
     var bytes: [UInt8] = []
-    bytes.reserveCapacity(text.utf8.count)
-    var rest = text.utf8.makeIterator()
+    bytes.reserveCapacity(text.count)
+    var rest = text.makeIterator()
     while let byte = rest.next() {
       if byte == UInt8(ascii: "%") {
         guard let high = rest.next().flatMap(nibble), let low = rest.next().flatMap(nibble) else { return nil }
@@ -16,7 +21,7 @@ public enum PercentCoding {
         bytes.append(plusIsSpace && byte == UInt8(ascii: "+") ? 32 : byte)
       }
     }
-    return String(validating: bytes, as: UTF8.self)
+    return bytes
   }
 
   private static func nibble(_ digit: UInt8) -> UInt8? {

@@ -27,7 +27,7 @@ public actor ByteStream {
   /// On the loop only.
   public nonisolated func handler(of connection: Connection) -> any ConnectionHandler {
     assumeIsolated { $0.connection = connection }
-    connection.flags.insert(.readsAfterFailedWrite)
+    connection.keepReadingAfterFailedWrite()
     return Events(self)
   }
 

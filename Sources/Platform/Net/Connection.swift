@@ -118,6 +118,12 @@ public final class Connection: EventSource, @unchecked Sendable {
     readAgainIfPending()
   }
 
+  /// After a failed write, what the peer sent before it closed is still received: it may be its reason.
+  public func keepReadingAfterFailedWrite() {
+    loop.preconditionInEventLoop()
+    flags.insert(.readsAfterFailedWrite)
+  }
+
   // MARK: Writing
 
   /// Queues a copy of `bytes`; all output of one turn of the loop is sent together at its end. Returns `isWritable`:

@@ -22,6 +22,8 @@ public final class TLSContext: Sendable {
   final class Handle: @unchecked Sendable {
     // Sendable: an SSL_CTX is not modified after its setup, and its reference count is atomic.
     let pointer: OpaquePointer
+    /// Called by OpenSSL with this handle, which the listener's context keeps for as long as its connections.
+    var choose: Choice?
 
     init(_ pointer: OpaquePointer) {
       self.pointer = pointer
@@ -53,6 +55,34 @@ public final class TLSContext: Sendable {
       throw .configuration("client certificates need trust roots")
     }
     try self.init(role: .server, configuration)
+  }
+
+  /// The context for a client's host name (SNI) and, if it offers only one, its protocol; `nil` refuses the client.
+  public typealias Choice = @Sendable (_ host: String?, _ onlyProtocol: String?) -> TLSContext?
+
+  /// A server whose certificate and ALPN names are those of the context that `choose` returns in each handshake.
+  public convenience init(server configuration: TLSConfiguration, choose: @escaping Choice) throws(TLSError) {
+    try self.init(role: .server, configuration)
+    let handle = current.withLock { $0.handle }
+    handle.choose = choose
+    SSL_CTX_set_client_hello_cb(
+      handle.pointer,
+      { session, alert, argument in
+        guard let argument else { return SSL_CLIENT_HELLO_ERROR }
+        func text(_ read: (OpaquePointer?, UnsafeMutablePointer<Int>?) -> UnsafePointer<UInt8>?) -> String? {
+          var count = 0
+          guard let start = read(session, &count) else { return nil }
+          return String(decoding: UnsafeBufferPointer(start: start, count: count), as: UTF8.self)
+        }
+        let choose = Unmanaged<Handle>.fromOpaque(argument).takeUnretainedValue().choose
+        guard let chosen = choose?(text(cnet_tls_hello_host), text(cnet_tls_hello_protocol)),
+          chosen.current.withLock({ SSL_set_SSL_CTX(session, $0.handle.pointer) != nil })
+        else {
+          alert?.pointee = TLS1_AD_UNRECOGNIZED_NAME
+          return SSL_CLIENT_HELLO_ERROR
+        }
+        return SSL_CLIENT_HELLO_SUCCESS
+      }, Unmanaged.passUnretained(handle).toOpaque())
   }
 
   public convenience init(client configuration: TLSConfiguration) throws(TLSError) {

@@ -60,7 +60,7 @@ actor Cell {
   /// The ports that are open, by their declaration.
   var openPorts: [PublishedPort: OpenPort] = [:]
   var isOpeningPorts = false
-  var serving = CellStatus.Serving()
+  var serving = CellStatus.Serving() { didSet { context.clients.setServing(id, serving.isOn == true) } }
   /// Declared ports that another program occupies at present.
   var waitingPorts: [PublishedPort: NodeError] = [:]
   var isTryingPorts = false

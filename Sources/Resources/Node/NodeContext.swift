@@ -46,6 +46,7 @@ final class NodeContext: Sendable {
   let machineEvents = EventHub()
   let machines = Mutex<(any MachineHost)?>(nil)
   let sharedPorts = SharedPorts()
+  let clients = CellClients()
   let processEvents = ProcessEvents()
   /// Held while this runtime uses the directories.
   let lock: FileDescriptor

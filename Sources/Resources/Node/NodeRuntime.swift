@@ -357,6 +357,9 @@ public actor NodeRuntime {
     try await cell(id).openSocket(SOCK_STREAM, family: family)
   }
 
+  /// For those who lead clients to such sockets.
+  public nonisolated var clients: CellClients { context.clients }
+
   /// Replaces the services under whose names the cells of its network find a cell.
   public nonisolated func announce(_ services: [AnnouncedService], cell id: String) {
     context.networks.state.withLock { $0.services[id] = services.isEmpty ? nil : services }

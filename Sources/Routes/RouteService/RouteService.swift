@@ -1,21 +1,90 @@
+import Control
 import Gateway
 import HTTPServer
 import JSON
 import Model
+import Net
+import Node
+import Secrets
+import Store
 
 /// Routes, as the daemon serves them.
 public struct RouteService: Service {
-  public struct Settings: ServiceSettings {
-    public static let section = "routes"
-
-    public init() {}
-    public mutating func read(_ section: JSON) throws(APIError) { throw .invalid(Self.section, "has no settings") }
-  }
-
+  public static let kinds = [ControlledKind.stored(RouteKind.definition)]
   public static var contract: [UInt8] { [] }
 
-  public init(_ settings: Settings, _ context: ServiceContext) {}
+  private let settings: RouteSettings
+  private let store: ResourceStore
+  private let keeper: RouteKeeper
+
+  public init(_ settings: RouteSettings, _ context: ServiceContext) throws {
+    guard let node = context.service((any NodeProvider).self)?.node else {
+      throw APIError(.failedPrecondition, "routes need the service of cells")
+    }
+    self.settings = settings
+    store = context.store
+    let proxy = ReverseProxy(node: node, settings: settings, metrics: context.metrics)
+    keeper = RouteKeeper(
+      store: store, proxy: proxy, listeners: Listeners(proxy, settings),
+      certificates: Certificates(
+        folders: context.folders, acme: settings.acme, challenges: proxy.challenges, store: store,
+        secrets: context.service((any SecretSource).self)))
+  }
+
+  public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] {
+    resource.kind == RouteKind.name ? RouteKind.accesses(resource.spec) : []
+  }
+
+  /// Two claims at the same moment both pass; ``HostClaims`` then decides between them.
+  public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource {
+    let spec = try RouteSpec(resource.spec)
+    try settings.check(spec)
+    var resource = resource
+    if let previous, previous.spec["host"] == resource.spec["host"] {
+      resource.metadata.annotations[HostClaims.since] = previous.metadata.annotations[HostClaims.since]
+      return resource
+    }
+    let routes: [Resource]
+    do { routes = try await store.all(kind: RouteKind.name) } catch { throw error.apiError }
+    let owner = resource.metadata.owner
+    let count = routes.count { $0.metadata.owner.isExactly(owner) }
+    guard previous != nil || count < RouteKind.countPerOwnerMax else {
+      throw APIError(.forbidden, "\(owner) has \(count) routes, and may have \(RouteKind.countPerOwnerMax)")
+    }
+    if let holder = HostClaims(routes).obstacle(to: resource.key, claiming: spec.host) {
+      throw APIError(
+        .conflict, "spec.host: " + HostClaims.refusal(of: spec.host, heldBy: holder, to: owner), field: "spec.host")
+    }
+    resource.metadata.annotations[HostClaims.since] = Timestamp.now().description
+    return resource
+  }
 
   public func routes(_ gateway: Gateway) -> [Route] { [] }
+
+  public func serve(_ gateway: Gateway, on group: EventLoopGroup) -> @Sendable () async -> Void {
+    let task = Task { await keeper.run() }
+    return {
+      task.cancel()
+      await task.value
+    }
+  }
+
   public func stop(endsWork: Bool) {}
+}
+
+extension RouteSettings {
+  /// Refuses a route that this daemon is not set up to serve.
+  func check(_ spec: RouteSpec) throws(APIError) {
+    if spec.certificate == nil, http.isEmpty {
+      throw .invalid("spec.tls", "is missing, and routes.http in the daemon's configuration has no address")
+    }
+    if spec.certificate != nil, https.isEmpty {
+      throw .invalid("spec.tls", "needs an address in routes.https of the daemon's configuration")
+    }
+    if spec.certificate == .acme, acme == nil {
+      throw .invalid(
+        "spec.tls.issuer", "is acme, but the daemon's configuration names no authority in routes.acme", accepted: "node"
+      )
+    }
+  }
 }

@@ -62,6 +62,10 @@ void cnet_tls_skip_chain(struct ssl_ctx_st *context);
 /// ALPN names in wire format (length byte and text each). A server picks the first of its own that the client offers;
 /// without a common one it rejects the handshake if `required`, otherwise it continues without ALPN.
 int cnet_tls_set_alpn(struct ssl_ctx_st *context, int is_server, const uint8_t *names, size_t length, int required);
+/// What a ClientHello asks for, or NULL: the host name (RFC 6066 section 3), and the protocol if it offers exactly one.
+/// Only inside a callback of SSL_CTX_set_client_hello_cb.
+const uint8_t *cnet_tls_hello_host(struct ssl_st *session, size_t *length);
+const uint8_t *cnet_tls_hello_protocol(struct ssl_st *session, size_t *length);
 
 /// A session on a connected descriptor; NULL on failure.
 struct ssl_st *cnet_tls_session(struct ssl_ctx_st *context, int descriptor, int is_server);

@@ -159,6 +159,7 @@ extension Cell {
     openPorts = [:]
     waitingPorts = [:]
     context.networks.announce(replica: id, of: nil)
+    context.clients.setServing(id, false)
   }
 
   /// - Returns: the number of open connections.
@@ -169,7 +170,7 @@ extension Cell {
       count = try await request(AI_SERVE) { $0.field(AI_TAG_NUMBER, numbers: UInt32(isOn ? 1 : 0)) }.reply.number
     }
     if isOn != serving.isOn { noteServing(isOn) }
-    return Int(count ?? 0)
+    return Int(count ?? 0) + context.clients.count(of: id)
   }
 
   func noteServing(_ isOn: Bool?) {

@@ -1,0 +1,177 @@
+import Crypto
+import Gateway
+import JSON
+import Logging
+import Model
+import Secrets
+import Store
+import System
+
+/// Gets and renews the certificates of all routes.
+actor Certificates {
+  private struct Entry {
+    var state: CertificateState
+    let owner: String
+    var generation: Int64
+    /// Tells whether the secret or the files have changed since they were read.
+    var version: [UInt8]?
+  }
+
+  /// Authorities limit the orders of an account, which all owners share.
+  private static let ordersPerOwnerAndHour = 50
+  private static let ordersAtOnceMax = 4
+
+  private let folders: ServiceFolders
+  private let store: ResourceStore
+  private let secrets: (any SecretSource)?
+  private let acme: ACMEIssuer?
+  private let logger = Logger("routes")
+  /// Files are read and written here.
+  private let executor = QueueExecutor("aether.route-certificates")
+  /// By the uid of their routes.
+  private var entries: [String: Entry] = [:]
+  private var orders: [String: Task<Void, Never>] = [:]
+  private var recentOrders: [(owner: String, at: Timestamp)] = []
+
+  nonisolated var unownedExecutor: UnownedSerialExecutor { executor.asUnownedSerialExecutor() }
+
+  init(
+    folders: ServiceFolders, acme: RouteSettings.ACME?, challenges: Challenges, store: ResourceStore,
+    secrets: (any SecretSource)?
+  ) {
+    self.folders = folders
+    self.store = store
+    self.secrets = secrets
+    self.acme = acme.map { ACMEIssuer($0, folder: folders.state + "/routes/acme", challenges: challenges) }
+  }
+
+  func keepOnly(_ routes: Set<String>) {
+    for uid in entries.keys where !routes.contains(uid) { forget(uid) }
+  }
+
+  private func forget(_ uid: String) {
+    entries[uid] = nil
+    orders[uid]?.cancel()
+  }
+
+  /// Reads or issues what is at hand; does not wait for ACME.
+  ///
+  /// - Returns: `nil` for a route without `tls`.
+  func state(of route: Resource, _ spec: RouteSpec) async -> CertificateState? {
+    let uid = route.metadata.uid
+    guard let source = spec.certificate else {
+      forget(uid)
+      return nil
+    }
+    if entries[uid]?.state.host != spec.host || entries[uid]?.state.source != source {
+      forget(uid)
+      entries[uid] = await entry(of: route, CertificateState(host: spec.host, source: source))
+    }
+    guard var entry = entries[uid] else { return nil }
+    if entry.generation != route.metadata.generation {
+      // A change is the way to try again at once.
+      (entry.generation, entry.state.retryAt) = (route.metadata.generation, nil)
+    }
+    do { try await refresh(&entry) } catch { entry.state.failure = CertificateProblem(error).message }
+    entries[uid] = entry
+    return entry.state
+  }
+
+  private func entry(of route: Resource, _ state: CertificateState) async -> Entry {
+    var entry = Entry(state: state, owner: route.metadata.owner, generation: route.metadata.generation)
+    guard state.source == .acme else { return entry }
+    entry.state.served = await acme?.stored(state.host)
+    // A daemon that starts again and again must not ask each time.
+    if route.observedGeneration == route.metadata.generation, let earlier = route.status["certificate"] {
+      entry.state.failure = earlier["message"]?.stringValue
+      entry.state.failures = Int(earlier["failures"].whole)
+      entry.state.retryAt = earlier["retryAt"]?.stringValue.flatMap(Timestamp.init)
+    }
+    return entry
+  }
+
+  /// Does not suspend for ACME, whose orders change the entry as well.
+  private func refresh(_ entry: inout Entry) async throws {
+    let host = entry.state.host
+    switch entry.state.source {
+    case .acme: return
+    case .node:
+      guard entry.state.isDue(at: .now()) || !entry.state.isValid(at: .now()) else { return }
+      try Files.makeDirectories(folders.state + "/routes", mode: 0o700)
+      let authority = try RouteAuthority(file: folders.state + "/routes/authority.pem", now: .now())
+      entry.state.served = try authority.issue(for: host, now: .now())
+      entry.state.authority = authority.certificate.pem
+    case .secret(let name):
+      guard let secrets, let secret = try await store.find(ResourceKey(owner: entry.owner, kind: "Secret", name: name))
+      else { throw CertificateProblem("the secret \(name) does not exist") }
+      let version = Array(String(secret.metadata.revision).utf8)
+      guard version != entry.version else { return }
+      let values = try await secrets.secret(name, owner: entry.owner)
+      entry.version = version
+      guard let chain = values["tls.crt"], let key = values["tls.key"] else {
+        throw CertificateProblem("the secret \(name) needs the values tls.crt and tls.key")
+      }
+      entry.state.served = try ServedCertificate(chain: chain.exposed(), key: key, host: host)
+    case .files(let certificate, let key):
+      let previous = entry.version.take()
+      let (chain, key) = (try read(certificate).exposed(), try read(key))
+      entry.version = Digest.sha256(chain) + key.withBytes { Digest.sha256($0) }
+      guard entry.version != previous else { return }
+      entry.state.served = try ServedCertificate(chain: chain, key: key, host: host)
+    }
+    entry.state.failure = nil
+  }
+
+  private func read(_ path: String) throws -> Crypto.Secret {
+    let real = Files.resolved(path)
+    guard !real.hasPrefix(Files.resolved(folders.state) + "/") else {
+      throw CertificateProblem("\(path) belongs to the daemon, whose own keys no route may use")
+    }
+    guard let content = try ProtectedFile.read(real) else { throw CertificateProblem("\(path) does not exist") }
+    return content
+  }
+
+  // MARK: ACME
+
+  /// Starts orders, unless their challenges could not be answered.
+  ///
+  /// - Parameter changed: called when one has ended.
+  func orderWhatIsDue(listeners problems: Listeners.Problems, changed: @escaping @Sendable () -> Void) {
+    guard let acme, (acme.settings.challenge == .http ? problems.http : problems.https) == nil else { return }
+    let now = Timestamp.now()
+    recentOrders.removeAll { $0.at + .seconds(3600) <= now }
+    for (uid, entry) in entries where entry.state.source == .acme && entry.state.isDue(at: now) && orders[uid] == nil {
+      guard orders.count < Self.ordersAtOnceMax else { return }
+      let recent = recentOrders.filter { $0.owner.isExactly(entry.owner) }
+      guard recent.count < Self.ordersPerOwnerAndHour else {
+        entries[uid]?.state.failure = "its owner has ordered \(recent.count) certificates within an hour"
+        entries[uid]?.state.retryAt = recent[0].at + .seconds(3600)
+        continue
+      }
+      recentOrders.append((entry.owner, now))
+      orders[uid] = Task {
+        let result = await acme.order(entry.state.host)
+        orders[uid] = nil
+        if !Task.isCancelled { note(result, of: uid) }
+        changed()
+      }
+    }
+  }
+
+  private func note(_ result: Result<ServedCertificate, ACMEFailure>, of uid: String) {
+    guard var state = entries[uid]?.state else { return }
+    let now = Timestamp.now()
+    switch result {
+    case .success(let served):
+      logger.info("got a certificate", ["host": .string(state.host), "notAfter": .string("\(served.notAfter)")])
+      (state.served, state.failure, state.failures, state.retryAt) = (served, nil, 0, nil)
+      // One that is due as it arrives must not be ordered without end.
+      if state.isDue(at: now) { state.retryAt = now + .seconds(3600) }
+    case .failure(let failure):
+      logger.warning("got no certificate", ["host": .string(state.host), "error": .string(failure.message)])
+      state.failures += 1
+      (state.failure, state.retryAt) = (failure.message, now + failure.delay(afterFailures: state.failures))
+    }
+    entries[uid]?.state = state
+  }
+}

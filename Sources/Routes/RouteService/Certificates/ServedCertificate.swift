@@ -1,0 +1,95 @@
+import Crypto
+import HTTPServer
+import JSON
+import Model
+import Net
+
+/// Why a route has no certificate, or no new one; for its status.
+struct CertificateProblem: Error {
+  var message: String
+
+  init(_ message: String) { self.message = message }
+
+  init(_ error: any Error) { message = (error as? CertificateProblem)?.message ?? "\(error)" }
+}
+
+/// A certificate with its key, ready for handshakes.
+struct ServedCertificate: Sendable {
+  let context: TLSContext
+  let issuer: String
+  let notBefore: Timestamp
+  let notAfter: Timestamp
+
+  /// - Parameters:
+  ///   - chain: PEM; other blocks than certificates are skipped.
+  ///   - host: must be one of its names, so that nobody serves a certificate for a host that is not theirs.
+  init(chain: [UInt8], key: Secret, host: String) throws(CertificateProblem) {
+    let leaf: Certificate
+    do { leaf = try Certificate(pem: String(decoding: chain, as: UTF8.self)) } catch { throw CertificateProblem(error) }
+    let names = leaf.altNames.compactMap { if case .dns(let name) = $0 { name.lowercased() } else { nil } }
+    guard names.contains(where: { $0 == host || $0 == HostPattern.wildcard(of: host) }) else {
+      throw CertificateProblem("the certificate does not have \(host) among its alternative names")
+    }
+    var configuration = TLSConfiguration.ofRoutes
+    configuration.identity = .init(chain: .text(chain), key: .text(key.exposed()))
+    do { context = try TLSContext(server: configuration) } catch {
+      guard case .configuration(let reason) = error else { throw CertificateProblem(error) }
+      throw CertificateProblem("certificate and key cannot be used: \(reason)")
+    }
+    issuer = leaf.issuer.commonName
+    notBefore = Timestamp(milliseconds: leaf.notBefore.seconds * 1000)
+    notAfter = Timestamp(milliseconds: leaf.notAfter.seconds * 1000)
+  }
+
+  /// After two thirds of its lifetime.
+  var renewAt: Timestamp { notBefore + (notAfter - notBefore) * 2 / 3 }
+}
+
+extension TLSConfiguration {
+  static var ofRoutes: TLSConfiguration {
+    var configuration = TLSConfiguration()
+    configuration.alpn = HTTPServer.alpn
+    configuration.minimumVersion = .tls12
+    return configuration
+  }
+}
+
+/// What a route has for HTTPS.
+struct CertificateState: Sendable {
+  let host: String
+  let source: RouteSpec.CertificateSource
+  /// Stays in use when a later one cannot be had.
+  var served: ServedCertificate?
+  /// Why the last attempt to get one failed.
+  var failure: String?
+  /// Of ACME: attempts that failed in a row, and the time of the next.
+  var failures = 0
+  var retryAt: Timestamp?
+  /// Of the node's authority, in PEM.
+  var authority: String?
+
+  func isValid(at now: Timestamp) -> Bool { served.map { $0.notBefore <= now && now <= $0.notAfter } ?? false }
+
+  func isDue(at now: Timestamp) -> Bool { served?.renewAt ?? now <= now && retryAt ?? now <= now }
+
+  func problem(at now: Timestamp) -> String? {
+    guard failure == nil, let served, !isValid(at: now) else { return failure }
+    return "the certificate is valid from \(served.notBefore) to \(served.notAfter)"
+  }
+
+  func json(at now: Timestamp) -> JSON {
+    let state =
+      if let served { now > served.notAfter ? "Expired" : isValid(at: now) ? "Valid" : "Pending" } else {
+        failure == nil ? "Pending" : "Failed"
+      }
+    var json: JSONObject = ["source": .string(source.name), "state": .string(state)]
+    json["issuer"] = served.map { .string($0.issuer) }
+    json["notAfter"] = served.map { .string($0.notAfter.description) }
+    if source == .node || source == .acme { json["renewAt"] = served.map { .string($0.renewAt.description) } }
+    if failures > 0 { json["failures"] = .integer(Int64(failures)) }
+    json["retryAt"] = retryAt.map { .string($0.description) }
+    json["message"] = failure.map { .string($0) }
+    json["authority"] = authority.map { .string($0) }
+    return .object(json)
+  }
+}

@@ -1,0 +1,252 @@
+import HTTP
+import HTTPServer
+import Net
+import Node
+
+/// One request on its way to a target, and the response on its way back; confined to the loop of its client.
+///
+/// Neither is stored: each side is read only while the other takes more.
+final class Exchange: HTTPStreamHandler, @unchecked Sendable {
+  // Sendable: used on the loop of `stream` only.
+  /// How long a request waits for a replica that accepts it, such as during a restart.
+  private static let patience = Duration.seconds(3)
+  private static let pause = Duration.milliseconds(50)
+  /// A request that makes its server fail must not do so to all replicas.
+  private static let repeatsMax = 2
+
+  private let stream: HTTPStream
+  private let site: Site
+  private let backend: Backend
+  private let proxy: ReverseProxy
+  private let pool: UpstreamPool
+  private let head: HTTPRequestHead
+  private let hasContent: Bool
+  private let isChunked: Bool
+  private let upgrades: Bool
+  private let startedAt: MonotonicInstant
+
+  /// While it is held, the cell counts this request.
+  private var client: CellClients.Client?
+  private var upstream: Upstream?
+  private var timer: TimerToken?
+  /// The cells that have failed it since it last waited.
+  private var avoided: [String] = []
+  private var failure: String?
+  private var repeats = 0
+  private var isOver = false
+  private var progressAt: MonotonicInstant
+  /// Content that came before the connection; not consumed yet, which bounds it.
+  private var early: [UInt8] = []
+  private var hasRequestEnded: Bool
+  /// A head without content, which is sent when its message has ended.
+  private var heldResponse: HTTPResponseHead?
+
+  init(_ stream: HTTPStream, _ request: HTTPRequestHead, site: Site, path: Int, proxy: ReverseProxy, pool: UpstreamPool)
+  {
+    (self.stream, self.site, self.proxy, self.pool) = (stream, site, proxy, pool)
+    backend = site.backends[path]
+    hasContent = stream.expectsContent
+    hasRequestEnded = !hasContent
+    upgrades = !hasContent && Forwarding.asksForWebSocket(request)
+    // The parsers of both versions hold a client to the length that it announces.
+    let length = hasContent ? request.headers["content-length"].flatMap { Int($0) } : 0
+    isChunked = length == nil
+    head = Forwarding.request(
+      request, rule: site.spec.paths[path].rule, client: stream.peer.address.host,
+      isSecure: stream.peer.isSecure, length: length, upgrades: upgrades)
+    startedAt = stream.loop.now
+    progressAt = startedAt
+    proxy.active.add(1, ordering: .relaxed)
+    site.figures.active.add(1, ordering: .relaxed)
+  }
+
+  deinit {
+    proxy.active.subtract(1, ordering: .relaxed)
+    site.figures.active.subtract(1, ordering: .relaxed)
+  }
+
+  private var isRepeatable: Bool { !hasContent && head.method.isIdempotent }
+
+  // MARK: Finding a replica
+
+  func start() {
+    stream.handler = self
+    attempt()
+  }
+
+  private func attempt() {
+    guard let client = backend.admit(to: proxy.node.clients, except: avoided) else { return wait() }
+    self.client = client
+    let key = UpstreamPool.Key(cell: client.cell, port: backend.port)
+    if repeats == 0, let upstream = pool.take(key, onlyFresh: !isRepeatable) { return send(on: upstream) }
+    schedule(after: site.spec.timeout) { $0.fail(.gatewayTimeout, "the target did not accept a connection in time") }
+    pool.connect(key) { [self] upstream in
+      guard !isOver else { return upstream.map(pool.keep) ?? () }
+      cancelTimer()
+      if let upstream { return send(on: upstream) }
+      // Nothing was sent, so any request may be tried elsewhere.
+      site.figures.retries.add(1, ordering: .relaxed)
+      failure = "the target does not accept connections on its port"
+      avoided.append(key.cell)
+      self.client = nil
+      attempt()
+    }
+  }
+
+  private func wait() {
+    guard stream.loop.now - startedAt < min(Self.patience, site.spec.timeout), !backend.cells.isEmpty else {
+      return failure.map { fail(.badGateway, $0) } ?? fail(.serviceUnavailable, "the target is not ready")
+    }
+    avoided = []
+    schedule(after: Self.pause) { $0.attempt() }
+  }
+
+  /// The connection has ended before the response did.
+  func attemptFailed(_ reason: String) {
+    guard let failed = upstream.take() else { return }
+    client = nil
+    guard isRepeatable, !failed.hasReceived, repeats < Self.repeatsMax else { return fail(.badGateway, reason) }
+    site.figures.retries.add(1, ordering: .relaxed)
+    repeats += 1
+    failure = reason
+    if !failed.isReused { avoided.append(failed.key.cell) }
+    attempt()
+  }
+
+  // MARK: The request
+
+  private func send(on upstream: Upstream) {
+    self.upstream = upstream
+    progressed()
+    let interval = min(site.spec.timeout, site.spec.idleTimeout)
+    if upstream.connection.idleTimeout != interval { upstream.connection.idleTimeout = interval }
+    upstream.begin(self, head)
+    guard hasContent else { return }
+    stream.allowContent()
+    exchange(&early, with: []).withUnsafeBytes { received($0, on: stream) }
+    if hasRequestEnded { requestEnded(trailers: HTTPHeaders(), on: stream) }
+  }
+
+  func received(_ content: UnsafeRawBufferPointer, on stream: HTTPStream) {
+    guard !isOver else { return stream.consume(content.count) }
+    guard let connection = upstream?.connection else { return early.append(contentsOf: content) }
+    if isChunked {
+      connection.write(upTo: content.count + HTTP1Writer.chunkOverhead) { buffer in
+        var writer = HTTP1Writer(buffer)
+        writer.chunk(content)
+        return writer.count
+      }
+    } else {
+      connection.write(content)
+    }
+    if connection.isWritable { targetTakesMore() }
+  }
+
+  func targetTakesMore() {
+    progressed()
+    stream.consume(stream.unreadBytes)
+  }
+
+  /// Trailers are dropped: a target might take them for fields that the proxy has checked.
+  func requestEnded(trailers: HTTPHeaders, on stream: HTTPStream) {
+    hasRequestEnded = true
+    if isChunked { upstream?.connection.write("0\r\n\r\n") }
+  }
+
+  // MARK: The response
+
+  func responseBegan(_ response: HTTPResponseHead, body: HTTP1BodyLength) {
+    site.figures.latency.observe(stream.loop.now - startedAt)
+    if response.status == .switchingProtocols, !upgrades || !response.headers.contains("upgrade", token: "websocket") {
+      return fail(.badGateway, "the target switched to a protocol that was not asked for")
+    }
+    let head = Forwarding.response(response, body: body)
+    guard body != .none else { return heldResponse = head }
+    site.figures.count(head.status)
+    stream.respond(head)
+  }
+
+  func responseContinued(_ content: UnsafeRawBufferPointer) {
+    stream.write(content)
+    if !stream.isWritable { upstream?.connection.pauseReading() }
+  }
+
+  func writable(_ stream: HTTPStream) {
+    progressed()
+    upstream?.connection.resumeReading()
+  }
+
+  func responseEnded(_ trailers: HTTPHeaders, isReusable: Bool) {
+    guard heldResponse?.status != .switchingProtocols else {
+      return fail(.badGateway, "the target's response is not valid HTTP/1.1")
+    }
+    // A server that ignores the content of a GET reads it as the next request, whose response nobody must get.
+    let isClean = hasRequestEnded && !(hasContent && (head.method == .get || head.method == .head))
+    if isReusable, isClean, upstream?.connection.pendingOutputBytes == 0, let upstream = upstream.take() {
+      pool.keep(upstream)
+    }
+    end()
+    if let head = heldResponse {
+      site.figures.count(head.status)
+      stream.respond(head, endOfStream: true)
+    } else {
+      stream.finish(trailers: trailers.isEmpty ? nil : trailers.endToEnd)
+    }
+  }
+
+  /// The target has accepted a WebSocket.
+  ///
+  /// - Parameter rest: what it has sent after its response.
+  func switched(rest: [UInt8]) {
+    guard var head = heldResponse, head.status == .switchingProtocols, let target = upstream?.connection else {
+      return fail(.badGateway, "the target's response is not valid HTTP/1.1")
+    }
+    head.headers.add("connection", "upgrade")
+    head.headers.add("upgrade", "websocket")
+    let tunnel = Tunnel(to: target, first: rest, idleTimeout: site.spec.idleTimeout, holding: (self, client))
+    upstream = nil
+    target.replaceHandler(tunnel)
+    if stream.upgrade(head, to: tunnel) { site.figures.count(head.status) }
+    if !tunnel.isConnected {
+      target.abort()
+      fail(.badGateway, "the connection cannot become a WebSocket")
+    }
+  }
+
+  // MARK: The end
+
+  func progressed() { progressAt = stream.loop.now }
+
+  func checkSilence() {
+    let left = (stream.hasResponded ? site.spec.idleTimeout : site.spec.timeout) - (stream.loop.now - progressAt)
+    guard left > .zero else { return fail(.gatewayTimeout, "the target did not answer in time") }
+    upstream?.connection.idleTimeout = min(left, site.spec.timeout, site.spec.idleTimeout)
+  }
+
+  /// A response that has begun is broken off, so that the client does not take it for complete.
+  private func fail(_ status: HTTPStatus, _ reason: String) {
+    end()
+    if !stream.hasResponded, !stream.isClosed { site.figures.count(status) }
+    stream.fail(HTTPFailure(status, reason))
+  }
+
+  func closed(_ end: HTTPStreamEnd, on stream: HTTPStream) { self.end() }
+
+  private func end() {
+    isOver = true
+    cancelTimer()
+    upstream.take()?.close()
+    client = nil
+  }
+
+  private func schedule(after delay: Duration, _ body: @escaping (Exchange) -> Void) {
+    timer = stream.loop.schedule(after: delay) { [self] in
+      timer = nil
+      body(self)
+    }
+  }
+
+  private func cancelTimer() {
+    if let timer = timer.take() { stream.loop.cancel(timer) }
+  }
+}

@@ -1,0 +1,118 @@
+import HTTP
+
+/// What becomes of the heads of messages on their way through the proxy. No I/O.
+enum Forwarding {
+  /// The host of an authority, in lower case and without a final dot; `nil` if it is none.
+  static func host(of authority: String) -> (name: String, hasPort: Bool)? {
+    let colon = authority.utf8.firstIndex(of: UInt8(ascii: ":")) ?? authority.endIndex
+    var name = authority.utf8[..<colon]
+    let port = authority.utf8[colon...].dropFirst()
+    if name.last == UInt8(ascii: ".") { name = name.dropLast() }
+    guard (1...253).contains(name.count), port.count <= 5, port.allSatisfy({ (0x30...0x39).contains($0) }) else {
+      return nil
+    }
+    var isLowercase = true
+    for byte in name {
+      switch byte {
+      case 0x61...0x7A, 0x30...0x39, UInt8(ascii: "."), UInt8(ascii: "-"), UInt8(ascii: "_"): break
+      case 0x41...0x5A: isLowercase = false
+      default: return nil
+      }
+    }
+    let text = String(Substring(name))
+    return (isLowercase ? text : text.lowercased(), !port.isEmpty)
+  }
+
+  /// Whether method and target can stand in a request line of HTTP/1.1; those of HTTP/2 have no delimiters to prove it.
+  static func hasValidLine(_ request: HTTPRequestHead) -> Bool {
+    func isVisible(_ text: String) -> Bool { text.utf8.allSatisfy { $0 > 32 && $0 != 127 && $0 != UInt8(ascii: "#") } }
+    if case .other(let name) = request.method {
+      guard !name.isEmpty, name.utf8.allSatisfy({ (0x41...0x5A).contains($0) || $0 == 0x2D || $0 == 0x5F }) else {
+        return false
+      }
+    }
+    return isVisible(request.path) && request.query.map(isVisible) != false
+  }
+
+  /// Other protocols are not switched to: after `h2c`, for example, requests would pass without regard to their paths.
+  static func asksForWebSocket(_ request: HTTPRequestHead) -> Bool {
+    request.version == .http1_1 && request.method == .get && request.headers.contains("upgrade", token: "websocket")
+      && request.headers.contains("connection", token: "upgrade")
+  }
+
+  /// The request for the target. Its framing is written anew, so that both sides agree on where it ends.
+  ///
+  /// - Parameter length: of the content; `nil`: chunked.
+  static func request(
+    _ request: HTTPRequestHead, rule: PathRule, client: String, isSecure: Bool, length: Int?, upgrades: Bool
+  ) -> HTTPRequestHead {
+    var headers = request.headers.endToEnd
+    headers.removeAll(where: isTheProxys)
+    headers.reserve(fields: headers.count + 9, bytes: 1024)
+    // RFC 9113 section 8.2.3.
+    if request.version == .http2, case let cookies = headers.values(of: "cookie"), cookies.count > 1 {
+      headers.set("cookie", cookies.joined(separator: "; "))
+    }
+    let (scheme, authority) = (isSecure ? "https" : "http", request.authority)
+    var forwarded = ""
+    forwarded.reserveCapacity(128)
+    let isIPv6 = client.utf8.contains(UInt8(ascii: ":"))
+    forwarded += isIPv6 ? "for=\"[" : "for="
+    forwarded += client
+    forwarded += isIPv6 ? "]\";host=\"" : ";host=\""
+    forwarded += authority
+    forwarded += "\";proto="
+    forwarded += scheme
+    headers.add("forwarded", forwarded)
+    headers.add("x-forwarded-for", client)
+    headers.add("x-forwarded-host", authority)
+    headers.add("x-forwarded-proto", scheme)
+    headers.add("x-real-ip", client)
+    if rule.strips, !rule.prefix.isEmpty { headers.add("x-forwarded-prefix", rule.prefix) }
+    if upgrades {
+      headers.add("connection", "upgrade")
+      headers.add("upgrade", "websocket")
+    }
+    if let length {
+      if length > 0 || (request.method != .get && request.method != .head) {
+        headers.add("content-length", String(length))
+      }
+    } else {
+      headers.add("transfer-encoding", "chunked")
+    }
+    return HTTPRequestHead(
+      method: request.method, path: rule.strips ? rule.stripped(request.path) : request.path, query: request.query,
+      authority: authority, headers: headers)
+  }
+
+  static func response(_ response: HTTPResponseHead, body: HTTP1BodyLength) -> HTTPResponseHead {
+    var headers = response.headers.endToEnd
+    if case .known(let length) = body {
+      headers.add("content-length", String(length))
+    } else if body == .none, response.status != .noContent, let length = response.headers["content-length"] {
+      headers.add("content-length", length)
+    }
+    return HTTPResponseHead(status: response.status, headers: headers)
+  }
+
+  /// Fields that a target believes because a proxy sets them. CGI and its heirs take `_` for `-`, and `Proxy` for the
+  /// variable `HTTP_PROXY`.
+  private static func isTheProxys(_ name: UnsafeRawBufferPointer) -> Bool {
+    func begins(with text: StaticString) -> Bool {
+      name.count >= text.utf8CodeUnitCount
+        && (0..<text.utf8CodeUnitCount).allSatisfy { (name[$0] == 0x5F ? 0x2D : name[$0]) == text.utf8Start[$0] }
+    }
+    return begins(with: "x-forwarded") || (name.count == 5 && begins(with: "proxy"))
+      || (name.count == 9 && (begins(with: "forwarded") || begins(with: "x-real-ip")))
+  }
+}
+
+extension HTTPMethod {
+  /// RFC 9110 section 9.2.2.
+  var isIdempotent: Bool {
+    switch self {
+    case .get, .head, .options, .trace, .put, .delete: true
+    default: false
+    }
+  }
+}

@@ -1,0 +1,88 @@
+import HTTP
+import HTTPServer
+import Model
+import Net
+import Node
+import Synchronization
+import Telemetry
+
+/// Finds the route of each request and handshake. Shared by the threads of all listeners.
+final class ReverseProxy: Sendable {
+  let node: NodeRuntime
+  let settings: RouteSettings
+  let figures: ProxyFigures
+  let challenges = Challenges()
+  /// Requests in progress, of all routes.
+  let active = Atomic(0)
+  private let sites = Mutex<[String: Site]>([:])
+
+  init(node: NodeRuntime, settings: RouteSettings, metrics: MetricsRegistry) {
+    self.node = node
+    self.settings = settings
+    figures = ProxyFigures(metrics)
+  }
+
+  /// Replaces all routes; requests in progress end with the one that they began with.
+  func serve(_ all: [Site]) {
+    let byHost = Dictionary(all.map { ($0.spec.host, $0) }) { first, _ in first }
+    sites.withLock { $0 = byHost }
+    figures.show(all)
+  }
+
+  private func site(of host: String) -> Site? {
+    sites.withLock { sites in sites[host] ?? HostPattern.wildcard(of: host).flatMap { sites[$0] } }
+  }
+
+  func url(of site: Site) -> String {
+    let (scheme, port, usual) =
+      site.spec.certificate == nil
+      ? ("http", settings.http.first?.port, 80) : ("https", settings.https.first?.port, 443)
+    return "\(scheme)://\(site.spec.host)" + (port.flatMap { $0 == usual ? nil : ":\($0)" } ?? "")
+  }
+
+  func context(for name: String?, onlyProtocol: String?) -> TLSContext? {
+    guard let host = name.flatMap(Forwarding.host)?.name else { return nil }
+    return onlyProtocol == Challenges.protocolName ? challenges.context(of: host) : site(of: host)?.certificate?.context
+  }
+
+  /// - Parameter port: that of the listener.
+  func accept(_ stream: HTTPStream, port: UInt16, pool: UpstreamPool) {
+    var request = stream.request
+    // HTTP/2 allows this field instead of `:authority`.
+    if request.authority.isEmpty, let host = request.headers["host"] { request.authority = host }
+    guard let host = Forwarding.host(of: request.authority), let site = site(of: host.name) else {
+      figures.unrouted.increment()
+      return stream.fail(HTTPFailure(.notFound, "no route has this host name"))
+    }
+    func refuse(_ failure: HTTPFailure) {
+      site.figures.count(failure.status)
+      stream.fail(failure)
+    }
+    guard request.method != .connect else { return refuse(HTTPFailure(.notImplemented, "CONNECT is not passed on")) }
+    guard Forwarding.hasValidLine(request) else { return refuse(HTTPFailure(.badRequest, "invalid method or target")) }
+    if stream.peer.isSecure {
+      // A client may reuse the connection of another host whose certificate has this name, too.
+      guard site.spec.certificate != nil else { return refuse(HTTPFailure(HTTPStatus(421), "this host has no HTTPS")) }
+    } else if site.spec.certificate == .acme, let answer = challenges.answer(of: host.name, path: request.path) {
+      let head = HTTPResponseHead(status: .ok, headers: ["content-type": "application/octet-stream"])
+      return stream.respond(head, content: Array(answer.utf8))
+    } else if site.spec.redirects, request.path.hasPrefix("/") {
+      // A client that names no port, yet arrives at another one than 80, came through a translation of ports.
+      let secure = host.hasPort || port == 80 ? settings.https.first?.port ?? 443 : 443
+      let location = "https://\(host.name)\(secure == 443 ? "" : ":\(secure)")\(request.target)"
+      return refuse(HTTPFailure(.permanentRedirect, "use HTTPS", headers: ["location": location]))
+    }
+    switch site.table.match(request.path) {
+    case .refused(let reason): refuse(HTTPFailure(.badRequest, reason))
+    case .none: refuse(HTTPFailure(.notFound, "the route has no such path"))
+    case .rule(let index):
+      // One route cannot take all.
+      guard active.load(ordering: .relaxed) < settings.connections,
+        site.figures.active.load(ordering: .relaxed) < settings.connections / 2
+      else {
+        return refuse(HTTPFailure(.serviceUnavailable, "too many requests at once", headers: ["retry-after": "1"]))
+      }
+      Exchange(stream, request, site: site, path: index, proxy: self, pool: pool).start()
+    }
+  }
+}

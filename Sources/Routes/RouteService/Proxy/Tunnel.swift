@@ -1,0 +1,47 @@
+import Net
+import Node
+
+/// Copies bytes between a client and a target after an upgrade. The handler of both connections; confined to their loop.
+final class Tunnel: ConnectionHandler {
+  private let target: Connection
+  private var client: Connection?
+  private var first: [UInt8]
+  private let idleTimeout: Duration
+  /// Route and cell count the tunnel as a request in progress until both connections have let go of it.
+  private let held: (Exchange, CellClients.Client?)
+
+  /// - Parameter first: what the target has sent already.
+  init(to target: Connection, first: [UInt8], idleTimeout: Duration, holding held: (Exchange, CellClients.Client?)) {
+    self.target = target
+    self.first = first
+    self.idleTimeout = idleTimeout
+    self.held = held
+  }
+
+  var isConnected: Bool { client != nil }
+
+  private func other(than connection: Connection) -> Connection? { connection === target ? client : target }
+
+  func connected(_ connection: Connection) {
+    client = connection
+    connection.idleTimeout = idleTimeout
+    target.idleTimeout = nil
+    connection.write(exchange(&first, with: []))
+  }
+
+  func received(_ bytes: UnsafeRawBufferPointer, on connection: Connection) {
+    if other(than: connection)?.write(bytes) == false { connection.pauseReading() }
+  }
+
+  func writabilityChanged(_ isWritable: Bool, on connection: Connection) {
+    if isWritable { other(than: connection)?.resumeReading() }
+  }
+
+  /// A WebSocket has its own way to close; after that, nobody has more to say.
+  func inputEnded(on connection: Connection) {
+    connection.close()
+    other(than: connection)?.close()
+  }
+
+  func closed(_ reason: CloseReason, on connection: Connection) { other(than: connection)?.close() }
+}

@@ -1,0 +1,89 @@
+import Glibc
+import Net
+import Node
+
+/// The connections to targets that one loop keeps open between requests; confined to it.
+final class UpstreamPool: @unchecked Sendable {
+  // Sendable: constants are set once; everything else is used on `loop` only.
+  struct Key: Hashable, Sendable {
+    var cell: String
+    var port: UInt16
+  }
+
+  private static let idleCountMax = 256
+  private static let idleTimeMax = Duration.seconds(30)
+  /// A server may close an idle connection just as a request is sent, and some do after two seconds. A request that
+  /// cannot be repeated therefore takes only a connection that was used less than this ago.
+  private static let freshTime = Duration.seconds(1)
+  private static let sweepInterval = Duration.milliseconds(250)
+  private static let connectTimeout = Duration.seconds(5)
+
+  let loop: EventLoop
+  private let node: NodeRuntime
+  /// The most recently used one is the last.
+  private var idle: [Key: [Upstream]] = [:]
+  private var isSweeping = false
+
+  init(loop: EventLoop, node: NodeRuntime) {
+    self.loop = loop
+    self.node = node
+  }
+
+  func take(_ key: Key, onlyFresh: Bool) -> Upstream? {
+    guard let index = idle.index(forKey: key) else { return nil }
+    while let last = idle.values[index].last {
+      if onlyFresh, loop.now - last.idleSince >= Self.freshTime { return nil }
+      idle.values[index].removeLast()
+      if last.isUsable { return last }
+    }
+    return nil
+  }
+
+  func keep(_ upstream: Upstream) {
+    guard idle[upstream.key]?.count ?? 0 < Self.idleCountMax else { return upstream.close() }
+    upstream.idleSince = loop.now
+    idle[upstream.key, default: []].append(upstream)
+    if !isSweeping { scheduleSweep() }
+  }
+
+  private func scheduleSweep() {
+    isSweeping = !idle.isEmpty
+    if isSweeping { loop.schedule(after: Self.sweepInterval) { self.sweep() } }
+  }
+
+  /// Also closes those of cells that drain: some servers do not end while a connection is open.
+  private func sweep() {
+    for (key, upstreams) in idle {
+      let isServing = node.clients.isServing(key.cell)
+      for upstream in upstreams where !isServing || loop.now - upstream.idleSince >= Self.idleTimeMax {
+        upstream.close()
+      }
+      let left = upstreams.filter(\.isUsable)
+      idle[key] = left.isEmpty ? nil : left
+    }
+    scheduleSweep()
+  }
+
+  /// Connects from inside of the cell, so that nothing is reached that the cell cannot reach itself.
+  ///
+  /// - Parameter done: called on the loop, with `nil` if nothing accepts the connection.
+  func connect(_ key: Key, done: @escaping @Sendable (Upstream?) -> Void) {
+    var options = ConnectOptions()
+    options.timeout = Self.connectTimeout
+    options.openSocket = { [node] () async throws(NetError) in
+      guard let socket = try? await node.openSocket(cell: key.cell) else {
+        throw .system(call: "socket", errno: ENETDOWN)
+      }
+      var isOn: Int32 = 1
+      setsockopt(socket, Int32(IPPROTO_TCP), TCP_NODELAY, &isOn, socklen_t(MemoryLayout<Int32>.size))
+      return socket
+    }
+    Task(executorPreference: loop) { [loop, options] in
+      do throws(NetError) {
+        _ = try await Connection.connect(to: .address(.loopback(port: key.port)), on: loop, options: options) {
+          Upstream($0, key: key, connected: done)
+        }
+      } catch { loop.execute { done(nil) } }
+    }
+  }
+}

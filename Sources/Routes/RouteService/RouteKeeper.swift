@@ -1,0 +1,172 @@
+import JSON
+import Logging
+import Model
+import Store
+
+/// Keeps the proxy, its listeners and the status of all routes in line with the store.
+actor RouteKeeper {
+  /// While there are routes: for readiness, files, certificates that are due, and ports that were taken.
+  private static let interval = Duration.seconds(1)
+  /// Changes that come faster are handled together.
+  private static let pause = Duration.milliseconds(20)
+
+  private let store: ResourceStore
+  private let proxy: ReverseProxy
+  private let listeners: Listeners
+  private let certificates: Certificates
+  private let logger = Logger("routes")
+  /// By the uid of their routes.
+  private var sites: [String: Site] = [:]
+  /// The targets of all routes, as keys of cells.
+  private var targets: Set<ResourceKey> = []
+  private let (signals, signal) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
+
+  init(store: ResourceStore, proxy: ReverseProxy, listeners: Listeners, certificates: Certificates) {
+    self.store = store
+    self.proxy = proxy
+    self.listeners = listeners
+    self.certificates = certificates
+  }
+
+  /// Until the task is cancelled.
+  func run() async {
+    await withDiscardingTaskGroup { group in
+      for kind in [RouteKind.name, "Cell"] { group.addTask { await self.follow(kind) } }
+      var timer: Task<Void, Never>?
+      for await _ in signals where !Task.isCancelled {
+        timer?.cancel()
+        if await step() {
+          timer = Task { [signal] in
+            if (try? await Task.sleep(for: Self.interval)) != nil { signal.yield() }
+          }
+        }
+        try? await Task.sleep(for: Self.pause)
+      }
+      timer?.cancel()
+    }
+    await certificates.keepOnly([])
+    await listeners.shutdown()
+  }
+
+  private func follow(_ kind: String) async {
+    while !Task.isCancelled {
+      do throws(StoreError) {
+        let changes = try store.changes(since: store.revision, filter: ChangeFilter(kind: kind))
+        signal.yield()
+        for try await change in changes where kind == RouteKind.name || isTarget(change.resource.key) { signal.yield() }
+      } catch .closed {
+        return
+      } catch {
+        logger.warning("watching failed; listing routes again", ["error": .init(error)])
+      }
+      try? await Task.sleep(for: Self.interval)
+    }
+  }
+
+  private func isTarget(_ cell: ResourceKey) -> Bool {
+    var parent = cell
+    parent.name = ResourceName.parent(cell.name) ?? ""
+    return targets.contains(cell) || targets.contains(parent)
+  }
+
+  /// - Returns: whether to call it again without a change.
+  private func step() async -> Bool {
+    do throws(StoreError) {
+      let routes = try await store.all(kind: RouteKind.name)
+      let claims = HostClaims(routes)
+      var reports: [RouteReport] = []
+      var served: [String: Site] = [:]
+      for route in routes {
+        var report = RouteReport(route)
+        if let site = site(of: route, claims, &report) {
+          served[route.metadata.uid] = site
+          try await resolve(site, &report)
+        }
+        reports.append(report)
+      }
+      sites = served
+      proxy.serve(Array(served.values))
+      targets = Set(
+        served.values.flatMap { site in
+          site.spec.paths.map { ResourceKey(owner: site.key.owner, kind: "Cell", name: $0.target.name) }
+        })
+      await certificates.keepOnly(Set(served.keys))
+      // Before the listeners open, so that the first client after a restart finds its certificate.
+      for index in reports.indices {
+        guard let site = served[reports[index].route.metadata.uid] else { continue }
+        let state = await certificates.state(of: reports[index].route, site.spec)
+        site.certificate = state?.served
+        reports[index].certificate = state
+      }
+      let problems = await listeners.keep(
+        http: !served.isEmpty, https: served.values.contains { $0.spec.certificate != nil })
+      await certificates.orderWhatIsDue(listeners: problems) { [signal] in signal.yield() }
+      try await save(reports, problems)
+      return !routes.isEmpty
+    } catch {
+      if !Task.isCancelled { logger.error("cannot bring routes up to date", ["error": .init(error)]) }
+      return true
+    }
+  }
+
+  private func site(of route: Resource, _ claims: HostClaims, _ report: inout RouteReport) -> Site? {
+    if let holder = claims.losers[route.key] {
+      let host = route.spec["host"]?.stringValue ?? ""
+      report.refusal = ("HostTaken", HostClaims.refusal(of: host, heldBy: holder, to: route.metadata.owner))
+      return nil
+    }
+    let known = sites[route.metadata.uid]
+    if let known, known.generation == route.metadata.generation { return known }
+    do throws(APIError) {
+      let spec = try RouteSpec(route.spec)
+      // The configuration may have changed since the route was declared.
+      try proxy.settings.check(spec)
+      let site = Site(route, spec, figures: known?.figures ?? proxy.figures.make(for: route.key))
+      if known?.spec.host == spec.host, spec.certificate != nil { site.certificate = known?.certificate }
+      return site
+    } catch {
+      report.refusal = ("Invalid", error.message)
+      return nil
+    }
+  }
+
+  private func resolve(_ site: Site, _ report: inout RouteReport) async throws(StoreError) {
+    var found: [RouteSpec.Target: [String]?] = [:]
+    for (path, backend) in zip(site.spec.paths, site.backends) {
+      if found[path.target] == nil {
+        found[path.target] = .some(try await cells(of: path.target, owner: site.key.owner))
+      }
+      let cells = found[path.target] ?? nil
+      backend.cells = cells ?? []
+      report.paths.append((path, cells?.count(where: proxy.node.clients.isServing)))
+    }
+    report.url = proxy.url(of: site)
+  }
+
+  /// - Returns: their ids on the node; `nil` if there is no such target.
+  private func cells(of target: RouteSpec.Target, owner: String) async throws(StoreError) -> [String]? {
+    let key = ResourceKey(owner: owner, kind: target.kind, name: target.name)
+    guard let resource = try await store.find(key) else { return nil }
+    guard target.kind != "Cell" else { return [resource.metadata.uid] }
+    var ids: [String] = []
+    for name in try await store.keys(of: "Cell", inside: key) where ResourceName.parent(name.name) == key.name {
+      if let cell = try await store.find(name), cell.spec["replica"] == true { ids.append(cell.metadata.uid) }
+    }
+    return ids
+  }
+
+  private func save(_ reports: [RouteReport], _ problems: Listeners.Problems) async throws(StoreError) {
+    for report in reports {
+      let status = report.status(problems, at: .now())
+      guard status != report.route.status else { continue }
+      do throws(StoreError) {
+        _ = try await store.updateStatus(report.route.key, uid: report.route.metadata.uid, status: status)
+      } catch {
+        switch error {
+        case .notFound, .replaced: continue
+        default: throw error
+        }
+      }
+    }
+  }
+}

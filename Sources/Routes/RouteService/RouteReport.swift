@@ -1,0 +1,57 @@
+import JSON
+import Model
+
+/// What was found out about a route, and the status that follows from it. A value without I/O.
+struct RouteReport {
+  let route: Resource
+  /// Why it is not served at all.
+  var refusal: (reason: String, message: String)?
+  var url: String?
+  /// With the number of ready replicas; `nil`: the target does not exist.
+  var paths: [(path: RouteSpec.Path, replicas: Int?)] = []
+  var certificate: CertificateState?
+
+  init(_ route: Resource) { self.route = route }
+
+  func status(_ problems: Listeners.Problems, at now: Timestamp) -> JSON {
+    let (phase, reason, message) = verdict(problems, at: now)
+    let isReady = phase == "Ready"
+    let earlier = route.status["conditions"].items.first { ($0["status"] == "True") == isReady }
+    let since = earlier?["since"]?.stringValue.flatMap(Timestamp.init) ?? now
+    var status: JSONObject = [
+      "phase": .string(phase), "message": .string(message), "observedGeneration": .integer(route.metadata.generation),
+      "conditions": [Condition("Ready", isReady, reason: reason, message: message, since: since).json],
+    ]
+    guard refusal == nil else { return .object(status) }
+    status["url"] = url.map { .string($0) }
+    status["ready"] = .string("\(paths.count { $0.replicas ?? 0 > 0 })/\(paths.count)")
+    status["paths"] = .array(
+      paths.map {
+        [
+          "path": .string($0.path.rule.text), "target": .string("\($0.path.target):\($0.path.port)"),
+          "replicas": .integer(Int64($0.replicas ?? 0)),
+        ]
+      })
+    status["certificate"] = certificate?.json(at: now)
+    return .object(status)
+  }
+
+  private func verdict(_ problems: Listeners.Problems, at now: Timestamp) -> (String, String, String) {
+    if let refusal { return ("Failed", refusal.reason, refusal.message) }
+    if let problem = certificate == nil ? problems.http : problems.https { return ("Failed", "NotListening", problem) }
+    if let certificate, !certificate.isValid(at: now) {
+      guard let problem = certificate.problem(at: now) else {
+        return ("Pending", "NoCertificate", problems.http ?? "waits for its certificate")
+      }
+      return ("Failed", "NoCertificate", problem)
+    }
+    let idle = paths.filter { $0.replicas ?? 0 == 0 }
+    if let first = idle.first {
+      let message = "\(first.path.target) " + (first.replicas == nil ? "does not exist" : "is not ready")
+      return (idle.count == paths.count ? "Pending" : "Degraded", "TargetNotReady", message)
+    }
+    if let problem = certificate?.problem(at: now) { return ("Degraded", "NotRenewed", problem) }
+    if let problem = problems.http { return ("Degraded", "NotListening", problem) }
+    return ("Ready", "Ready", "")
+  }
+}
