@@ -263,7 +263,7 @@ let cells: [Module] = [
     [
       "Bytes", "Control", "Crypto", "Gateway", "HTTP", "HTTPServer", "Identity", "Images", "JSON", "KernelEvents",
       "Linux", "Logging", "Model",
-      "GRPC", "Net", "Node", "NodeAPI", "Secrets", "Store", "System", "Telemetry", "WebSocket",
+      "GRPC", "Net", "Node", "NodeAPI", "Secrets", "Store", "System", "Telemetry", "Tunnels", "WebSocket",
     ], resources: [.embedInCode("Contract")]),
   library(
     "Discovery", in: "Sources/Cells",
@@ -277,7 +277,7 @@ let cells: [Module] = [
     ], plugins: ["ProtobufGenerator"]),
   library(
     "CellCommands", in: "Sources/Cells",
-    ["Arguments", "Client", "HTTPClient", "JSON", "Model", "NodeClient", "System", "WebSocket"]),
+    ["Arguments", "Client", "HTTPClient", "JSON", "Model", "Net", "NodeClient", "System", "Tunnels", "WebSocket"]),
 ]
 
 // MARK: Machines: microVMs
@@ -575,6 +575,7 @@ let cri: [Module] = [
   library(
     "CRIStreams", in: "Sources/CRI",
     ["Bytes", "CZlib", "Crypto", "HTTP", "HTTPServer", "JSON", "Net", "Node", "NodeAPI", "Tunnels", "WebSocket"]),
+  tests("CRIStreams", ["Bytes", "PythonPeer"]),
 ]
 
 // MARK: Secrets: passwords and keys

@@ -101,6 +101,19 @@ paths:
       requestBody: {description: "Its standard input", content: {application/octet-stream: {schema: {type: string, format: binary}}}}
       responses:
         "200": {$ref: "#/components/responses/CommandOutput"}
+  /v1/cells/{name}/port-forward:
+    get:
+      operationId: forwardPort
+      tags: [workloads]
+      summary: "Connect to a TCP port inside a cell"
+      description: "A WebSocket with subprotocol `aether.port-forward.v1`, for one connection to 127.0.0.1, or else ::1, in the cell. The daemon first sends a text message - `{}` when it has connected, or an error. From then on binary messages are the connection's bytes, and an empty one ends a direction. The client closes the WebSocket when both have ended."
+      parameters:
+        - {$ref: "#/components/parameters/Name"}
+        - {name: port, in: query, required: true, schema: {type: integer, minimum: 1, maximum: 65535}}
+      responses:
+        "101":
+          description: "The connection has been upgraded to a WebSocket"
+        "426": {$ref: "#/components/responses/UpgradeRequired"}
   /v1/runs:
     get:
       operationId: run

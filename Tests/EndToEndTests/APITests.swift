@@ -89,7 +89,7 @@ import Testing
           + "response_schema_conformance,negative_data_rejection,ignored_auth",
         // WebSocket upgrades are not simple requests; WebSocketTests and the tour cover them.
         "--exclude-path", "/v1/watch", "--exclude-path", "/v1/cells/{name}/exec", "--exclude-path", "/v1/app-events",
-        "--exclude-path", "/v1/live",
+        "--exclude-path", "/v1/live", "--exclude-path", "/v1/cells/{name}/port-forward",
         // One more, a stream without an end, and one that needs a registry; NodeScenarioTests cover them.
         "--exclude-path", "/v1/runs", "--exclude-path", "/v1/events", "--exclude-path", "/v1/image-pulls",
         // Follows a device that the test has made, without an end; device_telemetry.py covers it.
