@@ -568,10 +568,9 @@ let cri: [Module] = [
   library(
     "CRIService", in: "Sources/CRI",
     [
-      "CRIStreams", "GRPC", "Gateway", "HTTPServer", "Images", "JSON", "Linux", "Logging", "Model", "Net", "Node",
-      "Protobuf", "System",
-    ]),
-
+      "Bytes", "CRIStreams", "Crypto", "GRPC", "Gateway", "HTTPServer", "Images", "JSON", "Linux", "Logging", "Model",
+      "Net", "Node", "NodeAPI", "Protobuf", "System", "Version",
+    ], plugins: ["ProtobufGenerator"]),
   library(
     "CRIStreams", in: "Sources/CRI",
     ["Bytes", "CZlib", "Crypto", "HTTP", "HTTPServer", "JSON", "Net", "Node", "NodeAPI", "Tunnels", "WebSocket"]),

@@ -30,8 +30,9 @@ import WireService
 let systems: [any ServicePlan] = [
   Planned<SecretService>(), Planned<ImageService>(), Planned<HostService>(), Planned<VolumeService>(),
   Planned<CellService>(), Planned<NetworkService>(), Planned<DeploymentService>(), Planned<PodService>(),
-  Planned<MachineService>(), Planned<DiscoveryService>(), Planned<AuraeService>(), Planned<GuestService>(),
-  Planned<BuildService>(), Planned<RouteService>(), Planned<CRIService>(),
+  Planned<MachineService>(), Planned<DiscoveryService>(), Planned<CRIService>(), Planned<AuraeService>(),
+  Planned<GuestService>(),
+  Planned<BuildService>(), Planned<RouteService>(),
   Planned<DeviceService>(), Planned<DeviceTelemetryService>(), Planned<PlacementService>(), Planned<RolloutService>(),
   Planned<AutomatonService>(), Planned<AppService>(), Planned<AgentService>(), Planned<SwarmService>(),
   Planned<JobService<CellService>>(), Planned<AlertService>(), Planned<ConsoleService>(),

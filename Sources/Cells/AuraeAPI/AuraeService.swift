@@ -19,6 +19,8 @@ public struct AuraeService: Service, GuestCallProvider {
   private let settings: AuraeSettings
   let node: NodeRuntime
   private let guests: (any GuestProvider)?
+  /// CRI, which Aurae serves beside its own services.
+  private let runtimeServices: [any GRPCService]
   /// Aurae's own for the daemon of the machine.
   private let usualSocket: String
   private let logger = Logger("aurae")
@@ -28,6 +30,7 @@ public struct AuraeService: Service, GuestCallProvider {
     self.settings = settings
     node = cells.node
     guests = context.service((any GuestProvider).self)
+    runtimeServices = context.service((any ContainerRuntimeProvider).self)?.runtimeServices ?? []
     usualSocket = (context.folders.runtime == "/run/aether" ? "/run/aurae" : context.folders.runtime) + "/aurae.sock"
   }
 
@@ -42,7 +45,7 @@ public struct AuraeService: Service, GuestCallProvider {
       try await listeners?.address(of: machine)
     }
     var services = services(health, listeners)
-    services += GRPCReflection.services(for: services)
+    services += GRPCReflection.services(for: services) + runtimeServices
     var configuration = HTTPServerConfiguration()
     // Certificates say who may call, not accounts.
     configuration.unixMode = 0o666
@@ -108,6 +111,7 @@ public struct AuraeService: Service, GuestCallProvider {
           context.path, from: context.peer, authorization: metadata["authorization"], owner: metadata["aether-owner"],
           ownerForAdministrators: owner, isStream: kind != .unary
         ) { caller in
+          if context.path.hasPrefix("/runtime.") { try caller.requireAdministrator() }
           do {
             try await NodeResources.$current.withValue(NodeResources(gateway: gateway, caller: caller)) {
               try await handler()

@@ -113,6 +113,6 @@ public struct CellSupplies: Sendable {
   /// Releases what cells had that no longer exist.
   func keepOnly(_ cells: Set<WorkloadID>) {
     for cell in (images?.holders ?? []).union(tenants?.cells ?? []).subtracting(cells)
-    where !cell.hasPrefix(Sandbox.prefix) { release(cell) }
+    where !cell.hasPrefix(Sandbox.prefix) && !cell.hasPrefix(ImageHolder.kubernetesPrefix) { release(cell) }
   }
 }

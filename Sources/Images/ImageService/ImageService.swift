@@ -10,7 +10,7 @@ import Synchronization
 public struct ImageService: Service {
   public static var contract: [UInt8] { PackageResources.images_yaml }
 
-  let store: ImageStore
+  public let store: ImageStore
   private let options: PullOptions
   private let secrets: (any SecretSource)?
   private let arriving = Arriving()
@@ -36,12 +36,15 @@ public struct ImageService: Service {
   /// Fetches an image from its registry, with the credentials of its owner.
   func pull(
     _ reference: ImageReference, owner: String, isAdministrator: Bool = false,
+    credentials: PullOptions.Credentials? = nil,
     progress: @escaping @Sendable (ImageProgress) -> Void = { _ in }
   ) async throws(ImageError) -> StoredImage {
     var options = options
     options.allowsPlainLoopback = isAdministrator || owner.isExactly(Access.ownAccount)
     do throws(APIError) {
-      if let login = try await secrets?.credentials(registry: reference.registry, owner: owner) {
+      if let credentials {
+        options.credentials[reference.registry] = credentials
+      } else if let login = try await secrets?.credentials(registry: reference.registry, owner: owner) {
         options.credentials[reference.registry] = PullOptions.Credentials(
           user: login.username, password: String(decoding: login.password.exposed(), as: UTF8.self))
       }
@@ -52,6 +55,14 @@ public struct ImageService: Service {
       arriving.progress.withLock { $0[name] = now }
       progress(now)
     }
+  }
+}
+
+extension ImageService: ImageLibrary {
+  public func pull(_ reference: ImageReference, owner: String, credentials: PullOptions.Credentials?)
+    async throws(ImageError) -> StoredImage
+  {
+    try await pull(reference, owner: owner, isAdministrator: true, credentials: credentials)
   }
 }
 

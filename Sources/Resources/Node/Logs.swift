@@ -138,7 +138,8 @@ public struct LogSequence: AsyncSequence, Sendable {
   let stream: LogEntry.Stream?
   let follow: Bool
   let loop: EventLoop
-  var joinsLines = true
+  /// False: parts of lines come as they were written, such as a prompt.
+  public var joinsLines = true
 
   /// For callers that read many lines at once.
   public func open() -> LogReader { LogReader(self) }

@@ -1,0 +1,54 @@
+import GRPC
+import Glibc
+import Node
+import System
+
+/// What a container needs of the node's files. Blocks.
+enum NodeFiles {
+  /// Those that every cell has of its own.
+  private static let ownDevices: Set = [
+    "console", "full", "mqueue", "null", "ptmx", "pts", "random", "shm", "tty", "urandom", "zero",
+  ]
+
+  /// Creates the folders that are missing, as kubelets expect, and resolves links.
+  static func prepare(_ cell: CellConfiguration, logFile: String?) throws -> CellConfiguration {
+    var cell = cell
+    if let logFile { try Files.makeDirectories(CleanPath.absolute(logFile + "/.."), mode: 0o755) }
+    for (index, mount) in cell.provided.enumerated() {
+      guard case .bind(let path, let target, let readOnly, _, let keepsOwners) = mount else { continue }
+      if !Files.exists(path) { try Files.makeDirectories(CleanPath.absolute(path), mode: 0o755) }
+      let source = Files.resolved(path)
+      try check(cell.exposure.binds[target]?.propagation ?? .none, of: source)
+      cell.provided[index] = .bind(source: source, target: target, readOnly: readOnly, keepsOwners: keepsOwners)
+    }
+    if cell.exposure.isPrivileged {
+      let names = try Files.names(in: "/dev").filter { !ownDevices.contains($0) }
+      cell.devices =
+        names.flatMap { devices(at: "/dev/\($0)") }.map { CellDevice(source: $0, target: $0) } + cell.devices
+    }
+    return cell
+  }
+
+  private static func devices(at path: String) -> [String] {
+    var status = stat()
+    guard lstat(path, &status) == 0 else { return [] }
+    let type = status.st_mode & S_IFMT
+    if type == S_IFDIR { return ((try? Files.names(in: path)) ?? []).flatMap { devices(at: "\(path)/\($0)") } }
+    return type == S_IFCHR || type == S_IFBLK ? [path] : []
+  }
+
+  /// On a private mount the kernel would accept it, and propagate nothing.
+  private static func check(_ propagation: Exposure.Bind.Propagation, of source: String) throws {
+    guard propagation != .none else { return }
+    let file = try FileDescriptor.path(source)
+    let id = try Files.text("/proc/self/fdinfo/\(file.raw)").split(separator: "\n").first { $0.hasPrefix("mnt_id:") }?
+      .split(separator: "\t").last
+    let mounts = String(decoding: try Files.read("/proc/self/mountinfo", limit: 64 << 20), as: UTF8.self)
+    let line = mounts.split(separator: "\n").first { $0.hasPrefix("\(id ?? "") ") }
+    let tags = line?.split(separator: " ").dropFirst(6).prefix { $0 != "-" } ?? []
+    guard tags.contains(where: { $0.hasPrefix("shared:") || propagation == .fromNode && $0.hasPrefix("master:") })
+    else {
+      throw GRPCError(.failedPrecondition, "\(source) is not on a shared mount, which propagation needs")
+    }
+  }
+}
