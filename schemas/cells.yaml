@@ -66,6 +66,30 @@ paths:
           content: {application/json: {schema: {type: object}}}
         "409": {$ref: "#/components/responses/Conflict"}
         "422": {$ref: "#/components/responses/FailedPrecondition"}
+  /v1/pods/{name}/control:
+    post:
+      operationId: controlPod
+      tags: [workloads]
+      summary: "Start, stop, restart or reload the replicas of a pod"
+      parameters:
+        - {$ref: "#/components/parameters/Name"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [action]
+              properties:
+                action: {type: string, enum: [start, stop, restart, reload]}
+      responses:
+        "200":
+          description: "The resource, with the status that it had before"
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
+          content: {application/json: {schema: {type: object}}}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/FailedPrecondition"}
   /v1/cells/{name}/exec:
     get:
       operationId: exec

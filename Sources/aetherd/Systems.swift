@@ -29,7 +29,7 @@ import WireService
 /// The systems of this daemon, in the order of their start: those that others use come first.
 let systems: [any ServicePlan] = [
   Planned<SecretService>(), Planned<ImageService>(), Planned<HostService>(), Planned<VolumeService>(),
-  Planned<CellService>(), Planned<NetworkService>(), Planned<DeploymentService>(), Planned<PodService>(),
+  Planned<CellService>(), Planned<NetworkService>(), Planned<DeploymentService>(),
   Planned<MachineService>(), Planned<DiscoveryService>(), Planned<CRIService>(), Planned<AuraeService>(),
   Planned<GuestService>(),
   Planned<BuildService>(), Planned<RouteService>(),

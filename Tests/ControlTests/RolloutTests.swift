@@ -9,7 +9,7 @@ import Testing
 @Suite struct RolloutTests {
   private struct World {
     var resource = Resource(kind: "Deployment", metadata: Metadata(name: "web", owner: "ada", uid: "web"))
-    var core: DeploymentCore?
+    var core: DeploymentCore<DeploymentTemplate>?
     var replicas: [(replica: Replica, word: JSON?)] = []
     var now = Timestamp(milliseconds: 0)
     var commandCount = 0
@@ -41,12 +41,12 @@ import Testing
       guard let command = plan.command as? DeploymentCommand else { return }
       commandCount += 1
       switch command.step {
-      case .create(let resources):
-        for index in stride(from: 0, to: resources.count, by: 2) {
-          var replica = Replica(cell: resources[index], process: resources[index + 1])
+      case .create(let new):
+        for resources in new {
+          var replica = Replica(resources[0], cells: [:], processes: [resources[1].metadata.name: resources[1]])
           replica.createdAt = now
           #expect(!replicas.contains { $0.replica.key == replica.key })
-          replicas.append((replica, resources[index + 1].spec["command"]?.arrayValue?.first))
+          replicas.append((replica, resources[1].spec["command"]?.arrayValue?.first))
         }
       case .remove(let leaving):
         for index in replicas.indices where leaving.contains(where: { $0.key == replicas[index].replica.key }) {
@@ -81,7 +81,7 @@ import Testing
     #expect(world.replicas.count == count && words.count == 1 && !words.contains("bad"), "seed \(seed)")
     #expect(declared == "bad" || words == [declared?.stringValue], "seed \(seed)")
     #expect(world.resource.phase == (declared == "bad" ? "Degraded" : "Running"), "seed \(seed)")
-    #expect(world.resource.status["history"]?.arrayValue?.count ?? 0 <= Revisions.countMax)
+    #expect(world.resource.status["history"]?.arrayValue?.count ?? 0 <= Revisions<DeploymentTemplate>.countMax)
     let commands = world.commandCount
     world.core = nil
     world.step(chance)

@@ -7,8 +7,8 @@ import Model
 enum ControlCommands {
   static let all = [
     command("start", "Start what was stopped, or has ended"),
-    command("stop", "Stop processes or deployments, until start or the next apply of their file"),
-    command("restart", "Restart processes, or replace the replicas of deployments one by one"),
+    command("stop", "Stop processes, deployments or pods, until start or the next apply of their file"),
+    command("restart", "Restart processes, or replace the replicas of deployments and pods one by one"),
     command("reload", "Send processes their reload.signal, SIGHUP by default"),
   ]
 
@@ -22,13 +22,13 @@ enum ControlCommands {
       action, summary,
       discussion: """
         examples:
-          aether \(action) web                  a deployment; else all processes of that cell
-          aether \(action) hello/web            a process
+          aether \(action) web                  a deployment or pod; else all processes of that cell
+          aether \(action) hello/web            a process, or a container in all replicas of a pod
           aether \(action) process hello/web    with the kind, where a name is not unique
         """,
       options: action == "reload" ? [] : waitOptions,
       operands: [
-        Operand("NAME", "a deployment, process or cell", completion: .dynamic("processes")),
+        Operand("NAME", "a deployment, pod, process or cell", completion: .dynamic("processes")),
         Operand("MORE", "further names", .any, completion: .dynamic("processes")),
       ]
     ) { arguments in
@@ -38,8 +38,10 @@ enum ControlCommands {
       for target in try await Workload.named([arguments.operand("NAME") ?? ""] + arguments.allOperands("MORE"), client)
       {
         let before = try await client.call("POST", target.path + "/control", body: ["action": .string(action)])
-        if waits, target.kind == "deployment" {
-          try await RolloutCommands.follow(target, after: action == "restart" ? before : nil, client, deadline)
+        if waits, target.hasReplicas {
+          let hasEnded = ["Completed", "Failed"].contains(before["status"]?["phase"])
+          let isNew = action == "restart" || (action == "start" && hasEnded)
+          try await RolloutCommands.follow(target, after: isNew ? before : nil, client, deadline)
         } else if waits {
           try await wait(for: action, target, before, client, deadline)
         }

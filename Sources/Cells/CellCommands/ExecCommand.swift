@@ -10,16 +10,19 @@ enum ExecCommand {
       examples:
         aether exec hello -- ps ax
         aether exec -it hello -- /bin/sh
+        aether exec shop/api -- ls /data    a container in one replica of a pod; shop alone: its first
       """,
-    options: Attachment.options, operands: [Operand("CELL", "such as hello", completion: .dynamic("cells"))]
+    options: Attachment.options,
+    operands: [Operand("CELL", "such as hello; or a deployment, a pod or POD/CONTAINER", completion: .dynamic("cells"))]
   ) { arguments in
     guard !arguments.rest.isEmpty else {
       throw UsageError("-- COMMAND is missing, as in: aether exec hello -- ps ax", path: arguments.path)
     }
+    let (query, client) = (try Attachment.query(ofCommand: arguments), try APIClient(arguments))
+    let cell = try await Target.cell(named: arguments.operand("CELL") ?? "", client: client)
     return try await Attachment(
-      "/v1/cells/\(APIClient.segment(arguments.operand("CELL") ?? ""))/exec",
-      query: try Attachment.query(ofCommand: arguments),
-      hasInput: arguments.flag("stdin") || arguments.flag("tty"), arguments, APIClient(arguments)
+      "/v1/cells/\(APIClient.segment(cell))/exec", query: query,
+      hasInput: arguments.flag("stdin") || arguments.flag("tty"), arguments, client
     ).run()
   }
 }

@@ -13,22 +13,28 @@ enum LogsCommand {
       examples:
         aether logs hello/web --tail 20
         aether logs -f hello/web
-        aether logs -f web                  all processes of a cell or deployment, each line with the name
+        aether logs -f web                  all processes of a cell, deployment or pod, each line with the name
+        aether logs shop/api                a container in all replicas of a pod
         aether logs -f --all -o json        all of yours, for a log shipper
       With -f it reconnects when the connection is lost. For one process it ends when that has ended for good or is
       deleted; for several it takes up new ones.
       """,
     options: LogOutput.options + [.flag("all", nil, "All processes"), ResourceCommands.selectorOption],
     operands: [
-      Operand("PROCESS", "such as hello/web; or a cell or deployment", .optional, completion: .dynamic("processes"))
+      Operand(
+        "PROCESS", "such as hello/web; or a cell, deployment, pod or POD/CONTAINER", .optional,
+        completion: .dynamic("processes"))
     ]
   ) { arguments in
-    let (name, selector) = (arguments.operand("PROCESS"), arguments.value("selector"))
+    var (name, selector) = (arguments.operand("PROCESS"), arguments.value("selector"))
     guard (name != nil) != arguments.flag("all") || (name == nil && selector != nil) else {
       throw UsageError("either PROCESS or --all is needed", path: arguments.path)
     }
     try LogOutput.check(arguments)
     let client = try APIClient(arguments)
+    if let word = name, let pod = try await Target.pod(named: word, client: client) {
+      (name, selector) = (pod.name, pod.selector + (selector.map { "," + $0 } ?? ""))
+    }
     if let name, name.contains("/"), selector == nil {
       do { return try await LogOutput.run(arguments) { _ in route(name) } } catch let error as APIError
         where error.code == .notFound

@@ -7,25 +7,31 @@ import Model
 /// `aether rollout`
 enum RolloutCommands {
   static let rollout = Command(
-    "rollout", "Follow, list and undo the revisions of a deployment", subcommands: [status, history, undo])
+    "rollout", "Follow, list and undo the revisions of a deployment or pod", subcommands: [status, history, undo])
 
-  private static let operand = Operand("NAME", "a deployment, such as web", completion: .dynamic("deployments"))
+  private static let operand = Operand("NAME", "a deployment or pod, such as web", completion: .dynamic("deployments"))
 
-  private static func deployment(_ arguments: ParsedArguments) -> Workload {
-    Workload(kind: "deployment", name: String((arguments.operand("NAME") ?? "").trimmingPrefix("deployment/")))
+  /// The fields of a specification that stay when it returns to an earlier revision.
+  private static let keptFields = ["replicas", "stopped", "rollout"]
+
+  private static func target(_ arguments: ParsedArguments) async throws -> (Workload, APIClient) {
+    let client = try APIClient(arguments)
+    return (try await Workload.replicated(arguments.operand("NAME") ?? "", client), client)
   }
 
   private static let status = Command(
     "status", "Wait until the latest revision runs; fails if it was rolled back",
     options: [.value("timeout", nil, "TIME", "How long to wait", default: "10m")], operands: [operand]
   ) { arguments in
-    let (target, deadline) = (deployment(arguments), try Waiting.deadline(arguments))
-    try Output.write(try await follow(target, after: nil, try APIClient(arguments), deadline) + "\n")
+    let deadline = try Waiting.deadline(arguments)
+    let (target, client) = try await Self.target(arguments)
+    try Output.write(try await follow(target, after: nil, client, deadline) + "\n")
     return 0
   }
 
   private static let history = Command("history", "List the last revisions", operands: [operand]) { arguments in
-    let status = try await APIClient(arguments).call("GET", deployment(arguments).path)["status"]
+    let (target, client) = try await Self.target(arguments)
+    let status = try await client.call("GET", target.path)["status"]
     var table = Table(["REVISION", "CREATED", "OUTCOME", "CAUSE"])
     for revision in status?["history"]?.arrayValue ?? [] {
       func text(_ field: String) -> String { Readable.whole(revision[field]?.stringValue ?? "") }
@@ -39,42 +45,46 @@ enum RolloutCommands {
   }
 
   private static let undo = Command(
-    "undo", "Declare the cell and process of an earlier revision again",
+    "undo", "Declare what the replicas of an earlier revision were made from again",
     discussion:
       "Secrets and configs keep their present values. The next apply of the file declares what the file says.",
     options: [.value("to", nil, "REVISION", "Which; by default the last complete one that differs")]
       + ControlCommands.waitOptions, operands: [operand]
   ) { arguments in
-    let (target, client, deadline) = (deployment(arguments), try APIClient(arguments), try Waiting.deadline(arguments))
+    let deadline = try Waiting.deadline(arguments)
+    let (target, client) = try await Self.target(arguments)
     var resource = try await client.call("GET", target.path).objectValue ?? [:]
-    var spec = resource["spec"]?.objectValue ?? [:]
+    let spec = resource["spec"]?.objectValue ?? [:]
     let revisions = (resource["status"]?["history"]?.arrayValue ?? []).map { revision in
       (
         number: "\(revision["revision"]?.integerValue ?? 0)", isComplete: revision["outcome"] == "Complete",
         template: resource["status"]?["templates"]?[revision["template"]?.stringValue ?? ""] ?? [:]
       )
     }
-    let declared: JSON = ["cell": spec["cell"] ?? [:], "process": spec["process"] ?? [:]]
+    var declared = spec
+    for field in keptFields { declared[field] = nil }
+    if target.kind == "deployment" { declared = ["cell": spec["cell"] ?? [:], "process": spec["process"] ?? [:]] }
     let wanted = arguments.value("to")
     let chosen = revisions.last { revision in
       wanted.map { $0 == revision.number }
-        ?? (revision.isComplete && revision.template.bytes(.canonical) != declared.bytes(.canonical))
+        ?? (revision.isComplete && revision.template.bytes(.canonical) != JSON.object(declared).bytes(.canonical))
     }
     guard let chosen else {
       throw APIError(
         .notFound,
-        "deployment \(target.name) has no " + (wanted.map { "revision \($0)" } ?? "earlier revision that differs")
+        "\(target.kind) \(target.name) has no " + (wanted.map { "revision \($0)" } ?? "earlier revision that differs")
           + "; it has \(revisions.map(\.number).joined(separator: ", "))")
     }
-    (spec["cell"], spec["process"]) = (chosen.template["cell"], chosen.template["process"])
-    (resource["spec"], resource["status"]) = (.object(spec), nil)
+    var earlier = chosen.template.objectValue ?? [:]
+    for field in keptFields { earlier[field] = spec[field] }
+    (resource["spec"], resource["status"]) = (.object(earlier), nil)
     _ = try await client.call("PUT", target.path, body: .object(resource))
-    try Output.write("deployment \(target.name) returns to revision \(chosen.number)\n")
+    try Output.write("\(target.kind) \(target.name) returns to revision \(chosen.number)\n")
     if !arguments.flag("no-wait") { try Output.write(try await follow(target, after: nil, client, deadline) + "\n") }
     return 0
   }
 
-  /// Prints the progress on standard error until the deployment runs, or is stopped.
+  /// Prints the progress on standard error until the deployment or pod runs, has completed or is stopped.
   ///
   /// - Parameter earlier: the deployment before a revision that must have begun.
   /// - Returns: a sentence about the result.
@@ -87,13 +97,15 @@ enum RolloutCommands {
     try await Waiting.poll(deadline) {
       let now = try await client.call("GET", deployment.path)
       let status = now["status"] ?? [:]
-      let message = "deployment \(deployment.name): " + Readable.whole(status["message"]?.stringValue ?? "pending")
+      let message =
+        "\(deployment.kind) \(deployment.name): " + Readable.whole(status["message"]?.stringValue ?? "pending")
       let isStarted = earlier?.isObserved == false
       guard now.isObserved, isStarted || earlier.map({ latest($0) != latest(now) }) ?? true else {
         return (false, message)
       }
       switch status["phase"]?.stringValue {
       case "Running": result = "runs revision \(status["revision"]?.integerValue ?? 0)"
+      case "Completed": result = "has completed revision \(status["revision"]?.integerValue ?? 0)"
       case "Stopped": result = "is stopped"
       case _ where status["reason"] == "RolledBack" || status["phase"] == "Failed":
         throw APIError(.failedPrecondition, message)
@@ -102,6 +114,6 @@ enum RolloutCommands {
       shown = message
       return (!result.isEmpty, message)
     }
-    return "deployment \(deployment.name) \(result)"
+    return "\(deployment.kind) \(deployment.name) \(result)"
   }
 }

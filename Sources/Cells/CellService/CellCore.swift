@@ -23,6 +23,7 @@ struct CellCore: WorkloadCore {
   private var filesVersion = ""
   /// Its children have planned, too, since the daemon has started.
   private var knowsChildren = false
+  private var place = PlaceInPod()
 
   /// A cell that ran this long before it was lost is recreated immediately.
   private static let stableAfter = Duration.seconds(60)
@@ -40,6 +41,10 @@ struct CellCore: WorkloadCore {
       restarts: 0,
       memoryLimit: declared.spec?.limits.memoryBytes, problem: problem)
     summary.filesVersion = filesVersion
+    summary.name = ResourceName.leaf(declared.key.name)
+    (summary.stage, summary.isReady, summary.turn, summary.turns) = (
+      place.stage, place.isReady, place.turn, place.turns
+    )
     return summary
   }
 
@@ -53,7 +58,9 @@ struct CellCore: WorkloadCore {
     // A specification that can no longer be read keeps the ports it had.
     if let spec = declared.spec {
       let (key, parent) = (declared.key, spec.isReplica ? ResourceName.parent(declared.key.name) : nil)
-      let group = parent.map { ResourceKey(owner: key.owner, kind: DeploymentKind.name, name: $0) }
+      let group = parent.map {
+        ResourceKey(owner: key.owner, kind: spec.isPod ? PodKind.name : DeploymentKind.name, name: $0)
+      }
       ports.declare(spec.publishedPorts.map(\.host), group: group, at: now)
     }
     return ports.claims
@@ -65,6 +72,7 @@ struct CellCore: WorkloadCore {
     noteLoss(cell, view)
     var plan = Plan()
     let progress = decide(cell, view, &plan)
+    place.update(view, order: declared.spec?.order, isLeaving: hosting == .leaving, &plan)
     filesVersion = cell?.filesVersion ?? ""
     if plan.command?.isRemoval == true { isExpected = false }
     let hasProblem = progress.phase == "Failed" || progress.reason == CellSpec.noVolume
@@ -211,6 +219,14 @@ struct CellCore: WorkloadCore {
   private mutating func decideServing(
     _ cell: CellObservation, _ spec: CellSpec, _ view: WorkloadView, _ plan: inout Plan
   ) -> CellCommand? {
+    // The ports of a container are those of its pod.
+    guard place.turn == nil else { return nil }
+    if let order = spec.order {
+      guard let isReady = order.isReady(view.children), cell.serving.isOn != (isReady && !cell.isPaused) else {
+        return nil
+      }
+      return .setCellServing(declared.workload, isReady && !cell.isPaused)
+    }
     defer { knowsChildren = true }
     guard knowsChildren || cell.serving.isOn != nil else {
       plan.wakeAt = view.now
@@ -246,6 +262,7 @@ struct CellCore: WorkloadCore {
   private mutating func status(_ progress: Progress, _ cell: CellObservation?, _ view: WorkloadView) -> JSONObject {
     var members: JSONObject = [:]
     if let cell { members["readyAt"] = .string(cell.createdAt.description) }
+    if let cell, !cell.addresses.isEmpty { members["addresses"] = .array(cell.addresses.map { .string($0) }) }
     let processes = view.children.filter { !$0.isHost }
     members["processes"] = [
       "total": .integer(Int64(processes.count)), "running": .integer(Int64(processes.count { $0.isRunning })),

@@ -38,6 +38,7 @@ public struct CellDriver: Driver {
         var cell = try configuration(id, key, spec)
         cell.labels[Label.filesVersion] = spec.filesVersion.isEmpty ? nil : spec.filesVersion
         cell.ancestors = parent.map { [$0] } ?? []
+        if let pod = await pod(parent) { cell.hostname = pod.hostname }
         let secrets: [SecretFiles]
         do throws(NodeFailure) {
           secrets = try await supplies.files(spec.mounts, owner: key.owner)
@@ -103,7 +104,7 @@ public struct CellDriver: Driver {
         try await node.signal(cell: cell, process: id, PosixSignal(rawValue: signal))
         return .success(await present(id, cell))
       case .stopProcess(let id, let cell, let rule):
-        if let period = rule.drainPeriod { try await drain(cell, within: period) }
+        if let period = rule.drainPeriod { try await drain(await pod(around: cell)?.id ?? cell, within: period) }
         let ofImage = rule.prefersImageSignal ? try await node.defaults(cell: cell).stopSignal : nil
         _ = try await node.stopProcess(
           cell: cell, process: id, signal: ofImage ?? PosixSignal(rawValue: rule.signal), grace: rule.gracePeriod)
@@ -215,6 +216,7 @@ public struct CellDriver: Driver {
     case .process(let cell, let process, let state):
       if state == .starting { return nil }
       guard let observed = await present(process, cell) else { return nil }
+      if !state.isRunning { Task { await noteExit(in: cell) } }
       return .observed(observed)
     case .processRemoved(_, let process): return .vanished(process)
     }
@@ -245,6 +247,7 @@ public struct CellDriver: Driver {
       liveFingerprint: labels[Label.liveFingerprint].map { Fingerprint(text: $0) }, isPaused: status.phase == .paused,
       createdAt: labels[Label.createdAt].flatMap(Timestamp.init) ?? Timestamp(milliseconds: 0), notice: status.notice)
     (cell.serving, cell.filesVersion) = (status.serving, labels[Label.filesVersion])
+    cell.addresses = node.addresses(cell: cell.workload).map(\.description)
     return cell
   }
 

@@ -10,6 +10,7 @@ enum CellKind {
   static let definition = {
     var definition = embedded
     definition.nests = true
+    definition.peers = PodCell.containerRule
     definition.quotaFields = [(.memory, "limits.memory"), (.cpu, "limits.cpu")]
     definition.amounts = { spec in
       var amounts = QuotaAmounts()
@@ -84,6 +85,7 @@ enum CellKind {
     {
       throw .invalid("spec.daemon", "needs the default spec.root, spec.namespaces.mount and spec.namespaces.user")
     }
+    try PodCell.check(resource, spec)
     if spec.isInMachine { try checkMachine(spec, resource.spec) }
     try PublishedPort.check(spec.publishedPorts)
     for (index, port) in spec.publishedPorts.enumerated() {

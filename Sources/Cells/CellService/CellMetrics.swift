@@ -4,7 +4,7 @@ import Model
 import Synchronization
 import Telemetry
 
-/// The figures of every cell, process and deployment, for Prometheus. They are as old as the last reading of their use.
+/// The figures of every cell, process, deployment and pod, for Prometheus. They are as old as the last reading of their use.
 final class CellMetrics: Sendable {
   private typealias Figures = (resource: Resource, usage: WorkloadUsage?)
 
@@ -36,8 +36,10 @@ final class CellMetrics: Sendable {
       Double($0.resource.status["outOfMemoryKills"]?.integerValue ?? 0)
     }
     for field in ["wanted", "ready", "updated"] {
-      add(DeploymentKind.name, "replicas_\(field)", "Replicas that are \(field).") {
-        $0.resource.status["replicas"]?[field]?.integerValue.map { Double($0) }
+      for kind in [DeploymentKind.name, PodKind.name] {
+        add(kind, "replicas_\(field)", "Replicas that are \(field).") {
+          $0.resource.status["replicas"]?[field]?.integerValue.map { Double($0) }
+        }
       }
     }
     metrics.observe(
@@ -66,7 +68,7 @@ final class CellMetrics: Sendable {
   /// Until the task is cancelled.
   func follow(_ controller: Controller) async {
     repeat {
-      let present = await controller.figures(of: ["Cell", "Process", DeploymentKind.name])
+      let present = await controller.figures(of: ["Cell", "Process", DeploymentKind.name, PodKind.name])
       figures.withLock { $0 = present }
     } while (try? await Task.sleep(for: Controller.usageInterval)) != nil
   }

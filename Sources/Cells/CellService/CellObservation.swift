@@ -15,6 +15,8 @@ public struct CellObservation: WorkloadObservation, Equatable {
   public var createdAt: Timestamp
   /// What is missing at present although the cell runs, as a message for users.
   public var notice: String?
+  /// In its network.
+  var addresses: [String] = []
   var serving = CellStatus.Serving(isOn: true)
   /// Of the secrets and configs that are mounted; `nil`: none, or an earlier version has created the cell.
   var filesVersion: String?

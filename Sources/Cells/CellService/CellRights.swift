@@ -38,7 +38,12 @@ extension CellService {
       (.exec, VolumeMount.kind, $0.name)
     }
     // It gets the clients of the others.
-    if spec["replica"] == true { accesses.append((.exec, DeploymentKind.name, ResourceName.parent(name) ?? "")) }
+    let parent = ResourceName.parent(name) ?? ""
+    if spec["replica"] == true {
+      accesses.append((.exec, spec["pod"] == true ? PodKind.name : DeploymentKind.name, parent))
+    }
+    // It reads and writes the files of the other containers.
+    if spec["mounts"].items.contains(where: { $0["emptyDir"] != nil }) { accesses.append((.exec, "Cell", parent)) }
     func commands(_ spec: JSON?) -> [JSON] { (spec?["services"]?.arrayValue ?? []).compactMap { $0["check"]?["exec"] } }
     if !commands(spec).allSatisfy({ commands(previous?.spec).contains($0) }) { accesses.append((.exec, "Cell", name)) }
     if spec["autoRemove"] == true, previous?.spec["autoRemove"] != true { accesses.append((.delete, "Cell", name)) }

@@ -64,7 +64,9 @@ public struct CellService: Service, NodeProvider {
   public var driver: (any Driver)? { cells }
 
   public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource {
-    if previous == nil, resource.kind == "Cell" { try await store.refuse(resource, ifNamedLike: DeploymentKind.name) }
+    guard resource.kind == "Cell" else { return resource }
+    if previous == nil { try await store.refuse(resource, ifNamedLike: [DeploymentKind.name, PodKind.name]) }
+    try await store.refuse(ifForeignReplica: resource)
     return resource
   }
 

@@ -30,6 +30,7 @@ public struct CellSpec: WorkloadSpec, Equatable {
     public enum Source: Sendable, Equatable {
       case bind(path: String, isWritable: Bool)
       case tmpfs(sizeBytes: Int64)
+      case emptyDir(String, isWritable: Bool)
       /// Files with the values of a secret or config.
       case values(ValueReference)
       case volume(VolumeMount)
@@ -60,6 +61,10 @@ public struct CellSpec: WorkloadSpec, Equatable {
   public var isReplica: Bool
   /// The cells inside it share its network, IPC, host name and users.
   public var isPod: Bool
+  /// `nil`: the cells inside it start and end independently.
+  var order: ContainerOrder?
+  var emptyDirs: [EmptyDir]
+  var sharedMemoryBytes: Int64?
   /// `nil`: loopback only.
   public var network: CellNetworkSpec?
   public var isPaused: Bool
@@ -98,6 +103,9 @@ public struct CellSpec: WorkloadSpec, Equatable {
       if let size = mount.quantity("tmpfs", .bytes) { return Mount(source: .tmpfs(sizeBytes: size), target: target) }
       if let reference = ValueReference(mount) { return Mount(source: .values(reference), target: target) }
       if let volume = VolumeMount(mount) { return Mount(source: .volume(volume), target: target) }
+      if let name = mount["emptyDir"]?.stringValue {
+        return Mount(source: .emptyDir(name, isWritable: mount["mode"] != "readOnly"), target: target)
+      }
       let path = mount["source"]?.stringValue ?? ""
       return Mount(
         source: .bind(path: path, isWritable: mount["mode"] == "readWrite"), target: target,
@@ -111,10 +119,14 @@ public struct CellSpec: WorkloadSpec, Equatable {
     publishedPorts = (spec["ports"]?.arrayValue ?? []).map(PublishedPort.init(spec:))
     isReplica = spec.flag("replica") ?? false
     isPod = spec.flag("pod") ?? false
+    order = ContainerOrder(spec)
+    emptyDirs = spec["emptyDirs"].items.map(EmptyDir.init(spec:))
+    sharedMemoryBytes = spec.quantity("shmSize", .bytes)
     network = try spec["network"].map { json throws(APIError) in try CellNetworkSpec(json, path: "spec.network") }
     isPaused = spec.flag("paused") ?? false
     isInMachine = spec["isolation"] == "machine"
-    var fixed = spec.members("namespaces", "root", "mounts", "hostname", "domainname", "daemon", "replica", "pod")
+    var fixed = spec.members(
+      "namespaces", "root", "mounts", "hostname", "domainname", "daemon", "replica", "pod", "emptyDirs", "shmSize")
     if isInMachine {
       // The limits decide the size of the machine.
       fixed = ["machine": fixed, "size": spec["limits"]?.members("memory", "cpu", "cpuQuota", "cpuPeriod") ?? [:]]

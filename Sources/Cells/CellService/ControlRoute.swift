@@ -11,7 +11,7 @@ import Store
 extension CellRoutes {
   private enum Action: String, CaseIterable { case start, stop, restart, reload }
 
-  /// Starts, stops, restarts or reloads a process or a deployment.
+  /// Starts, stops, restarts or reloads a process, a deployment or a pod.
   func control(_ kind: String, _ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     let key = try gateway.key(kind: kind, context)
     try request.checkQuery([])
@@ -24,9 +24,10 @@ extension CellRoutes {
         "action", "is \"\(word.prefix(80))\"", accepted: Action.allCases.map(\.rawValue).joined(separator: ", "))
     }
     let resource = try await gateway.find(key)
-    if action == .stop, kind == "Process", let deployment = resource.metadata.labels[Replica.deploymentLabel] {
+    if action == .stop, kind == "Process", let whole = resource.replicated {
       throw APIError(
-        .failedPrecondition, "process \(key.name) is a replica; stop deployment \(deployment), or lower its replicas")
+        .failedPrecondition,
+        "process \(key.name) is a replica; stop \(whole.kind.lowercased()) \(whole.name), or lower its replicas")
     }
     let wasStopped = resource.spec["stopped"] == true
     if action == .reload {
@@ -57,12 +58,9 @@ extension CellRoutes {
 
   private func reload(_ resource: Resource) async throws {
     var processes = [resource]
-    if resource.kind == DeploymentKind.name {
-      processes = []
-      for cell in try await DeploymentDriver(gateway.store).observe(resource.key)?.replicas ?? [] where !cell.isDeleting
-      {
-        if let process = try await gateway.present(Replica.process(of: cell.key)) { processes.append(process) }
-      }
+    if resource.kind != "Process" {
+      let replicas = try await DeploymentDriver(gateway.store).observe(resource.key)?.replicas ?? []
+      processes = replicas.filter { !$0.isDeleting }.flatMap(\.containers).filter { !$0.isInit }.compactMap(\.process)
     }
     processes.removeAll { $0.status["pid"] == nil }
     guard !processes.isEmpty else {

@@ -41,6 +41,10 @@ extension CellDriver {
       case .overlay: .overlay(upper: nil)
       }
     cell.isPod = spec.isPod
+    if spec.isPod { cell.root = .empty }
+    cell.containers = spec.order?.all ?? []
+    cell.emptyDirs = spec.emptyDirs
+    cell.sharedMemoryBytes = spec.sharedMemoryBytes.map { UInt64($0) }
     cell.domainname = spec.domainname
     cell.mounts = spec.mounts.compactMap { mount in
       switch mount.source {
@@ -48,6 +52,7 @@ extension CellDriver {
       case .bind(let path, let isWritable):
         .bind(source: path, target: mount.target, readOnly: !isWritable, keepsOwners: mount.keepsOwners)
       case .tmpfs(let size): .memory(target: mount.target, bytes: UInt64(size))
+      case .emptyDir(let name, let isWritable): .emptyDir(name: name, target: mount.target, readOnly: !isWritable)
       }
     }
     if wanted.uts { cell.hostname = spec.hostname ?? ResourceName.leaf(key.name) }

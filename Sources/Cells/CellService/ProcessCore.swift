@@ -17,6 +17,9 @@ struct ProcessCore: WorkloadCore {
   private var readyRun: ProcessRun?
   /// The run that is to be replaced by another one, and why.
   private var replaced: (run: ProcessRun, reason: String, message: String)?
+  /// The last run in an earlier cell of that name, which may still be observed.
+  private var formerRun: ProcessRun?
+  private var stage = WorkloadSummary.Stage.unknown
 
   init(resource: Resource) {
     declared = Declared(resource)
@@ -47,7 +50,7 @@ struct ProcessCore: WorkloadCore {
       workload: declared.workload, isDeleting: declared.isDeleting, hosting: .ready, isRunning: isRunning,
       hasEnded: hasEnded,
       restarts: history.restarts, memoryLimit: declared.spec?.limits.memoryBytes)
-    summary.isReady = isReady
+    (summary.name, summary.isReady, summary.stage) = (ResourceName.leaf(declared.key.name), isReady, stage)
     return summary
   }
 
@@ -57,8 +60,10 @@ struct ProcessCore: WorkloadCore {
     if process == nil, history.current != nil, view.inFlight == nil {
       history.noteLoss(declared.spec, at: view.now)
     }
+    if view.parent?.hosting == .notYet { formerRun = process?.run }
     var plan = Plan()
     let progress = decide(process, view, &plan)
+    stage = stage(in: progress.phase, process, view)
     isRunning = process?.isRunning ?? false
     // Only when it is stored, so that watchers see how it ended.
     hasEnded = ["Completed", "Failed"].contains(progress.phase) && view.resource.phase == progress.phase
@@ -66,14 +71,27 @@ struct ProcessCore: WorkloadCore {
     isReady = declared.spec?.probes?.tellReadiness == true && hasSay ? progress.phase == "Running" : nil
     history.isStopping = false
     switch (view.inFlight ?? plan.command) as? CellCommand {
-    case .stopProcess:
+    case .stopProcess(_, _, let rule):
       history.isStopping = true
-      if isReady == true { isReady = false }
+      if isReady == true || rule.drainPeriod != nil { isReady = false }
     case .startProcess: isRunning = true
     default: break
     }
     plan.status = status(progress, process, view)
     return plan
+  }
+
+  /// Whether it has been started since its cell was created.
+  private func hasRun(_ view: WorkloadView) -> Bool {
+    (view.observation as? ProcessObservation).map { $0.run != formerRun } ?? false
+  }
+
+  private func stage(in phase: String, _ process: ProcessObservation?, _ view: WorkloadView) -> WorkloadSummary.Stage {
+    if phase == "Completed" { return hasRun(view) ? .completed : .completedEarlier }
+    if phase == "Failed" { return .failed }
+    guard hasRun(view) else { return .waiting }
+    let hasStarted = phase == "Running" || process?.health?.hasStarted == true
+    return hasStarted || declared.spec?.probes?.all[.startup] == nil ? .started : .waiting
   }
 
   private mutating func decide(_ process: ProcessObservation?, _ view: WorkloadView, _ plan: inout Plan) -> Progress {
@@ -84,7 +102,7 @@ struct ProcessCore: WorkloadCore {
     }
     let isOutdated = decideValues(running, spec, view, &plan)
     if let progress = reasonToStop(running, spec, view) {
-      plan.command = stop(running)
+      plan.command = stop(running, view)
       plan.isTransient = view.failure == nil
       return progress
     }
@@ -135,11 +153,13 @@ struct ProcessCore: WorkloadCore {
   }
 
   /// A process that has clients lets them finish first.
-  private func stop(_ running: ProcessObservation) -> CellCommand {
+  ///
+  /// - Returns: `nil` while a later container of its pod has to end first.
+  private func stop(_ running: ProcessObservation, _ view: WorkloadView) -> CellCommand? {
+    guard view.parent?.turn?.endsAfter == nil else { return nil }
     var rule = declared.spec?.stop ?? StopRule()
-    if let spec = declared.spec, spec.probes?.tellReadiness == true, readyRun == running.run {
-      rule.drainPeriod = spec.drainPeriod
-    }
+    let hasClients = declared.spec?.probes?.tellReadiness == true || view.resource.replicated != nil
+    if hasClients, readyRun == running.run { rule.drainPeriod = declared.spec?.drainPeriod }
     return .stopProcess(declared.workload, cell: running.cell, rule)
   }
 
@@ -155,8 +175,8 @@ struct ProcessCore: WorkloadCore {
     // An earlier version has started it.
     history.variablesVersion = history.variablesVersion ?? variables
     history.filesVersion = history.filesVersion ?? cell.filesVersion
-    // A deployment replaces its replicas one by one instead.
-    let isReplica = view.resource.metadata.labels[Replica.deploymentLabel] != nil
+    // Replicas are replaced one by one instead.
+    let isReplica = view.resource.replicated != nil
     let hasOldVariables = history.variablesVersion != variables && !(isReplica && spec.onChange == .reload)
     guard hasOldVariables || history.filesVersion != cell.filesVersion else { return false }
     switch spec.onChange {
@@ -201,6 +221,9 @@ struct ProcessCore: WorkloadCore {
       history.forgive()
       return Progress(phase: "Stopped", reason: "Stopped", message: "spec.stopped is set")
     }
+    if view.parent?.turn?.isRepeated == true, !hasRun(view), case .completed = history.verdict(spec) {
+      history.forgive()
+    }
     switch history.verdict(spec) {
     case .completed(let exit):
       return Progress(phase: "Completed", reason: exit.reason.rawValue, message: exit.message)
@@ -218,6 +241,9 @@ struct ProcessCore: WorkloadCore {
       plan.isTransient = true
       return Progress(phase: "Pending", reason: obstacle?.reason ?? "", message: obstacle?.message ?? "")
     }
+    if let earlier = view.parent?.turn?.startsAfter, !hasRun(view), view.inFlight == nil {
+      return Progress(phase: "Pending", reason: "Waiting", message: "waits for container \(earlier)")
+    }
     switch spec.references.version(in: view) {
     case .missing(let reference): return Progress(phase: "Pending", waitingFor: reference)
     case .known(let version):
@@ -233,7 +259,8 @@ struct ProcessCore: WorkloadCore {
   private func decideDeletion(_ process: ProcessObservation?, _ view: WorkloadView, _ plan: inout Plan) -> Progress {
     plan.isTransient = view.failure == nil
     if let process {
-      plan.command = process.isRunning ? stop(process) : .removeProcess(declared.workload, cell: process.cell)
+      plan.command =
+        process.isRunning ? stop(process, view) : CellCommand.removeProcess(declared.workload, cell: process.cell)
     } else {
       plan.isReleased = view.inFlight == nil
     }

@@ -51,19 +51,30 @@ extension ResourceStore {
   /// The keys of the resources of a kind inside another resource (`NAME/…`), at every depth, except those being
   /// deleted.
   public func keys(of kind: String, inside outer: ResourceKey) async throws(StoreError) -> [ResourceKey] {
+    try await map(kind, inside: outer) { $0.isDeleting ? nil : $0.key }
+  }
+
+  /// The resources of a kind with names below that of `outer`, including those that are being deleted.
+  public func all(kind: String, inside outer: ResourceKey) async throws(StoreError) -> [Resource] {
+    try await map(kind, inside: outer) { $0 }
+  }
+
+  private func map<Value: Sendable>(
+    _ kind: String, inside outer: ResourceKey, _ transform: @escaping @Sendable (Resource) -> Value?
+  ) async throws(StoreError) -> [Value] {
     let engine = engine
     return try await pool.run(for: outer.owner) { () throws(StoreError) in
       let prefix = StoreKeys.tuple(outer.owner, kind) + outer.name.utf8 + "/".utf8
       var cursor = try stored { () throws(RocksError) in
         try Cursor(engine.database, engine.keys.resources, from: prefix, to: StoreKeys.end(ofPrefix: prefix))
       }
-      var keys: [ResourceKey] = []
+      var values: [Value] = []
       while cursor.next() {
         let resource = try Engine.decode(cursor.value, "a resource of kind \(kind)")
-        if !resource.isDeleting { keys.append(resource.key) }
+        if let value = transform(resource) { values.append(value) }
       }
       do throws(RocksError) { try cursor.check() } catch { throw StoreError(error) }
-      return keys
+      return values
     }
   }
 }

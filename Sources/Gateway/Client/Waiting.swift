@@ -67,10 +67,12 @@ public enum Waiting {
         throw APIError(.internal, "\(kind.singular) \(name) is rolled back: \(cause)")
       }
       let isUpdated = !needsUpdate || Readiness.condition("Updated", of: resource)?["status"] != "False"
-      return (
-        isReached(status) && isCurrent && isUpdated,
+      let state =
         "\(kind.singular) \(name) is \(status["phase"]?.stringValue ?? "Pending")" + (message.map { ": \($0)" } ?? "")
-      )
+      if isCurrent, !isReached(status), Readiness.condition("Ended", of: resource)?["status"] == "True" {
+        throw APIError(.internal, state)
+      }
+      return (isReached(status) && isCurrent && isUpdated, state)
     }
   }
 

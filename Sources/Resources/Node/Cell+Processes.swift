@@ -67,6 +67,9 @@ extension Cell {
   }
 
   private func check(_ configuration: ProcessConfiguration) throws(NodeError) {
+    if self.configuration.root == .empty {
+      throw .invalid(field: "cell", message: "nothing runs in the cell of a pod itself; name one of its containers")
+    }
     try configuration.validate()
     guard life == .running else { throw .notRunning(id) }
     try checkUser(configuration)

@@ -10,9 +10,9 @@ extension Cell {
   func start(secrets: [SecretFiles], pod: Cell?, pids: Cell? = nil) async throws(NodeError) {
     let hadState = Files.isDirectory(context.directories.cell(id))
     do throws(NodeError) {
-      let shared = try await pod?.open(configuration.podNamespaces) ?? []
+      let shared = try await pod?.open(for: configuration) ?? []
       defer { for namespace in shared { close(namespace.descriptor) } }
-      try launch(secrets, shared, pidsOf: try await pids?.runningSupervisor())
+      try launch(secrets, shared, try await makeEmptyDirs(), pidsOf: try await pids?.runningSupervisor())
       try persist()
       if let error = await untilReady() { throw error }
       do { try group?.allowChildren() } catch { throw NodeError(error, step: "create cell") }
@@ -30,7 +30,9 @@ extension Cell {
     }
   }
 
-  private func launch(_ secrets: [SecretFiles], _ shared: [SharedNamespace], pidsOf: Int32?) throws(NodeError) {
+  private func launch(_ secrets: [SecretFiles], _ shared: [SharedNamespace], _ emptyDirs: [MountStep], pidsOf: Int32?)
+    throws(NodeError)
+  {
     let directories = context.directories
     do {
       try prepareDirectories()
@@ -72,7 +74,7 @@ extension Cell {
       let (ours, theirs) = try MessageSocket.pair()
       defer { close(theirs) }
       try openLink(ours)
-      let message = try setup(roles: roles, secrets: secrets)
+      let message = try setup(roles: roles, secrets: secrets, emptyDirs: emptyDirs)
       if message.isTooLong {
         throw NodeError.invalid(field: "mounts", message: "their paths exceed a total of \(AI_MESSAGE_MAX) bytes")
       }
@@ -122,7 +124,9 @@ extension Cell {
     return hasUsers ? newNamespaces.intersection([.user, .network, .ipc, .uts]) : []
   }
 
-  private func setup(roles: [ai_fd_role], secrets: [SecretFiles]) throws(SystemError) -> InitRequest {
+  private func setup(roles: [ai_fd_role], secrets: [SecretFiles], emptyDirs: [MountStep]) throws(SystemError)
+    -> InitRequest
+  {
     let namespaces = configuration.namespaces
     var flags: UInt32 = 0
     if hasUsers { flags |= (isTwoStage ? AI_CELL_TWO_STAGES : AI_CELL_USER_NAMESPACE).rawValue }
@@ -158,7 +162,7 @@ extension Cell {
         hosts: (try? Files.text("/etc/hosts")) ?? "")
       let plan = MountPlan(
         hidden: context.hidden, isPrivileged: !isTwoStage, hasUnifiedControllers: context.groups?.needsLeaf ?? false,
-        files: try files.write(to: run + "/etc", for: configuration.root))
+        files: try files.write(to: run + "/etc", for: configuration.root), emptyDirs: emptyDirs)
       // A subdirectory, because a mount on the run directory itself would hide its files.
       try Files.makeDirectory(run + "/root", mode: 0o700)
       message.field(AI_TAG_STAGE, run + "/root")
@@ -332,6 +336,7 @@ extension Cell {
     supervisorWatch = nil
     supervisor = nil
     try? Files.removeTree(context.directories.runCell(id))
+    await EmptyDir.release(of: context.directories.cell(id), removes: !keepState)
     if !keepState { try? Files.removeTree(context.directories.cell(id)) }
     life = .gone
   }

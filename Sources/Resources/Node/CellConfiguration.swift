@@ -33,6 +33,14 @@ public struct CellConfiguration: Sendable, Equatable {
   public var isPod = false
   /// Those of `namespaces` that belong to its pod; set by the node.
   public internal(set) var podNamespaces: Namespaces = []
+  /// It has /dev/shm of its pod; set by the node, not stored.
+  var hasPodMounts = false
+  /// Of a pod: the names of its containers, which end in reverse order when the node stops.
+  public var containers: [String] = []
+  /// Of a pod: what its containers can mount with ``Mount/emptyDir(name:target:readOnly:)``; not stored.
+  public var emptyDirs: [EmptyDir] = []
+  /// The size of /dev/shm; nil: 64 MiB. A container has that of its pod. Not stored.
+  public var sharedMemoryBytes: UInt64?
   public var root: RootFileSystem
   /// Mounted into the root in this order, but each before those whose targets lie in it.
   public var mounts: [Mount]
@@ -142,6 +150,8 @@ public struct RootFileSystem: Sendable, Equatable {
   }
 
   public static let host = RootFileSystem()
+  /// For a pod: only what it shares with its containers. Nothing can run in it.
+  public static let empty = RootFileSystem(layers: [])
 
   /// The node's own files with everything that is mounted there, as processes outside of cells have them.
   var isShared: Bool { layers == ["/"] && mode == .readWrite }
@@ -159,10 +169,12 @@ public enum Mount: Sendable, Equatable {
   case bind(source: String, target: String, readOnly: Bool = true, recursive: Bool = true, keepsOwners: Bool? = nil)
   /// An empty in-memory file system (tmpfs).
   case memory(target: String, bytes: UInt64)
+  /// One of the ``CellConfiguration/emptyDirs`` of the cell's pod.
+  case emptyDir(name: String, target: String, readOnly: Bool = false)
 
   public var target: String {
     switch self {
-    case .bind(_, let target, _, _, _), .memory(let target, _): target
+    case .bind(_, let target, _, _, _), .memory(let target, _), .emptyDir(_, let target, _): target
     }
   }
 }

@@ -126,6 +126,7 @@ extension CellConfiguration {
       ("namespaces", namespaces.json), ("isPod", isPod ? true : nil),
       ("sysctls", labelsJSON(sysctls)), ("groupParent", groupParent.map { .string($0) }),
       ("devices", devices.isEmpty ? nil : .array(devices.map { [.string($0.source), .string($0.target)] })),
+      ("containers", containers.isEmpty ? nil : .array(containers.map { .string($0) })),
       ("podNamespaces", podNamespaces.isEmpty ? nil : podNamespaces.json),
       ("layers", .array(root.layers.map { .string($0) })), ("mode", mode), ("upper", upper),
       ("isImage", root.isImage ? true : nil),
@@ -166,6 +167,7 @@ extension CellConfiguration {
       guard let paths = device.arrayValue?.compactMap(\.stringValue), paths.count == 2 else { return nil }
       return CellDevice(source: paths[0], target: paths[1])
     }
+    containers = (json["containers"]?.arrayValue ?? []).compactMap(\.stringValue)
     podNamespaces = Namespaces(json: json["podNamespaces"])
     root.isImage = json["isImage"]?.boolValue ?? false
     root.layers = (json["layers"]?.arrayValue ?? []).compactMap(\.stringValue)
@@ -230,6 +232,8 @@ extension Mount {
       ])
     case .memory(let target, let bytes):
       object([("target", .string(target)), ("bytes", number(bytes))])
+    case .emptyDir(let name, let target, let readOnly):
+      ["emptyDir": .string(name), "target": .string(target), "readOnly": .bool(readOnly)]
     }
   }
 
@@ -237,6 +241,8 @@ extension Mount {
     guard let target = json["target"]?.stringValue else { return nil }
     if let bytes = unsigned(json["bytes"]) {
       self = .memory(target: target, bytes: bytes)
+    } else if let name = json["emptyDir"]?.stringValue {
+      self = .emptyDir(name: name, target: target, readOnly: json["readOnly"] == true)
     } else if let source = json["source"]?.stringValue {
       self = .bind(
         source: source, target: target, readOnly: json["readOnly"]?.boolValue ?? true,

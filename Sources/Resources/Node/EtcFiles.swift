@@ -16,7 +16,7 @@ struct EtcFiles: Equatable {
     guard cell.namespaces.contains(.mount), cell.namespaces.contains(.uts) || cell.namespaces.contains(.network) else {
       return
     }
-    if cell.root.isShared, cell.network == nil { return }
+    if cell.root == .empty || (cell.root.isShared && cell.network == nil) { return }
     texts["hostname"] = name + "\n"
     var lines =
       cell.namespaces.contains(.network) ? "127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback\n" : hosts

@@ -37,6 +37,13 @@ struct MountStep: Equatable {
     self.options = options
   }
 
+  /// An empty file system in memory, in which everybody may write.
+  init(memory bytes: UInt64, at target: String, mode: String = "1777") {
+    self.init(
+      AI_MOUNT_FILE_SYSTEM, [.noSetUser, .noDevices, .create], source: "tmpfs", target: target,
+      options: "mode=\(mode),size=\(bytes)")
+  }
+
   static func == (left: MountStep, right: MountStep) -> Bool {
     left.operation.rawValue == right.operation.rawValue && left.attributes == right.attributes
       && left.source == right.source && left.target == right.target && left.options == right.options
@@ -78,9 +85,15 @@ struct MountPlan {
   var hasUnifiedControllers = false
   /// The cell's own files in /etc.
   var files: [MountStep] = []
+  /// Those of a pod.
+  var emptyDirs: [MountStep] = []
 
   /// The steps for a cell with a mount namespace, starting with the root.
   func steps(_ cell: CellConfiguration) -> [MountStep] {
+    let devices = MountPlan.devices(cell) + sharedMemory(cell)
+    if cell.root == .empty {
+      return [MountStep(AI_MOUNT_FILE_SYSTEM, source: "tmpfs", options: "mode=755,size=64k")] + devices + emptyDirs
+    }
     let isHost = cell.root.layers.contains("/")
     let isReadOnly = cell.root.mode == .readOnly
     var steps = rootSteps(cell.root)
@@ -107,7 +120,7 @@ struct MountPlan {
           AI_MOUNT_FILE_SYSTEM, [.readOnly, .noSetUser, .noDevices, .noExecute], source: "cgroup2",
           target: "/sys/fs/cgroup"))
     }
-    steps += MountPlan.devices(cell)
+    steps += devices
     if cell.ownsKernel {
       steps += ["/sys", "/dev"].map { MountStep(AI_MOUNT_BIND, .recursive, source: $0, target: $0) }
     }
@@ -133,6 +146,15 @@ struct MountPlan {
     let readOnly = cell.exposure.readOnly ?? MountPlan.readOnly
     if ownProc { steps += readOnly.map { MountStep(AI_MOUNT_READ_ONLY, target: $0) } }
     return steps
+  }
+
+  /// What replaces the usual /dev/shm.
+  private func sharedMemory(_ cell: CellConfiguration) -> [MountStep] {
+    if cell.hasPodMounts { return [MountStep(AI_MOUNT_OF_POD, source: "/dev/shm", target: "/dev/shm")] }
+    guard let bytes = cell.sharedMemoryBytes else { return [] }
+    var step = MountStep(memory: bytes, at: "/dev/shm")
+    step.attributes.insert(.noExecute)
+    return [step]
   }
 
   /// Files of a separate root keep their owners, including user 0 of the cell. Nobody in the cell owns the node's root:
@@ -210,11 +232,11 @@ struct MountPlan {
         MountStep(AI_MOUNT_MASK, target: target + $0)
       }
       return [MountStep(AI_MOUNT_BIND, attributes, source: source, target: target)] + inside
-    case .memory(let target, let bytes):
+    case .memory(let target, let bytes): return [MountStep(memory: bytes, at: target)]
+    case .emptyDir(let name, let target, let readOnly):
       return [
         MountStep(
-          AI_MOUNT_FILE_SYSTEM, [.noSetUser, .noDevices, .create], source: "tmpfs", target: target,
-          options: "mode=1777,size=\(bytes)")
+          AI_MOUNT_OF_POD, readOnly ? [.create, .readOnly] : .create, source: EmptyDir.mountPoint(name), target: target)
       ]
     }
   }

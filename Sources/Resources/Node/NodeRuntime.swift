@@ -194,9 +194,8 @@ public actor NodeRuntime {
   /// Stops every process with its own signal and grace period, then removes the cells. Their configurations and logs
   /// are kept.
   public func endWork() async {
-    await withTaskGroup(of: Void.self) { group in
-      for cell in cells.values { group.addTask { await cell.endWork() } }
-    }
+    let inside = Dictionary(grouping: cells.values) { $0.configuration.ancestors.last.flatMap { cells[$0]?.id } }
+    await inside[nil]?.endWork(inside: inside)
     cells = [:]
   }
 
@@ -328,8 +327,13 @@ public actor NodeRuntime {
   public func removeCell(_ id: String) async throws(NodeError) {
     guard let cell = cells[id] else {
       guard (try? CellConfiguration(id: id).validate()) != nil else { throw .noSuchCell(id) }
+      await EmptyDir.release(of: context.directories.cell(id), removes: true)
       try? Files.removeTree(context.directories.cell(id))
       return
+    }
+    // Without control groups they would run on, in namespaces that the next cell of the pod does not have.
+    if cell.configuration.isPod {
+      for container in cells.values where container.configuration.ancestors.last == id { await container.kill() }
     }
     await cell.remove()
     // The cell may have been recreated in the meantime.

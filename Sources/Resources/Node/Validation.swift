@@ -8,7 +8,8 @@ extension CellConfiguration {
     if let hostname, hostname.isEmpty || hostname.utf8.count > 64 || hostname.utf8.contains(0) {
       throw .invalid(field: "hostname", message: "accepted are 1 to 64 bytes")
     }
-    if root.layers.isEmpty { throw .invalid(field: "root.layers", message: "at least one directory is needed") }
+    try validateEmptyDirs()
+    if root.layers.isEmpty, !isPod { throw .invalid(field: "root.layers", message: "at least one directory is needed") }
     if root.layers.count > 1, !root.isImage, root.mode == .readOnly || root.mode == .readWrite {
       throw .invalid(field: "root.layers", message: "more than one directory needs the overlay mode")
     }

@@ -64,7 +64,8 @@ struct cell {
   uint32_t connection_count;
   int kept[AI_KEPT_MAX];       // mounts with AI_MOUNT_KEEP
   uint32_t kept_count;
-  int shared[AI_SHARED_COUNT];  // namespaces, with AI_CELL_POD
+  int shared[AI_SHARED_COUNT];  // with AI_CELL_POD
+  int pod_exits;               // AI_FD_POD_EXITS
 };
 
 struct port {
@@ -111,6 +112,9 @@ int build_root(const struct ai_setup *setup, struct failure *failure);
 // pod.c
 int keep_namespaces(struct failure *failure);                        // for the containers of this cell
 int join_namespaces(struct ai_bytes roles, struct failure *failure);  // those of this cell's pod
+int clone_from_pod(int pod_mounts, const char *path);                // a detached copy of a mount of this cell's pod
+void report_exit_to_pod(void);
+void take_exits_of_containers(void);
 
 // users.c
 int make_user_namespace(const struct ai_setup *setup, struct failure *failure);

@@ -22,7 +22,7 @@
 
 struct cell cell = {.connection = -1, .listener = -1, .logs = -1, .null_input = -1, .oom = -1, .epoll = -1, .users = -1};
 
-enum { KEY_CONNECTION = ~0u, KEY_LISTENER = ~0u - 1, KEY_SIGNALS = ~0u - 2 };
+enum { KEY_CONNECTION = ~0u, KEY_LISTENER = ~0u - 1, KEY_SIGNALS = ~0u - 2, KEY_EXITS = ~0u - 3 };
 
 static int watch(int fd, uint32_t key) { return watch_events(EPOLL_CTL_ADD, fd, EPOLLIN, key, WATCH_OWN); }
 
@@ -170,6 +170,8 @@ static void handle_message(void) {
       reply(AI_DONE, header.request);
       return;
     case AI_SERVE:
+      // An earlier exit must not undo this.
+      take_exits_of_containers();
       set_serving(small.number != 0);
       reply_number(header.request, cell.connection_count);
       return;
@@ -248,6 +250,8 @@ static void serve(void) {
           if (signal.ssi_signo == SIGTERM && (!signal.ssi_pid || cell.flags & AI_CELL_NO_PID_NAMESPACE)) ending = 1;
         reap();
         if (ending && !has_running()) _exit(0);
+      } else if (key == KEY_EXITS) {
+        take_exits_of_containers();
       } else if (key == KEY_LISTENER) {
         accept_daemon();
       } else if (cell.connection >= 0) {
@@ -373,6 +377,7 @@ int main(int count, char **arguments) {
   cell.signals = signalfd(-1, &child, SFD_CLOEXEC | SFD_NONBLOCK);
   fcntl(cell.connection, F_SETFL, O_NONBLOCK);
   if (cell.epoll < 0 || cell.signals < 0 || watch(cell.signals, KEY_SIGNALS) ||
+      (cell.flags & AI_CELL_POD && watch(cell.shared[AI_SHARED_EXITS], KEY_EXITS)) ||
       watch(cell.connection, KEY_CONNECTION) || (cell.listener >= 0 && watch(cell.listener, KEY_LISTENER))) {
     fail(&failure, AI_STEP_MEMORY, "epoll");
     reply_failure(0, &failure);

@@ -330,7 +330,7 @@ static int clone_source(const struct ai_mount *mount, int recursive) {
   return tree;
 }
 
-static int do_mount(int root, const struct ai_mount *mount, int secrets) {
+static int do_mount(int root, const struct ai_mount *mount, int secrets, int pod_mounts) {
   unsigned attributes = mount->attributes & AI_MOUNT_KERNEL_ATTRIBUTES;
   int recursive = (mount->attributes & AI_MOUNT_RECURSIVE) != 0;
   int create = (mount->attributes & AI_MOUNT_CREATE) != 0;
@@ -371,6 +371,9 @@ static int do_mount(int root, const struct ai_mount *mount, int secrets) {
         if (set_attributes(tree, attributes & MOUNT_ATTR_RDONLY, 0)) goto end;
         attributes &= ~(unsigned)MOUNT_ATTR_RDONLY;
       }
+      break;
+    case AI_MOUNT_OF_POD:
+      tree = clone_from_pod(pod_mounts, mount->source);
       break;
     case AI_MOUNT_FILE_SYSTEM:
       tree = new_mount(mount->source, mount->options, attributes);
@@ -514,7 +517,8 @@ static int mount_directory(const struct ai_setup *setup, int stage, int *is_open
   unsigned attributes = mount->attributes & AI_MOUNT_KERNEL_ATTRIBUTES;
   int recursive = (mount->attributes & AI_MOUNT_RECURSIVE) != 0;
   struct stat status;
-  int tree = clone_tree(AT_FDCWD, mount->source, recursive);
+  int tree = mount->op == AI_MOUNT_FILE_SYSTEM ? new_mount(mount->source, mount->options, 0)
+                                               : clone_tree(AT_FDCWD, mount->source, recursive);
   if (tree < 0) return fail(failure, AI_STEP_ROOT, mount->source);
   if (mount->attributes & AI_MOUNT_OWNERS && keep_owners(tree, recursive) && !(attributes & MOUNT_ATTR_RDONLY))
     return fail(failure, AI_STEP_OWNERS, mount->source);
@@ -540,7 +544,8 @@ static int build(const struct ai_setup *setup, struct failure *failure) {
   if (mount(NULL, "/", NULL, 0x44000 /* MS_REC | MS_PRIVATE */, NULL))
     return fail(failure, AI_STEP_PRIVATE_MOUNTS, "/");
   while (layers < setup->mount_count && setup->mounts[layers].op == AI_MOUNT_LAYER) layers++;
-  if (layers == setup->mount_count || setup->mounts[layers].op != (layers ? AI_MOUNT_ROOT_OVERLAY : AI_MOUNT_ROOT_BIND)) {
+  uint32_t first = layers < setup->mount_count ? setup->mounts[layers].op : 0;
+  if (layers ? first != AI_MOUNT_ROOT_OVERLAY : first != AI_MOUNT_ROOT_BIND && first != AI_MOUNT_FILE_SYSTEM) {
     errno = EINVAL;
     return fail(failure, AI_STEP_ROOT, "no root");
   }
@@ -551,14 +556,15 @@ static int build(const struct ai_setup *setup, struct failure *failure) {
   close(stage);
   if (root < 0) return -1;
   if (layers && setup->mounts[layers].attributes & MOUNT_ATTR_RDONLY) is_open = 1;
-  int secrets = take_fd(setup->roles, AI_FD_SECRETS);
+  int secrets = take_fd(setup->roles, AI_FD_SECRETS), pod_mounts = take_fd(setup->roles, AI_FD_POD_MOUNTS);
   for (uint32_t i = layers + 1; i < setup->mount_count; i++) {
-    int result = do_mount(root, &setup->mounts[i], secrets);
+    int result = do_mount(root, &setup->mounts[i], secrets, pod_mounts);
     if (result == OWNERS_ARE_LOST) return fail(failure, AI_STEP_OWNERS, setup->mounts[i].source);
     if (result == SOURCE_IS_MISSING) return fail(failure, AI_STEP_MOUNT, setup->mounts[i].source);
     if (result) return fail(failure, AI_STEP_MOUNT, setup->mounts[i].target);
   }
   if (secrets >= 0) close(secrets);
+  if (pod_mounts >= 0) close(pod_mounts);
   if (is_open && set_attributes(root, MOUNT_ATTR_RDONLY, 0)) return fail(failure, AI_STEP_ROOT, "read-only");
   if (fchdir(root) || syscall(SYS_pivot_root, ".", ".") || umount2(".", DETACH) || chdir("/"))
     return fail(failure, AI_STEP_PIVOT, "");

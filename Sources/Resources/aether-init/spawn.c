@@ -621,6 +621,7 @@ static void record_exit(struct process *process, int status, const struct rusage
   if (!process->has_terminal) close_if_open(&process->input);
   // The daemon may be away, and other replicas can answer.
   if (cell.flags & AI_CELL_REPLICA && !(state->flags & AI_SPAWN_TETHERED)) set_serving(0);
+  if (!(state->flags & AI_SPAWN_TETHERED)) report_exit_to_pod();
   reply_state(AI_EXITED, 0, process, -1, -1);
   if (state->flags & AI_SPAWN_TETHERED) forget(process);
 }

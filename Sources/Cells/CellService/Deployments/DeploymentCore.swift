@@ -4,16 +4,18 @@ import JSON
 import Model
 import NodeAPI
 
-/// Decides which replicas a deployment creates and removes next.
+/// Decides which replicas a deployment or a pod creates and removes next.
 ///
 /// Phases: `Pending` (waits for a secret or config), `Progressing` (replicas are being started or replaced), `Running`,
 /// `Degraded` (replicas are not ready, or the last revision was rolled back), `Failed` (a rollout is overdue, and goes on),
-/// `Stopped`, `Terminating`.
-struct DeploymentCore: WorkloadCore {
-  private static let valuesCause = "changed a secret, config or approval"
+/// `Stopped`, `Terminating`. A pod whose containers have all ended for good is `Completed` or `Failed`.
+struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
+  private typealias Spec = DeploymentSpec<Template>
 
-  private var declared: Declared<DeploymentSpec>
-  private var revisions: Revisions
+  private static var valuesCause: String { "changed a secret, config or approval" }
+
+  private var declared: Declared<Spec>
+  private var revisions: Revisions<Template>
   private var restartCount: Int64
   private var isRestartWanted = false
   private var ports: CellPortRecord
@@ -38,7 +40,7 @@ struct DeploymentCore: WorkloadCore {
 
   /// The ports are its own also while no replica exists.
   mutating func portClaims(at now: Timestamp) -> [PortClaim] {
-    if let spec = declared.spec { ports.declare(spec.cell.publishedPorts.map(\.host), group: declared.key, at: now) }
+    if let spec = declared.spec { ports.declare(spec.ports.map(\.host), group: declared.key, at: now) }
     return ports.claims
   }
 
@@ -63,6 +65,12 @@ struct DeploymentCore: WorkloadCore {
     members["revision"] = revisions.target.map { .integer($0.number) }
     if restartCount > 0 { members["restartCount"] = .integer(restartCount) }
     if !ports.claims.isEmpty { members["ports"] = ports.json }
+    for member in Template.status(of: replicas).members { members[member.name] = member.value }
+    if progress.phase == "Completed" || progress.reason == "ContainerFailed" {
+      declared.conditions.set("Ended", true, reason: progress.reason, message: progress.message, at: view.now)
+    } else {
+      declared.conditions.remove("Ended")
+    }
     members["history"] = revisions.history
     members["templates"] = revisions.templates
     plan.status = declared.status(progress, isReady: wanted > 0 && ready >= wanted, view, members: members)
@@ -78,21 +86,36 @@ struct DeploymentCore: WorkloadCore {
       return Progress(phase: "Terminating", reason: "Deleted", message: "waits for \(replicas.count) replicas to end")
     }
     guard let spec = declared.spec else { return declared.invalid }
-    let missing = noteRevision(spec, view)
+    let missing = noteRevision(spec, hasEnded: !replicas.isEmpty && replicas.allSatisfy { $0.end != nil }, view)
     let overdue = wanted > 0 ? judgeRollout(replicas, spec, view, &plan) : nil
     if let target = revisions.target { plan.command = nextStep(replicas, wanted, target, spec, view, &plan) }
     if let missing, wanted > 0, revisions.latest?.template != spec.template {
       plan.isTransient = true
       return Progress(phase: "Pending", waitingFor: missing)
     }
+    if let end = end(of: replicas, wanted) { return end }
     return overdue.map { Progress(phase: "Failed", reason: "RolloutFailed", message: $0, isUpdated: false) }
       ?? progress(replicas, wanted, view)
+  }
+
+  /// `nil` unless all replicas have ended for good, and no other follows.
+  private func end(of replicas: [Replica], _ wanted: Int) -> Progress? {
+    guard wanted > 0, replicas.count == wanted,
+      replicas.allSatisfy({ $0.end != nil && $0.isWhole && !$0.isDeleting && $0.version == revisions.latest?.version }),
+      revisions.latest?.outcome != .rolledBack
+    else { return nil }
+    guard let failed = replicas.first(where: { $0.end == .failed }) else {
+      return Progress(phase: "Completed", reason: "Completed", message: "all containers have completed")
+    }
+    return Progress(phase: "Failed", reason: "ContainerFailed", message: "\(failed.key.name): \(failed.problem)")
   }
 
   /// Begins a revision if something has changed that replicas are made from.
   ///
   /// - Returns: the secret or config without which that cannot be said.
-  private mutating func noteRevision(_ spec: DeploymentSpec, _ view: WorkloadView) -> ValueReference? {
+  private mutating func noteRevision(_ spec: Spec, hasEnded: Bool, _ view: WorkloadView) -> ValueReference? {
+    // Work that is done is not repeated because of a new password.
+    if hasEnded, !isRestartWanted, revisions.latest?.template == spec.template { return nil }
     let values: String
     switch spec.references.version(in: view) {
     case .missing(let reference): return reference
@@ -106,7 +129,7 @@ struct DeploymentCore: WorkloadCore {
     let cause =
       if let latest = revisions.latest {
         latest.template != spec.template
-          ? "changed " + spec.template.differences(from: latest.template)
+          ? "changed " + spec.template.differences(from: latest.template).joined(separator: ", ")
           : isRestartWanted ? "restart" : Self.valuesCause
       } else { "created" }
     revisions.add(version, spec.template, cause: cause, at: view.now)
@@ -117,18 +140,18 @@ struct DeploymentCore: WorkloadCore {
   ///
   /// - Returns: why it has failed, if it goes on all the same.
   private mutating func judgeRollout(
-    _ replicas: [Replica], _ spec: DeploymentSpec, _ view: WorkloadView, _ plan: inout Plan
+    _ replicas: [Replica], _ spec: Spec, _ view: WorkloadView, _ plan: inout Plan
   ) -> String? {
     guard let latest = revisions.latest, latest.outcome == .rollingOut else { return nil }
     let new = replicas.filter { $0.version == latest.version && !$0.isDeleting }
-    if new.count >= spec.replicas, new.allSatisfy({ $0.isReady(for: spec.minReady, at: view.now) }),
+    if new.count >= spec.replicas, new.allSatisfy({ $0.isAvailable(after: spec.minReady, at: view.now) }),
       replicas.allSatisfy({ $0.version == latest.version })
     {
       revisions.endLatest(.complete)
       return nil
     }
-    var troubles = new.filter { $0.readySince == nil }.map {
-      (since: $0.createdAt, isFinal: $0.hasEnded, text: "\($0.key.name) did not get ready: \($0.problem)")
+    var troubles = new.filter { $0.readySince == nil && $0.end != .completed }.map {
+      (since: $0.createdAt, isFinal: $0.hasFailed, text: "\($0.key.name) did not get ready: \($0.problem)")
     }
     if let failure = view.failure {
       troubles.append((new.map(\.createdAt).max() ?? latest.createdAt, false, failure.failure.message))
@@ -149,20 +172,20 @@ struct DeploymentCore: WorkloadCore {
   }
 
   private func nextStep(
-    _ replicas: [Replica], _ wanted: Int, _ target: Revisions.Revision, _ spec: DeploymentSpec, _ view: WorkloadView,
+    _ replicas: [Replica], _ wanted: Int, _ target: Revisions<Template>.Revision, _ spec: Spec, _ view: WorkloadView,
     _ plan: inout Plan
   ) -> DeploymentCommand? {
     // Those that are of least use first.
     let live = replicas.filter { !$0.isDeleting }.sorted {
       ($0.readySince == nil ? 0 : 1) < ($1.readySince == nil ? 0 : 1)
     }
-    let new = live.filter { $0.version == target.version && $0.hasProcess }
-    let old = live.filter { $0.version != target.version || !$0.hasProcess }
+    let new = live.filter { $0.version == target.version && $0.isWhole }
+    let old = live.filter { $0.version != target.version || !$0.isWhole }
     for since in new.compactMap(\.readySince) where since + spec.minReady > view.now {
       plan.wake(at: since + spec.minReady)
     }
     let oldReady = old.filter { $0.readySince != nil }
-    let available = oldReady.count + new.count { $0.isReady(for: spec.minReady, at: view.now) }
+    let available = oldReady.count + new.count { $0.isAvailable(after: spec.minReady, at: view.now) }
     let spare = available - max(0, spec.surge == 0 ? wanted - 1 : wanted)
     let leaving =
       new.prefix(max(0, new.count - wanted)) + old.filter { $0.readySince == nil } + oldReady.prefix(max(0, spare))
@@ -171,16 +194,16 @@ struct DeploymentCore: WorkloadCore {
     guard count > 0 else { return nil }
     let taken = Set(replicas.map(\.key.name))
     let names = (1...).lazy.map { "\(declared.key.name)/v\(target.number)-\($0)" }.filter { !taken.contains($0) }
-    let resources = names.prefix(count).flatMap { name in
+    let resources = names.prefix(count).map { name -> [Resource] in
       var metadata = Metadata(
         name: name, owner: declared.key.owner, labels: view.resource.metadata.labels,
         finalizers: [KindDefinition.nodeFinalizer])
-      metadata.labels[Replica.deploymentLabel] = declared.key.name
+      for template in DeploymentDriver.templates { metadata.labels[template.label] = nil }
+      metadata.labels[Template.label] = declared.key.name
       metadata.labels[Replica.versionLabel] = target.version
-      metadata.annotations[Gateway.madeBy] = "deployment/\(declared.key.name)"
+      metadata.annotations[Gateway.madeBy] = "\(Template.definition.singular)/\(declared.key.name)"
       metadata.approval = view.resource.metadata.approval
-      let (cell, process) = target.template.resources(metadata)
-      return [cell, process]
+      return target.template.parts(metadata).map(\.resource)
     }
     return DeploymentCommand(workload: declared.workload, key: declared.key, step: .create(Array(resources)))
   }
@@ -206,9 +229,10 @@ struct DeploymentCore: WorkloadCore {
         isUpdated: false)
     }
     let new = replicas.filter { $0.version == target.version && !$0.isDeleting }
-    let ready = new.count { $0.readySince != nil }
+    let unready = new.filter { $0.readySince == nil && $0.end != .completed }
+    let ready = new.count - unready.count
     var message = "\(ready) of \(wanted) replicas of revision \(target.number) are ready"
-    if let waiting = new.first(where: { $0.readySince == nil }), !waiting.problem.isEmpty {
+    if let waiting = unready.first, !waiting.problem.isEmpty {
       message += "; \(waiting.key.name): \(waiting.problem)"
     }
     if latest.outcome == .rollingOut || replicas.count != wanted || new.count != wanted {
@@ -222,14 +246,4 @@ struct DeploymentCore: WorkloadCore {
 
 extension Plan {
   fileprivate mutating func wake(at time: Timestamp) { wakeAt = min(wakeAt ?? time, time) }
-}
-
-extension ReplicaTemplate {
-  /// The fields that differ, such as `cell.root, process.args`.
-  fileprivate func differences(from other: ReplicaTemplate) -> String {
-    ["cell", "process"].flatMap { part in
-      Set([json, other.json].flatMap { $0[part]?.objectValue?.names ?? [] }).sorted()
-        .filter { json[part]?[$0] != other.json[part]?[$0] }.map { "\(part).\($0)" }
-    }.joined(separator: ", ")
-  }
 }

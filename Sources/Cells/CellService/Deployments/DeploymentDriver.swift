@@ -5,9 +5,14 @@ import Model
 import Store
 import Synchronization
 
-/// Creates and deletes the cells and processes of deployments in the store, where they are resources like any other.
+/// Creates and deletes the cells and processes of deployments and pods in the store, where they are resources like any
+/// other.
 final class DeploymentDriver: Driver {
-  static let kinds = [ControlledKind(DeploymentKind.definition) { DeploymentCore(resource: $0) }]
+  static let templates: [any ReplicaTemplate.Type] = [DeploymentTemplate.self, PodTemplate.self]
+  static let kinds = [
+    ControlledKind(DeploymentKind.definition) { DeploymentCore<DeploymentTemplate>(resource: $0) },
+    ControlledKind(PodKind.definition) { DeploymentCore<PodTemplate>(resource: $0) },
+  ]
 
   let store: ResourceStore
   /// Has the quotas and the policy. It exists a moment after the control loop has started.
@@ -18,16 +23,15 @@ final class DeploymentDriver: Driver {
   func perform(_ command: DeploymentCommand) async -> Result<(any WorkloadObservation)?, NodeFailure> {
     do throws(StoreError) {
       switch command.step {
-      case .create(var resources):
+      case .create(let replicas):
         for _ in 0..<500 where gateway.withLock({ $0 == nil }) { try? await Task.sleep(for: .milliseconds(10)) }
         guard let gateway = gateway.withLock({ $0 }) else { throw .closed }
-        if let approval = gateway.configuration.policy.approvals.approval(of: command.key) {
-          for index in resources.indices { resources[index].metadata.approval = approval }
-        }
+        let approval = gateway.configuration.policy.approvals.approval(of: command.key)
         // One by one, so that those are created that a quota allows.
-        for index in stride(from: 0, to: resources.count, by: 2) {
-          let writes = resources[index..<index + 2].map(Write.create)
-          _ = try await store.transaction(writes, within: gateway.storeQuota(of: command.key.owner))
+        for var resources in replicas {
+          if let approval { for index in resources.indices { resources[index].metadata.approval = approval } }
+          _ = try await store.transaction(
+            resources.map(Write.create), within: gateway.storeQuota(of: command.key.owner))
         }
       case .remove(let replicas):
         // The control loop deletes their processes.
@@ -46,8 +50,10 @@ final class DeploymentDriver: Driver {
   func list() async -> Result<[any WorkloadObservation], NodeFailure> {
     do throws(StoreError) {
       var all: [any WorkloadObservation] = []
-      for deployment in try await store.all(kind: DeploymentKind.name) {
-        if let observed = try await observe(deployment.key) { all.append(observed) }
+      for kind in Self.kinds {
+        for resource in try await store.all(kind: kind.definition.kind) {
+          if let observed = try await observe(resource.key) { all.append(observed) }
+        }
       }
       return .success(all)
     } catch { return .failure(NodeFailure(.node, code: "Store", message: error.description)) }
@@ -56,25 +62,25 @@ final class DeploymentDriver: Driver {
   func reports() -> AsyncStream<NodeReport> {
     let (stream, continuation) = AsyncStream.makeStream(of: NodeReport.self)
     let start = store.revision
-    let tasks = ["Cell", "Process"].map { kind in Task { await follow(kind, since: start, continuation) } }
-    continuation.onTermination = { _ in for task in tasks { task.cancel() } }
+    let task = Task { await follow(since: start, continuation) }
+    continuation.onTermination = { _ in task.cancel() }
     return stream
   }
 
-  private func follow(_ kind: String, since start: Int64, _ reports: AsyncStream<NodeReport>.Continuation) async {
-    let filter = ChangeFilter(kind: kind, selector: LabelSelector(terms: [.exists(Replica.deploymentLabel)]))
+  private func follow(since start: Int64, _ reports: AsyncStream<NodeReport>.Continuation) async {
+    let filter = ChangeFilter(selector: LabelSelector(terms: [.exists(Replica.versionLabel)]))
     var revision = start
     while true {
       do throws(StoreError) {
-        var last: DeploymentObservation?
+        // Changes come in bursts, and one reading has seen all up to its revision.
+        var (readings, latest) = ([ResourceKey: Int64](), Int64(0))
         for try await change in try store.changes(since: revision, filter: filter) {
-          let metadata = change.resource.metadata
-          let key = ResourceKey(
-            owner: metadata.owner, kind: DeploymentKind.name, name: metadata.labels[Replica.deploymentLabel] ?? "")
-          // Changes come in bursts, and one reading has seen them all.
-          if let last, last.key == key, last.revision >= change.revision { continue }
-          last = try await observe(key)
-          if let last { reports.yield(.observed(last)) }
+          if change.revision > latest { readings = [:] }
+          guard let key = change.resource.replicated, readings[key] ?? 0 < change.revision,
+            let observed = try await observe(key)
+          else { continue }
+          (readings[key], latest) = (observed.revision, observed.revision)
+          reports.yield(.observed(observed))
         }
       } catch .closed {
         return
@@ -87,17 +93,16 @@ final class DeploymentDriver: Driver {
     }
   }
 
-  /// - Returns: `nil` if there is no such deployment.
+  /// - Returns: `nil` if there is no such deployment or pod.
   func observe(_ key: ResourceKey) async throws(StoreError) -> DeploymentObservation? {
     let revision = store.revision
-    guard ResourceName.isValid(key.name), let deployment = try await store.find(key) else { return nil }
-    var replicas: [Replica] = []
-    for name in try await store.keys(of: "Cell", inside: key) where ResourceName.parent(name.name) == key.name {
-      guard let cell = try await store.find(name), cell.metadata.labels[Replica.deploymentLabel] == key.name else {
-        continue
-      }
-      replicas.append(Replica(cell: cell, process: try await store.find(Replica.process(of: name))))
-    }
-    return DeploymentObservation(workload: deployment.metadata.uid, key: key, revision: revision, replicas: replicas)
+    guard ResourceName.isValid(key.name), let resource = try await store.find(key) else { return nil }
+    func byName(_ all: [Resource]) -> [String: Resource] { all.reduce(into: [:]) { $0[$1.metadata.name] = $1 } }
+    // Cells first: they are created together with their processes.
+    let all = try await store.all(kind: "Cell", inside: key)
+    let (cells, processes) = (byName(all), byName(try await store.all(kind: "Process", inside: key)))
+    let replicas = all.filter { ResourceName.parent($0.metadata.name) == key.name && $0.replicated == key }
+      .map { Replica($0, cells: cells, processes: processes) }
+    return DeploymentObservation(workload: resource.metadata.uid, key: key, revision: revision, replicas: replicas)
   }
 }

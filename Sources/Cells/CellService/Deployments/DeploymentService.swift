@@ -6,7 +6,7 @@ import Model
 import Net
 import Store
 
-/// Deployments, as the daemon runs them.
+/// Deployments and pods, as the daemon runs them.
 public struct DeploymentService: Service {
   public struct Settings: ServiceSettings {
     public static let section = "deployments"
@@ -16,7 +16,7 @@ public struct DeploymentService: Service {
   }
 
   public static let kinds = DeploymentDriver.kinds
-  /// Its route is described and served with those of cells.
+  /// Its routes are described and served with those of cells.
   public static var contract: [UInt8] { [] }
 
   private let replicas: DeploymentDriver
@@ -27,15 +27,14 @@ public struct DeploymentService: Service {
   public func routes(_ gateway: Gateway) -> [Route] { [] }
 
   public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource {
-    if previous == nil { try await replicas.store.refuse(resource, ifNamedLike: "Cell") }
+    if previous == nil {
+      try await replicas.store.refuse(resource, ifNamedLike: ["Cell", DeploymentKind.name, PodKind.name])
+    }
     return resource
   }
 
-  /// The secrets and configs that it reads.
   public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] {
-    guard resource.kind == DeploymentKind.name else { return [] }
-    let (cell, process) = DeploymentKind.replica(of: resource)
-    return [cell, process].flatMap { CellService.accesses(of: $0, previous: nil) }.filter { $0.action == .get }
+    DeploymentDriver.templates.first { $0.definition.kind == resource.kind }?.accesses(of: resource) ?? []
   }
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) -> @Sendable () async -> Void {
@@ -47,14 +46,26 @@ public struct DeploymentService: Service {
 }
 
 extension ResourceStore {
-  /// Replicas would run inside a cell that has the name of their deployment, and end with it.
-  func refuse(_ resource: Resource, ifNamedLike kind: String) async throws(APIError) {
-    let (owner, name) = (resource.metadata.owner, resource.metadata.name)
-    let other: Resource?
-    do { other = try await find(ResourceKey(owner: owner, kind: kind, name: name)) } catch { throw error.apiError }
-    guard other?.isDeleting == false else { return }
-    throw .invalid(
-      "metadata.name", "is the name of a \(kind.lowercased())",
-      accepted: "another name, or this one after `aether delete \(kind.lowercased()) \(name)`")
+  /// Replicas would run inside a cell that has the name of their deployment or pod, and end with it.
+  func refuse(_ resource: Resource, ifNamedLike kinds: [String]) async throws(APIError) {
+    let name = resource.metadata.name
+    for kind in kinds where kind != resource.kind {
+      guard try await has(ResourceKey(owner: resource.metadata.owner, kind: kind, name: name)) else { continue }
+      throw .invalid(
+        "metadata.name", "is the name of a \(kind.lowercased())",
+        accepted: "another name, or this one after `aether delete \(kind.lowercased()) \(name)`")
+    }
+  }
+
+  /// The right to add a replica is checked for the kind that its form suggests, so it must not join the other.
+  func refuse(ifForeignReplica cell: Resource) async throws(APIError) {
+    guard cell.spec["replica"] == true, let name = ResourceName.parent(cell.metadata.name) else { return }
+    let kind = cell.spec["pod"] == true ? DeploymentKind.name : PodKind.name
+    guard try await has(ResourceKey(owner: cell.metadata.owner, kind: kind, name: name)) else { return }
+    throw .invalid("spec.pod", "differs from that of the other replicas of \(kind.lowercased()) \(name)")
+  }
+
+  private func has(_ key: ResourceKey) async throws(APIError) -> Bool {
+    do { return try await find(key)?.isDeleting == false } catch { throw error.apiError }
   }
 }

@@ -1,13 +1,20 @@
 import Control
+import Gateway
 import JSON
 import Model
+import Node
+import NodeAPI
+import Store
 
-/// The specification of a deployment, validated and with every default filled in (schemas/deployment.json).
-struct DeploymentSpec: WorkloadSpec {
+/// The specification of a deployment or a pod, validated and with every default filled in (schemas/deployment.json).
+struct DeploymentSpec<Template: ReplicaTemplate>: WorkloadSpec {
+  /// Of a template; the status keeps those of several revisions.
+  static var templateBytesMax: Int { 128 << 10 }
+
   var replicas: Int
   var isStopped: Bool
-  var template: ReplicaTemplate
-  var cell: CellSpec
+  var template: Template
+  var ports: [PublishedPort]
   /// The secrets and configs whose changes make a new revision.
   var references: [ValueReference]
   var surge: Int
@@ -16,57 +23,86 @@ struct DeploymentSpec: WorkloadSpec {
   var rollsBack: Bool
 
   init(_ json: JSON) throws(APIError) {
-    let schema = DeploymentKind.definition.schema
+    let schema = Template.definition.schema
     try schema.validate(json, path: "spec")
-    let spec = schema.fillingDefaults(json)
+    let spec = schema.fillingDefaults(json.members("replicas", "stopped", "rollout"))
     replicas = Int(spec["replicas"]?.integerValue ?? 1)
     isStopped = spec.flag("stopped") ?? false
-    template = ReplicaTemplate(json)
-    cell = try DeploymentKind.checking("cell") { () throws(APIError) in try CellSpec(json["cell"] ?? [:]) }
-    let process = try DeploymentKind.checking("process") { () throws(APIError) in
-      try ProcessSpec(json["process"] ?? [:])
-    }
-    let reloads = json["process"]?["onChange"] == "reload"
-    references = json["process"]?["onChange"] == "ignore" ? [] : process.references + (reloads ? [] : cell.references)
+    template = Template(json)
+    let parts = template.parts(Metadata(name: "replica", owner: ""))
+    ports = (parts.first?.resource.spec["ports"]).items.map(PublishedPort.init(spec:))
+    references = parts.flatMap(\.references)
     let rollout = spec["rollout"] ?? [:]
     surge = Int(rollout["surge"]?.integerValue ?? 1)
     minReady = .milliseconds(rollout.quantity("minReady", .duration) ?? 0)
     timeout = .milliseconds(rollout.quantity("timeout", .duration) ?? 0)
-    rollsBack = rollout["onFailure"] == "rollback"
+    rollsBack = rollout["onFailure"] == "rollback" && !template.mayEnd
   }
 }
 
-/// What replicas are made from: `cell` and `process` as they were declared.
-struct ReplicaTemplate: Sendable, Equatable {
-  /// The last part of the name of a replica's process.
-  static let processName = "main"
-
-  let json: JSON
-  let fingerprint: String
-
-  init(_ spec: JSON) {
-    json = ["cell": spec["cell"] ?? [:], "process": spec["process"] ?? [:]]
-    fingerprint = Fingerprint(json).text
+/// The rules that the kinds with replicas have in common.
+extension ReplicaTemplate {
+  @Sendable static func validate(_ resource: Resource, _ previous: Resource?) throws(APIError) {
+    let spec = try DeploymentSpec<Self>(resource.spec)
+    var cell: JSON = [:]
+    for part in parts(of: resource) {
+      guard ResourceName.isValid(part.resource.metadata.name),
+        part.resource.metadata.name.utf8.count <= StoreLimits.keyComponentBytesMax
+      else { throw .invalid("metadata.name", "is too long for the names of its replicas", accepted: "a shorter name") }
+      do throws(APIError) {
+        if part.resource.kind == "Cell" {
+          try CellKind.validate(part.resource, nil)
+          cell = part.resource.spec
+        } else {
+          try ProcessKind.validate(part.resource, nil)
+          try ProcessKind.requireProgram(part.resource.spec, cell: cell)
+        }
+      } catch var error {
+        (error.field, error.message) = (error.field.map(part.placed), part.placed(error.message))
+        throw error
+      }
+    }
+    if let old = previous.flatMap({ try? DeploymentSpec<Self>($0.spec) }), !old.isStopped, !spec.isStopped {
+      for (index, port) in spec.ports.map(\.host).enumerated()
+      where old.ports.contains(where: { $0.host != port && $0.host.overlaps(port) }) {
+        throw .invalid(
+          "\(cellPath).ports[\(index)].hostAddress", "overlaps the address at which the running replicas listen",
+          accepted: "this change after `aether stop \(resource.metadata.name)`")
+      }
+    }
+    guard spec.timeout > spec.minReady else {
+      throw .invalid("spec.rollout.timeout", "is not longer than spec.rollout.minReady", accepted: "a longer time")
+    }
+    let (size, sizeMax) = (spec.template.json.bytes().count, DeploymentSpec<Self>.templateBytesMax)
+    guard size <= sizeMax else {
+      throw .invalid(
+        "spec", "has \(size) bytes that describe a replica",
+        accepted: "up to \(sizeMax) bytes; longer texts in a Config")
+    }
   }
 
-  /// The cell and the process of a replica.
-  func resources(_ metadata: Metadata) -> (cell: Resource, process: Resource) {
-    var (cell, process) = (json["cell"]?.objectValue ?? [:], json["process"]?.objectValue ?? [:])
-    cell["replica"] = true
-    // The deployment replaces its replicas one by one instead.
-    if process["onChange"] == "restart" { process["onChange"] = nil }
-    var probes = process["probes"]?.objectValue ?? [:]
-    if probes["startup"] == nil, probes["readiness"] == nil,
-      let port = cell["ports"]?.arrayValue?.first(where: { $0["protocol"] != "udp" })?["port"]
-    {
-      probes["readiness"] = ["tcp": port]
-      process["probes"] = .object(probes)
+  @Sendable static func rights(_ resource: Resource) -> [NodeRight.Request] {
+    parts(of: resource).flatMap { part in
+      let requests = part.resource.kind == "Cell" ? CellKind.rights(part.resource) : ProcessKind.rights(part.resource)
+      // Containers have the namespaces of their pod.
+      return requests.filter { part.path == cellPath || !$0.field.hasPrefix("spec.namespaces") }
+        .map { NodeRight.Request(part.placed($0.field), $0.right) }
     }
-    var inside = metadata
-    inside.name += "/" + Self.processName
-    return (
-      Resource(kind: "Cell", metadata: metadata, spec: .object(cell)),
-      Resource(kind: "Process", metadata: inside, spec: .object(process))
-    )
+  }
+
+  /// What its replicas use beyond themselves, such as secrets and volumes.
+  static func accesses(of resource: Resource) -> [ResourceAccess] {
+    parts(of: resource).flatMap { CellService.accesses(of: $0.resource, previous: nil) }
+      .filter { $0.kind != "Cell" && $0.kind != definition.kind }
+  }
+
+  @Sendable static func consequence(_ resource: Resource, _ previous: Resource) -> String? {
+    guard let new = try? DeploymentSpec<Self>(resource.spec), let old = try? DeploymentSpec<Self>(previous.spec) else {
+      return nil
+    }
+    if new.isStopped { return old.isStopped ? nil : "its replicas stop" }
+    if old.isStopped { return "its replicas start" }
+    if new.template.fingerprint != old.template.fingerprint { return "a new revision replaces its replicas one by one" }
+    return new.replicas == old.replicas ? nil : "it goes from \(old.replicas) to \(new.replicas) replicas"
   }
 }

@@ -2,47 +2,110 @@ import Control
 import JSON
 import Model
 
-/// A cell of a deployment with its process, as they are stored.
+/// A cell of a deployment or a pod with all that is in it, as they are stored.
 struct Replica: Sendable {
-  /// Its value is the name of the deployment.
-  static let deploymentLabel = "aether/deployment"
   static let versionLabel = "aether/version"
+  /// The last part of the name of each process.
+  static let processName = "main"
+
+  /// A cell with its process. The replica of a deployment is its own only container.
+  struct Container: Sendable {
+    var name: String
+    var isInit = false
+    /// `nil` if somebody has deleted it.
+    var process: Resource?
+    /// `nil`: it is not ready.
+    var readySince: Timestamp?
+    /// Why it is not ready.
+    var problem: String
+
+    var phase: String { process?.phase ?? "Pending" }
+    var hasEnded: Bool { phase == "Completed" || phase == "Failed" }
+
+    init(_ name: String, cell: Resource?, process: Resource?) {
+      self.name = name
+      self.process = process?.isDeleting == false ? process : nil
+      let ready = process?.status["conditions"]?.arrayValue?.first { $0["type"] == "Ready" && $0["status"] == "True" }
+      let isCellReady = cell?.isRunningCell == true
+      readySince = self.process != nil && isCellReady ? ready?["since"]?.stringValue.flatMap(Timestamp.init) : nil
+      let exit = process?.status["lastExit"]?["message"]?.stringValue
+      let message = (isCellReady ? process : cell)?.status["message"]?.stringValue ?? ""
+      problem = exit.map { $0 == message || message.isEmpty ? $0 : "\(message) (last run: \($0))" } ?? message
+    }
+  }
+
+  /// How a pod's replica has ended for good.
+  enum End { case completed, failed }
 
   var key: ResourceKey
   var uid: String
   var version: String?
   var createdAt: Timestamp
   var isDeleting: Bool
-  /// False if somebody has deleted it.
-  var hasProcess: Bool
+  var addresses: [JSON]
+  var containers: [Container]
   /// `nil`: it is not ready.
   var readySince: Timestamp?
-  /// Its process is not started again.
-  var hasEnded: Bool
+  var end: End?
+  /// It will not get ready, since a process is not started again.
+  var hasFailed: Bool
   /// Why it is not ready.
   var problem: String
 
-  init(cell: Resource, process: Resource?) {
+  /// - Parameters:
+  ///   - cells: by name; those inside `cell` are among them.
+  ///   - processes: likewise.
+  init(_ cell: Resource, cells: [String: Resource], processes: [String: Resource]) {
     (key, uid, createdAt, isDeleting) = (cell.key, cell.metadata.uid, cell.metadata.createdAt, cell.isDeleting)
     version = cell.metadata.labels[Replica.versionLabel]
-    hasProcess = process?.isDeleting == false
-    let ready = process?.status["conditions"]?.arrayValue?.first { $0["type"] == "Ready" && $0["status"] == "True" }
-    let isCellReady = ["Running", "Degraded"].contains(cell.phase)
-    readySince = hasProcess && isCellReady ? ready?["since"]?.stringValue.flatMap(Timestamp.init) : nil
-    hasEnded = ["Completed", "Failed"].contains(process?.phase)
-    let exit = process?.status["lastExit"]?["message"]?.stringValue
-    let message = (isCellReady ? process : cell)?.status["message"]?.stringValue ?? ""
-    problem = exit.map { $0 == message || message.isEmpty ? $0 : "\(message) (last run: \($0))" } ?? message
+    addresses = cell.status["addresses"].items
+    guard let order = ContainerOrder(cell.spec) else {
+      let only = Container("", cell: cell, process: processes["\(cell.metadata.name)/\(Replica.processName)"])
+      (containers, readySince, hasFailed, problem) = ([only], only.readySince, only.hasEnded, only.problem)
+      return
+    }
+    containers = order.all.map { name in
+      let path = "\(cell.metadata.name)/\(name)"
+      var container = Container(name, cell: cells[path], process: processes["\(path)/\(Replica.processName)"])
+      container.isInit = order.initial.contains(name)
+      return container
+    }
+    let (main, failed) = (containers.filter { !$0.isInit }, containers.first { $0.phase == "Failed" })
+    hasFailed = failed != nil
+    if failed?.isInit == true || main.allSatisfy(\.hasEnded) { end = hasFailed ? .failed : .completed }
+    let cause = failed ?? containers.first { $0.phase != "Completed" && ($0.isInit || $0.readySince == nil) }
+    if cell.isRunningCell, main.allSatisfy({ $0.readySince != nil || $0.phase == "Completed" }) {
+      readySince = main.compactMap(\.readySince).max()
+    }
+    problem =
+      cell.isRunningCell
+      ? cause.map { "container \($0.name)" + ($0.problem.isEmpty ? " is \($0.phase)" : ": \($0.problem)") } ?? ""
+      : cell.status["message"].text
   }
 
-  static func process(of cell: ResourceKey) -> ResourceKey {
-    ResourceKey(owner: cell.owner, kind: "Process", name: "\(cell.name)/\(ReplicaTemplate.processName)")
-  }
+  /// False if somebody has deleted a part of it.
+  var isWhole: Bool { containers.allSatisfy { $0.process != nil } }
 
-  func isReady(for duration: Duration, at now: Timestamp) -> Bool { readySince.map { $0 + duration <= now } ?? false }
+  /// Whether it has been ready for so long, or has done its work.
+  func isAvailable(after duration: Duration, at now: Timestamp) -> Bool {
+    end == .completed || readySince.map { $0 + duration <= now } ?? false
+  }
 }
 
-/// The replicas of a deployment.
+extension Resource {
+  fileprivate var isRunningCell: Bool { phase == "Running" || phase == "Degraded" }
+
+  /// The deployment or pod of whose replicas this is a part.
+  var replicated: ResourceKey? {
+    for template in DeploymentDriver.templates {
+      guard let name = metadata.labels[template.label] else { continue }
+      return ResourceKey(owner: metadata.owner, kind: template.definition.kind, name: name)
+    }
+    return nil
+  }
+}
+
+/// The replicas of a deployment or a pod.
 struct DeploymentObservation: WorkloadObservation {
   var workload: WorkloadID
   var key: ResourceKey
@@ -57,8 +120,8 @@ struct DeploymentObservation: WorkloadObservation {
 
 struct DeploymentCommand: NodeCommand {
   enum Step {
-    /// Cells and their processes.
-    case create([Resource])
+    /// The cells and processes of each.
+    case create([[Resource]])
     case remove([Replica])
   }
 

@@ -2,10 +2,10 @@ import Control
 import JSON
 import Model
 
-/// What a deployment has rolled out, oldest first. Kept in its status.
-struct Revisions: Sendable {
-  static let countMax = 10
-  private static let templatesBytesMax = 512 << 10
+/// What a deployment or a pod has rolled out, oldest first. Kept in its status.
+struct Revisions<Template: ReplicaTemplate>: Sendable {
+  static var countMax: Int { 10 }
+  private static var templatesBytesMax: Int { 512 << 10 }
 
   struct Revision: Sendable {
     enum Outcome: String, Sendable {
@@ -19,7 +19,7 @@ struct Revisions: Sendable {
     var number: Int64
     /// Identifies all that its replicas are made from. An earlier revision may have the same.
     var version: String
-    var template: ReplicaTemplate
+    var template: Template
     var createdAt: Timestamp
     var cause: String
     var outcome = Outcome.rollingOut
@@ -35,7 +35,7 @@ struct Revisions: Sendable {
   /// What the replicas are to be.
   var target: Revision? { latest?.outcome == .rolledBack ? lastComplete : latest }
 
-  mutating func add(_ version: String, _ template: ReplicaTemplate, cause: String, at now: Timestamp) {
+  mutating func add(_ version: String, _ template: Template, cause: String, at now: Timestamp) {
     if latest?.outcome == .rollingOut { endLatest(.superseded) }
     all.append(
       Revision(number: (latest?.number ?? 0) + 1, version: version, template: template, createdAt: now, cause: cause))
@@ -59,7 +59,7 @@ struct Revisions: Sendable {
         let outcome = json["outcome"]?.stringValue.flatMap(Revision.Outcome.init)
       else { return nil }
       return Revision(
-        number: number, version: version, template: ReplicaTemplate(template), createdAt: createdAt,
+        number: number, version: version, template: Template(template), createdAt: createdAt,
         cause: json["cause"]?.stringValue ?? "", outcome: outcome, message: json["message"]?.stringValue ?? "")
     }
   }

@@ -97,6 +97,26 @@ public struct WorkloadSummary: Sendable, Equatable {
     case leaving
   }
 
+  /// How far a workload has come, for a parent that runs its children in order.
+  public enum Stage: Sendable, Equatable {
+    case unknown, waiting, started, failed
+    /// It has completed, but its host has been created anew since.
+    case completedEarlier
+    case completed
+  }
+
+  /// What the order among its siblings asks of a workload at present.
+  public struct Turn: Sendable, Equatable {
+    /// The sibling for which its first start waits.
+    public var startsAfter: String?
+    /// The sibling for which its end waits.
+    public var endsAfter: String?
+    /// ``Stage/completedEarlier`` is not enough: it has to run again.
+    public var isRepeated = false
+
+    public init() {}
+  }
+
   public var workload: WorkloadID
   public var isDeleting: Bool
   /// Whether children can run in it.
@@ -115,6 +135,13 @@ public struct WorkloadSummary: Sendable, Equatable {
   public var isReady: Bool?
   /// Changes with the files that it gives to its children.
   public var filesVersion = ""
+  /// The last component of its name.
+  public var name = ""
+  public var stage = Stage.unknown
+  /// Of the children that it runs in order, by name.
+  public var turns: [String: Turn] = [:]
+  /// Its own, which holds for all that runs in it.
+  public var turn: Turn?
 
   public init(
     workload: WorkloadID, isDeleting: Bool, hosting: Hosting = .notYet, isHost: Bool = false, isRunning: Bool,

@@ -1,0 +1,94 @@
+import Control
+import JSON
+import Model
+
+/// What the replicas of a kind are made from: the part of its specification whose change begins a revision.
+///
+/// Kinds with a template share everything else: replicas, rollouts, history and ports.
+protocol ReplicaTemplate: Sendable, Equatable {
+  static var definition: KindDefinition { get }
+  /// The place of the fields of a replica's cell in the specification, such as `spec.cell`.
+  static var cellPath: String { get }
+
+  /// - Parameter spec: a whole specification, or ``json``.
+  init(_ spec: JSON)
+  var json: JSON { get }
+  var fingerprint: String { get }
+  /// Its programs are not meant to run for ever, so an earlier revision is no substitute for one that fails.
+  var mayEnd: Bool { get }
+
+  /// The cells and processes of a replica, each after the cell that it is in.
+  func parts(_ metadata: Metadata) -> [ReplicaPart]
+  /// The fields that differ, such as `cell.root`.
+  func differences(from other: Self) -> [String]
+  /// What the status tells about replicas beyond their numbers.
+  static func status(of replicas: [Replica]) -> JSONObject
+}
+
+/// A cell or process of a replica.
+struct ReplicaPart {
+  var resource: Resource
+  /// The place of its fields in the specification that it is made from, such as `spec.process`.
+  var path: String
+  /// The secrets and configs whose changes make a new revision.
+  var references: [ValueReference] = []
+
+  /// A cell and the process in it. They are replaced with their replica when a value changes, instead of restarted.
+  static func pair(_ metadata: Metadata, cell: JSONObject, process: JSONObject, paths: (cell: String, process: String))
+    -> [ReplicaPart]
+  {
+    var (process, inside) = (process, metadata)
+    let onChange = process["onChange"] ?? "restart"
+    if onChange == "restart" { process["onChange"] = nil }
+    inside.name += "/" + Replica.processName
+    let variables = (process["environment"]?.objectValue?.members ?? []).sorted { $0.name < $1.name }
+    let values = variables.map(\.value) + (onChange == "reload" ? [] : cell["mounts"].items)
+    return [
+      ReplicaPart(resource: Resource(kind: "Cell", metadata: metadata, spec: .object(cell)), path: paths.cell),
+      ReplicaPart(
+        resource: Resource(kind: "Process", metadata: inside, spec: .object(process)), path: paths.process,
+        references: onChange == "ignore" ? [] : values.compactMap(ValueReference.init)),
+    ]
+  }
+
+  /// A field of the part, or a message about one, with its place in the specification.
+  func placed(_ text: String) -> String {
+    let text = text.replacing("spec.", with: path + ".")
+    // A container has these beside its other fields.
+    guard path.hasSuffix("]") else { return text }
+    return text.replacing(".root.mode", with: ".readOnly").replacing("].root.", with: "].")
+  }
+}
+
+extension ReplicaTemplate {
+  /// The label of all that replicas consist of; its value is the name of the deployment or pod.
+  static var label: String { "aether/" + definition.singular }
+
+  /// The replica with the longest name that it can have.
+  static func parts(of resource: Resource) -> [ReplicaPart] {
+    Self(resource.spec).parts(Metadata(name: resource.metadata.name + "/v1000000-200", owner: resource.metadata.owner))
+  }
+}
+
+extension JSONObject {
+  /// Makes a process without a probe of its readiness ready when the first published TCP port accepts connections.
+  mutating func probeFirst(of ports: JSON?) {
+    guard !decidesReadiness, let port = ports.items.first(where: { $0["protocol"] != "udp" })?["port"] else { return }
+    var probes = self["probes"]?.objectValue ?? [:]
+    probes["readiness"] = ["tcp": port]
+    self["probes"] = .object(probes)
+  }
+
+  /// Whether a process says itself when it takes clients.
+  var decidesReadiness: Bool {
+    let probes = self["probes"]
+    return probes?["startup"] != nil || probes?["readiness"] != nil || probes?["holdClients"] == false
+  }
+}
+
+extension JSON {
+  /// The names of the members in which two objects differ.
+  static func differences(_ left: JSON?, _ right: JSON?) -> [String] {
+    Set([left, right].flatMap { $0?.objectValue?.names ?? [] }).sorted().filter { left?[$0] != right?[$0] }
+  }
+}
