@@ -98,7 +98,7 @@ struct CellCore: WorkloadCore {
   /// Also sets `hosting`.
   private mutating func decide(_ cell: CellObservation?, _ view: WorkloadView, _ plan: inout Plan) -> Progress {
     if declared.isDeleting { return decideDeletion(cell, view, &plan) }
-    guard let spec = declared.spec else {
+    guard let spec = declared.spec?.labelled(view.resource.metadata.labels) else {
       hosting = cell == nil ? .notYet : .ready
       return declared.invalid
     }

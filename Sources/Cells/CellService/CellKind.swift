@@ -88,6 +88,7 @@ enum CellKind {
     try PodCell.check(resource, spec)
     if spec.isInMachine { try checkMachine(spec, resource.spec) }
     try PublishedPort.check(spec.publishedPorts)
+    try spec.checkNetwork(resource.spec)
     for (index, port) in spec.publishedPorts.enumerated() {
       let field = "spec.ports[\(index)].clientAddress"
       if port.clientAddress == .keep, spec.isInMachine {

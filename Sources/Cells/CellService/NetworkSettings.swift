@@ -34,7 +34,7 @@ extension NetworkOptions {
     try reader.refuseUnknown()
   }
 
-  private static func pool(
+  static func pool(
     _ text: String, field: String, isIPv6: Bool, lengths: ClosedRange<Int>
   ) throws(APIError) -> IPNetwork {
     guard let pool = IPNetwork(text), pool.isIPv6 == isIPv6, lengths.contains(pool.length), !pool.isGuarded else {

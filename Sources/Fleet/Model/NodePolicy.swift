@@ -19,6 +19,7 @@ public struct NodePolicy: Sendable, Equatable {
     var capabilities: Set<String> = []
     var allowsUnconfined = false
     var allowsOverlay = false
+    var allowsRanges = false
   }
 
   private var everyone = Rules(ports: [1024...65_535], addresses: nil, hosts: ["*.localhost"])
@@ -93,6 +94,10 @@ public struct NodePolicy: Sendable, Equatable {
       if rules.contains(where: \.allowsOverlay) { return }
       problem = "is overlay on top of the node's own root, which only administrators may set"
       setting = "root: overlay"
+    case .networkRange:
+      if rules.contains(where: \.allowsRanges) { return }
+      problem = "takes addresses from the node, which only administrators may do (without it, the node chooses a range)"
+      setting = "networkRanges: any"
     }
     throw APIError(
       .forbidden,
@@ -228,6 +233,7 @@ extension NodePolicy.Rules {
     }
     allowsUnconfined = try Self.word("seccomp", ["default", "unconfined"], &reader)
     allowsOverlay = try Self.word("root", ["readOnly", "overlay"], &reader)
+    allowsRanges = try Self.word("networkRanges", ["chosen", "any"], &reader)
   }
 
   private static func ports(_ value: JSON) -> ClosedRange<UInt16>? {

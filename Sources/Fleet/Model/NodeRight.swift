@@ -15,6 +15,8 @@ public enum NodeRight: Sendable, Hashable {
   case unconfined
   /// An overlay on top of the node's own root.
   case overlay
+  /// Addresses for a network that the node has not chosen: it can no longer reach others who have them.
+  case networkRange
 
   /// A right that a field of a resource needs.
   public struct Request: Sendable, Equatable {

@@ -77,6 +77,16 @@ extension Machine {
       }
     }
     _ = try await blocking { [presence] in try up.control.order(.resume(presence)) }
+    announcedAddresses = presence.addresses
+  }
+
+  /// A jail gets other addresses when its network is declared while it runs.
+  func followAddresses() {
+    guard node.addresses(cell: id).map(\.address) != announcedAddresses else { return }
+    later("give the guest its addresses") { machine in
+      let addresses = machine.node.addresses(cell: machine.id).map(\.address)
+      if machine.record.state == .running, addresses != machine.announcedAddresses { try await machine.announce() }
+    }
   }
 
   func renew() {

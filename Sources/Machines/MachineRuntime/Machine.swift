@@ -44,6 +44,8 @@ public actor Machine {
   /// The last readings of the guest, by process; and those that are being asked for.
   var usage: [String: NodeStats] = [:]
   var measuring: Set<String> = []
+  /// What the guest was told last.
+  var announcedAddresses: [[UInt8]] = []
   var isRemoved = false
   /// The end of the queue of operations.
   private var last: Task<Void, Never>?
@@ -195,6 +197,7 @@ public actor Machine {
 
   /// Called for every event of its jail.
   func jailChanged(_ event: NodeEvent) async {
+    if case .cellChanged = event { followAddresses() }
     if case .cellChanged = event, record.isCell, record.isUp { node.publish(event) }
     fleet.changed(self, record)
     // The event may be of an earlier jail.

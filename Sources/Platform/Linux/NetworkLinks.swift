@@ -32,14 +32,14 @@ public struct NetworkLinks: ~Copyable {
     }
   }
 
-  private let socket: NetlinkSocket
+  let socket: NetlinkSocket
 
   /// - Parameter namespace: descriptor of a network namespace; `nil`: the daemon's own.
   public init(namespace: Int32? = nil) throws(SystemError) { socket = try NetlinkSocket(namespace: namespace) }
 
-  private static func family(_ address: [UInt8]) -> UInt8 { UInt8(address.count == 16 ? AF_INET6 : AF_INET) }
+  static func family(_ address: [UInt8]) -> UInt8 { UInt8(address.count == 16 ? AF_INET6 : AF_INET) }
 
-  private static func link(index: UInt32 = 0, flags: UInt32 = 0, change: UInt32 = 0) -> [UInt8] {
+  static func link(index: UInt32 = 0, flags: UInt32 = 0, change: UInt32 = 0) -> [UInt8] {
     raw(UInt32(0)) + raw(index) + raw(flags) + raw(change)
   }
 
@@ -106,15 +106,21 @@ public struct NetworkLinks: ~Copyable {
 
   // MARK: Addresses and routes
 
-  /// Adds an address with full prefix length to a link.
-  public func add(address: [UInt8], to link: UInt32) throws(SystemError) {
+  /// Adds an address to a link.
+  ///
+  /// - Parameter length: prefix length of the network on the link; `nil`: the address alone.
+  public func add(address: [UInt8], length: Int? = nil, to link: UInt32) throws(SystemError) {
     // 2: IFA_F_NODAD, because duplicate address detection would delay the use of the address by a second.
     let flags: UInt8 = address.count == 16 ? 2 : 0
     var message = NetlinkMessage(
       type: 20, [.request, .acknowledge, .create, .replace],
-      body: [NetworkLinks.family(address), UInt8(address.count * 8), flags, 0] + raw(link))
+      body: [NetworkLinks.family(address), UInt8(length ?? address.count * 8), flags, 0] + raw(link))
     message.attribute(2, address)
     message.attribute(1, address)
+    if let length, address.count == 4 {
+      // IFA_BROADCAST
+      message.attribute(4, zip(address, raw((UInt32.max >> length).bigEndian)).map(|))
+    }
     try socket.perform(message, "add address", "\(link)")
   }
 
@@ -166,6 +172,23 @@ public struct NetworkLinks: ~Copyable {
     message.attribute(1, address)
     message.attribute(2, hardwareAddress)
     try socket.perform(message, "add neighbor", "\(link)")
+  }
+
+  public func remove(neighbor address: [UInt8], on link: UInt32) throws(SystemError) {
+    var message = NetlinkMessage(
+      type: 29, [.request, .acknowledge], body: [NetworkLinks.family(address), 0, 0, 0] + raw(link) + raw(UInt32(0)))
+    message.attribute(1, address)
+    try socket.perform(message, "remove neighbor", "\(link)")
+  }
+
+  /// Answers ARP or NDP on a link for an address that is routed elsewhere.
+  public func add(proxy address: [UInt8], on link: UInt32) throws(SystemError) {
+    // 8: NTF_PROXY.
+    var message = NetlinkMessage(
+      type: 28, [.request, .acknowledge, .create, .replace],
+      body: [NetworkLinks.family(address), 0, 0, 0] + raw(link) + raw(UInt16(0x80)) + [8, 0])
+    message.attribute(1, address)
+    try socket.perform(message, "add proxy", "\(link)")
   }
 
   /// Routes of the main table.

@@ -319,6 +319,7 @@ extension Cell {
     } else {
       try? supervisor?.send(signal: SIGKILL)
     }
+    context.networks.forward([], to: id)
     context.networks.disconnect(id, removesLink: false)
     await waitForSupervisorEnd()
     link?.close()

@@ -201,6 +201,8 @@ public struct PublishedPort: Sendable, Equatable, Hashable {
   /// Clients that keep their connections open can be asked to reconnect.
   public var isHTTP = false
   public var clientAddress = ClientAddress.hidden
+  /// The kernel forwards its clients to the cell's address.
+  public var isDirect = false
 
   public init(hostAddress: String = "127.0.0.1", hostPort: UInt16, cellPort: UInt16, transport: Transport = .tcp) {
     self.hostAddress = hostAddress

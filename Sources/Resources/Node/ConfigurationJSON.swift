@@ -139,6 +139,7 @@ extension CellConfiguration {
             object([
               ("hostAddress", .string($0.hostAddress)), ("hostPort", .integer(Int64($0.hostPort))),
               ("cellPort", .integer(Int64($0.cellPort))), ("transport", .string($0.transport.rawValue)),
+              ("isDirect", $0.isDirect ? true : nil),
               ("isHTTP", $0.isHTTP ? true : nil), ("clientAddress", .string($0.clientAddress.rawValue)),
             ])
           })
@@ -187,6 +188,7 @@ extension CellConfiguration {
       var published = PublishedPort(
         hostAddress: address, hostPort: hostPort, cellPort: cellPort,
         transport: port["transport"]?.stringValue.flatMap(PublishedPort.Transport.init) ?? .tcp)
+      published.isDirect = port["isDirect"] == true
       published.isHTTP = port["isHTTP"] == true
       published.clientAddress = port["clientAddress"]?.stringValue.flatMap(PublishedPort.ClientAddress.init) ?? .hidden
       return published

@@ -43,7 +43,7 @@ public actor NodeRuntime {
   }
 
   public nonisolated let adoption: Adoption
-  private let context: NodeContext
+  let context: NodeContext
   private let group: EventLoopGroup
   /// For connections into cells.
   public nonisolated let portLoop: EventLoop
@@ -116,7 +116,7 @@ public actor NodeRuntime {
       return NodeContext(
         directories: directories, hidden: options.hidden, groups: groups, groupsReason: reason ?? "",
         initExecutable: try InitProgram.find(), lock: lock, favor: favor,
-        networks: CellNetworks(options.network, instance: options.instance))
+        networks: CellNetworks(options.network, instance: options.instance, file: directories.state + "/networks.json"))
     } catch {
       throw NodeError(error, step: "open node")
     }
@@ -376,8 +376,7 @@ public actor NodeRuntime {
 
   /// Whether an address is one of the node's own, or in the pools of its cells.
   public nonisolated func isInside(_ address: IPNetwork) -> Bool {
-    let options = context.networks.options
-    return options.pool.contains(address) || options.pool6.contains(address) || Surroundings.isOwn(address)
+    context.networks.isInside(address)
   }
 
   /// Freezes or thaws every process of a cell.

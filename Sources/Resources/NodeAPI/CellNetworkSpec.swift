@@ -5,17 +5,25 @@ import Node
 
 /// Network access of a cell beyond its loopback.
 public struct CellNetworkSpec: Sendable, Equatable {
-  /// A network shared by cells of one owner.
-  public var name: String?
-  public var egress: CellNetwork.Egress
+  private var network: CellNetwork
+
+  public var name: String? { network.memberships.first?.name }
+  public var needsLink: Bool { network.needsLink }
+  public var networkCount: Int { network.memberships.count }
+
+  /// Of the cell, for the policies of networks.
+  public var labels: [String: String] {
+    get { network.labels }
+    set { network.labels = newValue }
+  }
 
   /// - Parameter json: already validated against the schema.
   public init(_ json: JSON, path: String) throws(APIError) {
-    name = json["name"]?.stringValue
-    do throws(NodeError) { egress = try CellNetwork.Egress(json["egress"] ?? "none", field: "\(path).egress") } catch {
+    do throws(NodeError) { network = try CellNetwork(json, owner: "", cell: "", field: path) } catch {
       throw APIError(invalid: error)
     }
-    guard case .only(let destinations) = egress else { return }
+    network.bandwidth = try Bandwidth(spec: json["bandwidth"], path: "\(path).bandwidth")
+    guard case .only(let destinations) = network.egress else { return }
     for (index, destination) in destinations.enumerated() {
       if let refusal = destination.refusal { throw .invalid("\(path).egress[\(index)].to", refusal) }
     }
@@ -23,7 +31,20 @@ public struct CellNetworkSpec: Sendable, Equatable {
 
   /// Converts it to the node's type.
   public func network(of cell: ResourceKey) -> CellNetwork {
-    CellNetwork(owner: cell.owner, cell: cell.name, name: name, egress: egress)
+    var network = network
+    (network.owner, network.cell) = (cell.owner, cell.name)
+    return network
+  }
+}
+
+extension Bandwidth {
+  /// - Parameter spec: already validated against the schema.
+  public init(spec: JSON?, path: String) throws(APIError) {
+    self.init(ingress: spec?.quantity("ingress", .bytes), egress: spec?.quantity("egress", .bytes))
+    for (field, rate) in [("ingress", ingress), ("egress", egress)] {
+      guard let rate, !((1 << 10)...(1 << 40)).contains(rate) else { continue }
+      throw .invalid("\(path).\(field)", "is \(rate) bytes per second", accepted: "1Ki to 1Ti, such as 10Mi")
+    }
   }
 }
 

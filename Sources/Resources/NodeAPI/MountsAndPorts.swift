@@ -32,6 +32,7 @@ extension PublishedPort {
       hostPort: UInt16(clamping: spec["hostPort"]?.integerValue ?? 0),
       cellPort: UInt16(clamping: spec["port"]?.integerValue ?? 0), transport: spec["protocol"] == "udp" ? .udp : .tcp)
     isHTTP = spec["protocol"] == "http"
+    isDirect = spec["direct"] == true
     clientAddress = spec["clientAddress"]?.stringValue.flatMap(ClientAddress.init) ?? .hidden
   }
 

@@ -1,21 +1,73 @@
+import Control
 import Gateway
 import HTTPServer
 import JSON
 import Model
+import Net
+import Node
+import NodeAPI
+import Store
 
 /// Declared networks.
 public struct NetworkService: Service {
   public struct Settings: ServiceSettings {
     public static let section = "networks"
+    /// Where the ranges of networks are chosen.
+    var pool = IPNetwork([10, 208, 0, 0], length: 12)
 
     public init() {}
-    public mutating func read(_ section: JSON) throws(APIError) { throw .invalid(Self.section, "has no settings") }
+
+    public mutating func read(_ section: JSON) throws(APIError) {
+      var reader = try FieldReader(section, path: Self.section)
+      if let text = try reader.optionalString("pool") {
+        pool = try NetworkOptions.pool(text, field: reader.path("pool"), isIPv6: false, lengths: 8...28)
+      }
+      try reader.refuseUnknown()
+    }
   }
 
+  // The control loop makes cores only for the kinds of drivers.
+  public static let kinds = [ControlledKind(NetworkKind.definition) { preconditionFailure("\($0.kind) has no driver") }]
   public static var contract: [UInt8] { [] }
 
-  public init(_ settings: Settings, _ context: ServiceContext) {}
+  private let store: ResourceStore
+  private let reconciler: NetworkReconciler
+
+  public init(_ settings: Settings, _ context: ServiceContext) throws {
+    guard let node = context.service((any NodeProvider).self)?.node else {
+      throw APIError(.unavailable, "networks need the service of cells")
+    }
+    store = context.store
+    reconciler = NetworkReconciler(store: store, networks: node.networks, pool: settings.pool)
+    node.networks.setSource(reconciler)
+  }
+
+  public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource {
+    let definition = try NetworkDefinition(resource)
+    do throws(NodeError) { try reconciler.networks.check(definition, pool: reconciler.pool) } catch {
+      throw APIError(invalid: error)
+    }
+    guard previous == nil else { return resource }
+    let count: Int
+    do { count = try await store.all(kind: NetworkKind.name, owner: resource.metadata.owner).count } catch {
+      throw error.apiError
+    }
+    guard count < NetworkKind.countPerOwnerMax else {
+      throw APIError(
+        .forbidden, "\(resource.metadata.owner) has \(count) networks, and may have \(NetworkKind.countPerOwnerMax)")
+    }
+    return resource
+  }
 
   public func routes(_ gateway: Gateway) -> [Route] { [] }
-  public func stop(endsWork: Bool) {}
+
+  public func serve(_ gateway: Gateway, on group: EventLoopGroup) -> @Sendable () async -> Void {
+    let task = Task { await reconciler.run() }
+    return {
+      task.cancel()
+      await task.value
+    }
+  }
+
+  public func stop(endsWork: Bool) { reconciler.networks.setSource(nil) }
 }

@@ -3,9 +3,34 @@ extension Cell {
   /// Connects a running cell to its declared network.
   func connectNetwork() async throws(NodeError) {
     guard let network, network.needsLink else { return }
-    try context.networks.connect(id, network, pid: supervisorPid, isJail: configuration.role == .jail) {
-      [weak self] advice in
-      Task { await self?.noteNetwork(advice) }
+    await context.networks.state.withLock { $0.source }?.prepare(network.keys)
+    try alignNetwork()
+  }
+
+  private func alignNetwork() throws(NodeError) {
+    guard life == .running else { throw .notRunning(id) }
+    guard let network, network.needsLink else {
+      context.networks.disconnect(id, removesLink: true)
+      return noteNetwork(nil)
+    }
+    let request = CellNetworks.Request(
+      id: id, network: network, pid: supervisorPid, isJail: configuration.role == .jail,
+      replicaOf: configuration.replicaOf
+    ) { [weak self] event in Task { await self?.handle(event) } }
+    try context.networks.connect(request)
+  }
+
+  private func handle(_ event: CellNetworks.Event) {
+    switch event {
+    case .advice(let advice): noteNetwork(advice)
+    case .networkChanged:
+      guard life == .running, context.networks.state.withLock({ $0.members[id] != nil }) else { return }
+      do throws(NodeError) { try alignNetwork() } catch {
+        noteNetwork("the cell cannot follow a change of its network, retrying: \(error)")
+        loop.schedule(after: .seconds(1)) { [weak self] in Task { await self?.handle(.networkChanged) } }
+      }
+      // Its addresses may be new.
+      events.send(.cellChanged(id))
     }
   }
 
@@ -18,19 +43,12 @@ extension Cell {
   func changeNetwork(to wanted: CellNetwork?) async throws(NodeError) {
     guard wanted != network else { return }
     let earlier = network
-    let hadLink = earlier?.needsLink == true
+    await context.networks.state.withLock { $0.source }?.prepare(wanted?.keys ?? [])
     network = wanted
-    do throws(NodeError) {
-      if let wanted, wanted.needsLink, hadLink {
-        try context.networks.change(id, wanted)
-      } else if hadLink {
-        context.networks.disconnect(id, removesLink: true)
-        noteNetwork(nil)
-      } else {
-        try await connectNetwork()
-      }
-    } catch {
+    do throws(NodeError) { try alignNetwork() } catch {
       network = earlier
+      // The first error is the one to report.
+      try? alignNetwork()
       throw error
     }
   }

@@ -24,22 +24,39 @@ public struct CellNetwork: Sendable, Equatable {
     public var transport: PublishedPort.Transport?
   }
 
+  /// Ports and protocol of connections.
+  struct Service: Sendable, Equatable {
+    /// Empty: all.
+    var ports: [ClosedRange<UInt16>] = []
+    var transport: PublishedPort.Transport?
+  }
+
   public var owner: String
   /// The cell's own name, under which others of its network reach it.
   public var cell: String
-  /// A private network of the owner.
-  public var name: String?
+  /// Networks of the owner: that of `name`, then the `others`.
+  public var memberships: [Membership]
   public var egress: Egress
+  /// Names that this cell alone resolves, in lower case.
+  public var hosts: [String: Host] = [:]
+  public var bandwidth = Bandwidth()
+  /// Of the cell, for the policies of networks.
+  public var labels: [String: String] = [:]
 
   public init(owner: String, cell: String, name: String? = nil, egress: Egress = .none) {
     self.owner = owner
     self.cell = cell
-    self.name = name
+    memberships = name.map { [Membership(name: $0)] } ?? []
     self.egress = egress
   }
 
   /// Whether it needs more than loopback.
-  var needsLink: Bool { name != nil || egress != .none }
+  public var needsLink: Bool { !memberships.isEmpty || egress != .none || !hosts.isEmpty }
+
+  var keys: [NetworkKey] { memberships.map { NetworkKey(owner: owner, name: $0.name) } }
+
+  /// Its own, and that of its deployment or pod.
+  func hostNames(_ replicaOf: String?) -> [String] { [hostName] + (replicaOf.map { [Self.hostName(of: $0)] } ?? []) }
 
   /// `web` for cell `web`, `db.shop` for cell `shop/db`.
   var hostName: String { Self.hostName(of: cell) }
@@ -96,12 +113,20 @@ extension CellNetwork.Destination {
         message: "is '\(text.prefix(100))'; accepted are hostnames (*.example.org: all its subdomains), addresses and "
           + "networks such as 10.1.0.0/16")
     }
+    let service = try CellNetwork.Service(json, field: field)
+    (ports, transport) = (service.ports, service.transport)
+  }
+}
+
+extension CellNetwork.Service {
+  init(_ json: JSON, field: String) throws(NodeError) {
+    self.init()
     if let ports = json["ports"], !ports.isNull {
       guard let items = ports.arrayValue else {
         throw .invalid(field: "\(field).ports", message: "accepted is a list such as [443, 8000-8100]")
       }
       for (index, item) in items.enumerated() {
-        guard let range = CellNetwork.Destination.range(item) else {
+        guard let range = Self.range(item) else {
           throw .invalid(
             field: "\(field).ports[\(index)]",
             message: "is \(item.text()); accepted are ports from 1 to 65535 and ranges such as 8000-8100")
@@ -125,9 +150,11 @@ extension CellNetwork.Destination {
     }
     return first...last
   }
+}
 
+extension CellNetwork.Destination {
   /// A hostname in lower case; nil when the text is not one.
-  private static func name(_ text: String) -> String? {
+  static func name(_ text: String) -> String? {
     var name = text.lowercased()
     if name.hasSuffix(".") { name.removeLast() }
     let labels = (name.hasPrefix("*.") ? String(name.dropFirst(2)) : name)
@@ -167,21 +194,5 @@ extension CellNetwork.Destination {
     if !ports.isEmpty { object["ports"] = .array(ports.map { .string("\($0.lowerBound)-\($0.upperBound)") }) }
     if let transport { object["protocol"] = .string(transport.rawValue) }
     return .object(object)
-  }
-}
-
-extension CellNetwork {
-  /// The form stored on the node.
-  var json: JSON {
-    var object: JSONObject = ["owner": .string(owner), "cell": .string(cell), "egress": egress.json]
-    if let name { object["name"] = .string(name) }
-    return .object(object)
-  }
-
-  init?(json: JSON?) {
-    guard let json, let owner = json["owner"]?.stringValue, let cell = json["cell"]?.stringValue,
-      let egress = try? Egress(json["egress"] ?? "none", field: "egress")
-    else { return nil }
-    self.init(owner: owner, cell: cell, name: json["name"]?.stringValue, egress: egress)
   }
 }

@@ -8,11 +8,11 @@ extension CellNetworks {
     [0x02, 0xae] + withUnsafeBytes(of: (number | 0x100_0000).bigEndian) { Array($0) }
   }
 
-  /// - Returns: the offset of the cell's address in the pool, unique on this machine.
+  /// Creates a routed link. The offset of its address in the pool, unique on this machine, is in its name.
   func makeLink(
     _ state: inout State, _ id: String, _ links: borrowing NetworkLinks, _ namespace: Int32,
     _ surroundings: Surroundings
-  ) throws -> UInt32 {
+  ) throws -> Attachment {
     let bits = min(24, 32 - options.pool.length)
     for _ in 0..<min(1 << bits, 4096) {
       state.next = (state.next + 1) & ((1 << UInt32(bits)) - 1)
@@ -29,7 +29,8 @@ extension CellNetworks {
         try? Surroundings.set("ipv6/conf/\(link(number))/accept_ra", "0")
         try links.setUp(near)
         try links.add(routeTo: options.pool.address(number).address, gateway: nil, through: near)
-        return number
+        return Attachment(
+          link: link(number), index: near, addresses: [options.pool.address(number)], bandwidth: Bandwidth())
       } catch {
         if error.call != "make link" { try? links.remove(link(number)) }
         // The link of an earlier cell is about to disappear, or another daemon uses the address.
@@ -40,20 +41,45 @@ extension CellNetworks {
       feature: "spec.network", reason: "all addresses of \(options.pool) are in use; enlarge network.pool")
   }
 
-  /// Configures the cell's end. Existing addresses and routes stay.
-  func configure(_ namespace: Int32, _ addresses: [IPNetwork], isJail: Bool) throws {
-    let inside = try NetworkLinks(namespace: namespace)
+  /// Configures both ends of a routed link. Existing addresses and routes stay.
+  func configure(
+    routed link: inout Attachment, _ links: borrowing NetworkLinks, _ inside: borrowing NetworkLinks, hasIPv6: Bool,
+    isJail: Bool
+  ) throws(SystemError) {
+    let number = UInt32(link.link.dropFirst(prefix.count), radix: 16) ?? 0
+    link.addresses = [options.pool.address(number)] + (hasIPv6 ? [options.pool6.address(number)] : [])
+    try Surroundings.set("ipv4/conf/\(link.link)/forwarding", "1")
+    try links.setUp(link.index)
     let far = try inside.index(of: "eth0")
     try inside.setUp(far)
-    for address in addresses {
-      let gateway = address.isIPv6 ? CellNetworks.gateway6 : options.pool.address(1).address
+    for address in link.addresses {
+      try links.add(neighbor: address.address, hardwareAddress: hardware(number), on: link.index)
+      try links.route(to: address.address, gateway: nil, through: link.index)
       if isJail {
         try GuestLink.forward(address.address, inside)
       } else {
         try inside.add(address: address.address, to: far)
       }
-      try inside.add(neighbor: gateway, hardwareAddress: CellNetworks.nodeHardware, on: far)
-      try inside.route(to: nil, gateway: gateway, through: far)
+      try inside.add(neighbor: gateway(for: address, in: nil), hardwareAddress: CellNetworks.nodeHardware, on: far)
+    }
+  }
+
+  private func gateway(for address: IPNetwork, in network: DeclaredNetwork?) -> [UInt8] {
+    network?.gateways.first { $0.isIPv6 == address.isIPv6 }?.address
+      ?? (address.isIPv6 ? CellNetworks.gateway6 : options.pool.address(1).address)
+  }
+
+  func setDefaultRoutes(_ attachments: [Attachment], _ rules: FilterRules, _ inside: borrowing NetworkLinks)
+    throws(SystemError)
+  {
+    for (chosen, address) in rules.outermost(of: attachments) {
+      for other in attachments where other.link != chosen.link {
+        // Fails unless it had the route.
+        try? inside.remove(defaultRouteVia: gateway(for: address, in: rules.network(of: other)))
+      }
+      try inside.route(
+        to: nil, gateway: gateway(for: address, in: rules.network(of: chosen)),
+        through: inside.index(of: "eth\(chosen.interface)"))
     }
   }
 }

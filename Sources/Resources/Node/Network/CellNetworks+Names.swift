@@ -19,35 +19,55 @@ public struct AnnouncedService: Sendable, Equatable {
 extension CellNetworks {
   private enum Meaning {
     case records([NameRecord])
-    case noService
+    case missing(String)
     case outside
     case refused
   }
 
-  private func meaning(of name: String, for id: String) -> Meaning {
-    state.withLock { state in
-      guard let member = state.members[id] else { return .refused }
-      let network = member.rules.network
-      if let group = member.group, let own = network.name?.lowercased() {
-        let peers = (state.groups[group]?.members ?? []).sorted().compactMap { state.members[$0]?.rules }
-        let found = peers.filter { $0.network.hostName == name || "\($0.network.hostName).\(own)" == name }
-        if !found.isEmpty { return .records(found.flatMap(\.addresses).map { .address($0) }) }
-        let replicas = (state.groups[group]?.members ?? []).filter { cell in
-          state.replicas[cell].map { $0 == name || "\($0).\(own)" == name } ?? false
-        }
-        let addresses = replicas.shuffled().flatMap { state.members[$0]?.rules.addresses ?? [] }
-        if !addresses.isEmpty { return .records(addresses.map { .address($0) }) }
-        if name.hasSuffix(".service") {
-          let records = records(ofService: name, among: state.groups[group]?.members ?? [], state)
-          return records.isEmpty ? .noService : .records(records)
-        }
-      }
-      switch network.egress {
-      case .none: return .refused
-      case .all: return .outside
-      case .only(let destinations): return destinations.contains { $0.matches(name) } ? .outside : .refused
-      }
+  private func meaning(of name: String, for id: String, _ state: State) -> Meaning {
+    guard let member = state.members[id] else { return .refused }
+    let network = member.rules.network
+    switch network.hosts[name] {
+    case .address(let address): return .records([.address(address)])
+    case .gateway:
+      let gateways = network.keys.compactMap { state.declared[$0]?.gateways }.first ?? []
+      return .records(gateways.map { .address($0) })
+    case nil: break
     }
+    for key in network.keys {
+      let addresses = cells(named: name, in: key, state).flatMap { state.members[$0]?.rules.addresses(in: key) ?? [] }
+      if !addresses.isEmpty { return .records(addresses.map { .address($0) }) }
+    }
+    if name.hasSuffix(".service"), !network.keys.isEmpty {
+      let found = network.keys.map { records(ofService: name, in: $0, state) }.first { !$0.isEmpty }
+      return found.map(Meaning.records) ?? .missing("no cell of this network has a healthy \(name)")
+    }
+    if let address = IPNetwork(reverseName: name),
+      let key = network.keys.first(where: { state.declared[$0]?.ranges.contains { $0.contains(address) } == true })
+    {
+      guard let holder = state.holders[address].flatMap({ state.members[$0] }) else {
+        return .missing("no member has the address \(address)")
+      }
+      return .records([.name("\(holder.rules.network.hostName).\(key.name)")])
+    }
+    guard rules(state).hasEgress(member.rules) else { return .refused }
+    switch network.egress {
+    case .none: return .refused
+    case .all: return .outside
+    case .only(let destinations): return destinations.contains { $0.matches(name) } ? .outside : .refused
+    }
+  }
+
+  /// The members of a network that a name stands for, in a random order, which spreads the clients.
+  private func cells(named name: String, in key: NetworkKey, _ state: State) -> [String] {
+    let suffix = "." + key.name.lowercased()
+    let names = [name] + (name.hasSuffix(suffix) ? [String(name.dropLast(suffix.count))] : [])
+    let cells = Set(names.flatMap { state.groups[key]?.names[$0] ?? [] }).shuffled()
+    let own = cells.filter { names.contains(state.members[$0]?.rules.network.hostName ?? "") }
+    if !own.isEmpty { return own }
+    let ready = cells.filter { state.replicas[$0] != nil || state.members[$0]?.rules.replicaOf == nil }
+    // Many programs give up on a name that does not exist, and try again when a connection is refused.
+    return ready.isEmpty && state.declared[key] != nil ? cells : ready
   }
 
   /// - Parameter name: what it is a replica of; nil while it does not serve.
@@ -56,13 +76,15 @@ extension CellNetworks {
   }
 
   /// For `NAME.service` and `_NAME._tcp.service` (RFC 2782), in a random order, which spreads the clients.
-  private func records(ofService name: String, among cells: Set<String>, _ state: State) -> [NameRecord] {
-    cells.shuffled().flatMap { cell -> [NameRecord] in
+  private func records(ofService name: String, in key: NetworkKey, _ state: State) -> [NameRecord] {
+    (state.groups[key]?.members ?? []).shuffled().flatMap { cell -> [NameRecord] in
       let service = state.services[cell]?.first {
         name == "\($0.name).service" || name == "_\($0.name)._\($0.transport.rawValue).service"
       }
       guard let service, let rules = state.members[cell]?.rules else { return [] }
-      return rules.addresses.map { .address($0) } + [.service(port: service.port, host: rules.network.hostName)]
+      return rules.addresses(in: key).map { .address($0) } + [
+        .service(port: service.port, host: rules.network.hostName)
+      ]
     }
   }
 
@@ -73,13 +95,11 @@ extension CellNetworks {
     guard let question = NameQuestion(message) else {
       return NameMessage.reply(to: message, nil, .malformed)
     }
-    switch meaning(of: question.name, for: id) {
+    switch state.withLock({ meaning(of: question.name, for: id, $0) }) {
     case .records(let records):
       return NameMessage.reply(
         to: message, question, .success, records: records.filter { $0.type == question.type }, overTCP: overTCP)
-    case .noService:
-      return NameMessage.reply(
-        to: message, question, .noSuchName, reason: "no cell of this network has a healthy \(question.name)")
+    case .missing(let reason): return NameMessage.reply(to: message, question, .noSuchName, reason: reason)
     case .refused:
       return NameMessage.reply(
         to: message, question, .noSuchName, reason: "\(question.name) is not in the cell's spec.network.egress")
@@ -109,8 +129,13 @@ extension CellNetworks {
       if case .network(let network) = allowed.target { network.contains(address) } else { false }
     }
     if isAllowed { return false }
-    return (IPNetwork.guarded + [options.pool, options.pool6]).contains { $0.contains(address) }
-      || Surroundings.isOwn(address)
+    return IPNetwork.guarded.contains { $0.contains(address) } || isInside(address)
+  }
+
+  /// Whether an address is one of the node's own, or one that its cells can have.
+  func isInside(_ address: IPNetwork) -> Bool {
+    let ranges = state.withLock { $0.declared.values.flatMap(\.ranges) }
+    return (ranges + [options.pool, options.pool6]).contains { $0.contains(address) } || Surroundings.isOwn(address)
   }
 
   /// Allows connections to the addresses of a name before the cell receives the answer.
@@ -132,12 +157,12 @@ extension CellNetworks {
           if let end = known[address], end >= now + seconds { continue }
           guard known[address] != nil || known.count < CellNetworks.addressesMax else { continue }
           known[address] = now + seconds + CellNetworks.graceSeconds
-          commands += rules.learning(
+          commands += rules(state).learning(
             address, seconds: seconds + CellNetworks.graceSeconds, pattern: pattern, key: member.rules.key)
         }
         state.members[id]?.known[pattern] = known
       }
-      if !commands.isEmpty, (try? PacketFilter.apply(commands)) == nil { try? rebuild(&state) }
+      if !commands.isEmpty { try? update(&state, commands) }
     }
   }
 }

@@ -91,6 +91,7 @@ extension Cell {
       do throws(NodeError) { try await open(port) } catch { faults[port] = error }
     }
     if life != .running { closePorts() }
+    alignDirectPorts()
     return faults
   }
 
@@ -170,12 +171,13 @@ extension Cell {
       count = try await request(AI_SERVE) { $0.field(AI_TAG_NUMBER, numbers: UInt32(isOn ? 1 : 0)) }.reply.number
     }
     if isOn != serving.isOn { noteServing(isOn) }
-    return Int(count ?? 0) + context.clients.count(of: id)
+    return Int(count ?? 0) + context.clients.count(of: id) + directConnectionCount()
   }
 
   func noteServing(_ isOn: Bool?) {
     serving.isOn = isOn
     serving.changeCount += 1
+    alignDirectPorts()
     context.networks.announce(replica: id, of: isOn == true ? configuration.replicaOf : nil)
     // For the jail of a cell as well: the ports are its.
     if configuration.role == .declared || isOn != nil && configuration.role == .jail && supervisorVersion >= 4 {

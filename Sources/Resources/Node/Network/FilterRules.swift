@@ -1,22 +1,41 @@
-/// The nftables table that filters the traffic of one daemon's cells, as text.
+/// The nftables tables that filter the traffic of one daemon's cells, as text.
 ///
-/// Each cell has its own link to the node, so no cell can see the traffic of another or answer in its place. Packets
-/// from a link must carry the source address of its cell; then the chain of the cell decides.
-/// address of its cell; then the chain of the cell decides.
+/// Packets from a link must carry a source address of its cell; from then on that address stands for the cell. A cell
+/// is a few elements of sets, so that joining takes the same time however many there are. Only a list of destinations
+/// needs a chain.
 struct FilterRules {
-  /// A cell with a link.
+  /// A cell with links.
   struct Member {
-    /// Names its chain and sets: the offset of its address in the pool, in hexadecimal.
-    var key: String
-    var link: String
-    var addresses: [IPNetwork]
+    /// Names its chain and sets: the name of its first link, without the prefix.
+    var key = ""
+    var attachments: [Attachment]
     var network: CellNetwork
-    /// The number of the owner's network.
+    /// The name of its deployment or pod.
+    var replicaOf: String?
+    /// The number of its network, if that is not declared.
     var group: Int?
     /// Addresses to which names have resolved, by the pattern that allows them, with the seconds for which they stay
     /// allowed.
     var known: [String: [IPNetwork: Int]] = [:]
+
+    var addresses: [IPNetwork] { attachments.flatMap(\.addresses) }
+
+    func addresses(in network: NetworkKey) -> [IPNetwork] {
+      attachments.first { $0.network == network }?.addresses ?? []
+    }
+    func names(_ membership: CellNetwork.Membership) -> [String] { network.hostNames(replicaOf) + membership.aliases }
   }
+
+  /// An element of a set or a map.
+  struct Element {
+    var set: String
+    var value: String
+
+    init(_ set: String, _ value: String) { (self.set, self.value) = (set, value) }
+  }
+
+  static let families = [("ip", "4", "ipv4_addr"), ("ip6", "6", "ipv6_addr")]
+  static let refusal = "reject with icmpx admin-prohibited"
 
   let table: String
   /// Prefix of the names of all links.
@@ -24,105 +43,146 @@ struct FilterRules {
   let pools: [IPNetwork]
   /// Destinations that the administrator allows for every cell with outside access.
   let allowed: [CellNetwork.Destination]
+  /// The declared networks that have members, by number.
+  let networks: [UInt32: DeclaredNetwork]
 
-  private var head: String { "inet \(table)" }
+  var head: String { "inet \(table)" }
 
-  /// Recreates the table without cells.
+  /// Recreates the table `inet` without cells.
   var base: String {
-    let links = "\"\(prefix)*\""
+    let (links, refusal) = ("\"\(prefix)*\"", Self.refusal)
+    func both(_ rule: String) -> [String] {
+      Self.families.map { family, digit, _ in "\(family) saddr " + rule.replacing("#", with: digit) }
+    }
     var lines = ["table \(head)", "delete table \(head)", "table \(head) {"]
-    lines += [
-      "map links { type ifname : verdict; }", "set outward { type ifname; }",
-      "set senders4 { type ifname . ipv4_addr; }", "set senders6 { type ifname . ipv6_addr; }",
-      "chain allowed {",
-    ]
+    for (_, digit, type) in Self.families {
+      lines += [
+        "set senders\(digit) { type ifname . \(type); }", "set outward\(digit) { type \(type); }",
+        "map groups\(digit) { type \(type) : verdict; }", "map lists\(digit) { type \(type) : verdict; }",
+      ]
+    }
+    lines += ["map networks { type ifname : verdict; }", "set open { type ifname . ifname; }", "chain allowed {"]
     lines += allowed.flatMap { rules($0, key: "") }
     lines += [
       "}",
-      // Runs before any other rule of the node sees the packet.
+      // Runs before any other rule of the node sees the packet. What comes from a bridge has been checked at its port.
       "chain arriving { type filter hook prerouting priority -310; policy accept;", "iifname != \(links) accept",
-      "iifname . ip saddr @senders4 accept", "iifname . ip6 saddr @senders6 accept", "drop", "}",
+      "iifname \"\(prefix)n*\" accept", "iifname . ip saddr @senders4 accept", "iifname . ip6 saddr @senders6 accept",
+      "drop", "}",
       // Traffic to the node itself.
       "chain input { type filter hook input priority -10; policy accept;", "iifname != \(links) accept",
-      "ct state established,related accept", "iifname @outward jump allowed", "reject with icmpx admin-prohibited", "}",
-      "chain leaving {", "ct state established,related accept", "ct state invalid drop", "iifname vmap @links",
-      "reject with icmpx admin-prohibited", "}",
+      "ct state established,related accept",
+    ]
+    lines += both("@outward# jump allowed") + [refusal, "}"]
+    lines += ["chain outside {", "jump allowed"] + refusals(IPNetwork.guarded + pools) + both("vmap @lists#")
+    lines += refusals(IPNetwork.private) + ["accept", "}"]
+    // A network lets the sender in, whose own egress must allow it as well.
+    lines += ["chain invited {"] + both("vmap @lists#") + both("@outward# accept") + [refusal, "}"]
+    lines += [
+      "chain leaving {", "ct state established,related accept", "iifname . oifname @open accept",
+      "ct state invalid drop",
+    ]
+    lines += both("vmap @groups#") + ["oifname vmap @networks", "oifname \"\(prefix)n*\" \(refusal)"]
+    lines += both("@outward# goto outside") + [refusal, "}"]
+    lines += [
+      "chain direct {", "}", "chain admitted {", "}",
+      "chain entering { type nat hook prerouting priority -100; policy accept;", "}",
+      "chain local { type nat hook output priority -100; policy accept;", "}",
       "chain forward { type filter hook forward priority -10; policy accept;", "iifname \(links) goto leaving",
-      "oifname != \(links) accept", "ct state established,related accept", "drop", "}",
+      "oifname != \(links) accept", "ct state established,related accept", "jump admitted", "drop", "}",
       "chain outgoing { type nat hook postrouting priority 100; policy accept;",
     ]
     lines += pools.map { "\(family($0)) saddr \($0) oifname != \(links) masquerade" }
-    return (lines + ["}", "}", ""]).joined(separator: "\n")
+    return (lines + ["}", "}", ""]).joined(separator: "\n") + networks.values.map { adding($0) }.joined()
   }
 
-  private func family(_ network: IPNetwork) -> String { network.isIPv6 ? "ip6" : "ip" }
-  private func digit(_ network: IPNetwork) -> String { network.isIPv6 ? "6" : "4" }
+  func family(_ network: IPNetwork) -> String { network.isIPv6 ? "ip6" : "ip" }
+  func digit(_ network: IPNetwork) -> String { network.isIPv6 ? "6" : "4" }
+
+  private func refusals(_ networks: [IPNetwork]) -> [String] {
+    [false, true].map { isIPv6 in
+      let list = networks.filter { $0.isIPv6 == isIPv6 }.map(\.description).joined(separator: ", ")
+      return "\(isIPv6 ? "ip6" : "ip") daddr { \(list) } \(Self.refusal)"
+    }
+  }
+
+  private func isInternal(_ attachment: Attachment) -> Bool { network(of: attachment)?.definition.isInternal == true }
+
+  func hasEgress(_ member: Member) -> Bool {
+    member.network.egress != .none && !member.attachments.allSatisfy(isInternal)
+  }
+
+  /// For each family, the link with the default route: the first that is not in an internal network, else the first.
+  func outermost(of attachments: [Attachment]) -> [(attachment: Attachment, address: IPNetwork)] {
+    let all = (attachments.filter { !isInternal($0) } + attachments).flatMap { link in link.addresses.map { (link, $0) }
+    }
+    return [false, true].compactMap { isIPv6 in all.first { $0.1.isIPv6 == isIPv6 } }
+  }
+
+  private func hasList(_ member: Member) -> Bool { hasEgress(member) && member.network.egress != .all }
+
+  private func elements(of member: Member) -> [Element] {
+    var elements = policyElements(of: member)
+    for attachment in member.attachments {
+      if attachment.bridge == nil {
+        elements += member.addresses.map { Element("\(head) senders\(digit($0))", "\"\(attachment.link)\" . \($0)") }
+      } else {
+        elements += self.elements(port: attachment, of: member)
+      }
+      for address in attachment.addresses {
+        let digit = digit(address)
+        if let group = member.group, attachment.bridge == nil {
+          elements.append(Element("\(head) network_\(group)_\(digit)", "\(address)"))
+          elements.append(Element("\(head) groups\(digit)", "\(address) : jump network_\(group)"))
+        }
+        guard member.network.egress != .none, !isInternal(attachment) else { continue }
+        elements.append(Element("\(head) outward\(digit)", "\(address)"))
+        if hasList(member) { elements.append(Element("\(head) lists\(digit)", "\(address) : goto cell_\(member.key)")) }
+      }
+    }
+    return elements
+  }
 
   func adding(_ member: Member) -> String {
-    let chain = "\(head) cell_\(member.key)"
-    var lines = ["add chain \(chain)"]
-    for pattern in member.network.egress.patterns {
-      for (digit, type) in [("4", "ipv4_addr"), ("6", "ipv6_addr")] {
-        lines.append("add set \(head) \(set(pattern, member.key))_\(digit) { type \(type); flags timeout; }")
+    var lines: [String] = []
+    if hasList(member), case .only(let destinations) = member.network.egress {
+      let chain = "\(head) cell_\(member.key)"
+      lines.append("add chain \(chain)")
+      for pattern in member.network.egress.patterns {
+        for (_, digit, type) in Self.families {
+          lines.append("add set \(head) \(set(pattern, member.key))_\(digit) { type \(type); flags timeout; }")
+        }
+        for (address, seconds) in member.known[pattern] ?? [:] where seconds > 0 {
+          lines.append(element(address, seconds, pattern, member.key))
+        }
       }
-      for (address, seconds) in member.known[pattern] ?? [:] where seconds > 0 {
-        lines.append(element(address, seconds, pattern, member.key))
-      }
+      lines += (destinations.flatMap { rules($0, key: member.key) } + [Self.refusal]).map { "add rule \(chain) \($0)" }
     }
-    if let group = member.group {
-      for (digit, type) in [("4", "ipv4_addr"), ("6", "ipv6_addr")] {
-        lines.append("add set \(head) network_\(group)_\(digit) { type \(type); }")
-      }
-      for address in member.addresses {
-        lines.append("add element \(head) network_\(group)_\(digit(address)) { \(address) }")
-        lines.append("add rule \(chain) \(family(address)) daddr @network_\(group)_\(digit(address)) accept")
-      }
-    }
-    if member.network.egress != .none {
-      lines.append("add rule \(chain) jump allowed")
-      lines.append("add element \(head) outward { \"\(member.link)\" }")
-    }
-    lines += refusals(chain, IPNetwork.guarded + pools)
-    switch member.network.egress {
-    case .none: break
-    case .all:
-      lines += refusals(chain, IPNetwork.private)
-      lines.append("add rule \(chain) accept")
-    case .only(let destinations):
-      lines += destinations.flatMap { rules($0, key: member.key) }.map { "add rule \(chain) \($0)" }
-    }
-    for address in member.addresses {
-      lines.append("add element \(head) senders\(digit(address)) { \"\(member.link)\" . \(address) }")
-    }
-    lines.append("add element \(head) links { \"\(member.link)\" : jump cell_\(member.key) }")
+    lines += elements(of: member).map { "add element \($0.set) { \($0.value) }" }
     return lines.joined(separator: "\n") + "\n"
   }
 
-  private func refusals(_ chain: String, _ networks: [IPNetwork]) -> [String] {
-    [false, true].map { isIPv6 in
-      let list = networks.filter { $0.isIPv6 == isIPv6 }.map(\.description).joined(separator: ", ")
-      return "add rule \(chain) \(isIPv6 ? "ip6" : "ip") daddr { \(list) } reject with icmpx admin-prohibited"
-    }
+  /// The chain of an undeclared network, which comes before its first member.
+  func adding(group: Int) -> String {
+    let name = "network_\(group)"
+    return "add chain \(head) \(name)\n"
+      + Self.families.map { family, digit, type in
+        "add set \(head) \(name)_\(digit) { type \(type); }\n"
+          + "add rule \(head) \(name) \(family) daddr @\(name)_\(digit) accept\n"
+      }.joined()
   }
 
-  /// - Parameter isLast: whether no other cell is in its network.
+  /// - Parameter isLast: whether no other cell is in its undeclared network.
   func removing(_ member: Member, isLast: Bool) -> String {
-    var lines = ["delete element \(head) links { \"\(member.link)\" : jump cell_\(member.key) }"]
-    for address in member.addresses {
-      lines.append("delete element \(head) senders\(digit(address)) { \"\(member.link)\" . \(address) }")
+    var lines = elements(of: member).map { "delete element \($0.set) { \($0.value) }" }
+    func remove(chain: String, sets: [String]) {
+      lines += ["flush chain \(head) \(chain)", "delete chain \(head) \(chain)"]
+      lines += sets.flatMap { ["delete set \(head) \($0)_4", "delete set \(head) \($0)_6"] }
     }
-    if member.network.egress != .none { lines.append("delete element \(head) outward { \"\(member.link)\" }") }
-    lines.append("flush chain \(head) cell_\(member.key)")
-    lines.append("delete chain \(head) cell_\(member.key)")
-    for pattern in member.network.egress.patterns {
-      for digit in ["4", "6"] { lines.append("delete set \(head) \(set(pattern, member.key))_\(digit)") }
+    if hasList(member) {
+      remove(chain: "cell_\(member.key)", sets: member.network.egress.patterns.map { set($0, member.key) })
     }
-    if let group = member.group {
-      for address in member.addresses {
-        lines.append("delete element \(head) network_\(group)_\(digit(address)) { \(address) }")
-      }
-      if isLast { for digit in ["4", "6"] { lines.append("delete set \(head) network_\(group)_\(digit)") } }
-    }
+    if let group = member.group, isLast { remove(chain: "network_\(group)", sets: ["network_\(group)"]) }
     return lines.joined(separator: "\n") + "\n"
   }
 
@@ -144,15 +204,16 @@ struct FilterRules {
     return "names_\(key)_\(String(hash, radix: 16))"
   }
 
+  /// Empty, or with a space at its end.
+  func match(_ service: CellNetwork.Service) -> String {
+    let transport = service.transport.map { "meta l4proto \($0.rawValue) " }
+    if service.ports.isEmpty { return transport ?? "" }
+    let ports = merged(service.ports).map { $0.count == 1 ? "\($0.lowerBound)" : "\($0.lowerBound)-\($0.upperBound)" }
+    return "\(transport ?? "meta l4proto { tcp, udp } ")th dport { \(ports.joined(separator: ", ")) } "
+  }
+
   private func rules(_ destination: CellNetwork.Destination, key: String) -> [String] {
-    var service = destination.transport.map { "meta l4proto \($0.rawValue) " } ?? ""
-    if !destination.ports.isEmpty {
-      let ports = merged(destination.ports).map {
-        $0.count == 1 ? "\($0.lowerBound)" : "\($0.lowerBound)-\($0.upperBound)"
-      }
-      if service.isEmpty { service = "meta l4proto { tcp, udp } " }
-      service += "th dport { \(ports.joined(separator: ", ")) } "
-    }
+    let service = match(CellNetwork.Service(ports: destination.ports, transport: destination.transport))
     switch destination.target {
     case .network(let network):
       let place =

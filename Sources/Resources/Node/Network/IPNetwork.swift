@@ -42,6 +42,12 @@ public struct IPNetwork: Sendable, Hashable, CustomStringConvertible {
     self.init(bytes, length: length)
   }
 
+  /// A single address, without a prefix length.
+  public init?(address text: String) {
+    if text.contains("/") { return nil }
+    self.init(text)
+  }
+
   public var isIPv6: Bool { address.count == 16 }
 
   public func contains(_ other: IPNetwork) -> Bool {
@@ -63,6 +69,27 @@ public struct IPNetwork: Sendable, Hashable, CustomStringConvertible {
       carry >>= 8
     }
     return IPNetwork(bytes)
+  }
+
+  /// One of the networks of a longer prefix length into which it divides.
+  func part(_ index: UInt32, length: Int) -> IPNetwork {
+    var bytes = address
+    for bit in 0..<min(32, length - self.length) where index >> bit & 1 == 1 {
+      bytes[(length - 1 - bit) / 8] |= 0x80 >> UInt8((length - 1 - bit) % 8)
+    }
+    return IPNetwork(bytes, length: length)
+  }
+
+  /// The address that a name below `in-addr.arpa` or `ip6.arpa` asks about.
+  init?(reverseName name: String) {
+    let labels = name.split(separator: ".").reversed().map(String.init)
+    if labels.count == 6, labels[..<2] == ["arpa", "in-addr"] {
+      self.init(address: labels[2...].joined(separator: "."))
+    } else if labels.count == 34, labels[..<2] == ["arpa", "ip6"] {
+      self.init(address: stride(from: 2, to: 34, by: 4).map { labels[$0..<($0 + 4)].joined() }.joined(separator: ":"))
+    } else {
+      return nil
+    }
   }
 
   public var description: String {

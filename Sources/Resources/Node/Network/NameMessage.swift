@@ -42,24 +42,28 @@ enum NameRecord {
   case address(IPNetwork)
   /// SRV (RFC 2782).
   case service(port: UInt16, host: String)
+  /// PTR: the name of an address.
+  case name(String)
 
   var type: UInt16 {
     switch self {
     case .address(let address): address.isIPv6 ? NameQuestion.ipv6 : NameQuestion.ipv4
     case .service: 33
+    case .name: 12
     }
   }
 
   /// Empty for a host whose name is too long for DNS.
   var bytes: [UInt8] {
-    var data: [UInt8]
-    switch self {
-    case .address(let address): data = address.address
-    case .service(let port, let host):
-      data = [0, 0, 0, 1, UInt8(port >> 8), UInt8(port & 255)]
-      for label in host.utf8.split(separator: 0x2e) { data += [UInt8(clamping: label.count)] + label }
-      data.append(0)
+    func labels(_ host: String) -> [UInt8] {
+      host.utf8.split(separator: 0x2e).flatMap { [UInt8(clamping: $0.count)] + $0 } + [0]
     }
+    let data: [UInt8] =
+      switch self {
+      case .address(let address): address.address
+      case .service(let port, let host): [0, 0, 0, 1, UInt8(port >> 8), UInt8(port & 255)] + labels(host)
+      case .name(let host): labels(host)
+      }
     // Refers to the name in the question; TTL 5 s, since cells come and go.
     return data.count > 255 ? [] : [0xc0, 12, 0, UInt8(type), 0, 1, 0, 0, 0, 5, 0, UInt8(data.count)] + data
   }

@@ -10,6 +10,8 @@ struct Surroundings {
   /// Links on which replies from outside arrive.
   var uplinks: [String] = []
   var networks: [(network: IPNetwork, link: String)] = []
+  /// The ranges of the declared networks of all daemons.
+  var bridges: [(network: IPNetwork, link: String)] = []
 
   static func look() throws(SystemError) -> Surroundings {
     let links = try NetworkLinks()
@@ -24,7 +26,12 @@ struct Surroundings {
         throw error
       }
       for route in routes {
-        guard let link = all[route.link], link.name != "lo", !CellNetworks.isLink(link.name) else { continue }
+        guard let link = all[route.link], link.name != "lo" else { continue }
+        if CellNetworks.isLink(link.name) {
+          guard link.name.contains("-n"), !route.destination.isEmpty else { continue }
+          found.bridges.append((IPNetwork(route.destination, length: route.length), link.name))
+          continue
+        }
         if !found.uplinks.contains(link.name) { found.uplinks.append(link.name) }
         // Some VPNs replace the default route by two routes with prefix length 1.
         if route.length <= 1 {

@@ -1,0 +1,38 @@
+import Control
+import JSON
+import Model
+import Node
+
+extension CellSpec {
+  /// Refuses what networks and direct ports cannot do for this cell.
+  func checkNetwork(_ json: JSON) throws(APIError) {
+    if isInMachine, let network, network.networkCount > 1 {
+      throw .invalid("spec.network.others", "is not possible in a machine, which has one link", accepted: "one network")
+    }
+    for (index, port) in publishedPorts.enumerated() where port.isDirect {
+      let address = IPNetwork(port.hostAddress)
+      let clientAddress = json["ports"].items[index]["clientAddress"]
+      let problems = [
+        (port.transport == .udp || port.isHTTP, "needs protocol: tcp"),
+        (clientAddress != nil && clientAddress != "keep", "always keeps the address of clients"),
+        (
+          address == IPNetwork("::1") || (address?.isIPv6 == false && address?.address.first == 127),
+          "needs a hostAddress other than loopback, such as 0.0.0.0"
+        ),
+        (network?.needsLink != true, "needs spec.network with a name or an egress, which gives the cell an address"),
+        (isInMachine, "is not possible in a machine"),
+      ]
+      if let (_, problem) = problems.first(where: \.0) { throw .invalid("spec.ports[\(index)].direct", problem) }
+    }
+  }
+
+  /// With the labels of its resource, by which the policies of networks select it.
+  func labelled(_ labels: [String: String]) -> CellSpec {
+    guard network?.needsLink == true, !labels.isEmpty else { return self }
+    var spec = self
+    spec.network?.labels = labels
+    let pairs = labels.sorted { $0.key < $1.key }.map { JSON.array([.string($0.key), .string($0.value)]) }
+    spec.liveFingerprint = Fingerprint(.array([.string(liveFingerprint.text)] + pairs))
+    return spec
+  }
+}

@@ -1,0 +1,140 @@
+import Control
+import JSON
+import Logging
+import Model
+import Node
+import Store
+import Synchronization
+
+/// Brings the node's networks to what the store declares, and writes their status.
+actor NetworkReconciler: NetworkSource {
+  /// Changes of members within this time share a write of the status.
+  private static let debounceTime = Duration.milliseconds(100)
+  /// For a network that has failed, or waits for its members to go.
+  private static let retryTime = Duration.milliseconds(500)
+
+  nonisolated let networks: DeclaredNetworks
+  nonisolated let pool: IPNetwork
+  private let store: ResourceStore
+  private let changed = Mutex<Set<NetworkKey>>([])
+  private let wakes = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
+  /// The last declaration in line: an older specification must not overtake a newer one.
+  private var last: Task<Void, Never>?
+  private var retried: Set<NetworkKey> = []
+  private let logger = Logger("networks")
+
+  init(store: ResourceStore, networks: DeclaredNetworks, pool: IPNetwork) {
+    (self.store, self.networks, self.pool) = (store, networks, pool)
+  }
+
+  func prepare(_ keys: [NetworkKey]) async {
+    // The task of `run` tries again, and reports.
+    for key in keys { _ = try? await inLine { try await $0.declare(key) } }
+  }
+
+  nonisolated func membersChanged(_ network: NetworkKey) {
+    changed.withLock { _ = $0.insert(network) }
+    wakes.continuation.yield()
+  }
+
+  /// Until the task is cancelled.
+  func run() async {
+    async let following: Void = follow()
+    for await _ in wakes.stream {
+      for key in changed.withLock({ keys in exchange(&keys, with: []) }) {
+        do { if try await inLine({ try await $0.reconcile(key) }) { continue } } catch {
+          logger.warning("cannot reconcile", ["resource": .init(key.resource), "error": .string("\(error)")])
+        }
+        retry(key)
+      }
+      try? await Task.sleep(for: Self.debounceTime)
+    }
+    await following
+  }
+
+  private func retry(_ key: NetworkKey) {
+    guard retried.insert(key).inserted else { return }
+    Task {
+      try? await Task.sleep(for: Self.retryTime)
+      retried.remove(key)
+      membersChanged(key)
+    }
+  }
+
+  private func follow() async {
+    while !Task.isCancelled {
+      do throws(StoreError) {
+        let feed = try store.changes(since: store.revision, filter: ChangeFilter(kind: NetworkKind.name))
+        let stored = try await store.all(kind: NetworkKind.name).map { NetworkKey($0.key) }
+        for key in stored + networks.keys { membersChanged(key) }
+        for try await change in feed {
+          let network = change.resource
+          // The rest are writes of the status.
+          if network.isDeleting || network.observedGeneration != network.metadata.generation {
+            membersChanged(NetworkKey(network.key))
+          }
+        }
+      } catch {
+        logger.warning("listing networks again", ["error": .string(error.description)])
+        try? await Task.sleep(for: .seconds(2))
+      }
+    }
+  }
+
+  private func inLine<Value: Sendable>(_ body: @escaping @Sendable (NetworkReconciler) async throws -> Value)
+    async throws -> Value
+  {
+    let task = Task { [last] in
+      await last?.value
+      return try await body(self)
+    }
+    last = Task { _ = await task.result }
+    return try await task.value
+  }
+
+  /// - Returns: the resource, and why the node does not have it as it is; `nil`: there is none.
+  private func declare(_ key: NetworkKey) async throws -> (resource: Resource, problem: String?)? {
+    guard let resource = try await store.find(key.resource) else { return nil }
+    do {
+      try networks.declare(NetworkDefinition(resource), pool: pool)
+      return (resource, nil)
+    } catch {
+      return (resource, (error as? APIError)?.message ?? "\(error)")
+    }
+  }
+
+  /// - Returns: whether nothing is left to do.
+  private func reconcile(_ key: NetworkKey) async throws -> Bool {
+    guard let (resource, problem) = try await declare(key) else { return try networks.remove(key) }
+    var (phase, message) = (problem == nil ? "Ready" : "Failed", problem ?? "")
+    if resource.isDeleting {
+      let users = try await users(of: key)
+      if users.isEmpty, try networks.remove(key) {
+        try await store.removeFinalizer(key.resource, KindDefinition.nodeFinalizer, uid: resource.metadata.uid)
+        return true
+      }
+      let list = users.prefix(3).joined(separator: ", ") + (users.count > 3 ? " and \(users.count - 3) more" : "")
+      (phase, message) = ("Terminating", users.isEmpty ? "waits for its members to end" : "is in use by \(list)")
+    }
+    var conditions = ConditionSet(status: resource.status)
+    conditions.set("Ready", phase == "Ready", reason: phase, message: message, at: .now())
+    let status = (networks.status(of: key)?.json ?? [:]).with([
+      "phase": .string(phase), "message": message.isEmpty ? nil : .string(message), "conditions": conditions.json,
+      "observedGeneration": .integer(resource.metadata.generation),
+    ])
+    if status != resource.status {
+      try await store.updateStatus(key.resource, uid: resource.metadata.uid, status: status)
+    }
+    return phase == "Ready"
+  }
+
+  /// What names the network, whether it runs or not: it would come back without the network's policy.
+  private func users(of key: NetworkKey) async throws(StoreError) -> [String] {
+    var users: [String] = []
+    for kind in ["Pod", DeploymentKind.name, "Machine", "Cell"] {
+      users += try await store.all(kind: kind, owner: key.owner)
+        .filter { NetworkKind.names(in: $0.spec).contains(key.name) }.map { "\(kind.lowercased()) \($0.metadata.name)" }
+    }
+    return users
+  }
+}
