@@ -138,6 +138,38 @@ paths:
         "101":
           description: "The connection has been upgraded to a WebSocket"
         "426": {$ref: "#/components/responses/UpgradeRequired"}
+  /v1/cells/{name}/files:
+    get:
+      operationId: readCellFiles
+      tags: [workloads]
+      summary: "A file or directory of a cell as a tar archive"
+      description: "Names begin with the last part of `path`. Devices, sockets, /proc and /sys are left out."
+      parameters:
+        - {$ref: "#/components/parameters/Name"}
+        - {name: path, in: query, required: true, description: "Path in the cell", schema: {type: string, minLength: 1}}
+        - {name: user, in: query, description: "Who reads, as USER or USER:GROUP; absent - user 0", schema: {type: string}}
+        - {name: followLink, in: query, description: "Follow `path` if it is a symbolic link", schema: {type: boolean}}
+      responses:
+        "200":
+          description: "The archive; after a failure it ends without its last chunk"
+          content: {application/x-tar: {schema: {type: string, format: binary}}}
+        "422": {$ref: "#/components/responses/FailedPrecondition"}
+    put:
+      operationId: writeCellFiles
+      tags: [workloads]
+      summary: "Unpack a tar archive in a cell"
+      description: "Into `path` if that is a directory; otherwise the one file or directory of the archive becomes `path`."
+      parameters:
+        - {$ref: "#/components/parameters/Name"}
+        - {name: path, in: query, required: true, description: "Path in the cell", schema: {type: string, minLength: 1}}
+        - {name: user, in: query, description: "Who writes, as USER or USER:GROUP; absent - user 0", schema: {type: string}}
+        - {name: name, in: query, description: "Another name for the one file or directory of the archive in a directory `path`", schema: {type: string}}
+        - {name: keepOwners, in: query, description: "Keep the archive's owners and set-id bits", schema: {type: boolean}}
+      requestBody: {required: true, content: {application/x-tar: {schema: {type: string, format: binary}}}}
+      responses:
+        "204":
+          description: "The files have been written"
+        "422": {$ref: "#/components/responses/FailedPrecondition"}
   /v1/runs:
     get:
       operationId: run

@@ -34,6 +34,7 @@ enum RunCommand {
     var options = try RunOptions(
       arguments, isAdministrator: client.context.isLocalAdministrator || client.context.isDevelopmentAdministrator)
     try await options.fetchImage(client, isWaitedFor: arguments.flag("detach"))
+    try await options.createVolumes(client)
     if arguments.flag("detach") {
       try await declare(options, client)
       try Output.write(options.name + "\n")

@@ -19,6 +19,7 @@ struct CellRoutes: Sendable {
       Route(.post, "/v1/pods/{name}/control") { try await control(PodKind.name, $0, $1) },
       Route(.get, "/v1/cells/{name}/exec", exec), Route(.post, "/v1/cells/{name}/exec", exec),
       Route(.get, "/v1/cells/{name}/port-forward", forwardPort),
+      Route(.get, "/v1/cells/{name}/files", readFiles), Route(.put, "/v1/cells/{name}/files", writeFiles),
       Route(.get, "/v1/runs", run),
       Route(.get, "/v1/events", events),
     ]

@@ -201,7 +201,11 @@ extension Cell {
     _ configuration: ProcessConfiguration
   ) async throws(NodeError) -> (input: Int32, readers: [(raw: Int32, isErrors: Bool)]) {
     let ends: [(reader: Int32, writer: Int32)]
+    var configuration = configuration
+    var program: (stream: Int, descriptor: Int32)?
+    defer { if let program { close(program.descriptor) } }
     do throws(SystemError) {
+      program = try FileCopy.program(for: &configuration, context.initExecutable.raw)
       ends = [try FileDescriptor.Pipe().split(), try FileDescriptor.Pipe().split(), try FileDescriptor.Pipe().split()]
     } catch {
       throw NodeError(error, step: "exec")
@@ -214,8 +218,9 @@ extension Cell {
       close(ends[2].writer)
     }
     do throws(NodeError) {
-      try await start(
-        configuration, standard: [ends[0].reader, ends[1].writer, ends[2].writer], isTethered: true)
+      var standard = [ends[0].reader, ends[1].writer, ends[2].writer]
+      if let program { standard[program.stream] = program.descriptor }
+      try await start(configuration, standard: standard, isTethered: true)
     } catch {
       close(ends[0].writer)
       close(ends[1].reader)

@@ -16,7 +16,9 @@ public struct RunOptions {
     .value("secret", nil, "NAME", "Files in /run/secrets/NAME; VARIABLE=NAME:KEY for a variable", isRepeatable: true),
     .value("publish", "p", "HOSTPORT:PORT", "Publish a port on the node", isRepeatable: true),
     .flag("publish-all", "P", "Publish the ports that the image names, with the same numbers"),
-    .value("volume", "v", "FOLDER:TARGET", "Mount a folder of the node; :ro for reading only", isRepeatable: true),
+    .value(
+      "volume", "v", "SOURCE:TARGET", "Mount a folder of the node, or a volume by its name; :ro for reading only",
+      isRepeatable: true),
     .value("tmpfs", nil, "TARGET[:SIZE]", "Mount an empty file system in memory", isRepeatable: true),
     .value("memory", "m", "SIZE", "Maximum memory, such as 512m"),
     .value("cpus", nil, "CORES", "Maximum CPU time in cores, such as 1.5"),
@@ -230,14 +232,21 @@ public struct RunOptions {
     }
   }
 
-  /// `FOLDER:TARGET[:ro]`
+  /// `FOLDER:TARGET[:ro]`, or `VOLUME:TARGET[:ro]` with a name without a slash.
   private func volume(_ text: String) throws -> JSON {
     let parts = text.split(separator: ":", omittingEmptySubsequences: false).map(String.init)
     guard (2...3).contains(parts.count), parts[1].hasPrefix("/"), parts.count == 2 || ["ro", "rw"].contains(parts[2]),
-      parts[0].contains("/") || parts[0].hasPrefix(".")
+      parts[0].contains("/") || parts[0].hasPrefix(".") || ResourceName.isValid(parts[0])
     else {
       throw refusal(
-        "volume", text, "FOLDER:TARGET or FOLDER:TARGET:ro, such as ./data:/var/lib/data; there are no named volumes")
+        "volume", text,
+        "FOLDER:TARGET or VOLUME:TARGET, also with :ro, such as ./data:/var/lib/data; a volume's name has a-z, 0-9 and -"
+      )
+    }
+    let target = JSON.string("/" + parts[1].split(separator: "/").joined(separator: "/"))
+    let mode: JSON = parts.last == "ro" ? "readOnly" : "readWrite"
+    if !parts[0].contains("/"), !parts[0].hasPrefix(".") {
+      return ["volume": .string(parts[0]), "target": target, "mode": mode]
     }
     // An absolute path may be one of another machine.
     guard parts[0].hasPrefix("/") || Files.exists(parts[0]) else {
@@ -245,8 +254,7 @@ public struct RunOptions {
     }
     return [
       "source": .string(Files.resolved(parts[0])),
-      "target": .string("/" + parts[1].split(separator: "/").joined(separator: "/")),
-      "mode": parts.last == "ro" ? "readOnly" : "readWrite", "keepOwners": .bool(parts.last != "ro" || isAdministrator),
+      "target": target, "mode": mode, "keepOwners": .bool(parts.last != "ro" || isAdministrator),
     ]
   }
 

@@ -133,6 +133,9 @@ void forget(struct process *process);
 void reap(void);
 void kill_all(const struct process *process);  // including its descendants
 
+// files.c
+int copy_files(char **arguments);
+
 // ports.c
 int watch_events(int operation, int fd, uint32_t events, uint32_t slot, uint32_t which);
 struct port *publish(const struct ai_small *request, struct failure *failure);

@@ -354,6 +354,7 @@ static int start(struct failure *failure) {
 int main(int count, char **arguments) {
   struct failure failure = {0, 0, ""};
   sigset_t all;
+  if (count == 5) return copy_files(arguments);
   if (count < 3) return 125;
   setsid();
   cell.connection = atoi(arguments[2]);

@@ -1,0 +1,108 @@
+import Gateway
+import Glibc
+import HTTP
+import HTTPServer
+import Logging
+import Model
+import Node
+import NodeAPI
+
+/// Files of a cell as tar archives. The daemon only passes them on: ``FileCopy`` reads and writes them in the cell.
+extension CellRoutes {
+  @Sendable func readFiles(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    try request.checkQuery(["path", "user", "followLink"])
+    try request.requireAccept("application/x-tar")
+    let copy = FileCopy.read(try Self.path(request), followsLink: try request.queryFlag("followLink"))
+    let run = try await start(copy, request, context)
+    // A failure before the first byte has a status of its own.
+    let first = try await run.next()
+    let body = HTTPResponse.Body.stream(length: nil) { writer in
+      if let first { try await writer.write(first) }
+      do { while let piece = try await run.next() { try await writer.write(piece) } } catch let error as APIError {
+        Logger("cells").warning("copying files ended early", ["error": .init(error)])
+        throw error
+      }
+    }
+    return HTTPResponse(headers: ["content-type": "application/x-tar"], body: body)
+  }
+
+  @Sendable func writeFiles(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    try request.checkQuery(["path", "user", "name", "keepOwners"])
+    let name = request.query("name").first
+    if let name, ["", ".", ".."].contains(name) || name.utf8.contains(UInt8(ascii: "/")) || name.utf8.contains(0) {
+      throw APIError.invalid("name", "is not the name of a file")
+    }
+    let copy = FileCopy.write(try Self.path(request), name: name, keepsOwners: try request.queryFlag("keepOwners"))
+    let run = try await start(copy, request, context)
+    var failure: (any Error)?
+    do {
+      pieces: for try await piece in request.body {
+        // Content of a request within this process comes in one piece, which may be too long for one message.
+        for start in stride(from: 0, to: piece.count, by: 64 << 10) {
+          // It has ended, and its exit says why.
+          do { try await run.session.write(Array(piece[start...].prefix(64 << 10))) } catch { break pieces }
+        }
+      }
+    } catch { failure = error }
+    // Also when the client has left: it then removes the file that is incomplete.
+    try await Task {
+      await run.session.closeInput()
+      while try await run.next() != nil {}
+    }.value
+    if let failure { throw failure }
+    return HTTPResponse(status: .noContent)
+  }
+
+  private static func path(_ request: HTTPRequest) throws(APIError) -> String {
+    guard let path = request.query("path").first, (1..<4096).contains(path.utf8.count), !path.utf8.contains(0) else {
+      throw .invalid("path", "is missing or not valid", accepted: "a path in the cell of up to 4095 bytes")
+    }
+    return path
+  }
+
+  private func start(_ copy: FileCopy, _ request: HTTPRequest, _ context: HTTPContext) async throws -> CopyRun {
+    let cell = try await gateway.find(try gateway.key(kind: "Cell", context)).metadata.uid
+    let process = copy.process(user: request.query("user").first)
+    let host = node.host(of: cell)
+    do throws(NodeError) { return CopyRun(try await host.exec(cell: cell, process)) } catch {
+      throw APIError(node: error)
+    }
+  }
+}
+
+/// The program of a ``FileCopy``, which is killed when nobody reads it any more.
+private actor CopyRun {
+  nonisolated let session: any CommandSession
+  private var message: [UInt8] = []
+  private var hasEnded = false
+
+  init(_ session: any CommandSession) { self.session = session }
+
+  deinit {
+    guard !hasEnded else { return }
+    // Fails when it has ended meanwhile.
+    Task { [session] in try? await session.kill() }
+  }
+
+  /// The next output; `nil` after its success.
+  func next() async throws(APIError) -> [UInt8]? {
+    while let piece = await session.read() {
+      switch piece {
+      case .output(let bytes): return bytes
+      case .errors(let bytes): message = Array((message + bytes).suffix(1000))
+      }
+    }
+    let exit = await session.waitForExit()
+    hasEnded = true
+    guard case .code(let number) = exit else { throw APIError(.unavailable, "copying in the cell ended: \(exit)") }
+    let code: APIError.Code
+    switch Int32(number) {
+    case 0: return nil
+    case ENOENT: code = .notFound
+    case EINVAL: code = .invalid
+    case ENOSPC, EDQUOT: code = .tooLarge
+    default: code = .failedPrecondition
+    }
+    throw APIError(code, "in the cell: \(String(decoding: message, as: UTF8.self))")
+  }
+}
