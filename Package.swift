@@ -552,7 +552,7 @@ let routes: [Module] = [
       "Bytes", "Control", "Crypto", "Gateway", "HTTP", "HTTPClient", "HTTPServer", "Identity", "JSON", "Logging",
       "Model", "Net", "Node", "Secrets", "Store", "System", "Telemetry",
     ], resources: [.embedInCode("Contract")]),
-  tests("RouteService", ["HTTP", "JSON", "Model", "Net"]),
+  tests("RouteService", ["HTTP", "JSON", "Model"]),
 ]
 
 // MARK: Compose: applications in the files of Docker Compose

@@ -11,7 +11,7 @@ struct HostClaims {
   private(set) var losers: [ResourceKey: ResourceKey] = [:]
 
   init(_ routes: [Resource]) {
-    let claims = routes.map { route in
+    let claims = routes.filter { !$0.isDeleting }.map { route in
       (
         since: route.metadata.annotations[Self.since].flatMap(Timestamp.init) ?? route.metadata.createdAt,
         key: route.key, host: route.spec["host"]?.stringValue ?? ""

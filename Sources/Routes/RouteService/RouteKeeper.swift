@@ -76,7 +76,7 @@ actor RouteKeeper {
       let claims = HostClaims(routes)
       var reports: [RouteReport] = []
       var served: [String: Site] = [:]
-      for route in routes {
+      for route in routes where !route.isDeleting {
         var report = RouteReport(route)
         if let site = site(of: route, claims, &report) {
           served[route.metadata.uid] = site
@@ -95,13 +95,14 @@ actor RouteKeeper {
       for index in reports.indices {
         guard let site = served[reports[index].route.metadata.uid] else { continue }
         let state = await certificates.state(of: reports[index].route, site.spec)
-        site.certificate = state?.served
+        // After a change of its source, the earlier one stays until there is a new one.
+        if let new = state?.served { site.certificate = new }
         reports[index].certificate = state
       }
       let problems = await listeners.keep(
         http: !served.isEmpty, https: served.values.contains { $0.spec.certificate != nil })
       await certificates.orderWhatIsDue(listeners: problems) { [signal] in signal.yield() }
-      try await save(reports, problems)
+      try await save(reports, problems, releasing: routes.filter(\.isDeleting))
       return !routes.isEmpty
     } catch {
       if !Task.isCancelled { logger.error("cannot bring routes up to date", ["error": .init(error)]) }
@@ -155,17 +156,28 @@ actor RouteKeeper {
     return ids
   }
 
-  private func save(_ reports: [RouteReport], _ problems: Listeners.Problems) async throws(StoreError) {
+  private func save(_ reports: [RouteReport], _ problems: Listeners.Problems, releasing deleted: [Resource])
+    async throws(StoreError)
+  {
+    for route in deleted {
+      try await unlessGone { () async throws(StoreError) in
+        _ = try await store.removeFinalizer(route.key, KindDefinition.nodeFinalizer, uid: route.metadata.uid)
+      }
+    }
     for report in reports {
-      let status = report.status(problems, at: .now())
-      guard status != report.route.status else { continue }
-      do throws(StoreError) {
-        _ = try await store.updateStatus(report.route.key, uid: report.route.metadata.uid, status: status)
-      } catch {
-        switch error {
-        case .notFound, .replaced: continue
-        default: throw error
-        }
+      let (route, status) = (report.route, report.status(problems, at: .now()))
+      guard status != route.status else { continue }
+      try await unlessGone { () async throws(StoreError) in
+        _ = try await store.updateStatus(route.key, uid: route.metadata.uid, status: status)
+      }
+    }
+  }
+
+  private func unlessGone(_ write: () async throws(StoreError) -> Void) async throws(StoreError) {
+    do { try await write() } catch {
+      switch error {
+      case .notFound, .replaced: return
+      default: throw error
       }
     }
   }

@@ -10,7 +10,8 @@ import Store
 
 /// Routes, as the daemon serves them.
 public struct RouteService: Service {
-  public static let kinds = [ControlledKind.stored(RouteKind.definition)]
+  // The control loop makes cores only for the kinds of drivers.
+  public static let kinds = [ControlledKind(RouteKind.definition) { preconditionFailure("\($0.kind) has no driver") }]
   public static var contract: [UInt8] { [] }
 
   private let settings: RouteSettings

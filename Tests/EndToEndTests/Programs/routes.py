@@ -197,7 +197,16 @@ def check_routing(node):
 
 
 def check_headers(node):
-    forged = ["Forwarded", "X-Forwarded-For", "X_Forwarded_For", "X-Forwarded-Port", "X-Real-IP", "Proxy", "X-Hop", "TE"]
+    forged = [
+        "Forwarded",
+        "X-Forwarded-For",
+        "X_Forwarded_For",
+        "X-Forwarded-Port",
+        "X-Real-IP",
+        "Proxy",
+        "X-Hop",
+        "TE",
+    ]
     headers = dict.fromkeys(forged, "forged") | {"Connection": "x-hop, x-forwarded-proto, upgrade", "Upgrade": "h2c"}
     _, text, answered = ask(node, "/api/", headers=headers)
     assert "X-Hop" not in answered
@@ -214,7 +223,9 @@ def check_headers(node):
             ["x-forwarded-prefix", "/api"],
         ],
     )
-    split = node.sh(f"nghttp -H ':authority: shop.test' -H 'cookie: a=1' -H 'cookie: b=2' http://127.0.0.1:{node.http}/")
+    split = node.sh(
+        f"nghttp -H ':authority: shop.test' -H 'cookie: a=1' -H 'cookie: b=2' http://127.0.0.1:{node.http}/"
+    )
     assert ["cookie", "a=1; b=2"] in json.loads(split)["headers"], split
 
     post = "POST / HTTP/1.1\r\nHost: shop.test\r\n"
@@ -282,32 +293,39 @@ def check_streams(node):
         assert firefox.recv(100).startswith(b"HTTP/1.1 101")
 
 
-def roll_out(node, kind, spec):
-    start(node)
-    rollout = {"replicas": 2, "rollout": {"minReady": "100ms"}}
-    node.apply(kind, "web", **rollout, **spec("1"))
-    node.apply("Route", "shop", wait="Ready", host="shop.test", paths=[{kind.lower(): "web", "port": 8000}])
-    until(lambda: len({seen(node, "/")["replica"] for _ in range(2)}) == 2)
-    # These requests cannot be repeated, and each replica has some when it is told to stop.
-    write(node.folder + "/post.lua", 'wrk.method = "POST"; wrk.body = "a"; wrk.headers.Host = "shop.test"')
-    load = node.spawn(
-        f"wrk -t1 -c16 -d600 --timeout 60s -s post.lua http://127.0.0.1:{node.http}/slow", stdout=subprocess.PIPE
-    )
-    node.apply(kind, "web", wait=None, **rollout, **spec("2"))
-    until(lambda: node.get(f"{kind.lower()} web")["status"]["revision"] == 2)
-    node.sh("aether rollout status web")
-    load.send_signal(signal.SIGINT)
-    report = load.communicate()[0]
-    assert re.search(r"[1-9]\d* requests in", report) and "Non-2xx" not in report and "errors" not in report, report
-
-
 @scenario
 def no_request_fails_in_a_rollout(node):
-    roll_out(node, "Deployment", lambda version: {"process": PROBED | {"environment": {"V": version}}})
-    node.kill()
+    start(node)
+    # These requests cannot be repeated, and each replica has some when it is told to stop.
+    write(node.folder + "/post.lua", 'wrk.method = "POST"; wrk.body = "a"; wrk.headers.Host = "shop.test"')
+    kinds, loads = ["deployment", "pod"], []
+
+    def declare(version):
+        process, common = PROBED | {"environment": {"V": version}}, {"replicas": 2, "rollout": {"minReady": "100ms"}}
+        node.apply("Deployment", "deployment", wait=None, process=process, **common)
+        node.apply("Pod", "pod", wait=None, containers=[{"name": "api"} | process], **common)
+
+    declare("1")
+    paths = [{"path": "/" + kind, "strip": True, kind: kind, "port": 8000} for kind in kinds]
+    node.apply("Route", "shop", wait="Ready", host="shop.test", paths=paths)
+    until(lambda: [path["replicas"] for path in status(node, "shop")["paths"]] == [2, 2])
+    for kind in kinds:
+        same(len({seen(node, "/" + kind)["replica"] for _ in range(2)}), 2)
+        command = f"wrk -t1 -c8 -d600 --timeout 60s -s post.lua http://127.0.0.1:{node.http}/{kind}/slow"
+        loads.append(node.spawn(command, stdout=subprocess.PIPE))
+    declare("2")
+    for kind, load in zip(kinds, loads, strict=True):
+        until(lambda kind=kind: node.get(f"{kind} {kind}")["status"]["revision"] == 2)
+        node.sh(f"aether wait {kind} {kind} --for phase=Running --timeout 60s")
+        load.send_signal(signal.SIGINT)
+        report = load.communicate()[0]
+        assert re.search(r"[1-9]\d* requests in", report) and not re.search("Non-2xx|errors", report), report
+
+    node.daemon.terminate()
+    same(node.daemon.wait(), 0)
     node.start()
     until(lambda: is_open(node.http))
-    assert seen(node, "/")["replica"].startswith("v2")
+    until(lambda: ask(node, "/pod")[0] == 200)
 
 
 @scenario
@@ -353,7 +371,9 @@ def certificates(node):
     node.apply("Route", "secret", wait="Failed", host="bank.test", paths=WEB, tls={"secret": "site"})
     until(lambda: "does not have bank.test" in status(node, "secret")["message"])
     os.symlink(node.root + "/pki/server.key", node.folder + "/link.key")
-    node.apply("Route", "files", wait=None, host="a.test", paths=WEB, tls={"files": files | {"key": node.folder + "/link.key"}})
+    node.apply(
+        "Route", "files", wait=None, host="a.test", paths=WEB, tls={"files": files | {"key": node.folder + "/link.key"}}
+    )
     until(lambda: "belongs to the daemon" in status(node, "files")["message"])
 
 
@@ -451,7 +471,9 @@ def hosts_have_owners(node):
     declare(ada, 409, "add the paths there", name="second", host="*.team.test")
     declare(ada, 200, name="second", host="a.team.test")
     bob.call("DELETE", "/v1/routes/site", status=404)
-    declare(eve, 403, "hostPaths", host="eve.localhost", tls={"files": {"certificate": "/etc/passwd", "key": "/etc/passwd"}})
+    declare(
+        eve, 403, "hostPaths", host="eve.localhost", tls={"files": {"certificate": "/etc/passwd", "key": "/etc/passwd"}}
+    )
     declare(eve, 400, "routes.acme", host="eve.localhost", tls={"issuer": "acme"})
     # The cell of that name is another owner's.
     declare(eve, 200, host="eve.localhost")

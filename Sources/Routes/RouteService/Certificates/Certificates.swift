@@ -170,6 +170,9 @@ actor Certificates {
     case .failure(let failure):
       logger.warning("got no certificate", ["host": .string(state.host), "error": .string(failure.message)])
       state.failures += 1
+      if failure.isUnreached, let index = recentOrders.lastIndex(where: { $0.owner == entries[uid]?.owner }) {
+        recentOrders.remove(at: index)
+      }
       (state.failure, state.retryAt) = (failure.message, now + failure.delay(afterFailures: state.failures))
     }
     entries[uid]?.state = state
