@@ -204,7 +204,8 @@ let resources: [Module] = [
     ]),
   library(
     "NodeClient", in: "Sources/Resources",
-    ["Arguments", "Client", "HTTPClient", "JSON", "Model", "System", "WebSocket"]),
+    ["Arguments", "Bytes", "Client", "Containerfile", "HTTPClient", "JSON", "Model", "System", "WebSocket"]),
+  library("Containerfile", in: "Sources/Resources", ["JSON"]), tests("Containerfile", ["JSON", "PythonPeer"]),
   library("Tunnels", in: "Sources/Resources", ["Net", "WebSocket"]),
   library("Packages", in: "Sources/Resources"),
   library("Records", in: "Sources/Resources", ["Bytes", "Crypto", "JSON", "System"]),
@@ -521,8 +522,11 @@ let images: [Module] = [
     resources: [.embedInCode("Contract")]),
   library(
     "BuildService", in: "Sources/Images",
-    ["Archive", "Crypto", "Gateway", "HTTP", "HTTPServer", "Images", "JSON", "Model", "Node", "NodeAPI", "System"]),
-  library("ImageCommands", in: "Sources/Images", ["Arguments", "Client", "JSON", "Model"]),
+    [
+      "Archive", "Bytes", "Containerfile", "Crypto", "Gateway", "HTTP", "HTTPServer", "ImageService", "Images", "JSON",
+      "Linux", "Model", "Node", "NodeAPI", "Store", "System",
+    ], resources: [.embedInCode("Contract")]),
+  library("ImageCommands", in: "Sources/Images", ["Arguments", "Client", "JSON", "Model", "NodeClient", "System"]),
 ]
 
 // MARK: Volumes: data that outlives what uses it

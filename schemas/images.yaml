@@ -85,7 +85,7 @@ paths:
     post:
       operationId: pruneImages
       tags: [images]
-      summary: "Delete images without a name that no cell uses"
+      summary: "Delete images without a name that no cell uses, and the caches of builds"
       description: "For the role `admin`; for all users."
       responses:
         "200":
@@ -120,6 +120,17 @@ components:
             labels: {type: object, additionalProperties: {type: string}}
             architecture: {type: string}
             os: {type: string}
+            healthCheck:
+              type: object
+              nullable: true
+              description: "`HEALTHCHECK`; 0 stands for Docker's default"
+              properties:
+                test: {type: array, items: {type: string}, description: "`NONE`, `CMD` and words, or `CMD-SHELL` and a command"}
+                retries: {type: integer}
+                intervalMilliseconds: {type: integer}
+                timeoutMilliseconds: {type: integer}
+                startPeriodMilliseconds: {type: integer}
+                startIntervalMilliseconds: {type: integer}
     ImagePrune:
       type: object
       required: [images, layers, bytes]

@@ -9,6 +9,7 @@ struct Options {
   var runs = 40
   var cells = 500
   var directory = "/tmp"
+  var only: String?
 
   static let usage = """
     usage: aether-bench-start [--output FILE] [--runs N] [--cells N] [--dir DIR]
@@ -16,6 +17,7 @@ struct Options {
       --runs N       alternating runs of each tool (40)
       --cells N      concurrent cells (500)
       --dir DIR      directory for the root file system and the node's state (/tmp)
+      --only PART    nothing but: builds
     """
 
   init?(_ arguments: [String]) {
@@ -24,6 +26,7 @@ struct Options {
       guard let value = rest.popFirst() else { return nil }
       switch (name, Int(value)) {
       case ("--output", _): output = value
+      case ("--only", _) where ["builds"].contains(value): only = value
       case ("--dir", _): directory = value
       case ("--runs", .some(let count)) where count > 0: runs = count
       case ("--cells", .some(let count)) where count > 0: cells = count
@@ -53,6 +56,10 @@ exit(await run(options))
     // As installed: files that need not survive a reboot lie in memory, like those of crun and runc.
     let runtime = "/run/aether-bench-\(getpid())"
     defer { try? Files.removeTree(runtime) }
+    if options.only == nil || options.only == "builds" {
+      try await BuildBench.measure(runs: min(options.runs, 7), scratch: scratch, runtime: runtime, &report)
+    }
+    if options.only != nil { return report.finish(writingTo: options.output) ? 0 : 1 }
     let node = try await NodeRuntime.start(
       .init(directories: .init(state: scratch + "/state", run: runtime), instance: "bench-\(getpid())"))
     try await measureStarts(options, node, bundle, &report)

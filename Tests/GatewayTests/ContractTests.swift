@@ -18,7 +18,7 @@ import YAML
     ("Secrets/SecretService", "secrets"), ("Cells/Discovery", "discovery"), ("Machines/MachineService", "machines"),
     ("Agents/AgentService", "agents"), ("Swarm/SwarmService", "swarms"),
     ("Jobs/JobService", "jobs"), ("Alerts/AlertService", "alerts"), ("Wires/WireService", "wires"),
-    ("Devices/RolloutService", "rollouts"),
+    ("Devices/RolloutService", "rollouts"), ("Images/BuildService", "builds"),
     ("Console/ConsoleService", "console"),
     ("Devices/DeviceService", "devices"),
     ("Devices/DeviceTelemetry", "device-telemetry"),

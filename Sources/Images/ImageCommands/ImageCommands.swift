@@ -7,10 +7,10 @@ import Model
 public enum ImageCommands {
   public static let all = CommandSet([
     Command(
-      "image", "Container images on the node", subcommands: [pull, importArchive, list, remove, prune])
+      "image", "Container images on the node", subcommands: [build, pull, importArchive, export, list, remove, prune])
   ])
 
-  private static let nameOperand = Operand("IMAGE", "such as debian:12 or ghcr.io/ada/shop:1.0")
+  static let nameOperand = Operand("IMAGE", "such as debian:12 or ghcr.io/ada/shop:1.0")
 
   private static let pull = Command(
     "pull", "Fetch an image from its registry",
@@ -24,7 +24,7 @@ public enum ImageCommands {
     return 0
   }
 
-  private static func print(_ image: JSON) throws {
+  static func print(_ image: JSON) throws {
     try Output.write("\(image["name"]?.stringValue ?? "") \(image["digest"]?.stringValue ?? "")\n")
   }
 
@@ -81,7 +81,7 @@ public enum ImageCommands {
   }
 
   private static let prune = Command(
-    "prune", "Delete images of all users that have no name and that no cell uses"
+    "prune", "Delete images of all users that have no name and that no cell uses, and the caches of builds"
   ) { arguments in
     let answer = try await APIClient(arguments).call("POST", "/v1/image-prunes")
     let images = answer["images"]?.integerValue ?? 0

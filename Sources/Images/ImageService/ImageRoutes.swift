@@ -153,7 +153,7 @@ extension ImageProgress {
 
 extension StoredImage {
   /// - Parameter asked: the name by which it was asked for.
-  fileprivate func json(asked: String? = nil) -> JSON {
+  package func json(asked: String? = nil) -> JSON {
     let familiar = names.map { (try? ImageReference($0))?.familiar ?? $0 }
     let asked = asked.flatMap { (try? ImageReference($0))?.familiar }
     return [
@@ -174,12 +174,24 @@ extension ImageConfiguration {
       "volumes": .array(volumes.map { .string($0) }),
       "labels": .object(JSONObject(labels.sorted(by: <).map { ($0, .string($1)) })),
       "architecture": .string(architecture), "os": .string(os),
+      "healthCheck": healthCheck?.json ?? .null,
+    ]
+  }
+}
+
+extension ImageConfiguration.HealthCheck {
+  fileprivate var json: JSON {
+    func milliseconds(_ duration: Duration) -> JSON { .integer(Int64(duration / .milliseconds(1))) }
+    return [
+      "test": .array(test.map { .string($0) }), "retries": .integer(retries),
+      "intervalMilliseconds": milliseconds(interval), "timeoutMilliseconds": milliseconds(timeout),
+      "startPeriodMilliseconds": milliseconds(startPeriod), "startIntervalMilliseconds": milliseconds(startInterval),
     ]
   }
 }
 
 extension APIError {
-  init(image error: ImageError) {
+  package init(image error: ImageError) {
     var seconds: Int?
     let code: Code
     switch error.kind {

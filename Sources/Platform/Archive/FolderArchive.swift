@@ -5,7 +5,6 @@ import System
 /// Makes a tar archive of a folder. Equal folders give equal archives: entries are in the order of their names.
 public final class FolderArchive {
   private let writer: TarWriter
-  private let buffer = UnsafeMutableRawBufferPointer.allocate(byteCount: 256 << 10, alignment: 4096)
   private let device: dev_t
   private let includes: (TreePath) -> Bool
   /// The first name of each file that has several, by its number on the file system.
@@ -47,8 +46,6 @@ public final class FolderArchive {
     self.includes = includes
     self.device = device
   }
-
-  deinit { buffer.deallocate() }
 
   private static func reading<Value: ~Copyable>(
     _ body: () throws(SystemError) -> Value
@@ -119,7 +116,9 @@ public final class FolderArchive {
       }
       guard raw >= 0 else { throw TarError("\(SystemError("open", path.description, errno: errno))") }
       let file = FileDescriptor(owning: raw)
-      if type == S_IFDIR { try add(file, path) } else { try add(file: file, path) }
+      if type == S_IFDIR { return try add(file, path) }
+      entry.attributes = try attributes(of: file, path)
+      try writer.add(entry, contentsOf: file)
     case S_IFLNK:
       entry.kind = .symbolicLink(path.withName { FileTree.target(of: $0, in: folder.raw) } ?? [])
       try writer.add(entry)
@@ -132,57 +131,6 @@ public final class FolderArchive {
         minor: UInt32(gnu_dev_minor(status.st_rdev)))
       try writer.add(entry)
     default: break
-    }
-  }
-
-  private func add(file: borrowing FileDescriptor, _ path: TreePath) throws(TarError) {
-    let status = Self.status(of: file)
-    let size = Int64(status.st_size)
-    let parts = status.st_blocks * 512 < size ? parts(of: file, size) : [0..<size]
-    let attributes = try attributes(of: file, path)
-    let hasHoles = parts != [0..<size]
-    try writer.add(
-      TarEntry(name: Array(path.bytes), kind: .file, size: size, attributes: attributes), parts: hasHoles ? parts : [])
-    var offset: Int64 = 0
-    for part in parts {
-      try write(zeros: part.lowerBound - offset)
-      offset = part.lowerBound
-      while offset < part.upperBound {
-        let count = pread(file.raw, buffer.baseAddress, min(buffer.count, Int(part.upperBound - offset)), off_t(offset))
-        if count < 0, errno == EINTR { continue }
-        guard count >= 0 else { throw TarError("\(SystemError("read", path.description, errno: errno))") }
-        // A file that became shorter is filled with zeros.
-        if count == 0 { break }
-        try writer.write(UnsafeRawBufferPointer(rebasing: buffer[..<count]))
-        offset += Int64(count)
-      }
-    }
-    try write(zeros: size - offset)
-  }
-
-  /// The parts of a file that are not holes.
-  private func parts(of file: borrowing FileDescriptor, _ size: Int64) -> [Range<Int64>] {
-    var parts: [Range<Int64>] = []
-    var end: Int64 = 0
-    while end < size {
-      let start = Int64(lseek(file.raw, off_t(end), carchive_seek_data))
-      guard start >= end else { break }
-      end = Int64(lseek(file.raw, off_t(start), carchive_seek_hole))
-      guard end > start else { return [0..<size] }
-      parts.append(start..<min(end, size))
-    }
-    // A file that is one hole ends with an empty part, as GNU tar writes it.
-    return parts.isEmpty ? [size..<size] : parts
-  }
-
-  private func write(zeros count: Int64) throws(TarError) {
-    guard count > 0 else { return }
-    buffer.initializeMemory(as: UInt8.self, repeating: 0)
-    var rest = count
-    while rest > 0 {
-      let piece = min(rest, Int64(buffer.count))
-      try writer.write(UnsafeRawBufferPointer(rebasing: buffer[..<Int(piece)]))
-      rest -= piece
     }
   }
 }

@@ -17,16 +17,26 @@ public struct TarError: Error, Sendable, Equatable, CustomStringConvertible {
 public final class TarReader {
   private let archive: OpaquePointer
   private let next: () -> UnsafeRawBufferPointer?
+  private let inflatedBytesMax: Int?
   private var bytesRead: Int64 = 0
   /// Where the contents of the current entry end in the archive.
   private var contentsEnd: Int64 = 0
   private let zeros = UnsafeMutableRawBufferPointer.allocate(byteCount: 512, alignment: 1)
 
-  /// - Parameter next: gives the next bytes, which stay valid until the following call; `nil` at the end.
-  public init(_ next: @escaping () -> UnsafeRawBufferPointer?) throws(TarError) {
+  /// - Parameters:
+  ///   - inflatedBytesMax: accepts gzip, bzip2, xz and zstd as well, up to this size.
+  ///   - next: gives the next bytes, which stay valid until the following call; `nil` at the end.
+  public init(inflatedBytesMax: Int? = nil, _ next: @escaping () -> UnsafeRawBufferPointer?) throws(TarError) {
     guard let archive = archive_read_new() else { throw TarError("out of memory") }
     self.archive = archive
     self.next = next
+    self.inflatedBytesMax = inflatedBytesMax
+    if inflatedBytesMax != nil {
+      archive_read_support_filter_gzip(archive)
+      archive_read_support_filter_bzip2(archive)
+      archive_read_support_filter_xz(archive)
+      archive_read_support_filter_zstd(archive)
+    }
     archive_read_support_format_tar(archive)
     archive_read_support_format_empty(archive)
     let context = Unmanaged.passUnretained(self).toOpaque()
@@ -79,6 +89,9 @@ public final class TarReader {
       throw TarError(of: archive)
     }
     contentsEnd = archive_filter_bytes(archive, 0) &+ archive_entry_size(entry)
+    if let inflatedBytesMax, contentsEnd < 0 || contentsEnd > inflatedBytesMax {
+      throw TarError("it unpacks to more than \(inflatedBytesMax) bytes")
+    }
     return try TarEntry(entry)
   }
 

@@ -5,6 +5,8 @@ import Glibc
 public final class TarWriter {
   private let archive: OpaquePointer
   private let output: (UnsafeRawBufferPointer) -> Bool
+  /// For the contents of files.
+  let buffer = UnsafeMutableRawBufferPointer.allocate(byteCount: 256 << 10, alignment: 4096)
 
   /// - Parameter output: takes the next bytes; false ends the archive with an error.
   public init(_ output: @escaping (UnsafeRawBufferPointer) -> Bool) throws(TarError) {
@@ -29,6 +31,7 @@ public final class TarWriter {
     // Without this, `archive_write_free` would write the end of an archive that was given up.
     archive_write_fail(archive)
     archive_write_free(archive)
+    buffer.deallocate()
   }
 
   /// Starts an entry; its contents follow with ``write(_:)``.

@@ -15,6 +15,22 @@ public struct ImageConfiguration: Sendable, Equatable {
     }
   }
 
+  /// `HEALTHCHECK`. Zero stands for Docker's default.
+  public struct HealthCheck: Sendable, Equatable {
+    /// `NONE`, `CMD` and a program with its arguments, or `CMD-SHELL` and a command.
+    public var test: [String]
+    public var interval, timeout, startPeriod, startInterval: Duration
+    public var retries: Int64
+
+    fileprivate init?(_ json: JSON?) {
+      guard let json, !json["Test"].words.isEmpty else { return nil }
+      func duration(_ name: String) -> Duration { .nanoseconds(max(0, json[name].whole)) }
+      (test, retries) = (json["Test"].words, max(0, json["Retries"].whole))
+      (interval, timeout) = (duration("Interval"), duration("Timeout"))
+      (startPeriod, startInterval) = (duration("StartPeriod"), duration("StartInterval"))
+    }
+  }
+
   /// What is started, with ``command`` as its arguments; empty: the command alone.
   public var entrypoint: [String] = []
   public var command: [String] = []
@@ -30,6 +46,7 @@ public struct ImageConfiguration: Sendable, Equatable {
   public var volumes: [String] = []
   /// A name such as `SIGQUIT`, or a number; `nil`: SIGTERM.
   public var stopSignal: String?
+  public var healthCheck: HealthCheck?
   public var labels: [String: String] = [:]
   /// In the words of Go, such as `amd64`; empty if the image does not say.
   public var architecture = ""
@@ -50,6 +67,7 @@ public struct ImageConfiguration: Sendable, Equatable {
     stopSignal = try Self.text(config, "StopSignal")
     if stopSignal?.isEmpty == true { stopSignal = nil }
     for label in try Self.members(config, "Labels") { labels[label.name] = label.value.stringValue ?? "" }
+    healthCheck = HealthCheck(config["Healthcheck"])
     architecture = try Self.text(image, "architecture")
     os = try Self.text(image, "os")
   }

@@ -136,10 +136,7 @@ public struct RunOptions {
     case "host": cell["namespaces"] = ["network": false]
     case let name?: network["name"] = .string(name)
     }
-    let destinations = arguments.all("egress")
-    if !destinations.isEmpty {
-      network["egress"] = destinations == ["all"] ? "all" : .array(try destinations.map(destination))
-    }
+    network["egress"] = try arguments.egress()
     if !network.isEmpty { cell["network"] = .object(network) }
   }
 
@@ -270,10 +267,19 @@ public struct RunOptions {
       "target": .string(target),
     ]
   }
+}
+
+extension ParsedArguments {
+  /// The options `--egress`, as `network.egress` of a cell; `nil`: there are none.
+  public func egress() throws(UsageError) -> JSON? {
+    let destinations = all("egress")
+    if destinations.isEmpty { return nil }
+    return destinations == ["all"] ? "all" : .array(try destinations.map(destination))
+  }
 
   /// `HOST[:PORT]`
   private func destination(_ text: String) throws(UsageError) -> JSON {
-    if text == "all" { throw refusal("egress", text, "all alone, or destinations") }
+    if text == "all" { throw UsageError("--egress is \"all\"; accepted: all alone, or destinations", path: path) }
     // More parts are an IPv6 address.
     let parts = text.split(separator: ":", omittingEmptySubsequences: false)
     guard parts.count == 2, let port = Int64(parts[1]) else { return ["to": .string(text)] }

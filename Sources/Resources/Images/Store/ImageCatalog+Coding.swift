@@ -28,7 +28,8 @@ extension ImageCatalog {
         "entryCount": .integer(Int64(layer.entryCount)), "hidesLower": .bool(layer.hidesLower),
       ]
     }
-    let bytes = CheckedDocument.encode(Self.recordKind, ["images": .array(images), "layers": .array(layers)])
+    let bytes = CheckedDocument.encode(
+      Self.recordKind, ["images": .array(images), "layers": .array(layers), "steps": steps.json])
     guard bytes.count < Self.sizeMax else {
       throw ImageError(.storage, "there are too many images for the index; remove some")
     }
@@ -51,6 +52,7 @@ extension ImageCatalog {
         byteCount: try layer.int("byteCount"), entryCount: try layer.int("entryCount"),
         hidesLower: try layer.bool("hidesLower"))
     }
+    catalog.steps = try StepCache(record, catalog.layers)
     for image in try record.readers("images", countMax: countMax) {
       var names: [String: String] = [:]
       for name in try image.readers("names", countMax: countMax) {

@@ -27,6 +27,7 @@ struct ImageCatalog: Sendable, Equatable {
   private var names: [ExactString: [String: String]] = [:]
   /// By name of their folder.
   var layers: [String: Layer] = [:]
+  var steps = StepCache()
 
   // MARK: Find
 
@@ -98,9 +99,9 @@ struct ImageCatalog: Sendable, Equatable {
     return count
   }
 
-  /// Layers that no image needs.
+  /// Layers that neither an image nor the cache of builds needs.
   func unusedLayers() -> Set<String> {
-    var unused = Set(layers.keys)
+    var unused = Set(layers.keys).subtracting(steps.layers)
     for image in images.values.lazy.flatMap(\.values) { unused.subtract(image.layers) }
     return unused
   }

@@ -159,14 +159,16 @@ public final class ImageStore: Sendable {
     _ = await sweep()
   }
 
-  /// Deletes images that have neither a name nor a holder, and layers that no image needs.
+  /// Deletes images that have neither a name nor a holder, the caches of builds, and layers that no image needs.
   ///
   /// - Returns: what was deleted; `bytes` of files.
   public func prune() async throws(ImageError) -> (images: Int, layers: Int, bytes: Int) {
     let images = try await writer.remove { state throws(ImageError) in
-      state.catalog.removeUnnamed(
+      state.catalog.steps = StepCache()
+      return state.catalog.removeUnnamed(
         except: Dictionary(grouping: state.holds, by: \.owner).mapValues { Set($0.map(\.digest)) })
     }
+    await removeCacheFolders(owner: nil)
     let layers = await sweep()
     return (images, layers.count, layers.reduce(0) { $0 + $1.byteCount })
   }

@@ -14,6 +14,7 @@ import System
 /// | `layers/NAME/files` | the files of a layer, as overlayfs reads them |
 /// | `holders/DIGITS` | who holds an image |
 /// | `snapshots/DIGITS` | what a holder has written over its image |
+/// | `caches/DIGITS/DIGITS` | what builds mount as caches, by owner and id |
 /// | `new/` | what is not finished, or about to be deleted; emptied at the next start |
 /// | `lock` | locked while a daemon uses the store |
 struct StoreFolder: Sendable {

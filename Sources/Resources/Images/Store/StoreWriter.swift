@@ -55,6 +55,16 @@ actor StoreWriter {
     return try catalog.image(image.digest, owner: owner)
   }
 
+  /// Adds to the cache of builds.
+  ///
+  /// - Parameter writes: false if only times of use change, which can wait for the next change of the index.
+  func remember(_ steps: [String: BuiltLayer], owner: ExactString, bytesMax: Int, writes: Bool) throws(ImageError) {
+    var catalog = store.state.withLock(\.catalog)
+    catalog.steps.use(steps, owner: owner, at: .now(), bytesMax: bytesMax, catalog.layers)
+    if writes { try write(catalog) }
+    store.state.withLock { [catalog] in $0.catalog = catalog }
+  }
+
   /// Removes images or names. What is removed cannot be held any more from the first moment on.
   func remove<Result: Sendable>(
     _ change: @Sendable (inout StoreState) throws(ImageError) -> Result

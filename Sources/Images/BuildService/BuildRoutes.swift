@@ -1,0 +1,75 @@
+import Gateway
+import HTTP
+import HTTPServer
+import ImageService
+import Images
+import JSON
+import Model
+
+struct BuildRoutes: Sendable {
+  let service: BuildService
+  let gateway: Gateway
+
+  var all: [Route] { [Route(.post, "/v1/image-builds", build), Route(.get, "/v1/images/{name}/archive", export)] }
+
+  /// As for other routes of images: those of somebody else need the right to all cells, since any may use them.
+  private func caller(_ context: HTTPContext, to action: AccessAction) throws(APIError) -> Caller {
+    let caller = try context.caller()
+    try gateway.authorize(action, kind: "Cell", caller.user.isExactly(caller.account) ? .some : .every, by: caller)
+    return caller
+  }
+
+  /// The body is a line of JSON and then the context. The answer begins when all of it has arrived.
+  @Sendable private func build(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    try request.checkQuery([])
+    try request.requireAccept("application/x-ndjson")
+    let caller = try caller(context, to: .apply)
+    let place = try service.queue.enter(owner: caller.user)
+    var pieces = request.body.makeAsyncIterator()
+    var (line, rest) = ([UInt8](), nil as [UInt8]?)
+    while rest == nil, let piece = try await pieces.next() {
+      let end = piece.firstIndex(of: 0x0A)
+      line += piece[..<(end ?? piece.count)]
+      rest = end.map { Array(piece[($0 + 1)...]) }
+      guard line.count <= BuildRequest.bytesMax else {
+        throw APIError(.tooLarge, "the options, with Containerfile and secrets, are larger than 4 MiB")
+      }
+    }
+    let options = try await Cancellation.run { [line] _ in try BuildRequest(line) }
+    let (workspace, files): (Workspace, String)
+    do throws(ImageError) {
+      workspace = try Workspace(in: service.images.store, owner: caller.user)
+      files = try await workspace.unpack {
+        if let first = rest.take() { return first }
+        return try await pieces.next()
+      }
+    } catch { throw APIError(image: ImageError(error.kind, "context: \(error.message)")) }
+    let body = HTTPResponse.Body.stream(length: nil) { [self] writer in
+      let build = Build(options, context: files, workspace, service, gateway, caller) {
+        try await writer.write($0.bytes() + [0x0A])
+      }
+      var last: JSON
+      do {
+        // Not on the loop of the connection.
+        last = try await withTaskExecutorPreference(globalConcurrentExecutor) { ["image": try await build.run(place)] }
+      } catch { last = APIError(building: error).json(requestID: nil) }
+      await workspace.end()
+      place.leave()
+      try await writer.write(last.bytes() + [0x0A])
+    }
+    return HTTPResponse(headers: ["content-type": "application/x-ndjson"], body: body)
+  }
+
+  /// Who may run commands in a cell can read the files of its image anyway.
+  @Sendable private func export(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    try request.checkQuery([])
+    try request.requireAccept("application/x-tar")
+    let (name, owner) = (context.parameter("name"), try caller(context, to: .exec).user)
+    let archive: ImageArchive
+    do { archive = try await ImageArchive(name, in: try Workspace(in: service.images.store, owner: owner)) } catch {
+      throw APIError(building: error)
+    }
+    return HTTPResponse(
+      headers: ["content-type": "application/x-tar"], body: .stream(length: nil) { try await archive.write(to: $0) })
+  }
+}

@@ -1,0 +1,118 @@
+import Archive
+import Bytes
+import Crypto
+import Dispatch
+import HTTPServer
+import Images
+import JSON
+import Synchronization
+
+/// An image as an archive that is both an OCI image layout and what `docker save` writes.
+///
+/// The store keeps files, not archives. So layers are packed anew, once for their digests and once to send them, and
+/// those that came from elsewhere get other digests than they had.
+struct ImageArchive: Sendable {
+  private let workspace: Workspace
+  /// The lowest first.
+  private let layers: [(folder: String, digits: String, size: Int)]
+  private var documents: [(name: String, bytes: [UInt8])] = []
+
+  init(_ name: String, in workspace: Workspace) async throws {
+    let image = try workspace.images.image(name, owner: workspace.owner)
+    let (configuration, names) = try workspace.keep(image)
+    self.workspace = workspace
+    layers = try await Cancellation.run { cancellation in
+      try names.reversed().map(workspace.files).map { folder in
+        let (digits, size) = try LayerArchive.measure(cancellation) { try Self.pack(folder, $0) }
+        return (folder, digits, size)
+      }
+    }
+    let asked = try? ImageReference(name)
+    let tags = asked.flatMap { image.names.contains($0.description) ? [$0.description] : nil } ?? image.names
+    describe(configuration, tags: tags.filter { !$0.contains("@") })
+  }
+
+  private static func pack(_ folder: String, _ archive: LayerArchive) throws {
+    try LayerChanges.write(LayerFile(layers: [folder]), over: nil, to: archive)
+  }
+
+  private static func path(_ digits: String) -> String { "blobs/sha256/\(digits)" }
+
+  private mutating func describe(_ configuration: JSON, tags: [String]) {
+    func descriptor(_ type: String, _ digits: String, _ size: Int) -> JSON {
+      [
+        "mediaType": .string("application/vnd.oci.image.\(type)"), "digest": .string("sha256:\(digits)"),
+        "size": .integer(Int64(size)),
+      ]
+    }
+    func blob(_ type: String, _ json: JSON) -> (path: String, descriptor: JSON) {
+      let bytes = json.bytes(.canonical)
+      let digits = Hex.encode(Digest.sha256(bytes))
+      documents.append((Self.path(digits), bytes))
+      return (Self.path(digits), descriptor(type, digits, bytes.count))
+    }
+    // The store leaves out layers that change nothing, and Buildah needs an entry for each of the others.
+    let fits = configuration["history"].items.count { $0["empty_layer"] != true } == layers.count
+    let config = blob(
+      "config.v1+json",
+      configuration.with([
+        "rootfs": ["type": "layers", "diff_ids": .array(layers.map { .string("sha256:\($0.digits)") })],
+        "history": fits ? configuration["history"] : .array(layers.map { _ in .object([:]) }),
+      ]))
+    let manifest = blob(
+      "manifest.v1+json",
+      [
+        "schemaVersion": 2, "mediaType": "application/vnd.oci.image.manifest.v1+json", "config": config.descriptor,
+        "layers": .array(layers.map { descriptor("layer.v1.tar", $0.digits, $0.size) }),
+      ])
+    let names: JSON? = tags.first.map {
+      ["io.containerd.image.name": .string($0), "org.opencontainers.image.ref.name": .string($0)]
+    }
+    let index: JSON = ["schemaVersion": 2, "manifests": [manifest.descriptor.with(["annotations": names])]]
+    let docker: JSON = [
+      "Config": .string(config.path), "RepoTags": .array(tags.map { .string($0) }),
+      "Layers": .array(layers.map { .string(Self.path($0.digits)) }),
+    ]
+    documents += [
+      ("index.json", index.bytes()), ("manifest.json", JSON.array([docker]).bytes()),
+      ("oci-layout", Array(#"{"imageLayoutVersion":"1.0.0"}"#.utf8)),
+    ]
+  }
+
+  func write(to body: HTTPBodyWriter) async throws {
+    try await Cancellation.run { cancellation in
+      let writer = try TarWriter { Self.send(Array($0), to: body) }
+      func begin(_ name: String, _ kind: TarEntry.Kind, size: Int = 0) throws {
+        let attributes = FileAttributes(mode: kind == .file ? 0o644 : 0o755)
+        try writer.add(TarEntry(name: Array(name.utf8), kind: kind, size: Int64(size), attributes: attributes))
+      }
+      for folder in ["blobs", "blobs/sha256"] { try begin(folder, .folder) }
+      var written: Set<String> = []
+      for layer in layers where written.insert(layer.digits).inserted {
+        try begin(Self.path(layer.digits), .file, size: layer.size)
+        try LayerArchive.write(to: { (try? writer.write($0)) != nil }, cancellation) { try Self.pack(layer.folder, $0) }
+      }
+      for (name, bytes) in documents {
+        try begin(name, .file, size: bytes.count)
+        try bytes.withUnsafeBytes { try writer.write($0) }
+      }
+      try writer.finish()
+    }
+  }
+
+  /// Blocks until the client has room; false when it has left.
+  private static func send(_ bytes: [UInt8], to body: HTTPBodyWriter) -> Bool {
+    final class Outcome: Sendable {
+      let isSent = Atomic(false)
+      let done = DispatchSemaphore(value: 0)
+    }
+    let outcome = Outcome()
+    Task {
+      let isSent = (try? await body.write(bytes)) != nil
+      outcome.isSent.store(isSent, ordering: .releasing)
+      outcome.done.signal()
+    }
+    outcome.done.wait()
+    return outcome.isSent.load(ordering: .acquiring)
+  }
+}

@@ -1,0 +1,104 @@
+import Arguments
+import Client
+import Glibc
+import JSON
+import Model
+import NodeClient
+import System
+
+extension ImageCommands {
+  static let build = Command(
+    "build", "Build an image from a Containerfile or Dockerfile",
+    discussion: """
+      Steps run in cells, and reach all public addresses. For a package mirror on a private address:
+        aether image build --egress 10.0.0.7:3142 --build-arg http_proxy=http://10.0.0.7:3142 .
+      """,
+    options: [
+      .value("file", "f", "FILE", "The Containerfile; - for standard input", completion: .files),
+      .value("tag", "t", "IMAGE", "Name of the image; otherwise that of the folder", isRepeatable: true),
+      .value("build-arg", nil, "NAME[=VALUE]", "Value for ARG; without one, from the environment", isRepeatable: true),
+      .value("target", nil, "STAGE", "Build this stage instead of the last"),
+      .value("label", nil, "NAME=VALUE", "Add a label to the image", isRepeatable: true),
+      .value("secret", nil, "id=ID,src=FILE", "For RUN --mount=type=secret; also env=VARIABLE", isRepeatable: true),
+      .flag("no-cache", nil, "Carry out every step"),
+      .flag("pull", nil, "Fetch the images of FROM even if the node has them"),
+      .value("egress", nil, "HOST", "Allow connections only to this host or HOST:PORT", isRepeatable: true),
+      .value("network", nil, "MODE", "Network of the steps", choices: ["default", "none", "host"]),
+      .flag("quiet", "q", "Print only name and digest of the image"),
+    ],
+    operands: [Operand("FOLDER", "the context: what COPY reads", completion: .files)]
+  ) { arguments in
+    var build = ImageBuild(
+      context: arguments.operand("FOLDER") ?? ".", file: arguments.value("file"), tags: arguments.all("tag"),
+      target: arguments.value("target"))
+    for (name, value) in arguments.all("build-arg").map(assignment) { build.arguments[name] = value ?? variable(name) }
+    for (name, value) in arguments.all("label").map(assignment) { build.labels[name] = value ?? "" }
+    for text in arguments.all("secret") {
+      let (id, value) = try secret(text, arguments)
+      build.secrets[id] = value
+    }
+    (build.usesCache, build.pulls) = (!arguments.flag("no-cache"), arguments.flag("pull"))
+    (build.egress, build.network) = (try arguments.egress(), arguments.value("network"))
+    build.isQuiet = arguments.flag("quiet")
+    try print(try await build.run(APIClient(arguments)))
+    return 0
+  }
+
+  private static func assignment(_ text: String) -> (name: String, value: String?) {
+    let parts = text.utf8.split(separator: UInt8(ascii: "="), maxSplits: 1, omittingEmptySubsequences: false)
+      .map { String(decoding: $0, as: UTF8.self) }
+    return (parts[0], parts.dropFirst().first)
+  }
+
+  private static func variable(_ name: String) -> String? { getenv(name).map { String(cString: $0) } }
+
+  private static func secret(_ text: String, _ arguments: ParsedArguments) throws -> (id: String, value: [UInt8]) {
+    let fields = Dictionary(text.split(separator: ",").map { assignment(String($0)) }.map { ($0, $1 ?? "") }) { $1 }
+    guard let id = fields["id"], Set(fields.keys).isSubset(of: ["id", "src", "source", "env", "type"]) else {
+      throw UsageError("--secret takes id=ID,src=FILE or id=ID,env=VARIABLE", path: arguments.path)
+    }
+    let source = fields["src"] ?? fields["source"]
+    if let source, fields["type"] != "env" {
+      do throws(SystemError) { return (id, try Files.read(source, limit: 4 << 20)) } catch {
+        throw APIError(.invalid, "--secret \(id): \(error)")
+      }
+    }
+    let name = fields["env"] ?? source ?? id
+    guard let value = variable(name) else {
+      throw APIError(.invalid, "--secret \(id): the variable \(name) is not set")
+    }
+    return (id, Array(value.utf8))
+  }
+
+  static let export = Command(
+    "export", "Write an image to an archive that docker, podman and skopeo load",
+    options: [.value("output", "o", "FILE", "The archive; otherwise standard output", completion: .files)],
+    operands: [nameOperand]
+  ) { arguments in
+    let path = arguments.value("output").flatMap { $0 == "-" ? nil : $0 }
+    guard path != nil || isatty(STDOUT_FILENO) == 0 else {
+      throw UsageError("name the archive with -o, or redirect the output", path: arguments.path)
+    }
+    let archive = try await APIClient(arguments).open(
+      "GET", "/v1/images/\(APIClient.segment(arguments.operand("IMAGE") ?? ""))/archive",
+      headers: ["accept": "application/x-tar"]
+    ).body
+    guard let path else {
+      try await Output.write(archive, nil)
+      return 0
+    }
+    // A file gets its name when it is complete; a pipe or a device must not be replaced.
+    var status = stat()
+    let isFile = lstat(path, &status) != 0 || status.st_mode & S_IFMT == S_IFREG
+    let partial = isFile ? "\(path).\(getpid()).part" : path
+    defer { if isFile { unlink(partial) } }
+    do {
+      let file = try FileDescriptor.open(partial, O_WRONLY | O_CREAT | (isFile ? O_EXCL : O_TRUNC), mode: 0o600)
+      for try await piece in archive { try file.writeAll(piece) }
+      if isFile, rename(partial, path) != 0 { throw SystemError("rename", path, errno: errno) }
+    } catch let error as SystemError {
+      throw APIError(.failedPrecondition, "\(path): \(SystemError.message(errno: error.errno))")
+    }
+    return 0
+  }
+}

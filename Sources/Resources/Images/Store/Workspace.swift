@@ -1,0 +1,205 @@
+import Archive
+import Glibc
+import JSON
+import Model
+import Synchronization
+import System
+
+/// What a build or an export has in the store: layers that must not be deleted meanwhile, and a folder of its own.
+/// Both are given up with this object, or at the next start.
+public final class Workspace: Sendable {
+  /// Takes the next bytes of a tar archive; false after an error.
+  public typealias Sink = (UnsafeRawBufferPointer) -> Bool
+
+  public static let architecture = Platform.current.architecture
+  public static let layersMax = Limits.layersMax
+
+  public let images: ImageStore
+  public let owner: String
+  private let id: Int
+  private let folder: String
+  /// Steps by their keys, for the cache.
+  private let steps = Mutex<[String: BuiltLayer]>([:])
+  private let hasEnded = Atomic(false)
+
+  private var store: StoreReader { images.store }
+
+  public init(in images: ImageStore, owner: String) throws(ImageError) {
+    folder = try withDisk { () throws(SystemError) in try images.store.folder.makeTemporary() }
+    id = images.store.state.withLock { $0.beginImport(owner: ExactString(owner)) }
+    self.images = images
+    self.owner = owner
+  }
+
+  deinit {
+    if hasEnded.load(ordering: .acquiring) { return }
+    Task { [images, id, folder] in await Self.end(images, id, folder) }
+  }
+
+  /// Gives everything up now.
+  public func end() async {
+    if !hasEnded.exchange(true, ordering: .acquiringAndReleasing) { await Self.end(images, id, folder) }
+  }
+
+  private static func end(_ images: ImageStore, _ id: Int, _ folder: String) async {
+    images.store.state.withLock { $0.endImport(id) }
+    _ = await images.sweep()
+    await images.delete([folder])
+  }
+
+  /// A new empty folder.
+  public func makeFolder() throws(ImageError) -> String {
+    let path = folder + store.folder.temporaryName().dropFirst(store.folder.unfinished.count)
+    try withDisk { () throws(SystemError) in _ = try Files.makeDirectory(path, mode: 0o700) }
+    return path
+  }
+
+  /// Deletes one that is no longer needed.
+  public func remove(_ folder: String) async { await images.delete([folder]) }
+
+  /// The folder that overlayfs stacks.
+  public func files(of layer: String) -> String { store.folder.files(of: layer) }
+
+  /// Keeps the layers of an image of the owner.
+  ///
+  /// - Returns: its configuration, and the names of its layers, topmost first.
+  public func keep(_ image: StoredImage) throws(ImageError) -> (configuration: JSON, layers: [String]) {
+    let entry = store.state.withLock { state in
+      let entry = state.catalog.images[ExactString(owner)]?[image.digest]
+      for layer in entry?.layers ?? [] { state.show(layer, id) }
+      return entry
+    }
+    guard let entry else { throw ImageError(.notFound, "the image \(image.digest) was removed") }
+    let file = "\(store.folder.configurations)/\(StoreFolder.digits(entry.configurationDigest))"
+    let bytes = try withDisk { () throws(SystemError) in try Files.read(file, limit: Limits.configurationBytesMax) }
+    return (try JSON.document(bytes, "configuration", sizeMax: bytes.count), entry.layers)
+  }
+
+  // MARK: Archives
+
+  /// Unpacks an archive as it arrives, with the checks of a layer.
+  ///
+  /// - Returns: the folder with its files.
+  public func unpack(_ next: () async throws -> [UInt8]?) async throws(ImageError) -> String {
+    let folder = try makeFolder()
+    _ = try await ImageStore.LayerFeeder.run("build-context") { content throws(ImageError) in
+      content.stopHashing()
+      return try LayerWriter.unpack(content, into: folder)
+    } feed: { feeder throws(ImageError) in
+      while true {
+        let bytes: [UInt8]?
+        do { bytes = try await next() } catch {
+          throw Task.isCancelled ? .cancelled : ImageError(.unavailable, "the upload broke off: \(error)")
+        }
+        guard let bytes else { return }
+        try await feeder.write(bytes[...])
+      }
+    }
+    return "\(folder)/\(LayerWriter.filesName)"
+  }
+
+  /// The same for a file, which may be compressed. Blocks, and needs a thread of its own.
+  ///
+  /// - Parameter proceeds: false gives up.
+  /// - Returns: also the folders that the archive does not describe; `nil` if the file is not an archive.
+  public func unpack(
+    _ file: borrowing FileDescriptor, size: Int, proceeds: @escaping () -> Bool
+  ) throws(ImageError) -> (files: String, implied: Set<TreePath>)? {
+    let (raw, buffer) = (file.raw, UnsafeMutableRawBufferPointer.allocate(byteCount: 64 << 10, alignment: 4096))
+    defer { buffer.deallocate() }
+    let archive = try? TarReader(inflatedBytesMax: max(Limits.inflationFloor, size * Limits.inflationMax)) {
+      let count = proceeds() ? read(raw, buffer.baseAddress, buffer.count) : 0
+      return count > 0 ? UnsafeRawBufferPointer(rebasing: buffer[..<count]) : nil
+    }
+    guard let archive, let first = try? archive.nextEntry() else { return nil }
+    let folder = try makeFolder()
+    _ = try LayerWriter.unpack(archive, first: [first], into: folder)
+    let list = try withDisk { () throws(SystemError) in
+      try Files.read("\(folder)/\(LayerWriter.impliedName)", limit: .max)
+    }
+    return ("\(folder)/\(LayerWriter.filesName)", Set(list.split(separator: 0).compactMap { TreePath(Array($0)) }))
+  }
+
+  /// Files that came from an archive that `write` made.
+  public struct Unpacked: Sendable {
+    fileprivate var folder: String
+    fileprivate var contents: LayerContents
+
+    public var files: String { "\(folder)/\(LayerWriter.filesName)" }
+  }
+
+  /// Unpacks the archive that `write` makes, so that what is on the disk is what its digest says. Blocks.
+  public func unpack(write: (@escaping Sink) throws -> Void) throws -> Unpacked {
+    let folder = try makeFolder()
+    let stream = try DecodingStream("build-layer", isHashed: false) { content throws(ImageError) in
+      try LayerWriter.unpack(content, into: folder)
+    }
+    defer { stream.cancel() }
+    var failure: ImageError?
+    do {
+      try write { bytes in
+        do throws(ImageError) { try stream.write(bytes) } catch { failure = error }
+        return failure == nil
+      }
+    } catch { throw failure ?? error }
+    return Unpacked(folder: folder, contents: try stream.finish().output)
+  }
+
+  // MARK: Steps
+
+  /// What a step with this key has made before.
+  public func cached(_ key: String) -> BuiltLayer? {
+    let layer = store.state.withLock { state in
+      let layer = state.catalog.steps.layer(key, owner: ExactString(owner))
+      if let name = layer?.name { state.show(name, id) }
+      return layer
+    }
+    return steps.withLock { steps in
+      steps[key] = steps[key] ?? layer
+      return steps[key]
+    }
+  }
+
+  /// Makes a layer of the result of a step.
+  public func add(_ unpacked: Unpacked, key: String) async throws(ImageError) -> BuiltLayer {
+    let name = unpacked.contents.entryCount == 0 ? nil : StoreFolder.digits(unpacked.contents.digest)
+    if let name { try await images.writer.adopt(unpacked.folder, as: name, unpacked.contents, id) }
+    let layer = BuiltLayer(name: name, createdAt: .now())
+    steps.withLock { $0[key] = layer }
+    return layer
+  }
+
+  /// Puts the steps so far into the owner's cache, whose layers then have at most `bytesMax`.
+  public func remember(bytesMax: Int) async throws(ImageError) {
+    let (steps, owner, folder) = (steps.withLock { $0 }, ExactString(owner), store.folder)
+    let cache = store.state.withLock(\.catalog.steps)
+    let isNew = steps.contains { cache.layer($0, owner: owner) != $1 }
+    if isNew {
+      // The layers must be on the disk before the index names them.
+      let synced = await Thread.run(name: "image-sync") { Result { () throws(SystemError) in try folder.sync() } }
+      try withDisk { () throws(SystemError) in try synced.get() }
+    }
+    try await images.writer.remember(steps, owner: owner, bytesMax: bytesMax, writes: isNew)
+  }
+
+  /// Adds an image, whose digest is that of its configuration.
+  ///
+  /// - Parameter layers: names, topmost first.
+  public func register(
+    _ configuration: JSON, layers: [String], names: [ImageReference]
+  ) async throws(ImageError) -> StoredImage {
+    let bytes = configuration.bytes(.canonical)
+    let digest = JSON.digest(bytes)
+    if let known = try? images.image(digest, owner: owner), names.allSatisfy({ known.names.contains($0.description) }) {
+      return known
+    }
+    // As the next start will read it.
+    let json = try JSON.document(bytes, "configuration", sizeMax: Limits.configurationBytesMax)
+    let image = ImportedImage(
+      digest: digest, names: Dictionary(names.map { ($0.description, digest) }) { first, _ in first },
+      configurationDigest: digest, configurationBytes: bytes,
+      document: ImageDocument(
+        configuration: try ImageConfiguration(image: json), layers: layers.reversed().map { "sha256:" + $0 }))
+    return try await images.register(image, owner, id)
+  }
+}

@@ -1,0 +1,282 @@
+"""`aether image build` and `export`, with Buildah as the oracle. No step connects to anything."""
+
+import json
+import os
+import random
+import shutil
+
+from node import PROGRAMS, main, same, scenario, until, write
+
+BUILDAH = "buildah --root $PWD/buildah --runroot $PWD/buildah/run --storage-driver vfs"
+
+
+def start(node, **configuration):
+    """With the image `box`, whose /bin is a link, and a context in `app`."""
+    node.sh("""mkdir -p files/usr/bin files/etc files/run app; mkdir -m 1777 files/tmp; ln -s usr/bin files/bin
+        cp /bin/busybox files/bin; chroot files /bin/busybox --install -s /bin; ln -s ../run/resolver/conf files/etc/resolv.conf
+        printf 'root:x:0:0::/root:\\nweb:x:33:34::/www:\\n' >files/etc/passwd; echo staff:x:50: >files/etc/group
+        tar -C files -cf box.tar .""")
+    node.start(network={"pool": f"10.{random.randrange(100, 200)}.{random.randrange(256)}.0/24"}, **configuration)
+    node.sh("aether image import box.tar")
+
+
+def put(node, files):
+    for name, text in files.items():
+        os.makedirs(os.path.dirname(f"{node.folder}/app/{name}"), exist_ok=True)
+        write(f"{node.folder}/app/{name}", text)
+
+
+def build(node, text, options="", prefix=""):
+    result = node.result(f"{prefix} aether image build -f - {options} app", text)
+    assert result.returncode == 0, result
+    return result
+
+
+def fails(node, text, message, options="", prefix=""):
+    node.refuses(f"{prefix} aether image build -q -f - {options} app", message, text)
+
+
+def unpacked(node, source, name):
+    """The files and the configuration of an image, as umoci sees them."""
+    node.sh(f"skopeo copy -q {source} oci:layout:{name}; umoci unpack --image layout:{name} {name}")
+    files = node.sh(f"""cd {name}/rootfs; find . -mindepth 1 -printf '%p %y %m %U:%G %l' ! -type d -printf ' %n' , -printf '\\n'
+        find . -type f -exec md5sum {{}} +; getcap -r .""")
+    return set(files.splitlines()), json.loads(node.sh(f"skopeo inspect --config oci:layout:{name}"))["config"]
+
+
+def user(node, name, options=""):
+    return "AETHER_TOKEN=" + node.sh(f"aether user add {name} {options} >&2; aether user token {name}")
+
+
+def nothing_is_left(node):
+    until(lambda: not os.listdir(node.root + "/images/new") + os.listdir(node.root + "/node/cells") + node.groups())
+
+
+@scenario
+def same_image_as_buildah(node):
+    start(node)
+    text = """ARG BASE=box
+FROM ${BASE} AS tools
+RUN mkdir -p /out/empty /old/sub /gone /again && echo a >/old/sub/a && echo b >/old/b && touch /gone/x /again/x
+RUN echo tool >/out/tool && chown 33:50 /out/tool && chmod 4755 /out/tool && ln /out/tool /out/twin && mkfifo /fifo
+
+FROM tools
+ARG VERSION=1
+ENV A="one two" \\
+    # a comment
+    B=${VERSION:+v}$VERSION C=${MISSING:-'x y'}
+ENV OLD some words
+LABEL "a.b"="c d" version=$B
+WORKDIR /srv
+WORKDIR app
+COPY --from=tools /out /opt/
+COPY --chown=33:staff src/ lib
+COPY --chmod=750 *.txt ./
+COPY ["with blank", "/etc/"]
+COPY script /bin/
+COPY . /all/
+ADD packed.tar.xz packed.tar.gz /unpacked/
+ADD plain.gz /
+RUN mv /old /new && rm /new/b && rm -r /gone /again && mkdir /again && echo "$A $VERSION $PWD" >/again/y
+USER web
+RUN ["sh", "-c", "id -u >/tmp/id"]
+EXPOSE 80 53/udp
+STOPSIGNAL SIGQUIT
+ENTRYPOINT ["sh", "-c"]
+CMD echo "$A"
+"""
+    ignored = "**/*.log\nsecret\n!secret/public\nDockerfile\n"
+    names = ["a.txt", "b.txt", "with blank", "script", "src/x.c", "src/deep/y.log", "secret/key", "secret/public"]
+    put(node, {"Dockerfile": text, ".dockerignore": ignored, f"src/{'long' * 40}/é": ""} | {name: name for name in names})
+    node.sh("""cd app; ln -s /etc/shadow src/link; gzip <a.txt >plain.gz
+        tar -cJf packed.tar.xz --owner 7 src; tar -czf packed.tar.gz a.txt""")
+    assert node.sh("aether image build -q --build-arg VERSION=2 app").startswith("app:latest sha256:")
+    node.sh(f"""aether image export app -o app.tar; base=$({BUILDAH} from scratch)
+        {BUILDAH} add -q $base box.tar /; {BUILDAH} commit -q --identity-label=false $base box
+        {BUILDAH} build -q --pull-never --isolation chroot --identity-label=false --build-arg VERSION=2 -t oci:peer app""")
+    ours, configuration = unpacked(node, "docker-archive:app.tar", "ours")
+    theirs, expected = unpacked(node, "oci:peer", "theirs")
+    # Buildah leaves its mount points in the image.
+    leaked = {"./dev", "./proc", "./sys", "./etc/hosts", "./etc/hostname", "./run/resolver", "./run/resolver/conf"}
+    same(ours, {line for line in theirs if not leaked & set(line.split())})
+    assert "./opt/tool f 4755 33:50  2" in ours
+    configuration["Env"].sort()
+    expected["Env"].sort()
+    same(configuration, expected)
+    same(node.sh("aether run --rm app 'cat /new/sub/a /again/*; ls /gone /new/b 2>&-; echo $B'"), "a\none two 2 /srv/app\nv2")
+    nothing_is_left(node)
+
+
+@scenario
+def mounts_documents_and_links(node):
+    start(node)
+    put(node, {"in": "bound", "tree/bin/extra": "", "tree/up/file": "", "pkg/a/p.json": "", "pkg/a/x.md": ""})
+    node.sh(f"mkdir outside; ln -s {node.folder}/log app/out; printf hunter2 >token")
+    libraries = node.sh("ldd /usr/sbin/setcap | grep -o '/[^ ]*'").split()
+    node.sh(f"mkdir app/setcap; cp --parents -L /usr/sbin/setcap {' '.join(libraries)} app/setcap")
+    text = f"""# syntax=docker/dockerfile:1
+FROM box AS parent
+ONBUILD RUN echo triggered >/trigger
+FROM scratch AS unused
+RUN false
+FROM parent
+ARG WHO=world
+COPY <<EOF <<-'RAW' /texts/
+hello $WHO
+EOF
+\thello $WHO
+\tRAW
+RUN <<EOF
+#!/bin/sh -e
+ln -s {node.folder}/outside /up
+echo changed >>/etc/hosts
+EOF
+RUN cat <<A >/two && cat <<B >>/two
+$WHO
+A
+b
+B
+COPY --link tree /
+COPY --parents --exclude=*.md pkg/*/* optional* /parents/
+RUN --mount=type=cache,target=/var/cache/x,sharing=locked echo kept >/var/cache/x/file
+RUN --mount=type=cache,target=/var/cache/x --mount=source=in,target=/in --mount=type=tmpfs,target=/scratch \\
+    --mount=from=parent,source=/etc,target=/other,rw touch /scratch/x /other/x /other/passwd && cat /var/cache/x/file /in >/seen
+COPY setcap /
+RUN setcap cap_net_raw+p /two && ip route | grep -q default
+RUN --network=none ! ip route | grep -q default
+USER web
+RUN --mount=type=secret,id=token,uid=33 --mount=type=secret,id=token,env=T test $(cat /run/secrets/token) = $T -a $http_proxy = p
+WORKDIR /home/web
+VOLUME /data
+HEALTHCHECK --interval=1m30s --retries=2 CMD true
+"""
+    build(node, text, "--secret id=token,src=token --build-arg http_proxy=p")
+    node.sh("aether image export app -o app.tar; ! grep -q -e hunter2 -e http_proxy=p app.tar")
+    files, _ = unpacked(node, "oci-archive:app.tar", "ours")
+    same(
+        node.sh("cd ours/rootfs; cat trigger texts/EOF texts/RAW two seen"),
+        "triggered\nhello world\nhello $WHO\nworld\nb\nkept\nbound",
+    )
+    paths = {line.split()[0] for line in files}
+    assert {"./usr/bin/extra", f".{node.folder}/outside/file", "./parents/pkg/a/p.json"} <= paths, paths
+    assert {"./two cap_net_raw=p", "./home/web d 755 33:34"} <= {line.strip() for line in files}, files
+    leaked = "dev proc sys var in other scratch run/secrets run/resolver etc/hosts etc/hostname parents/pkg/a/x.md"
+    same(paths & {"./" + name for name in leaked.split()}, set())
+    same(os.listdir(node.folder + "/outside"), [])
+    configuration = json.loads(node.sh("aether image list -o json"))["items"][0]["configuration"]
+    same((configuration["volumes"], configuration["healthCheck"]["intervalMilliseconds"]), (["/data"], 90000))
+    fails(node, "FROM box\nCOPY out /", "-:2: out is not in the context")
+    fails(node, "FROM box\nCOPY ../token /", "is not in the context")
+    fails(node, "FROM box\nRUN ln -s loop /loop\nCOPY in /loop/", "-:3: /loop leads through more than 40")
+    fails(node, "FROM box\n\nRUN echo why; exit 7", "why\naether: -:3: RUN failed")
+    fails(node, "FROM box\nRUN touch /.wh.x", "start with .wh.")
+    fails(node, "FROM box\nRUN --mount=type=secret,id=x,required true", "--secret id=x")
+    fails(node, "FROM box AS a\nCOPY --from=a / /", "needs its own result")
+    fails(node, "FROM box AS a", "accepted: a", "--target b")
+    nothing_is_left(node)
+
+
+@scenario
+def cache_and_interruptions(node):
+    start(node)
+    put(node, {"a": "1", "b": "1"})
+    text = """FROM box AS first
+COPY b /
+FROM box
+RUN true
+COPY a /
+RUN --mount=type=cache,target=/c cat /proc/sys/kernel/random/uuid >/id
+RUN --mount=from=first,source=b,target=/b cp /b /copy
+"""
+    first = build(node, text)
+    same(json.loads(node.sh("aether image list -o json"))["items"][0]["layers"], 4)
+
+    def endless():
+        write(node.folder + "/endless", "FROM box\nRUN sleep 1000 & echo running; sleep 1000")
+        child = node.spawn("aether image build -f endless app 2>progress")
+        until(lambda: node.succeeds("grep -x running progress && rm progress"))
+        return child
+
+    endless().kill()
+    nothing_is_left(node)
+    child = endless()
+    node.kill()
+    assert child.wait() != 0
+    node.start()
+    nothing_is_left(node)
+    node.sh("touch -d yesterday app/a app/b; touch app/other")
+    again = build(node, text)
+    same((again.stdout, again.stderr.count("cached")), (first.stdout, 5))
+    put(node, {"b": "2"})
+    same(build(node, text).stderr.count("cached"), 3)
+    same(node.sh("aether run --rm app cat /copy"), "2")
+    node.sh("chmod +x app/a")
+    same(build(node, text).stderr.count("cached"), 2)
+    same(build(node, text, "--no-cache").stderr.count("cached"), 0)
+    # Deeper than a path can name.
+    deep = "p=$(seq -s/ 300); mkdir -p $p; for i in $(seq 9); do mkdir -p n/$p; mv 1 n/$p; mv n 1; done"
+    fails(node, f"FROM box\nRUN {deep}", "-:2: ")
+    node.sh("aether image remove app; aether image prune")
+    nothing_is_left(node)
+    same(len(os.listdir(node.root + "/images/layers")), 1)
+    same(node.sh(f"find {node.root}/images/caches -mindepth 2"), "")
+
+
+@scenario
+def rights_and_limits(node):
+    start(node, builds={"cacheSize": "1Mi", "concurrency": 1})
+    ada, viewer = user(node, "ada"), user(node, "vic", "--role viewer")
+    node.sh(f"{ada} aether image import box.tar")
+    text = "FROM box\nRUN cat /proc/self/uid_map; head -c 600000 /dev/zero >/a\nRUN cp /a /b"
+    build(node, text, "-t mine")
+    same(build(node, text).stderr.count("cached"), 1)
+    output = build(node, text, prefix=ada).stderr
+    assert "cached" not in output and " 65536" in output, output
+    node.refuses(f"{ada} aether image export mine -o x.tar", "no image")
+    node.refuses(f"{viewer} aether image export box -o x.tar", "viewer")
+    fails(node, text, "viewer", prefix=viewer)
+    fails(node, "FROM box\nRUN --network=host true", "namespaces.network", prefix=ada)
+    node.sh("aether user quota ada memory=32Mi")
+    fails(node, "FROM box\nRUN tail /dev/zero", "memory", prefix=ada)
+    node.sh("aether user allow ada --actions get,apply")
+    fails(node, "FROM box\nRUN true", "may not exec", prefix=ada)
+    # One at a time.
+    write(node.folder + "/endless", "FROM box\nRUN echo running; sleep 1000")
+    child = node.spawn("aether image build -f endless app 2>first")
+    until(lambda: node.succeeds("grep -x running first"))
+    waiting = node.spawn("aether image build -f - app <<<'FROM box' >second 2>&1")
+    until(lambda: node.succeeds("grep waiting second"))
+    child.kill()
+    same(waiting.wait(), 0)
+
+
+@scenario
+def no_way_around_approval(node):
+    node.start(policy={"approvals": [{"approval": "swarm/release", "owners": ["ci"]}]})
+    node.sh("mkdir app")
+    fails(node, "FROM scratch\nRUN true", "approval of swarm/release", prefix=user(node, "ci"))
+
+
+@scenario
+def without_root(node):
+    node.sh("mkdir -p app/bin programs; cp /bin/busybox app/bin; cp $AETHER_INIT programs/aether-init")
+    shutil.copy(PROGRAMS + "/aetherd", node.folder + "/programs")
+    node.sh("chown -R 65534:65534 .")
+    nobody = "setpriv --reuid 65534 --regid 65534 --clear-groups env AETHER_INIT=$PWD/programs/aether-init PATH=programs"
+    node.start(prefix=nobody)
+    text = """FROM scratch AS one
+COPY bin /bin
+RUN ["/bin/busybox", "--install", "-s", "/bin"]
+RUN mkdir /d /e && echo x >/d/old && echo y >/e/f && echo z >/shadow && chmod 0 /shadow
+RUN rm -r /d && mkdir /d && touch /d/new && mv /e /moved
+"""
+    build(node, text)
+    same(node.sh("aether run --rm app sh -c 'ls /d; cat /moved/f /shadow'"), "new\ny\nz")
+    fails(node, text + "RUN false", "--network host")
+    build(node, text + "RUN true", "--network host")
+    same(node.sh("aether image export app | tar -xO manifest.json | grep -c app:latest"), "1")
+    node.kill()
+    node.sh(f"{nobody} aetherd end-work --root {node.root}")
+
+
+main()

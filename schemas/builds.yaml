@@ -1,0 +1,32 @@
+paths:
+  /v1/image-builds:
+    post:
+      operationId: buildImage
+      tags: [images]
+      summary: "Build an image from a Containerfile"
+      description: >-
+        The body is one line of JSON, and then the context as a tar archive, also compressed with gzip or zstd. The line
+        has `containerfile` (its text), and optionally `file` (its name for messages), `tags`, `arguments`, `labels`,
+        `secrets` (Base64 by id), `target`, `cache`, `pull`, `network` (`default`, `none`, `host`) and `egress` (as for
+        cells). The build ends with the connection.
+      requestBody:
+        required: true
+        content: {application/octet-stream: {schema: {type: string, format: binary}}}
+      responses:
+        "200":
+          description: "Lines of JSON, each with `step`, `message` or `output` (Base64); the last has `image` or `error`"
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
+          content: {application/x-ndjson: {schema: {type: string}}}
+        "507": {$ref: "#/components/responses/StorageFull"}
+  /v1/images/{name}/archive:
+    get:
+      operationId: exportImage
+      parameters: [{name: name, in: path, required: true, schema: {type: string}, description: "A name or digest, percent-encoded"}]
+      tags: [images]
+      summary: "An image as an archive"
+      responses:
+        "200":
+          description: "An OCI image layout that `docker load` reads as well"
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
+          content: {application/x-tar: {schema: {type: string, format: binary}}}
+        "507": {$ref: "#/components/responses/StorageFull"}
