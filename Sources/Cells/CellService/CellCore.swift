@@ -183,7 +183,7 @@ struct CellCore: WorkloadCore {
     _ cell: CellObservation, _ spec: CellSpec, _ view: WorkloadView, _ plan: inout Plan
   ) -> Progress {
     // A cell is paused together with the one around it.
-    let isPaused = spec.isPaused || spec.isPausedByVolume(view) || (isInside && view.parent?.hosting == .paused)
+    let isPaused = spec.isPaused || !spec.backups(view).isEmpty || (isInside && view.parent?.hosting == .paused)
     let serving = decideServing(cell, spec, view, &plan)
     if cell.liveFingerprint != spec.liveFingerprint, let holder = view.portHolder, view.inFlight == nil {
       hosting = cell.isPaused ? .paused : .ready
@@ -267,6 +267,9 @@ struct CellCore: WorkloadCore {
     members["processes"] = [
       "total": .integer(Int64(processes.count)), "running": .integer(Int64(processes.count { $0.isRunning })),
     ]
+    if cell?.isPaused == true, view.inFlight == nil, let backups = declared.spec?.backups(view), !backups.isEmpty {
+      members["backups"] = .array(backups.map { .string($0) })
+    }
     if !ports.claims.isEmpty { members["ports"] = ports.json }
     members["restarts"] = .integer(view.children.reduce(0) { $0 + $1.restarts })
     return declared.status(

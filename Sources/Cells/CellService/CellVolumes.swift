@@ -12,7 +12,7 @@ extension CellSpec {
   /// `nil`: all its volumes can be mounted.
   func waitForVolumes(_ view: WorkloadView) -> Progress? {
     for mount in volumes {
-      let access = access(to: mount, view)
+      let access = VolumeAccess(values(of: mount, view))
       if access == .open { continue }
       let message =
         access.map { "waits for the \($0) of volume \(mount.name)" }
@@ -22,12 +22,13 @@ extension CellSpec {
     return nil
   }
 
-  func isPausedByVolume(_ view: WorkloadView) -> Bool {
-    volumes.contains { $0.isWritable && access(to: $0, view) == .backup }
+  /// The backups of its volumes for which it is to be paused.
+  func backups(_ view: WorkloadView) -> [String] {
+    volumes.filter(\.isWritable).compactMap { VolumeAccess.backup(in: values(of: $0, view)) }
   }
 
-  private func access(to mount: VolumeMount, _ view: WorkloadView) -> VolumeAccess? {
-    VolumeAccess(view.values[mount.resource(of: view.resource.metadata.owner)])
+  private func values(of mount: VolumeMount, _ view: WorkloadView) -> ValueDigests? {
+    view.values[mount.resource(of: view.resource.metadata.owner)]
   }
 }
 

@@ -34,22 +34,14 @@ extension CellRoutes {
     }
     let copy = FileCopy.write(try Self.path(request), name: name, keepsOwners: try request.queryFlag("keepOwners"))
     let run = try await start(copy, request, context)
-    var failure: (any Error)?
-    do {
-      pieces: for try await piece in request.body {
-        // Content of a request within this process comes in one piece, which may be too long for one message.
-        for start in stride(from: 0, to: piece.count, by: 64 << 10) {
-          // It has ended, and its exit says why.
-          do { try await run.session.write(Array(piece[start...].prefix(64 << 10))) } catch { break pieces }
-        }
+    pieces: for try await piece in request.body {
+      // Content of a request within this process comes in one piece, which may be too long for one message.
+      for start in stride(from: 0, to: piece.count, by: 64 << 10) {
+        guard await run.write(Array(piece[start...].prefix(64 << 10))) else { break pieces }
       }
-    } catch { failure = error }
-    // Also when the client has left: it then removes the file that is incomplete.
-    try await Task {
-      await run.session.closeInput()
-      while try await run.next() != nil {}
-    }.value
-    if let failure { throw failure }
+    }
+    await run.session.closeInput()
+    while try await run.next() != nil {}
     return HTTPResponse(status: .noContent)
   }
 
@@ -78,21 +70,34 @@ private actor CopyRun {
 
   init(_ session: any CommandSession) { self.session = session }
 
-  deinit {
-    guard !hasEnded else { return }
-    // Fails when it has ended meanwhile.
-    Task { [session] in try? await session.kill() }
+  deinit { if !hasEnded { Self.abandon(session) } }
+
+  /// At the end of its input it removes the file that is incomplete; but the cell may have stopped it.
+  private static func abandon(_ session: any CommandSession) {
+    Task {
+      await session.closeInput()
+      try await Task.sleep(for: .seconds(2))
+      // Fails when it has ended.
+      try await session.kill()
+    }
   }
+
+  private func whileWanted<Value: Sendable>(_ wait: () async -> Value) async -> Value {
+    await withTaskCancellationHandler(operation: wait) { [session] in Self.abandon(session) }
+  }
+
+  /// - Returns: false if it has ended; ``next()`` says why.
+  func write(_ bytes: [UInt8]) async -> Bool { await whileWanted { (try? await session.write(bytes)) != nil } }
 
   /// The next output; `nil` after its success.
   func next() async throws(APIError) -> [UInt8]? {
-    while let piece = await session.read() {
+    while let piece = await whileWanted({ await session.read() }) {
       switch piece {
       case .output(let bytes): return bytes
       case .errors(let bytes): message = Array((message + bytes).suffix(1000))
       }
     }
-    let exit = await session.waitForExit()
+    let exit = await whileWanted { await session.waitForExit() }
     hasEnded = true
     guard case .code(let number) = exit else { throw APIError(.unavailable, "copying in the cell ended: \(exit)") }
     let code: APIError.Code

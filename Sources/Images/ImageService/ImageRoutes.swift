@@ -79,7 +79,7 @@ struct ImageRoutes: Sendable {
         guard path.hasPrefix("/") else { throw ImageError(.invalidName, "path must be absolute") }
         image = try await service.loaded.load(path, name: name, owner: caller.user, into: service.store)
       } else {
-        let pieces = Pieces(request.body)
+        let pieces = Pieces(request.body, bytesMax: service.bodyBytesMax)
         image = try await service.store.load(
           name: name, fileName: request.query("file").first, owner: caller.user, next: { try await pieces.next() })
       }
@@ -131,13 +131,18 @@ struct ImageRoutes: Sendable {
 /// The body of a request, piece by piece.
 private actor Pieces {
   private var iterator: HTTPRequestBody.AsyncIterator
+  private var bytesLeft: Int
 
-  init(_ body: HTTPRequestBody) { iterator = body.makeAsyncIterator() }
+  init(_ body: HTTPRequestBody, bytesMax: Int) { (iterator, bytesLeft) = (body.makeAsyncIterator(), bytesMax) }
 
   func next() async throws -> [UInt8]? {
     var iterator = iterator
     defer { self.iterator = iterator }
-    return try await iterator.next(isolation: self)
+    let piece = try await iterator.next(isolation: self)
+    bytesLeft -= piece?.count ?? 0
+    // The server's own limit is that of the largest route.
+    guard bytesLeft >= 0 else { throw APIError(.tooLarge, "the archive is too large") }
+    return piece
   }
 }
 

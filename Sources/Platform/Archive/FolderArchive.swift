@@ -93,7 +93,9 @@ public final class FolderArchive {
   }
 
   private func add(_ path: TreePath, in folder: borrowing FileDescriptor) throws(TarError) {
-    // It could not be unpacked; this also bounds the recursion.
+    // Each level takes up to 5 kB of the stack, and a descriptor.
+    guard path.depth <= 512 else { throw TarError("the path \(path) has more than 512 parts") }
+    // It could not be unpacked.
     guard path.bytes.count < PATH_MAX else { throw TarError("the path \(path) has \(PATH_MAX) bytes or more") }
     var status = stat()
     // What was removed meanwhile is left out.

@@ -74,5 +74,11 @@ public enum VolumeAccess: String, Sendable {
     self.init(rawValue: text)
   }
 
-  public var values: ValueDigests { ["access": rawValue] }
+  /// - Parameter transfer: identifies the backup or restore.
+  public func values(transfer: String) -> ValueDigests { ["access": rawValue, "transfer": transfer] }
+
+  /// The backup that asks for a pause. A cell that is paused lists it in `status.backups`.
+  public static func backup(in values: ValueDigests?) -> String? {
+    VolumeAccess(values) == .backup ? values?["transfer"] : nil
+  }
 }

@@ -18,19 +18,21 @@ actor Volume {
     var users: [WorkloadID: String] = [:]
     /// Those of them that can write to it.
     var writers: Set<WorkloadID> = []
-    /// A backup or a restore is running.
-    var isTransferring = false
+    /// Identifies the backup or restore that is running.
+    var transfer: String?
     var access = VolumeAccess.open
 
     var userNames: [String] { users.values.sorted() }
 
     var use: String? {
-      guard !users.isEmpty else { return isTransferring ? "a backup or restore is running" : nil }
+      guard !users.isEmpty else { return transfer != nil ? "a backup or restore is running" : nil }
       let more = users.count > 5 ? " and \(users.count - 5) more" : ""
       return "used by cell\(users.count > 1 ? "s" : "") \(userNames.prefix(5).joined(separator: ", "))\(more)"
     }
 
-    fileprivate var values: ValueDigests? { isReady && !isClosed ? access.values : nil }
+    fileprivate var values: ValueDigests? {
+      isReady && (!isClosed || access == .backup) ? access.values(transfer: transfer ?? "") : nil
+    }
   }
 
   nonisolated let id: WorkloadID
@@ -136,7 +138,7 @@ actor Volume {
     func failure(_ code: String, _ message: String) -> NodeFailure {
       NodeFailure(.node, code: code, message: "volume \(key.name): \(message)")
     }
-    guard state.values == VolumeAccess.open.values else { throw failure("NoVolume", "it is not available at present") }
+    guard VolumeAccess(state.values) == .open else { throw failure("NoVolume", "it is not available at present") }
     // The only moment without users when its one cell is created anew. A failure is in the volume's status.
     if state.use == nil { try? grow() }
     let storage = folder.live
@@ -171,9 +173,8 @@ actor Volume {
   nonisolated func checkTransfer(_ access: VolumeAccess) throws(APIError) {
     let state = state
     guard state.isReady else { throw APIError(.failedPrecondition, "volume \(key.name) is not ready") }
-    if state.isTransferring { throw APIError(.conflict, "a backup or restore of volume \(key.name) is running") }
-    // Its cells may have mounted it already, but no longer hear from it.
-    if state.isClosed, access != .open || state.users.isEmpty {
+    if state.transfer != nil { throw APIError(.conflict, "a backup or restore of volume \(key.name) is running") }
+    if state.isClosed, state.users.isEmpty {
       throw APIError(.failedPrecondition, "volume \(key.name) is being deleted")
     }
     if access == .restore, let use = state.use {
@@ -183,10 +184,10 @@ actor Volume {
 
   func beginTransfer(_ access: VolumeAccess) throws(APIError) {
     try checkTransfer(access)
-    change { ($0.isTransferring, $0.access) = (true, access) }
+    change { ($0.transfer, $0.access) = (String(UInt64.random(in: 0 ... .max), radix: 16), access) }
   }
 
-  nonisolated func endTransfer() { change { ($0.isTransferring, $0.access) = (false, .open) } }
+  nonisolated func endTransfer() { change { ($0.transfer, $0.access) = (nil, .open) } }
 
   /// Makes empty storage of the same size, for a restore.
   func stage() throws(SystemError) -> Storage {

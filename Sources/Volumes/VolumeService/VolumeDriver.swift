@@ -78,8 +78,8 @@ final class VolumeDriver: Driver {
   func reports() -> AsyncStream<NodeReport> { changes.stream }
 
   func liveStatus(of workloads: [WorkloadID]) async -> [WorkloadID: JSONObject] {
-    let volumes = workloads.compactMap { self[$0] }.filter(\.state.isReady)
-    var statuses = await usage.statuses(of: volumes)
+    let volumes = workloads.compactMap { self[$0] }
+    var statuses = await usage.statuses(of: volumes.filter(\.state.isReady))
     for volume in volumes {
       statuses[volume.id, default: [:]]["users"] = .array(volume.state.userNames.map { .string($0) })
     }

@@ -62,9 +62,12 @@ struct VolumeRoutes: Sendable {
 
   /// The cells pause themselves (``VolumeAccess``), so that a daemon that is killed leaves none paused.
   private func untilPaused(_ volume: Volume) async throws {
+    // The phase alone could still be that of the last backup, after which the cell runs again.
+    let backup = JSON.string(volume.state.transfer ?? "")
     for _ in 0..<3000 {
       var running = 0
-      for cell in writers(of: volume) where try await gateway.present(cell)?.phase != "Paused" { running += 1 }
+      for cell in writers(of: volume)
+      where try await gateway.present(cell)?.status["backups"].items.contains(backup) != true { running += 1 }
       if running == 0 { return }
       try await Task.sleep(for: .milliseconds(20))
     }

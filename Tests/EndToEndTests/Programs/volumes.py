@@ -255,6 +255,11 @@ def data_is_not_deleted_by_surprise(node):
         node,
         "cd /data; mkdir -p $(yes d/ | head -1500 | tr -d '\\n'); mv d e; mv e $(mktemp -dp .)",
     )
+    # Nested too deeply for a backup, but not for a deletion.
+    os.makedirs(path + "/d" * 520)
+    node.refuses("aether volume backup data deep.tar", "incomplete")
+    until(lambda: "512 parts" in read(node.folder + "/log"))
+    same(glob.glob(node.folder + "/deep*"), [])
     node.sh("aether delete -f a.yaml --with-data")
     same(os.listdir(node.root + "/volumes"), [])
 
@@ -403,6 +408,20 @@ def copies_as_docker_does(node):
     node.refuses("aether cp page box:/ro/", "Read-only")
     node.refuses("aether cp -u web page box:/etc/", "Permission denied")
     node.refuses("aether cp page nobody:/", "nobody")
+    inside(node, "ln -s /data/nowhere /data/dangling")
+    node.refuses("aether cp page box:/data/dangling/", "No such file")
+    mounts = [{"volume": "data", "target": "/data"}]
+    containers = [
+        {"name": name, "command": ["sleep", "1000"], "mounts": mounts, **BOX}
+        for name in ["api", "log"]
+    ]
+    node.apply("Pod", "shop", wait=None, containers=containers)
+    same(
+        node.sh(
+            "aether wait pod shop >&2; aether cp page shop/api:/data/; aether cp shop/log:/data/page - | tar xO"
+        ),
+        "new",
+    )
     node.refuses("aether cp page other", "CELL:PATH")
     # An image without any program.
     node.sh("aether image import --name bare more")
