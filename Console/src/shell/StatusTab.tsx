@@ -63,7 +63,7 @@ export function StatusTab({ resource }: ResourceProps) {
               ["Created", metadata.createdAt && time(metadata.createdAt)],
               ["Labels", pairs(metadata.labels)],
               ["Annotations", pairs(metadata.annotations)],
-              ...details(resource.status ?? {}),
+              ...details(resource.status ?? {}, registry.kinds[resource.kind]?.summarized),
             ]}
           />
         </Section>
@@ -132,9 +132,9 @@ function Usage({ resource }: { resource: Resource }) {
 const saidElsewhere = new Set(["phase", "reason", "message", "conditions", "usage", "observedGeneration", "history"]);
 
 /** The plain members of a status; a kind's summary shows the nested ones. */
-function details(status: object): [string, ReactNode][] {
+function details(status: object, summarized: string[] = []): [string, ReactNode][] {
   return Object.entries(status).flatMap(([name, value]): [string, ReactNode][] => {
-    if (saidElsewhere.has(name) || value === null) return [];
+    if (saidElsewhere.has(name) || summarized.includes(name) || value === null) return [];
     if (typeof value === "boolean") return [[label(name), value ? "Yes" : "No"]];
     if (name.endsWith("At") && typeof value === "string") return [[label(name.slice(0, -2)), time(value)]];
     if (/(bytes|memory)$/i.test(name) && typeof value === "number") return [[label(name), bytes(value)]];

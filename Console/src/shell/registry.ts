@@ -36,6 +36,8 @@ export interface KindView {
   example?: string[];
   /** Sections at the top of the tab "Status". */
   summary?: ComponentType<ResourceProps>;
+  /** Members of the status that the summary shows, and "Details" therefore leaves out. */
+  summarized?: string[];
   tabs?: Tab[];
   actions?: Action[];
   /** The dialog behind "New"; default: the page `#/apply/PLURAL`. */

@@ -4,14 +4,17 @@ import { alerts } from "./alerts";
 import { apps } from "./apps";
 import { automata } from "./automata";
 import { cells } from "./cells";
+import { compose } from "./compose";
 import { devices } from "./devices";
 import { jobs } from "./jobs";
 import { machines } from "./machines";
 import { overview } from "./overview";
 import { resources } from "./resources";
+import { routes } from "./routes";
 import { secrets } from "./secrets";
 import { signin } from "./signin";
 import { swarms } from "./swarms";
+import { volumes } from "./volumes";
 import { wires } from "./wires";
 
 /** Every system's pages, in the order of the navigation. */
@@ -19,6 +22,9 @@ export const systems = [
   overview,
   resources,
   cells,
+  compose,
+  volumes,
+  routes,
   jobs,
   machines,
   agents,

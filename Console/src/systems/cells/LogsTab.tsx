@@ -6,22 +6,23 @@ import { Logs } from "@/parts/Logs";
 import { mergedSourcesMax } from "@/parts/logs/feeds";
 import type { ResourceProps } from "@/shell/registry";
 import { Empty, useCommand } from "@/ui";
-import { processesOf } from "./members";
+import { hasReplicas, parentOf, processesOf } from "./members";
 
 const routeOf = (process: Resource) => path`/v1/processes/${process.metadata.name}/logs`;
 
-/** The log of a process; of a cell or deployment those of all its processes, or of the one in the address. */
+/** The log of a process; of a cell, deployment or pod those of all its processes, or of the one in the address. */
 export default function LogsTab({ resource, rest: [wanted] }: ResourceProps & { rest: string[] }) {
   useResources("Process");
   const { kind, metadata: { name } } = resource;
   const processes = kind === "Process" ? [resource] : processesOf(resource);
-  const canMerge = processes.length <= mergedSourcesMax && (processes.length > 1 || kind === "Deployment");
+  const canMerge = processes.length <= mergedSourcesMax && (processes.length > 1 || hasReplicas(resource));
   const one = processes.find(({ metadata }) => metadata.name === wanted) ?? (canMerge ? undefined : processes.at(0));
   useCommand(["logs", "-f", one?.metadata.name ?? name]);
   if (!one && !canMerge) {
     return <Empty title="This cell has no processes">Their output appears here when you declare one.</Empty>;
   }
-  const short = (process: Resource) => process.metadata.name.slice(name.length + 1);
+  const short = (process: Resource) =>
+    (kind === "Pod" ? parentOf(process) : process.metadata.name).slice(name.length + 1);
   return (
     <Logs
       key={one?.metadata.uid}
@@ -32,12 +33,12 @@ export default function LogsTab({ resource, rest: [wanted] }: ResourceProps & { 
     >
       {(canMerge || processes.length > 1) && (
         <select
-          aria-label="Process"
+          aria-label={kind === "Pod" ? "Container" : "Process"}
           autoFocus={wanted !== undefined}
           value={one?.metadata.name ?? "*"}
           onChange={({ target }) => go(kindOf(kind)?.plural ?? "", name, "logs", target.value)}
         >
-          {canMerge && <option value="*">All processes</option>}
+          {canMerge && <option value="*">All {kind === "Pod" ? "containers" : "processes"}</option>}
           {processes.map((each) => <option key={each.metadata.uid} value={each.metadata.name}>{short(each)}</option>)}
         </select>
       )}

@@ -3,6 +3,8 @@ import reload from "bootstrap-icons/svg/arrow-clockwise.svg";
 import restart from "bootstrap-icons/svg/arrow-repeat.svg";
 import scale from "bootstrap-icons/svg/arrows-expand.svg";
 import box from "bootstrap-icons/svg/box.svg";
+import boxes from "bootstrap-icons/svg/boxes.svg";
+import diagram from "bootstrap-icons/svg/diagram-3.svg";
 import fileEarmarkText from "bootstrap-icons/svg/file-earmark-text.svg";
 import layers from "bootstrap-icons/svg/layers.svg";
 import pause from "bootstrap-icons/svg/pause.svg";
@@ -53,6 +55,11 @@ const pausing = [true, false].map((paused): Action => ({
   run: (resource) => changeSpec(resource, { paused }),
 }));
 
+const replicaActions: Action[] = [
+  ...controlActions(false),
+  { title: "Scale", icon: scale, needs: "apply", dialog: lazy(() => import("./ScaleDialog")) },
+];
+
 const logs = { path: "logs", title: "Logs", component: lazy(() => import("./LogsTab")) };
 const shell = { path: "terminal", title: "Terminal", component: lazy(() => import("./TerminalTab")) };
 // Logs are a right to processes, and terminals one to cells, on whichever page they are.
@@ -83,10 +90,21 @@ export const cells: System = {
       isWorkload: true,
       summary: lazy(() => import("./DeploymentSummary")),
       tabs: [logsOfMembers, shellInCell],
-      actions: [
-        ...controlActions(false),
-        { title: "Scale", icon: scale, needs: "apply", dialog: lazy(() => import("./ScaleDialog")) },
-      ],
+      actions: replicaActions,
+    },
+    Pod: {
+      icon: boxes,
+      section: "Run",
+      isWorkload: true,
+      summary: lazy(() => import("./PodSummary")),
+      tabs: [logsOfMembers, shellInCell],
+      actions: replicaActions,
+    },
+    Network: {
+      icon: diagram,
+      section: "Operate",
+      summary: lazy(() => import("./NetworkSummary")),
+      summarized: ["range", "range6", "members", "memberCount"],
     },
     Config: { icon: fileEarmarkText, section: "Operate", summary: lazy(() => import("./ConfigSummary")) },
   },

@@ -1,7 +1,8 @@
-// What cells, processes and deployments show alike.
+// What cells, processes, deployments and pods show alike.
 import type { Resource } from "aether";
 import { href, hrefOf } from "@/data/route";
 import { statusOf } from "@/data/status";
+import { useResources } from "@/data/store";
 import { bytes, type Column, columnOf, Facts, label, Section, Table } from "@/ui";
 
 interface Port {
@@ -11,13 +12,17 @@ interface Port {
   protocol?: string;
 }
 
-type Mount = Partial<Record<"source" | "secret" | "config" | "mode", string>> & { target: string; tmpfs?: Amount };
+export type Mount = Partial<Record<"source" | "secret" | "config" | "volume" | "emptyDir" | "mode", string>> & {
+  target: string;
+  tmpfs?: Amount;
+};
 type Amount = string | number;
 
 export interface CellSpec {
   root?: { image?: string; path?: string; mode?: string };
   isolation?: string;
   limits?: Record<string, unknown>;
+  network?: { name?: string; others?: { name: string }[] };
   ports?: Port[];
   mounts?: Mount[];
 }
@@ -41,36 +46,53 @@ export function limitsText(limits: Record<string, unknown> = {}): string {
   }).join(", ");
 }
 
+export const hostPortText = ({ hostAddress = "127.0.0.1", hostPort }: Port) =>
+  `${hostAddress.includes(":") ? `[${hostAddress}]` : hostAddress}:${hostPort}`;
+
 const portColumns: Column<Port>[] = [
-  {
-    title: "On the node",
-    cell: ({ hostAddress = "127.0.0.1", hostPort }) =>
-      `${hostAddress.includes(":") ? `[${hostAddress}]` : hostAddress}:${hostPort}`,
-  },
+  { title: "On the node", cell: hostPortText },
   { title: "In the cell", width: 90, cell: ({ port }) => port },
   { title: "Protocol", width: 90, cell: ({ protocol = "tcp" }) => protocol },
 ];
 
-function Source({ mount: { source, secret, config, tmpfs, mode } }: { mount: Mount }) {
+function Source({ mount: { source, secret, config, volume, emptyDir, tmpfs, mode } }: { mount: Mount }) {
+  if (volume) return <a href={href("volumes", volume)}>volume {volume}</a>;
+  if (emptyDir) return <>emptyDir {emptyDir}</>;
   if (secret) return <a href={href("secrets", secret)}>secret {secret}</a>;
   if (config) return <a href={href("configs", config)}>config {config}</a>;
   return <>{source ? `${source}, ${mode === "readWrite" ? "writable" : "read-only"}` : `memory, ${tmpfs}`}</>;
 }
 
-/** What a cell is made of. */
-export function Environment({ spec: { root, isolation, limits, ports = [], mounts = [] } }: { spec: CellSpec }) {
+export const mountFacts = (mounts: Mount[] = []) =>
+  mounts.map((mount, index): [string, JSX.Element] => [mount.target, <Source key={index} mount={mount} />]);
+
+/** A network need not be declared, and then has no page. */
+function Networks({ names }: { names: string[] }) {
+  const declared = new Set(useResources("Network").map(({ metadata }) => metadata.name));
+  return (
+    <div className="row">
+      {names.map((name) =>
+        declared.has(name) ? <a key={name} href={href("networks", name)}>{name}</a> : <span key={name}>{name}</span>
+      )}
+    </div>
+  );
+}
+
+/** What a cell is made of. The containers of a pod have roots of their own. */
+export function Environment({ spec, isPod }: { spec: CellSpec; isPod?: boolean }) {
+  const { root, isolation, limits, network, ports = [], mounts } = spec;
+  const rootText = `${root?.image ?? root?.path ?? "/"}${root?.mode ? `, ${label(root.mode).toLowerCase()}` : ""}`;
+  const networks = [network, ...network?.others ?? []].flatMap((each) => each?.name ?? []);
   return (
     <div className="columns">
       <Section title="Environment">
         <Facts
           items={[
-            ["Root", `${root?.image ?? root?.path ?? "/"}${root?.mode ? `, ${label(root.mode).toLowerCase()}` : ""}`],
+            ["Root", !isPod && rootText],
             ["Isolation", isolation],
             ["Limits", limitsText(limits) || "None"],
-            ...mounts.map((
-              mount,
-              index,
-            ): [string, JSX.Element] => [mount.target, <Source key={index} mount={mount} />]),
+            ["Networks", networks.length > 0 && <Networks key="networks" names={networks} />],
+            ...mountFacts(mounts),
           ]}
         />
       </Section>

@@ -1,0 +1,67 @@
+import type { Resource } from "aether";
+import { hrefOf } from "@/data/route";
+import { specOf } from "@/data/status";
+import { useResources } from "@/data/store";
+import { commandText } from "@/parts/commandText";
+import type { ResourceProps } from "@/shell/registry";
+import { type Column, Empty, Facts, ResourceTable, Section } from "@/ui";
+import { parentOf, processesOf } from "./members";
+import { History, ReplicaFigures } from "./rollouts";
+import { type CellSpec, Environment, limitsText, memberColumns, type Mount, mountFacts } from "./sections";
+
+interface Container {
+  name: string;
+  image?: string;
+  command?: string[];
+  args?: string[];
+  limits?: Record<string, unknown>;
+  mounts?: Mount[];
+}
+
+/** The replica and the container in `shop/v1-1/api/main`. */
+const placeOf = (process: Resource) => parentOf(process).split("/").slice(-2);
+
+const columns: Column<Resource>[] = [
+  { title: "Replica", width: 84, cell: (row) => placeOf(row)[0] },
+  { title: "Container", cell: (row) => <a href={hrefOf(row)}>{placeOf(row)[1]}</a> },
+  ...memberColumns.filter(({ title }) => title !== "Name" && title !== "Kind"),
+];
+
+export default function PodSummary({ resource }: ResourceProps) {
+  useResources("Process");
+  const spec = specOf<CellSpec & Record<"containers" | "initContainers", Container[]>>(resource);
+  const { initContainers = [], containers = [] } = spec;
+  const all = [...initContainers, ...containers];
+  const rank = (process: Resource) => all.findIndex(({ name }) => name === placeOf(process)[1]);
+  const rows = processesOf(resource).sort((left, right) =>
+    placeOf(left)[0].localeCompare(placeOf(right)[0], "en", { numeric: true }) || rank(left) - rank(right)
+  );
+  const empty = <Empty title="No replica runs" />;
+  return (
+    <>
+      <ReplicaFigures resource={resource} />
+      <Section title="Containers">
+        <ResourceTable label="Containers" columns={columns} rows={rows} rowsMax={12} empty={empty} />
+      </Section>
+      <History resource={resource} templated={(field) => !["replicas", "stopped", "rollout"].includes(field)} />
+      <Environment spec={spec} isPod />
+      <div className="columns">
+        {all.map(({ name, image, command = [], args = [], limits, mounts }, index) => (
+          <Section key={name} title={`${index < initContainers.length ? "Init container" : "Container"} ${name}`}>
+            <Facts
+              items={[
+                ["Image", image ?? "None: the node's root"],
+                [
+                  "Command",
+                  command.length + args.length > 0 && <code key="c">{commandText([...command, ...args])}</code>,
+                ],
+                ["Limits", limitsText(limits)],
+                ...mountFacts(mounts),
+              ]}
+            />
+          </Section>
+        ))}
+      </div>
+    </>
+  );
+}

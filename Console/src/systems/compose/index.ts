@@ -1,0 +1,15 @@
+import { lazy } from "react";
+import collection from "bootstrap-icons/svg/collection.svg";
+import type { System } from "@/shell/registry";
+
+export const compose: System = {
+  pages: [
+    {
+      path: "compose",
+      title: "Compose",
+      icon: collection,
+      section: "Run",
+      component: lazy(() => import("./Projects")),
+    },
+  ],
+};

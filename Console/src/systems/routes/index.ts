@@ -1,0 +1,9 @@
+import { lazy } from "react";
+import signpost from "bootstrap-icons/svg/signpost-split.svg";
+import type { System } from "@/shell/registry";
+
+export const routes: System = {
+  kinds: {
+    Route: { icon: signpost, section: "Operate", summary: lazy(() => import("./RouteSummary")), summarized: ["url"] },
+  },
+};

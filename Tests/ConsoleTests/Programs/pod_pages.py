@@ -1,0 +1,149 @@
+"""The pages of pods, volumes, networks, routes and Compose projects."""
+
+import json
+import os
+import re
+import tarfile
+
+from browser import console, expect, free_port, main, same, scenario
+
+
+def check(user, name):
+    user.check()
+    if folder := os.environ.get("AETHER_SHOTS"):
+        user.shoot(f"{folder}/{name}-narrow.png", 420, 1000, "dark")
+        user.shoot(f"{folder}/{name}.png", 1440, 1200)
+
+
+def submit(page, button):
+    page.get_by_role("dialog").get_by_role("button", name=button, exact=True).press("Enter")
+    expect(page.get_by_role("dialog")).to_have_count(0)
+
+
+def declare(node, word, **more):
+    data = {"volume": "data", "target": "/tmp/data", "mode": "readWrite"}
+    node.apply(
+        "Pod",
+        "shop",
+        wait=None,
+        rollout={"minReady": 0},
+        network={"name": "back"},
+        initContainers=[{"name": "prepare", "command": ["sh", "-c", "echo 42 >/tmp/data/answer"], "mounts": [data]}],
+        containers=[
+            {"name": "api", "command": ["sh", "-c", f"echo {word}; exec sleep 999"], "mounts": [data]},
+            {"name": "cache", "command": ["sleep", "999"]},
+        ],
+        **more,
+    )
+    node.sh("aether rollout status shop")
+
+
+def pods(node, user):
+    declare(node, "one")
+    declare(node, "two", hostname="till")
+    page = user.go("pods/shop")
+    rows = page.get_by_role("table", name="Containers").locator("tbody tr")
+    expect(rows).to_have_text([re.compile(f"^v2-1{row}") for row in ["prepareCompleted", "apiRunning", "cacheRunning"]])
+    user.press("Return to 1")
+    expect(page.get_by_role("dialog")).to_contain_text("aether rollout undo shop --to 1")
+    submit(page, "Apply")
+    expect(page.get_by_role("table", name="Rollouts")).to_contain_text("3 (current)Complete")
+    assert "hostname" not in node.get("pod shop")["spec"]
+    user.press("Scale")
+    page.get_by_role("spinbutton", name="Replicas").fill("2")
+    submit(page, "Scale")
+    expect(page.locator(".figure").first).to_have_text("Ready2 of 2")
+    check(user, "pod")
+    user.press("Logs", "link")
+    expect(page.get_by_role("log")).to_contain_text(re.compile(r"v3-1/api one.*v3-2/api one"))
+    user.command("aether logs -f shop")
+    user.press("Terminal", "link")
+    page.get_by_role("combobox", name="Container").select_option("shop/v3-2/api")
+    user.press("Screen reader")
+    page.get_by_role("textbox", name="Terminal in shop/v3-2/api").focus()
+    page.keyboard.type("echo answer-$(cat /tmp/data/answer)\n")
+    expect(page.locator(".xterm-accessibility-tree")).to_contain_text("answer-42")
+
+
+def volumes(node, user):
+    page = user.go("volumes/data")
+    expect(page.get_by_role("table", name="Used by")).to_contain_text("shop/v3-1/api/tmp/dataWritable")
+    expect(page.locator(".figure").last).to_have_text("Size32 MiB")
+    expect(page.get_by_role("progressbar", name="Used")).to_be_visible()
+    check(user, "volume")
+    user.press("Back up")
+    page.get_by_role("checkbox").check()
+    expect(page.get_by_role("dialog")).to_contain_text("aether volume backup data data.tar --pause")
+    check(user, "backup")
+    with page.expect_download() as saved:
+        submit(page, "Download")
+    with tarfile.open(saved.value.path()) as archive:
+        same([archive.extractfile(each).read() for each in archive if each.isfile()], [b"42\n"])
+
+
+def networks(node, user):
+    page, status = user.go("networks/back"), node.get("network back")["status"]
+    expect(page.get_by_role("region", name="Network", exact=True)).to_contain_text(status["range"])
+    expect(page.get_by_role("table", name="Members")).to_contain_text("shop/v3-2")
+    rules = page.get_by_role("table", name="Policy").locator("tbody tr")
+    expect(rules).to_have_text(["Allowcells with tier=webshop8080 (tcp)", "Denyall membersall membersall"])
+    check(user, "network")
+
+
+def routes(node, user):
+    paths = [{"pod": "shop", "port": 8080}, {"path": "/old", "strip": True, "deployment": "gone", "port": 80}]
+    node.apply("Route", "shop", wait=None, host="shop.example.com", paths=paths, tls={"issuer": "node"})
+    node.apply("Route", "odd", wait=None, host="odd.example.com", paths=paths[:1], tls={"secret": "missing"})
+    page = user.go("routes/shop")
+    expect(page.get_by_role("region", name="Certificate")).to_contain_text(re.compile(r"Valid.*Expires.*\(in \d+"))
+    expect(page.get_by_role("table", name="Paths")).to_contain_text(re.compile("pod shop80802 ready.*None ready"))
+    check(user, "route")
+    user.go("routes/odd")
+    expect(page.get_by_role("region", name="Certificate")).to_contain_text(re.compile("Problem.*missing"))
+    check(user, "route-trouble")
+
+
+def projects(node, user):
+    page, port = user.go("compose"), free_port()
+    expect(page.get_by_text("No Compose projects yet")).to_be_visible()
+    labels = {"compose/project": "blog"}
+    web = {"containers": [{"name": "web", "command": ["sleep", "999"]}], "ports": [{"port": 80, "hostPort": port}]}
+    web["containers"][0]["probes"] = {"readiness": {"exec": ["true"], "interval": "200ms"}}
+    for manifest in [
+        {"kind": "Pod", "metadata": {"name": "blog-web", "labels": labels | {"compose/service": "web"}}, "spec": web},
+        {"kind": "Volume", "metadata": {"name": "blog-files", "labels": labels}, "spec": {}},
+    ]:
+        node.sh("aether apply -f -", json.dumps(manifest))
+    expect(page.get_by_role("table", name="Projects")).to_contain_text(f"blog1 of 1 runningweb127.0.0.1:{port} → 80")
+    check(user, "projects")
+    user.press("blog", "link")
+    expect(page.get_by_role("table", name="Services")).to_contain_text("webRunning")
+    expect(page.get_by_role("table", name="Other resources")).to_contain_text("filesVolume")
+    user.command("aether compose -p blog ps")
+    check(user, "project")
+
+
+def controls(node, user):
+    page = user.go("pods/shop")
+    user.press("Restart")
+    expect(page.get_by_role("table", name="Rollouts")).to_contain_text("4 (current)")
+    user.press("Stop")
+    expect(page.get_by_text("No replica runs")).to_be_visible()
+    node.sh("aether user add ada --team $(id -un) --role viewer")
+    page = user.open(node.sh("aether user token ada"))
+    for path, shown in [("pods/shop", "Rollouts"), ("volumes/data", "Used by")]:
+        expect(user.go(path).get_by_role("heading", name=shown)).to_be_visible()
+        expect(page.get_by_role("button", name=re.compile("Start|Scale|Return|Back up"))).to_have_count(0)
+
+
+@scenario
+def applications(node):
+    with console(node, routes={name: f"127.0.0.1:{free_port()}" for name in ["http", "https"]}) as user:
+        rule = {"from": {"labels": {"tier": "web"}}, "to": {"names": ["shop"]}, "ports": [8080], "protocol": "tcp"}
+        node.apply("Network", "back", wait="Ready", policy={"default": "deny", "rules": [rule]})
+        node.apply("Volume", "data", wait="Ready", size="32Mi")
+        for task in [pods, volumes, networks, routes, projects, controls]:
+            task(node, user)
+
+
+main()
