@@ -137,38 +137,44 @@ found_swarm() {
   aether delete swarm/grants cell/air automaton/grants-budget >/dev/null
 }
 
-# A client asks from now until roll_out ends it.
 deploy() {
   cat >/srv/site.yaml <<'END'
-{kind: Config, metadata: {name: site}, spec: {data: {index.html: one}}}
----
 kind: Deployment
 metadata: {name: site}
 spec:
-  cell:
-    mounts: [{config: site, target: /srv}]
-    ports: [{port: 80, hostPort: 8090, hostAddress: 0.0.0.0, protocol: http, clientAddress: keep}]
-  process: {command: [python3, -m, http.server, "80", -d, /srv]}
+  cell: {ports: [{port: 80, hostPort: 8090, hostAddress: 0.0.0.0, protocol: http, clientAddress: keep}]}
+  process: {command: [python3, -m, http.server, "80", -d, /usr/share/doc]}
+---
+{kind: Route, metadata: {name: site}, spec: {host: site.localhost, paths: [{deployment: site, port: 80}]}}
 END
-  check "a deployment sees its client" '
-    aether apply -f /srv/site.yaml && aether rollout status site && ip address add 192.0.2.7 dev lo &&
-      curl -sS http://192.0.2.7:8090/ | grep one && aether logs site | grep 192.0.2.7'
-  for _ in {1..1000}; do
-    [ -e /srv/enough ] && break
-    curl -sS -w '\n' http://127.0.0.1:8090/ 2>&1
-    sleep 2
-  done >/srv/answers &
+  check "a deployment sees its client, and a route leads to it" '
+    aether apply -f /srv/site.yaml --wait && ip address add 192.0.2.7 dev lo &&
+      curl -sS http://192.0.2.7:8090/ | grep aether && aether logs site | grep 192.0.2.7 &&
+      curl -sS http://site.localhost:7080/ | grep aether'
+  aether delete -f /srv/site.yaml >/dev/null
+}
+
+# shop VERSION COMMAND
+shop() { VERSION=$1 aether compose -f shop/compose.yaml "${@:2}"; }
+
+# A client asks from now until roll_out ends it.
+open_shop() {
+  check "a Compose application is built, and runs with its database" '
+    shop one up -d --wait && curl -sS http://127.0.0.1:8091/ | grep "one 1"'
+  python3 shop/client.py >/srv/answers &
   client=$!
 }
 
 roll_out() {
-  check "a changed config is rolled out" '
-    sed s/one/two/ /srv/site.yaml | aether apply -f - &&
-      timeout 180 bash -c "until aether rollout status site | grep \"revision 2\"; do sleep 1; done"'
-  touch /srv/enough
+  check "a new version is rolled out" 'shop two up -d --wait'
+  check "a bad one goes back by itself" '! shop bad up -d --wait && aether rollout history shop-web | grep RolledBack'
+  kill "$client"
   wait "$client"
-  check "no request has failed through a restart, kill -9, an upgrade and a rollout" '[ "$(uniq /srv/answers | xargs)" = "one two" ]'
-  aether delete deployment site >/dev/null
+  check "no request has failed through a restart, kill -9, an upgrade, a rollout and a rollback" '
+    [ "$(cut -d " " -f 1 /srv/answers | sort -u | xargs)" = "one two" ] && awk "\$2 != NR + 1 {exit 1}" /srv/answers'
+  check "the volume has kept the data" '
+    shop two down && shop two up -d --wait db &&
+      [ "$(shop two exec -T db redis-cli get visitors)" -gt "$(wc -l </srv/answers)" ]'
 }
 
 enrol_device() {
@@ -205,7 +211,6 @@ upgrade() {
   check "Redis survives it, and answers at its port" '
     [ -n "$cache" ] && [ "$(pid cache/main)" = "$cache" ] && exec 3<>/dev/tcp/127.0.0.1/6379 && echo "incr answer" >&3 &&
       timeout 30 head -n 1 <&3 | grep 43'
-  check "its data outlives its cell" 'aether delete cell cache && run_redis && redis get answer | grep 43'
   check "the configuration survives an upgrade" 'grep warning /etc/aether/aetherd.yaml'
 }
 

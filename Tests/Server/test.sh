@@ -38,6 +38,7 @@ serve_clients
 found_swarm
 deploy
 enrol_device
+open_shop
 keep_work
 upgrade
 roll_out

@@ -128,7 +128,8 @@ public struct CellDriver: Driver {
   }
 
   private func host(for command: CellCommand) throws(NodeError) -> any CellHost {
-    guard case .createCell(_, _, _, let spec) = command, spec.isInMachine else { return node.host(of: command.cell) }
+    guard case .createCell(let id, _, let parent, let spec) = command else { return node.host(of: command.cell) }
+    guard spec.isInMachine else { return node.host(of: parent ?? id) }
     guard let machines = node.machines else {
       throw .unavailable(feature: "spec.isolation", reason: "this daemon has no machines")
     }

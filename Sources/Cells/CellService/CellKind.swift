@@ -57,6 +57,12 @@ enum CellKind {
         "spec.\(field)", "shares something of the node that a machine cannot share",
         accepted: "its default, or isolation: namespaces")
     }
+    for (index, directory) in spec.emptyDirs.enumerated() {
+      guard case .disk(.some) = directory.medium else { continue }
+      throw .invalid(
+        "spec.emptyDirs[\(index)].size", "cannot be enforced on the disk of a machine",
+        accepted: "no size, medium: memory, or a volume with a size")
+    }
   }
 
   @Sendable static func validate(_ resource: Resource, _ previous: Resource?) throws(APIError) {

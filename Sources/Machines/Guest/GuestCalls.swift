@@ -13,7 +13,8 @@ struct GuestCalls: Wire.GuestService {
   let loop: EventLoop
   /// The socket of this daemon's API.
   let api: String
-  private let cell = InGuest.cell
+
+  private func cell(_ container: String) -> String { container.isEmpty ? InGuest.cell : container }
 
   func createCell(_ request: Wire.CellRequest, _ context: GRPCContext) async -> Wire.Report {
     await report {
@@ -21,6 +22,10 @@ struct GuestCalls: Wire.GuestService {
       var configuration = try configuration(request.configuration)
       configuration.defaults.directories = request.directories
       configuration.domainname = request.domainname
+      configuration.sharedMemoryBytes = request.sharedMemoryBytes
+      configuration.emptyDirs = request.emptyDirs.map {
+        EmptyDir(name: $0.name, medium: $0.memoryBytes.map { .memory(bytes: $0) } ?? .disk(bytes: nil))
+      }
       configuration.ownsKernel = request.ownsKernel
       configuration.root.isDurable = request.ownsKernel
       if case .overlay(let upper?) = configuration.root.mode { try Files.makeDirectories(upper) }
@@ -53,6 +58,7 @@ struct GuestCalls: Wire.GuestService {
 
   func changeCell(_ request: Wire.CellChange, _ context: GRPCContext) async -> Wire.Report {
     await report {
+      let cell = cell(request.container)
       if let bytes = request.configuration {
         _ = try await node.updateCell(cell, limits: configuration(bytes).limits, ports: [], labels: [:])
       }
@@ -60,53 +66,65 @@ struct GuestCalls: Wire.GuestService {
     }
   }
 
+  func removeContainer(_ request: Wire.Target, _ context: GRPCContext) async -> Wire.Report {
+    await report { try await node.removeCell(request.container) }
+  }
+
   func startProcess(_ request: Wire.ProcessRequest, _ context: GRPCContext) async throws -> Wire.Report {
-    let process = try request.process()
-    return await report(of: process.id) { try await node.startProcess(cell: cell, process) }
+    let (process, cell) = (try request.process(), cell(request.container))
+    return await report(of: process.id, in: cell) { try await node.startProcess(cell: cell, process) }
   }
 
   func stopProcess(_ request: Wire.StopRequest, _ context: GRPCContext) async -> Wire.Report {
-    await report(of: request.process) {
+    await report(of: request.process, in: cell(request.container)) {
       try await node.stopProcess(
-        cell: cell, process: request.process, signal: request.signal.map { PosixSignal(rawValue: $0) },
+        cell: cell(request.container), process: request.process,
+        signal: request.signal.map { PosixSignal(rawValue: $0) },
         grace: request.graceMilliseconds.map { .milliseconds($0) })
     }
   }
 
   func signalProcess(_ request: Wire.StopRequest, _ context: GRPCContext) async -> Wire.Report {
     await report {
-      try await node.signal(cell: cell, process: request.process, PosixSignal(rawValue: request.signal ?? 0))
+      try await node.signal(
+        cell: cell(request.container), process: request.process, PosixSignal(rawValue: request.signal ?? 0))
     }
   }
 
   func replaceFiles(_ request: Wire.Secrets, _ context: GRPCContext) async -> Wire.Report {
     let files = request.secrets.map { SecretFiles(target: $0.target, files: $0.files) }
-    return await report { try await node.replaceFiles(cell: cell, files, labels: [:]) }
+    return await report { try await node.replaceFiles(cell: cell(request.container), files, labels: [:]) }
   }
 
   func removeProcess(_ request: Wire.Target, _ context: GRPCContext) async -> Wire.Report {
-    await report { try await node.removeProcess(cell: cell, process: request.process) }
+    await report { try await node.removeProcess(cell: cell(request.container), process: request.process) }
   }
 
-  private func report(of process: String? = nil, after body: () async throws -> Void = {}) async -> Wire.Report {
+  private func report(
+    of process: String? = nil, in cell: String = InGuest.cell, after body: () async throws -> Void = {}
+  ) async -> Wire.Report {
     do { try await body() } catch { return Wire.Report(failure: Wire.Failure(NodeError(error, step: "guest"))) }
     guard let process, let status = try? await node.status(cell: cell, process: process), status.state != .starting
     else { return Wire.Report() }
     return Wire.Report(processes: [Wire.ProcessReport(status)])
   }
 
-  /// Ends with a failure when the cell is gone.
+  /// Ends with a failure when the cell or a container is lost.
   func watch(_ request: Wire.Nothing, _ responses: GRPCResponses<Wire.Report>, _ context: GRPCContext) async throws {
     let events = node.machineEvents()
-    if let status = try? await node.status(cell: cell), status.phase != .lost {
-      try await responses.send(
-        Wire.Report(processes: status.processes.filter { $0.state != .starting }.map { .init($0) }))
-      for await case .process(cell, let process, _) in events.prefix(while: { $0 != .cellLost(InGuest.cell) }) {
-        try await responses.send(report(of: process))
+    let cells = await node.list()
+    if !cells.isEmpty, cells.allSatisfy({ $0.phase != .lost }) {
+      for cell in cells {
+        try await responses.send(
+          Wire.Report(processes: cell.processes.filter { $0.state != .starting }.map { .init($0) }))
+      }
+      for await event in events {
+        if case .cellLost = event { break }
+        if case .process(let cell, let process, _) = event { try await responses.send(report(of: process, in: cell)) }
       }
       try Task.checkCancellation()
     }
-    try await responses.send(Wire.Report(failure: Wire.Failure(.noSuchCell(cell))))
+    try await responses.send(Wire.Report(failure: Wire.Failure(.noSuchCell(InGuest.cell))))
   }
 
   func startDaemon(_ request: Wire.Nothing, _ context: GRPCContext) async throws -> Wire.Nothing {
@@ -115,7 +133,8 @@ struct GuestCalls: Wire.GuestService {
   }
 
   func measure(_ request: Wire.Target, _ context: GRPCContext) async throws -> Wire.Usage {
-    let stats = try await node.stats(cell: cell, process: request.process.isEmpty ? nil : request.process)
+    let stats = try await node.stats(
+      cell: cell(request.container), process: request.process.isEmpty ? nil : request.process)
     let words = try Files.read("/proc/meminfo", limit: 128).split { $0 <= 32 }.map {
       String(decoding: $0, as: UTF8.self)
     }
@@ -132,7 +151,7 @@ struct GuestCalls: Wire.GuestService {
     let query = LogQuery(
       since: request.since, tail: request.tail.map { Int($0) }, stream: .init(rawValue: request.stream),
       follow: request.follow)
-    let log = try node.readLog(cell: cell, process: request.process, query)
+    let log = try node.readLog(cell: cell(request.container), process: request.process, query)
     let finishing = Task { for try await _ in requests { await log.finish() } }
     defer { finishing.cancel() }
     while let lines = try await log.next() {
@@ -159,7 +178,7 @@ struct GuestCalls: Wire.GuestService {
     var started: (any CommandSession)?
     let report = await report {
       switch try await requests.first(where: { _ in true })?.action {
-      case .start(let request): started = try await node.exec(cell: cell, request.process())
+      case .start(let request): started = try await node.exec(cell: cell(request.container), request.process())
       case .api:
         try await GuestDaemon.start()
         started = try SocketSession(api, loop: loop)

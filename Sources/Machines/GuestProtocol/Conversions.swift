@@ -15,9 +15,10 @@ public enum InGuest {
 }
 
 extension Wire.ProcessRequest {
-  public init(_ process: ProcessConfiguration) {
+  public init(_ process: ProcessConfiguration, in container: String) {
     self.init(
-      configuration: process.json.bytes(), secrets: process.secrets, inherited: UInt32(process.inherited.rawValue))
+      configuration: process.json.bytes(), secrets: process.secrets, inherited: UInt32(process.inherited.rawValue),
+      container: container)
     if case .bytes(let bytes) = process.input { input = bytes }
   }
 

@@ -69,12 +69,12 @@ public actor GuestSession: CommandSession {
 struct GuestLog: LogSource {
   private let call: GRPCDuplexCall<Wire.LogRequest, Wire.Lines>
 
-  init(_ process: String, _ query: LogQuery, _ guest: Wire.GuestClient) async throws {
+  init(_ process: String, in container: String, _ query: LogQuery, _ guest: Wire.GuestClient) async throws {
     call = try await guest.readLog()
     try await call.send(
       .init(
         process: process, since: query.since, tail: query.tail.map { UInt32(clamping: $0) },
-        stream: query.stream?.rawValue ?? "", follow: query.follow))
+        stream: query.stream?.rawValue ?? "", follow: query.follow, container: container))
   }
 
   func next() async throws -> [LogEntry]? {

@@ -32,6 +32,13 @@ final class Jail: Sendable {
   var isAlive: Bool { !process.waitUntilEnded(milliseconds: 0) }
   var sockets: Sockets { Sockets(directory: "/proc/self/fd/\(socketFolder.raw)") { self.isAlive } }
 
+  func mountNamespace() throws -> FileDescriptor {
+    let namespace = try FileDescriptor.open("/proc/\(pid)/ns/mnt")
+    // Otherwise the number may be another process's by now.
+    guard isAlive else { throw MachineError("the hypervisor has ended") }
+    return namespace
+  }
+
   func waitUntilEnded(_ time: Duration) { _ = process.waitUntilEnded(milliseconds: Int32(time / .milliseconds(1))) }
 
   /// Fails only for a process that has ended.

@@ -11,18 +11,20 @@ struct Layout {
   private static let overheadBytes: Int64 = 256 << 20
   /// What the file server exports: in the jail, and in the guest.
   static let share = "/share"
-  private static let guestShare = "/run/mounts/share"
+  static let guestShare = "/run/mounts/share"
 
   let record: Wire.Record
   let cell: CellConfiguration
   let driver: any Hypervisor
   private var boot: Wire.Boot { record.boot ?? .init() }
-  var sharesRoot: Bool { record.isCell && !cell.root.isImage }
+  var sharesRoot: Bool { record.isCell && !cell.root.isImage && !cell.isPod }
 
   // MARK: Jail
 
   /// What the guest gets of the node's files, with the access that a cell would have.
   var shared: [Mount] {
+    // The roots of containers are mounted there when they are created.
+    if cell.isPod { return [.memory(target: Self.share, bytes: 65_536)] }
     var mounts = cell.mounts.enumerated().compactMap { index, mount -> Mount? in
       guard case .bind(let source, _, let readOnly, let recursive, let keepsOwners) = mount else { return nil }
       return .bind(
@@ -104,11 +106,17 @@ struct Layout {
 
   var guestCell: Wire.CellRequest {
     var request = Wire.CellRequest(
-      directories: cell.defaults.directories, domainname: cell.domainname, ownsKernel: !record.isCell)
+      directories: cell.defaults.directories, domainname: cell.domainname, ownsKernel: !record.isCell,
+      sharedMemoryBytes: cell.sharedMemoryBytes)
+    request.emptyDirs = cell.emptyDirs.map {
+      if case .memory(let bytes) = $0.medium { .init(name: $0.name, memoryBytes: bytes) } else { .init(name: $0.name) }
+    }
     var inner = CellConfiguration(id: InGuest.cell, name: cell.name)
     (inner.role, inner.defaults, inner.root, inner.capabilities) = (.machineWork, cell.defaults, cell.root, .all)
     inner.namespaces = record.isCell ? [.mount, .pid, .ipc, .uts, .cgroup] : [.mount, .pid]
-    inner.hostname = cell.hostname
+    (inner.hostname, inner.isPod, inner.containers, inner.sysctls) = (
+      cell.hostname, cell.isPod, cell.containers, cell.sysctls
+    )
     inner.allowsNewPrivileges = !record.isCell
     (inner.limits.memoryMax, inner.limits.memoryHigh) = (cell.limits.memoryMax, cell.limits.memoryHigh)
     (inner.limits.processesMax, inner.limits.hugePages) = (cell.limits.processesMax, cell.limits.hugePages)
@@ -136,9 +144,7 @@ struct Layout {
         inner.mounts.append(.bind(source: path, target: volume.target, readOnly: volume.isReadOnly))
       }
     }
-    inner.mounts += InGuest.etcFiles.map {
-      .bind(source: "\(InGuest.etc)/\($0)", target: "/etc/" + $0, readOnly: cell.root.mode == .readOnly)
-    }
+    if !cell.isPod { inner.mounts += Self.etcFiles(of: cell) }
     if record.isSandbox {
       inner.mounts.append(.bind(source: "/usr/lib/aether/aether-agent", target: Sandbox.runtime))
     } else if !record.isCell {
@@ -151,6 +157,12 @@ struct Layout {
     request.configuration = inner.json.bytes()
     return request
   }
+
+  static func etcFiles(of cell: CellConfiguration) -> [Mount] {
+    InGuest.etcFiles.map {
+      .bind(source: "\(InGuest.etc)/\($0)", target: "/etc/" + $0, readOnly: cell.root.mode == .readOnly)
+    }
+  }
 }
 
 extension Wire.Record {
@@ -160,10 +172,13 @@ extension Wire.Record {
   /// Its hypervisor runs.
   public var isUp: Bool { state == .running || state == .paused }
 
-  mutating func setStopped() { (state, sharesMemory, processes, unsyncedIn) = (.stopped, false, [:], "") }
+  mutating func setStopped() {
+    (state, sharesMemory, processes, containers, unsyncedIn) = (.stopped, false, [:], [:], "")
+  }
 
-  func cellConfiguration() throws(NodeError) -> CellConfiguration {
-    guard let configuration = CellConfiguration(bytes: cell) else {
+  func cellConfiguration(of container: String = "") throws(NodeError) -> CellConfiguration {
+    guard let bytes = container.isEmpty ? cell : containers[container]?.cell else { throw .noSuchCell(container) }
+    guard let configuration = CellConfiguration(bytes: bytes) else {
       throw .supervisor("the record of the machine is damaged")
     }
     return configuration
@@ -177,6 +192,9 @@ extension Wire.Record {
 }
 
 extension Wire.Process {
+  /// The id of the cell that it runs in, in the machine with that id.
+  func cell(of machine: String) -> String { container.isEmpty ? machine : container }
+
   public var state: ProcessState {
     guard let report else { return .starting }
     // It has no pid on the node.

@@ -9,9 +9,9 @@ import System
 /// The processes in a guest. The node keeps their table, and takes from the guest only how those that it started have
 /// ended: a guest can neither invent work nor hold up those who ask about it.
 extension Machine {
-  private static let patience = GRPCCallOptions(timeout: Channel.patience)
+  static let patience = GRPCCallOptions(timeout: Channel.patience)
 
-  private func running() throws(NodeError) -> Up {
+  func running() throws(NodeError) -> Up {
     if let up, record.state == .running { return up }
     let (state, remedy) =
       record.state == .paused
@@ -32,14 +32,14 @@ extension Machine {
     }
   }
 
-  private func command(_ call: (Wire.GuestClient) async throws -> Wire.Report) async throws(NodeError) {
+  func command(_ call: (Wire.GuestClient) async throws -> Wire.Report) async throws(NodeError) {
     let report = try await ask(call)
     if let failure = report.failure { throw failure.error }
     take(report)
   }
 
   /// For what a deletion waits for: a guest that does not do it is ended.
-  private func demand(_ body: () async throws -> Void) async throws(NodeError) {
+  func demand(_ body: () async throws -> Void) async throws(NodeError) {
     let jail = try running().jail
     do { try await body() } catch {
       if record.state == .running, !Task.isCancelled { lose(jail, "the guest did not end its work: \(error)") }
@@ -83,9 +83,11 @@ extension Machine {
       record.processes[reported.id] = process
       guard isNews else { continue }
       note { _ in }
-      if record.isCell { node.publish(.process(cell: id, process: reported.id, process.state)) }
+      if record.isCell { node.publish(.process(cell: process.cell(of: id), process: reported.id, process.state)) }
     }
   }
+
+  private func container(of process: String) -> String { record.processes[process]?.container ?? "" }
 
   func status(process: String) throws(NodeError) -> ProcessStatus {
     guard let status = record.processes[process]?.status else { throw .noSuchProcess(process) }
@@ -93,7 +95,9 @@ extension Machine {
   }
 
   @discardableResult
-  public func start(_ configuration: ProcessConfiguration) async throws(NodeError) -> ProcessStatus {
+  public func start(_ configuration: ProcessConfiguration, in container: String = "") async throws(NodeError)
+    -> ProcessStatus
+  {
     let (earlier, now) = (record.processes[configuration.id], wallTime())
     if earlier?.state.pid != nil { throw .processExists(configuration.id) }
     var process = configuration
@@ -101,11 +105,14 @@ extension Machine {
     // Whether an interrupted start has reached the guest is not known.
     if earlier?.state == .starting {
       _ = try await ask {
-        try await $0.stopProcess(.init(process: process.id, graceMilliseconds: 0), options: Self.patience)
+        try await $0.stopProcess(
+          .init(process: process.id, graceMilliseconds: 0, container: container), options: Self.patience)
       }
     }
-    note { $0.processes[process.id] = Wire.Process(configuration: process.json.bytes(), startedAt: now) }
-    let report = try await ask { try await $0.startProcess(.init(process), options: Self.patience) }
+    note {
+      $0.processes[process.id] = Wire.Process(configuration: process.json.bytes(), startedAt: now, container: container)
+    }
+    let report = try await ask { try await $0.startProcess(.init(process, in: container), options: Self.patience) }
     take(report)
     guard record.processes[process.id]?.report != nil else {
       note { $0.processes[process.id] = nil }
@@ -121,7 +128,8 @@ extension Machine {
     let known = try status(process: process)
     guard known.state.pid != nil else { return known.state }
     let request = Wire.StopRequest(
-      process: process, signal: signal?.rawValue, graceMilliseconds: grace.map { Int64($0 / .milliseconds(1)) })
+      process: process, signal: signal?.rawValue, graceMilliseconds: grace.map { Int64($0 / .milliseconds(1)) },
+      container: container(of: process))
     let options = GRPCCallOptions(timeout: (grace ?? known.configuration.stopGracePeriod) + Machine.stopGrace)
     try await demand {
       try await command { try await $0.stopProcess(request, options: options) }
@@ -132,29 +140,31 @@ extension Machine {
 
   public func remove(process: String) async throws(NodeError) {
     guard try status(process: process).state.pid == nil else { throw .stillRunning(process) }
-    try await demand {
-      _ = try await ask { try await $0.removeProcess(.init(process: process), options: Self.patience) }
-    }
+    let target = Wire.Target(process: process, container: container(of: process))
+    try await demand { _ = try await ask { try await $0.removeProcess(target, options: Self.patience) } }
+    let cell = record.processes[process]?.cell(of: id) ?? id
     note { $0.processes[process] = nil }
     usage[process] = nil
-    if record.isCell { node.publish(.processRemoved(cell: id, process: process)) }
+    if record.isCell { node.publish(.processRemoved(cell: cell, process: process)) }
   }
 
   func signal(process: String, _ signal: PosixSignal) async throws(NodeError) {
-    let request = Wire.StopRequest(process: process, signal: signal.rawValue)
+    let request = Wire.StopRequest(process: process, signal: signal.rawValue, container: container(of: process))
     try await demand { try await command { try await $0.signalProcess(request, options: Self.patience) } }
   }
 
-  func replaceFiles(_ files: [SecretFiles]) async throws(NodeError) {
-    let request = Wire.Secrets(secrets: files.map(Wire.Secret.init))
+  func replaceFiles(_ files: [SecretFiles], in container: String) async throws(NodeError) {
+    let request = Wire.Secrets(secrets: files.map(Wire.Secret.init), container: container)
     try await demand { try await command { try await $0.replaceFiles(request, options: Self.patience) } }
   }
 
-  func setCellPaused(_ isPaused: Bool) async throws(NodeError) {
+  func setCellPaused(_ isPaused: Bool, in container: String) async throws(NodeError) {
     try await demand {
-      try await command { try await $0.changeCell(.init(isPaused: isPaused), options: Self.patience) }
+      try await command {
+        try await $0.changeCell(.init(isPaused: isPaused, container: container), options: Self.patience)
+      }
     }
-    note { $0.isCellPaused = isPaused }
+    note { if container.isEmpty { $0.isCellPaused = isPaused } else { $0.containers[container]?.isPaused = isPaused } }
   }
 
   func applyLimits() async throws {
@@ -163,11 +173,12 @@ extension Machine {
   }
 
   /// The previous reading; the next one is asked for.
-  func stats(process: String) throws(NodeError) -> NodeStats {
-    if measuring.insert(process).inserted {
+  func stats(process: String, in container: String = "") throws(NodeError) -> NodeStats {
+    let (target, key) = (Wire.Target(process: process, container: container), process.isEmpty ? container : process)
+    if measuring.insert(key).inserted {
       Task {
-        let reading = try? await ask { try await $0.measure(.init(process: process), options: Self.patience) }
-        usage[process] = reading.map { reading in
+        let reading = try? await ask { try await $0.measure(target, options: Self.patience) }
+        usage[key] = reading.map { reading in
           var stats = NodeStats()
           (stats.cpuNanoseconds, stats.memoryBytes, stats.tasks) = (
             reading.cpuNanoseconds & (1 << 60 - 1), min(reading.memoryBytes, UInt64(record.memoryBytes)),
@@ -175,18 +186,20 @@ extension Machine {
           )
           return stats
         }
-        measuring.remove(process)
+        measuring.remove(key)
       }
     }
-    guard let stats = usage[process] else { throw .notRunning(process) }
+    guard let stats = usage[key] else { throw .notRunning(process) }
     return stats
   }
 
   // MARK: Streams
 
-  public func exec(_ configuration: ProcessConfiguration) async throws(NodeError) -> GuestSession {
-    if record.isCellPaused { throw .paused(id) }
-    return try await ask { try await GuestSession(.start(.init(configuration)), $0) }
+  public func exec(_ configuration: ProcessConfiguration, in container: String = "") async throws(NodeError)
+    -> GuestSession
+  {
+    if record.containers[container]?.isPaused ?? record.isCellPaused { throw .paused(id) }
+    return try await ask { try await GuestSession(.start(.init(configuration, in: container)), $0) }
   }
 
   /// A connection to the API of the guest's daemon, as its administrator.
@@ -204,8 +217,10 @@ extension Machine {
     return asked.client
   }
 
-  public func readLog(process: String, _ query: LogQuery) async throws(NodeError) -> any LogSource {
-    try await ask { try await GuestLog(process, query, $0) }
+  public func readLog(process: String, in container: String = "", _ query: LogQuery) async throws(NodeError)
+    -> any LogSource
+  {
+    try await ask { try await GuestLog(process, in: container, query, $0) }
   }
 
   public func attachConsole() throws(NodeError) -> some CommandSession {

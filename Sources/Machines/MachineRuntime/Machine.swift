@@ -160,7 +160,7 @@ public actor Machine {
 
   /// The memory is gone; the disk stays.
   func noteStopped(loss reason: String? = nil) throws {
-    let now = wallTime()
+    let (now, containers) = (wallTime(), record.containers.keys)
     note { record in
       let isQuick = now < record.bootedAt + 60_000_000_000
       record.loss = reason.map { Wire.Loss(time: now, reason: $0, count: (isQuick ? record.loss?.count ?? 0 : 0) + 1) }
@@ -171,7 +171,7 @@ public actor Machine {
     try folder.discardSaved()
     if record.isCell, let reason {
       warn("the machine of a cell has ended", MachineError(reason))
-      node.publish(.cellLost(id))
+      for cell in containers + [id] { node.publish(.cellLost(cell)) }
     }
   }
 

@@ -3,7 +3,7 @@ import GuestProtocol
 import Linux
 import Node
 
-/// Cells with `isolation: machine`. Each has a machine that begins and ends with it.
+/// Cells with `isolation: machine`. Each has a machine that begins and ends with it, and that also runs its containers if it is a pod.
 struct MachineCells: MachineHost {
   /// For the guest's kernel and daemon, besides a thirty-second of the memory for the kernel's tables.
   private static let reserveBytes: Int64 = 192 << 20
@@ -12,10 +12,13 @@ struct MachineCells: MachineHost {
 
   let fleet: MachineFleet
 
-  func has(cell id: String) -> Bool { fleet.machine(id, isCell: true) != nil }
+  func jail(of id: String) -> String? { fleet.machine(id, isCell: true)?.id ?? fleet.pod(of: id) }
+
+  /// Empty for the cell of a machine itself, as the guest's calls have it.
+  private func container(_ id: String) -> String { fleet.machine(id, isCell: true) == nil ? id : "" }
 
   private func machine(_ id: String) throws(NodeError) -> Machine {
-    guard let machine = fleet.machine(id, isCell: true) else { throw .noSuchCell(id) }
+    guard let machine = fleet.machine(jail(of: id) ?? id, isCell: true) else { throw .noSuchCell(id) }
     return machine
   }
 
@@ -27,6 +30,16 @@ struct MachineCells: MachineHost {
 
   func createCell(_ cell: CellConfiguration, secrets: [SecretFiles]) async throws(NodeError) -> CellStatus {
     if (try? await status(cell: cell.id)) != nil { throw .cellExists(cell.id) }
+    if let pod = cell.ancestors.last.flatMap({ fleet.machine($0, isCell: true) }) {
+      try await translating { try await pod.add(container: cell, secrets: secrets) }
+    } else {
+      try await boot(cell, secrets: secrets)
+    }
+    fleet.node.publish(.cellCreated(cell.id))
+    return try await status(cell: cell.id)
+  }
+
+  private func boot(_ cell: CellConfiguration, secrets: [SecretFiles]) async throws(NodeError) {
     try cell.validate()
     let (limits, cores) = (cell.limits, UInt64(sysconf(Int32(_SC_NPROCESSORS_ONLN))))
     let memory = Int64(min(limits.memoryMax ?? Self.memoryBytes, 1 << 40))
@@ -40,14 +53,17 @@ struct MachineCells: MachineHost {
         throw error
       }
     }
-    fleet.node.publish(.cellCreated(cell.id))
-    return try await status(cell: cell.id)
   }
 
   func updateCell(_ id: String, limits: CgroupLimits, ports: [PublishedPort], labels: [String: String])
     async throws(NodeError) -> CellStatus
   {
     try await translating {
+      guard container(id).isEmpty else {
+        return try await machine(id).update(container: id) {
+          ($0.limits, $0.ports, $0.labels) = (limits, ports, labels)
+        }
+      }
       try await machine(id).update { ($0.limits, $0.ports) = (limits, ports) }
       try await machine(id).applyLimits()
       try await machine(id).update { $0.labels = labels }
@@ -56,38 +72,57 @@ struct MachineCells: MachineHost {
   }
 
   func updateNetwork(cell id: String, _ network: CellNetwork?) async throws(NodeError) {
-    try await translating { try await machine(id).update { $0.network = network } }
+    try await update(id) { $0.network = network }
+  }
+
+  private func update(_ id: String, _ change: @escaping @Sendable (inout CellConfiguration) -> Void)
+    async throws(NodeError)
+  {
+    try await translating {
+      if container(id).isEmpty {
+        try await machine(id).update(describe: change)
+      } else {
+        try await machine(id).update(container: id, change)
+      }
+    }
   }
 
   func replaceFiles(cell id: String, _ files: [SecretFiles], labels: [String: String]) async throws(NodeError) {
-    try await machine(id).replaceFiles(files)
-    try await translating { try await machine(id).update { $0.labels = labels } }
+    try await machine(id).replaceFiles(files, in: container(id))
+    try await update(id) { $0.labels = labels }
   }
 
   func setPaused(cell id: String, _ paused: Bool) async throws(NodeError) {
-    try await machine(id).setCellPaused(paused)
+    try await machine(id).setCellPaused(paused, in: container(id))
   }
 
   func removeCell(_ id: String) async throws(NodeError) {
-    try await translating { try await fleet.remove(id) }
+    try await translating {
+      if fleet.pod(of: id) == nil { try await fleet.remove(id) } else { try await machine(id).remove(container: id) }
+    }
     fleet.node.publish(.cellRemoved(id))
   }
 
   func list() async -> [CellStatus] {
     var all: [CellStatus] = []
     for machine in fleet.all(isCell: true) {
-      if let status = try? await status(cell: machine.id) { all.append(status) }
+      for id in await [machine.id] + machine.record.containers.keys.sorted() {
+        if let status = try? await status(cell: id) { all.append(status) }
+      }
     }
     return all
   }
 
   func status(cell id: String) async throws(NodeError) -> CellStatus {
-    let record = try await machine(id).record
+    let (machine, container) = (try machine(id), container(id))
+    let record = await machine.record
     guard record.isUp else { throw .noSuchCell(id) }
-    var status = try await fleet.node.status(cell: id)
-    status.configuration = try record.cellConfiguration()
-    if record.isCellPaused { status.phase = .paused }
-    status.processes = record.processes.sorted { $0.key < $1.key }.compactMap(\.value.status)
+    var status = try await fleet.node.status(cell: machine.id)
+    status.configuration = try record.cellConfiguration(of: container)
+    if record.containers[container]?.isPaused ?? record.isCellPaused { status.phase = .paused }
+    if !container.isEmpty { (status.ports, status.notice) = ([], nil) }
+    status.processes = record.processes.filter { $1.container == container }.sorted { $0.key < $1.key }
+      .compactMap(\.value.status)
     return status
   }
 
@@ -96,15 +131,15 @@ struct MachineCells: MachineHost {
   }
 
   func defaults(cell id: String) async throws(NodeError) -> ProcessDefaults {
-    try await machine(id).record.cellConfiguration().defaults
+    try await machine(id).record.cellConfiguration(of: container(id)).defaults
   }
 
   func stats(cell id: String, process: String?) async throws(NodeError) -> NodeStats {
-    try await machine(id).stats(process: process ?? "")
+    try await machine(id).stats(process: process ?? "", in: container(id))
   }
 
   func startProcess(cell id: String, _ configuration: ProcessConfiguration) async throws(NodeError) -> ProcessStatus {
-    try await machine(id).start(configuration)
+    try await machine(id).start(configuration, in: container(id))
   }
 
   func stopProcess(cell id: String, process: String, signal: PosixSignal?, grace: Duration?) async throws(NodeError)
@@ -122,10 +157,10 @@ struct MachineCells: MachineHost {
   }
 
   func exec(cell id: String, _ configuration: ProcessConfiguration) async throws(NodeError) -> GuestSession {
-    try await machine(id).exec(configuration)
+    try await machine(id).exec(configuration, in: container(id))
   }
 
   func readLog(cell id: String, process: String, _ query: LogQuery) async throws(NodeError) -> any LogSource {
-    try await machine(id).readLog(process: process, query)
+    try await machine(id).readLog(process: process, in: container(id), query)
   }
 }

@@ -32,6 +32,8 @@ public final class MachineFleet: Sendable {
 
   private struct State {
     var machines: [String: (machine: Machine, isCell: Bool)] = [:]
+    /// The containers of the machines that have any.
+    var containers: [String: Set<String>] = [:]
     var tasks: [Task<Void, Never>] = []
   }
 
@@ -78,6 +80,7 @@ public final class MachineFleet: Sendable {
     for (id, record) in try Self.records(in: directory + "/machines") {
       let machine = try Machine(id: id, record, self)
       add(machine, as: record.workload, isCell: record.isCell)
+      noteContainers(of: record)
       do {
         try await machine.adopt()
         if record.isCell, await !machine.record.isUp { try await remove(record.workload) }
@@ -111,7 +114,15 @@ public final class MachineFleet: Sendable {
     }
   }
 
+  private func noteContainers(of record: Wire.Record) {
+    state.withLock { $0.containers[record.workload] = record.containers.isEmpty ? nil : Set(record.containers.keys) }
+  }
+
+  /// The id of the pod that a container is in.
+  func pod(of container: String) -> String? { state.withLock { $0.containers.first { $1.contains(container) }?.key } }
+
   func changed(_ machine: Machine, _ record: Wire.Record) {
+    noteContainers(of: record)
     if record.isSandbox {
       sandboxChanges.continuation.yield(machine.id)
     } else if !record.isCell, !record.workload.isEmpty {
@@ -184,7 +195,9 @@ public final class MachineFleet: Sendable {
   public func remove(_ workload: String) async throws {
     guard let machine = state.withLock({ $0.machines[workload]?.machine }) else { return }
     do { try await machine.remove() } catch { if await !machine.isRemoved { throw error } }
-    state.withLock { if $0.machines[workload]?.machine === machine { $0.machines[workload] = nil } }
+    state.withLock {
+      if $0.machines[workload]?.machine === machine { ($0.machines[workload], $0.containers[workload]) = (nil, nil) }
+    }
   }
 
   // MARK: The end of the daemon

@@ -80,6 +80,6 @@ extension NodeRuntime: CellHost {
 
 /// Runs cells in virtual machines, whose hypervisors are in jails with the ids of those cells.
 public protocol MachineHost: CellHost {
-  /// True from before its jail is created until after that is removed.
-  func has(cell id: String) -> Bool
+  /// The jail of a cell, or of a container's pod: from before it is created until after it is removed.
+  func jail(of id: String) -> String?
 }

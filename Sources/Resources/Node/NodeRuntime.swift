@@ -358,7 +358,7 @@ public actor NodeRuntime {
 
   /// Opens a TCP socket in the network of a cell, not connected and non-blocking. The caller closes it.
   public func openSocket(cell id: String, family: Int32 = AF_INET) async throws(NodeError) -> Int32 {
-    try await cell(id).openSocket(SOCK_STREAM, family: family)
+    try await cell(machines?.jail(of: id) ?? id).openSocket(SOCK_STREAM, family: family)
   }
 
   /// For those who lead clients to such sockets.
@@ -399,7 +399,7 @@ public actor NodeRuntime {
 
   /// What runs the processes of a declared cell.
   public nonisolated func host(of id: String) -> any CellHost {
-    if let machines, machines.has(cell: id) { machines } else { self }
+    if let machines, machines.jail(of: id) != nil { machines } else { self }
   }
 
   /// Tells listeners what has happened to a cell in a machine.

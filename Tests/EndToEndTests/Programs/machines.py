@@ -143,6 +143,70 @@ def sizes_disks_console_and_power(node):
 
 
 @scenario
+def a_pod_in_a_machine_is_a_pod(node):
+    node.start()
+    image(node)
+    port = free_port()
+    node.sh("mkdir given; echo given >given/file")
+    node.apply("Secret", "key", None, data={"word": "sesame"})
+    node.apply("Volume", "data", None)
+    site = {"emptyDir": "site", "target": "/site"}
+    write_page = "cat /www/index.html /run/key/word >/site/index.html; echo kept >/data/file; chown web /data/file"
+    node.apply(
+        "Pod",
+        "shop",
+        None,
+        isolation="machine",
+        limits={"memory": "64Mi"},
+        ports=[{"port": 8080, "hostPort": port}],
+        rollout={"timeout": "8m"},
+        initContainers=[
+            {
+                "name": "prepare",
+                "image": "box",
+                "command": ["sh", "-c", write_page],
+                "mounts": [
+                    site,
+                    {"secret": "key", "target": "/run/key"},
+                    {"volume": "data", "target": "/data", "mode": "readWrite"},
+                ],
+            }
+        ],
+        containers=[
+            {
+                "name": "web",
+                "image": "box",
+                "readOnly": True,
+                "command": ["httpd", "-f", "-v", "-p", "8080", "-h", "/site"],
+                "mounts": [site, {"source": node.folder + "/given", "target": "/tmp/given"}],
+                "probes": {"readiness": {"http": "/", "port": 8080, "timeout": "30s"}},
+            },
+            {"name": "side", "command": ["sleep", "1000"]},
+        ],
+    )
+    node.sh("aether wait pod shop --for phase=Running --timeout 170s")
+    same(node.sh(f"curl -s 127.0.0.1:{port}"), "hello\nsesame")
+    look = "cat /proc/sys/kernel/random/boot_id; hostname; touch /dev/shm/$$; ls /dev/shm | wc -l"
+    web, side = (node.sh(f"aether exec shop/{name} -- sh -c '{look}'").split() for name in ["web", "side"])
+    assert web[:2] == side[:2] and web[0] != read("/proc/sys/kernel/random/boot_id"), (web, side)
+    same(node.sh("aether exec shop/web -- sh -c 'cat /tmp/given/file; ls /old /usr; true'"), "given")
+    node.refuses("aether exec shop/web -- touch /x", "Read-only")
+    node.refuses("aether exec shop/side -- cat /etc/shadow", "Permission denied")
+    same(node.sh("aether run --rm -v data:/data box stat -c %U /data/file"), "web")
+    # The guest sees no file of the node's kernel.
+    jail = next(path for path in node.groups() if path.endswith("/hypervisor"))
+    shared = f"/proc/{read(jail + '/cgroup.procs').split()[0]}/root/share"
+    same((len(os.listdir(shared)), glob.glob(shared + "/*/proc/*") + glob.glob(shared + "/*/sys/*")), (3, []))
+    node.kill()
+    node.start()
+    same(node.sh("aether exec shop/side -- busybox wget -qO - 127.0.0.1:8080"), "hello\nsesame")
+    assert "response:200" in node.sh("aether logs shop/web 2>&1")
+    same(node.sh("aether cp shop/web:/site/index.html page; cat page"), "hello\nsesame")
+    node.sh("aether delete pod shop")
+    until(lambda: not node.groups() + os.listdir(node.root + "/images/snapshots"))
+
+
+@scenario
 def a_cell_in_a_machine_is_a_cell(node):
     node.start()
     port = free_port()

@@ -8,6 +8,10 @@
 uint64_t cmachines_cycles(void);  // the time stamp counter; 0 without one
 // Copies a range to the same place of another file, sharing blocks where the file system can.
 int cmachines_copy(int from, int to, int64_t offset, int64_t count);
+// Mounts the root of the mount namespace `from`, with what is mounted in it but for /proc, /sys and /dev, as the new
+// directory `name` in `folder` of the mount namespace `to`. Those three are unmounted in `from`.
+int cmachines_graft(int from, int to, const char *folder, const char *name);
+int cmachines_prune(int to, const char *folder, const char *name);  // undoes it
 
 // In guests
 int cmachines_reseed(const void *entropy, size_t count);  // the kernel's generator, at once; up to 64 bytes
