@@ -762,7 +762,7 @@ let tools: [Module] = [
   library("BenchDaemon", in: "Benchmarks", ["BenchReport", "HTTP", "HTTPClient", "JSON"]),
   executable(
     "aether-bench-start", in: "Benchmarks",
-    ["BenchDaemon", "BenchReport", "HTTPClient", "Net", "Node", "System", "WebSocket"]),
+    ["BenchDaemon", "BenchReport", "HTTPClient", "JSON", "Net", "Node", "System", "WebSocket"]),
   executable("aether-bench-machines", in: "Benchmarks", ["BenchDaemon", "BenchReport", "JSON", "System"]),
   executable(
     "aether-bench-agents", in: "Benchmarks",

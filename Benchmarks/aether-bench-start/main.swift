@@ -17,7 +17,7 @@ struct Options {
       --runs N       alternating runs of each tool (40)
       --cells N      concurrent cells (500)
       --dir DIR      directory for the root file system and the node's state (/tmp)
-      --only PART    nothing but: builds
+      --only PART    nothing but: builds, networks
     """
 
   init?(_ arguments: [String]) {
@@ -26,7 +26,7 @@ struct Options {
       guard let value = rest.popFirst() else { return nil }
       switch (name, Int(value)) {
       case ("--output", _): output = value
-      case ("--only", _) where ["builds"].contains(value): only = value
+      case ("--only", _) where ["builds", "networks"].contains(value): only = value
       case ("--dir", _): directory = value
       case ("--runs", .some(let count)) where count > 0: runs = count
       case ("--cells", .some(let count)) where count > 0: cells = count
@@ -58,6 +58,9 @@ exit(await run(options))
     defer { try? Files.removeTree(runtime) }
     if options.only == nil || options.only == "builds" {
       try await BuildBench.measure(runs: min(options.runs, 7), scratch: scratch, runtime: runtime, &report)
+    }
+    if options.only == nil || options.only == "networks" {
+      try await NetworkBench.run(options, scratch: scratch, runtime: runtime, &report)
     }
     if options.only != nil { return report.finish(writingTo: options.output) ? 0 : 1 }
     let node = try await NodeRuntime.start(

@@ -144,7 +144,7 @@ import Testing
   }
 
   /// Runs `body` on a node there and checks that the network is restored afterwards.
-  private func with(_ body: (NodeRuntime, TestNode) async throws -> NodeRuntime?) async throws {
+  func with(_ body: (NodeRuntime, TestNode) async throws -> NodeRuntime?) async throws {
     print("AETHER_OUTSIDE_WORLD seen")
     let before = network()
     let test = try TestNode()
@@ -208,14 +208,14 @@ import Testing
     return results
   }
 
-  private func expect(_ node: NodeRuntime, _ cell: String, _ wanted: [String: String]) async throws {
+  func expect(_ node: NodeRuntime, _ cell: String, _ wanted: [String: String]) async throws {
     let found = try await reach(node, cell, wanted.keys.sorted())
     for (target, result) in wanted where found[target] != result {
       Issue.record("\(cell) to \(target): \(found[target] ?? "nothing"), not \(result)")
     }
   }
 
-  private func cell(_ id: String, owner: String = "ada", _ name: String? = nil, _ egress: CellNetwork.Egress = .none)
+  func cell(_ id: String, owner: String = "ada", _ name: String? = nil, _ egress: CellNetwork.Egress = .none)
     -> CellConfiguration
   {
     var cell = CellConfiguration(id: id)

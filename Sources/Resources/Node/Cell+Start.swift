@@ -159,7 +159,7 @@ extension Cell {
       let run = context.directories.runCell(id)
       let files = EtcFiles(
         configuration, nodeName: (try? Files.text("/proc/sys/kernel/hostname")) ?? "localhost",
-        hosts: (try? Files.text("/etc/hosts")) ?? "")
+        hosts: (try? Files.text("/etc/hosts")) ?? "", address: podAddress)
       let plan = MountPlan(
         hidden: context.hidden, isPrivileged: !isTwoStage, hasUnifiedControllers: context.groups?.needsLeaf ?? false,
         files: try files.write(to: run + "/etc", for: configuration.root), emptyDirs: emptyDirs)

@@ -11,7 +11,8 @@ struct EtcFiles: Equatable {
   var texts: [String: String] = [:]
 
   /// - Parameter hosts: the node's /etc/hosts, which a cell gets if it shares the node's network.
-  init(_ cell: CellConfiguration, nodeName: String, hosts: String) {
+  /// - Parameter address: what its host name stands for, if not loopback.
+  init(_ cell: CellConfiguration, nodeName: String, hosts: String, address: IPNetwork? = nil) {
     let name = cell.namespaces.contains(.uts) ? cell.effectiveHostname : nodeName
     guard cell.namespaces.contains(.mount), cell.namespaces.contains(.uts) || cell.namespaces.contains(.network) else {
       return
@@ -22,7 +23,9 @@ struct EtcFiles: Equatable {
       cell.namespaces.contains(.network) ? "127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback\n" : hosts
     if !lines.isEmpty, !lines.hasSuffix("\n") { lines += "\n" }
     // Hostnames are free text, but hosts(5) separates names by white space.
-    if name.utf8.allSatisfy({ $0 > 0x20 && $0 != 0x7f && $0 != UInt8(ascii: "#") }) { lines += "127.0.1.1 \(name)\n" }
+    if name.utf8.allSatisfy({ $0 > 0x20 && $0 != 0x7f && $0 != UInt8(ascii: "#") }) {
+      lines += "\(address?.description ?? "127.0.1.1") \(name)\n"
+    }
     texts["hosts"] = lines
     // Also when the cell has no network yet: it can get one while it runs.
     if cell.namespaces.contains(.network) {

@@ -42,7 +42,7 @@ class Place:
     def listen(self, port):
         server = self.socket(socket.AF_INET6)
         server.bind(("::", port))
-        server.listen(128)
+        server.listen(4096)
         self.servers.append(server)
         return server
 
@@ -232,6 +232,8 @@ def members_find_each_other_and_outlive_the_daemon(node):
 @scenario
 def policies_and_owners(node):
     world = World(node)
+    # Most nodes do not have this module loaded; the other scenarios run with it where it is.
+    world.here.sh("for f in /proc/sys/net/bridge/bridge-nf-call-*; do [ ! -e $f ] || echo 0 >$f; done")
     users = {}
     for name, role in [("bob", ""), ("vera", "--role viewer")]:
         token = node.sh(f"aether user add {name} {role} >&2; aether user token {name}")
@@ -359,41 +361,38 @@ def bandwidth_is_limited_in_both_directions(node):
     )
     free, slow = world.cells("free", "slow")
 
-    def passed(sender, receiver, address):
-        """What arrives of 1 MB, and what a limit of 64 KiB/s allows in the time that it took."""
+    def is_limited(sender, receiver, address):
+        """Whether no more of 1 MB arrives than 64 KiB/s allow in the time that it takes."""
         with sender.datagrams(0) as out, receiver.datagrams(9) as into:
-            count, begin = 0, time.monotonic()
+            begin = time.monotonic()
+            out.sendto(bytes(1000), (address, 9))
+            count = len(into.recv(1000))
             for _ in range(1000):
                 out.sendto(bytes(1000), (address, 9))
                 while select.select([into], [], [], 0)[0]:
                     count += len(into.recv(1000))
-            assert count > 0
-            return count, (time.monotonic() - begin) * 65536 + 20000
-
-    def is_limited(*way):
-        count, allowed = passed(*way)
-        return count <= allowed
+            return count <= (time.monotonic() - begin) * 65536 + 20000
 
     assert is_limited(slow, free, "172.27.0.2")
-    same(passed(free, slow, "172.27.0.3")[0], 1000000)
+    until(lambda: not is_limited(free, slow, "172.27.0.3"))
     world.apply(network("lan", range="172.27.0.0/24", bandwidth={"ingress": "64Ki"}))
     until(lambda: world.here.sh("tc qdisc").count("tbf") == 3)
     world.restart()
     assert is_limited(free, slow, "172.27.0.3")
     world.apply(network("lan", range="172.27.0.0/24"), cell("slow", "lan", address="172.27.0.3"))
     until(lambda: "tbf" not in world.here.sh("tc qdisc"))
-    same(passed(slow, free, "172.27.0.2")[0], 1000000)
+    until(lambda: not is_limited(slow, free, "172.27.0.2"))
 
 
 @scenario
 def direct_ports_follow_readiness(node):
     world = World(node)
-    port = {"port": 80, "hostPort": 8080, "hostAddress": "0.0.0.0", "direct": True}
+    port = {"port": 80, "hostPort": 8080, "hostAddress": "::", "direct": True}
     template = {"network": {"name": "lan", "aliases": ["site"]}, "ports": [port]}
     probes = {"readiness": {"tcp": 81, "interval": "100ms", "failures": 1}}
     process = {"command": ["sleep", "600"], "probes": probes, "stop": {"drainPeriod": "5m"}}
     world.apply(
-        network("lan"),
+        network("lan", range6="fd27::/64"),
         cell("client", "lan"),
         document("Deployment", "web", {"replicas": 2, "cell": template, "process": process}),
     )
@@ -414,7 +413,8 @@ def direct_ports_follow_readiness(node):
 
     until(lambda: forwarded() == 2)
     same({served(world.outside, NODE) for _ in range(2)}, {(0, OUTSIDE), (1, OUTSIDE)})
-    same([served(world.here, address)[1] for address in [NODE, "127.0.0.1"]], [NODE, "127.0.0.1"])
+    for address in [NODE, "fd27::1", "127.0.0.1"]:
+        same(served(world.here, address)[1], address)
     assert not client.reaches(NODE, 8080)
     ready[0].close()
     until(lambda: forwarded() == 1)

@@ -7,8 +7,6 @@ import NodeAPI
 /// A bridge with its own addresses and policy.
 enum NetworkKind {
   static let name = "Network"
-  /// Each takes a range from the node's pool.
-  static let countPerOwnerMax = 128
 
   static let definition = {
     var definition = KindDefinition.embedded(

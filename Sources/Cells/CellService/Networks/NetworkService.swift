@@ -30,31 +30,20 @@ public struct NetworkService: Service {
   public static let kinds = [ControlledKind(NetworkKind.definition) { preconditionFailure("\($0.kind) has no driver") }]
   public static var contract: [UInt8] { [] }
 
-  private let store: ResourceStore
   private let reconciler: NetworkReconciler
 
   public init(_ settings: Settings, _ context: ServiceContext) throws {
     guard let node = context.service((any NodeProvider).self)?.node else {
       throw APIError(.unavailable, "networks need the service of cells")
     }
-    store = context.store
-    reconciler = NetworkReconciler(store: store, networks: node.networks, pool: settings.pool)
+    reconciler = NetworkReconciler(store: context.store, networks: node.networks, pool: settings.pool)
     node.networks.setSource(reconciler)
   }
 
-  public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource {
+  public func admit(_ resource: Resource, previous: Resource?) throws(APIError) -> Resource {
     let definition = try NetworkDefinition(resource)
     do throws(NodeError) { try reconciler.networks.check(definition, pool: reconciler.pool) } catch {
       throw APIError(invalid: error)
-    }
-    guard previous == nil else { return resource }
-    let count: Int
-    do { count = try await store.all(kind: NetworkKind.name, owner: resource.metadata.owner).count } catch {
-      throw error.apiError
-    }
-    guard count < NetworkKind.countPerOwnerMax else {
-      throw APIError(
-        .forbidden, "\(resource.metadata.owner) has \(count) networks, and may have \(NetworkKind.countPerOwnerMax)")
     }
     return resource
   }

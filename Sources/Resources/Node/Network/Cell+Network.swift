@@ -53,6 +53,14 @@ extension Cell {
     }
   }
 
+  /// For a container: the address of its pod in a declared network. Servers that listen at their host name, or tell it
+  /// to others, expect it to lead there.
+  var podAddress: IPNetwork? {
+    guard configuration.podNamespaces.contains(.network), let pod = configuration.ancestors.last else { return nil }
+    return context.networks.state.withLock { $0.members[pod]?.rules.attachments.first { $0.bridge != nil } }?
+      .addresses.first
+  }
+
   private func noteNetwork(_ notice: String?) {
     guard notice != networkNotice else { return }
     networkNotice = notice

@@ -21,6 +21,9 @@ public struct NetworkStatus: Sendable {
 
 /// The networks that have been declared. They are stored on the node, since cells are adopted before anybody else runs.
 public struct DeclaredNetworks: Sendable {
+  /// Each takes a range from the node's pool.
+  static let countPerOwnerMax = 128
+
   let networks: CellNetworks
 
   public func setSource(_ source: (any NetworkSource)?) { networks.state.withLock { $0.source = source } }
@@ -94,7 +97,7 @@ public struct DeclaredNetworks: Sendable {
   private func place(_ definition: NetworkDefinition, _ pool: IPNetwork, _ state: CellNetworks.State) throws(NodeError)
     -> DeclaredNetwork
   {
-    try CellNetworks.checkSupport("a Network")
+    try CellNetworks.checkSupport("the Network")
     let old = state.declared[definition.key]
     if var old, old.suits(definition) {
       old.definition = definition
@@ -105,13 +108,16 @@ public struct DeclaredNetworks: Sendable {
         field: definition.ranges.contains { !$0.isIPv6 && !old.ranges.contains($0) } ? "spec.range" : "spec.ipv6",
         message: "cannot change the addresses of a network that has members; delete them first")
     }
+    func isOwn(_ key: NetworkKey) -> Bool { key.owner.utf8.elementsEqual(definition.key.owner.utf8) }
+    guard old != nil || state.declared.keys.count(where: isOwn) < Self.countPerOwnerMax else {
+      throw .unavailable(feature: "another Network", reason: "an owner may have \(Self.countPerOwnerMax)")
+    }
     let surroundings: Surroundings
     do throws(SystemError) { surroundings = try Surroundings.look() } catch { throw NodeError(error, step: "network") }
     var taken = networks.occupied(surroundings)
     for other in state.declared.values where other.number != old?.number {
       let key = other.definition.key
-      let isOwn = NetworkKey(owner: definition.key.owner, name: key.name) == key
-      taken += other.ranges.map { ($0, isOwn ? "\($0) of network \(key.name)" : "a network of another owner") }
+      taken += other.ranges.map { ($0, isOwn(key) ? "\($0) of network \(key.name)" : "a network of another owner") }
     }
     var ranges: [IPNetwork] = []
     for (field, pool, length) in [("spec.range", pool, DeclaredNetwork.chosenLength), ("spec.range6", Self.pool6, 64)]
