@@ -575,6 +575,7 @@ let cri: [Module] = [
       "Bytes", "CRIStreams", "Crypto", "GRPC", "Gateway", "HTTPServer", "Images", "JSON", "Linux", "Logging", "Model",
       "Net", "Node", "NodeAPI", "Protobuf", "System", "Version",
     ], plugins: ["ProtobufGenerator"]),
+  tests("CRIService", ["GRPC", "Images", "JSON", "Linux", "Node", "Protobuf", "PythonPeer"]),
   library(
     "CRIStreams", in: "Sources/CRI",
     ["Bytes", "CZlib", "Crypto", "HTTP", "HTTPServer", "JSON", "Net", "Node", "NodeAPI", "Tunnels", "WebSocket"]),

@@ -124,6 +124,7 @@ enum CellKind {
       throw .invalid(
         "spec.network", "needs spec.namespaces.network", accepted: "no network: this cell uses the network of the node")
     }
+    try spec.kernel.check(spec)
     for field in ["hostname", "domainname"] where resource.spec[field] != nil && !spec.namespaces.uts {
       throw .invalid("spec.\(field)", "needs spec.namespaces.uts")
     }

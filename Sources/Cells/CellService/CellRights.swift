@@ -23,7 +23,7 @@ extension CellKind {
       requests.append(.init("spec.root.mode", .overlay))
     }
     requests += NodeRight.requests(ofMountsAndPorts: spec)
-    return requests
+    return requests + KernelAccess(spec).rights
   }
 }
 

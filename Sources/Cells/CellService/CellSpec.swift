@@ -51,6 +51,7 @@ public struct CellSpec: WorkloadSpec, Equatable {
   /// `nil`: the last component of the name.
   public var hostname: String?
   public var domainname: String?
+  var kernel: KernelAccess
   /// Its entry point is a daemon of its own.
   public var hasDaemon: Bool
   /// It is deleted when its processes have ended.
@@ -113,6 +114,7 @@ public struct CellSpec: WorkloadSpec, Equatable {
     }
     hostname = spec["hostname"]?.stringValue
     domainname = spec["domainname"]?.stringValue
+    kernel = KernelAccess(spec)
     hasDaemon = spec.flag("daemon") ?? false
     removesItself = spec.flag("autoRemove") ?? false
     services = try ServiceSpec.list(spec["services"], path: "spec.services")
@@ -126,7 +128,8 @@ public struct CellSpec: WorkloadSpec, Equatable {
     isPaused = spec.flag("paused") ?? false
     isInMachine = spec["isolation"] == "machine"
     var fixed = spec.members(
-      "namespaces", "root", "mounts", "hostname", "domainname", "daemon", "replica", "pod", "emptyDirs", "shmSize")
+      "namespaces", "root", "mounts", "hostname", "domainname", "daemon", "replica", "pod", "emptyDirs", "shmSize",
+      "sysctls", "devices")
     if isInMachine {
       // The limits decide the size of the machine.
       fixed = ["machine": fixed, "size": spec["limits"]?.members("memory", "cpu", "cpuQuota", "cpuPeriod") ?? [:]]

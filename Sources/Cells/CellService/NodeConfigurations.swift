@@ -46,6 +46,7 @@ extension CellDriver {
     cell.emptyDirs = spec.emptyDirs
     cell.sharedMemoryBytes = spec.sharedMemoryBytes.map { UInt64($0) }
     cell.domainname = spec.domainname
+    (cell.sysctls, cell.devices) = (spec.kernel.sysctls, spec.kernel.devices)
     cell.mounts = spec.mounts.compactMap { mount in
       switch mount.source {
       case .values, .volume: nil

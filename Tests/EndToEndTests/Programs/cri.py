@@ -792,4 +792,37 @@ def calls_that_race(node):
     cri.remove_all()
 
 
+@scenario
+def sysctls_and_devices_of_declared_cells(node):
+    node.start()
+    fields = {
+        "sysctls": {"net.core.somaxconn": 555},
+        "devices": [{"source": "/dev/zero", "target": "/dev/given"}],
+    }
+    node.apply("Cell", "a", **fields)
+    same(
+        node.sh(
+            "aether exec a -- sh -c 'cat /proc/sys/net/core/somaxconn; head -c3 /dev/given | wc -c'"
+        ),
+        "555\n3",
+    )
+    token = node.sh("aether user add ada >/dev/null; aether user token ada")
+    ada = f"AETHER_TOKEN={token} aether --server https://127.0.0.1:{node.port} --ca state/pki/bundle.pem"
+    for client, spec, message in [
+        ("aether", {"sysctls": {"vm.no_such_setting": "1"}}, "whole node"),
+        (
+            "aether",
+            {"sysctls": {"net.no_such_setting": "1"}, "namespaces": {"network": False}},
+            "shared",
+        ),
+        (ada, {"sysctls": {"kernel.shmmni": "1"}}, "SYS_RESOURCE"),
+        (ada, {"devices": fields["devices"]}, "hostPaths"),
+    ]:
+        node.refuses(
+            f"{client} apply -f -",
+            message,
+            json.dumps({"kind": "Cell", "metadata": {"name": "b"}, "spec": spec}),
+        )
+
+
 main()

@@ -82,7 +82,7 @@ struct ContainerPlan: Sendable {
     }
     guard !config.logPath.isEmpty, !sandbox.logDirectory.isEmpty else { return }
     let path = sandbox.logDirectory + "/" + config.logPath
-    guard !path.utf8.contains(0), !config.logPath.split(separator: "/").contains("..") else {
+    guard !path.utf8.contains(0), CleanPath.parts(path).starts(with: CleanPath.parts(sandbox.logDirectory)) else {
       throw .invalid("log_path", "a path within log_directory is needed")
     }
     process.logFile = CleanPath.absolute(path)

@@ -23,6 +23,7 @@ struct SandboxPlan: Sendable {
     cell.role = .kubernetes
     cell.owner = node.owner
     cell.isPod = true
+    cell.root = .empty
     cell.capabilities = []
     cell.sysctls = config.linux?.sysctls ?? [:]
     try placeInNamespaces(config)
