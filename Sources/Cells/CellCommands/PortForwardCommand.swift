@@ -96,23 +96,20 @@ private actor Destination {
 
   init(_ name: String, _ sockets: SocketClient) async throws {
     (self.name, self.sockets) = (name, sockets)
-    current = try await Self.cells(name, sockets.client)[0]
-    // Without an upgrade nothing is connected, but a caller who lacks the right learns it now.
+    current = try await Target.cell(named: name, client: sockets.client)
+    // Without an upgrade nothing is connected, but a wrong name or a lack of rights shows now.
     do { _ = try await sockets.client.call("GET", Self.path(current, 1)) } catch let error as APIError {
-      if error.code == .forbidden { throw error }
+      if error.code == .forbidden || error.code == .notFound { throw error }
     }
   }
 
   func connect(to port: UInt16) async throws -> WebSocket {
     let tried = current
     do { return try await connect(to: port, in: tried) } catch {
-      for cell in try await Self.cells(name, sockets.client) where cell != tried {
-        // The first failure is the one to report.
-        guard let socket = try? await connect(to: port, in: cell) else { continue }
-        if exchange(&current, with: cell) != cell { Output.error("\(name): now forwarding to \(cell)") }
-        return socket
-      }
-      throw error
+      let cell = try await Target.cell(named: name, client: sockets.client)
+      guard cell != tried else { throw error }
+      if exchange(&current, with: cell) != cell { Output.error("\(name): now forwarding to \(cell)") }
+      return try await connect(to: port, in: cell)
     }
   }
 
@@ -129,21 +126,5 @@ private actor Destination {
 
   private static func path(_ cell: String, _ port: UInt16) -> String {
     "/v1/cells/\(APIClient.segment(cell))/port-forward?port=\(port)"
-  }
-
-  /// At least one. For a pod, the cells of its replicas, which have the network.
-  private static func cells(_ name: String, _ client: APIClient) async throws -> [String] {
-    for plural in ["pods", "deployments"] {
-      do {
-        let status = try await client.call("GET", "/v1/\(plural)/\(APIClient.segment(name))")["status"]
-        let cells = status?["replicas"]?["cells"]?.arrayValue?.compactMap(\.stringValue) ?? []
-        guard !cells.isEmpty else { throw APIError(.unavailable, "no replica of \(name) runs") }
-        return cells
-      } catch let error as APIError where error.code != .unavailable {
-        // It may still be a cell, and what is wrong shows there.
-      }
-    }
-    _ = try await client.call("GET", "/v1/cells/\(APIClient.segment(name))")
-    return [name]
   }
 }
