@@ -245,14 +245,17 @@ let gateway: [Module] = [
     "Gateway",
     [
       "Client", "Control", "Crypto", "HTTP", "HTTPServer", "Identity", "JSON", "Model", "Net", "PythonPeer", "Store",
-      "Telemetry", "YAML",
+      "Substitution", "Telemetry", "YAML",
     ]),
+  // Variables in texts, and the files that they come from.
+  library("Substitution", in: "Sources/Gateway", ["Model"]),
   // What the command line does for every kind.
   library(
     "Client", in: "Sources/Gateway",
     [
-      "Arguments", "Bytes", "Crypto", "HTTP", "HTTPClient", "Identity", "JSON", "Model", "Net", "System", "Version",
-      "WebSocket", "YAML",
+      "Arguments", "Bytes", "Crypto", "HTTP", "HTTPClient", "Identity", "JSON", "Model", "Net", "Substitution",
+      "System",
+      "Version", "WebSocket", "YAML",
     ]),
 ]
 
@@ -562,8 +565,11 @@ let routes: [Module] = [
 // MARK: Compose: applications in the files of Docker Compose
 
 let compose: [Module] = [
+  library("ComposeFormat", in: "Sources/Compose", ["JSON", "Model", "Spelling", "Substitution", "YAML"]),
+  library("ComposeTranslation", in: "Sources/Compose", ["Bytes", "ComposeFormat", "JSON", "Model"]),
   library(
-    "ComposeCommands", in: "Sources/Compose", ["Arguments", "Client", "JSON", "Model", "NodeClient", "System", "YAML"])
+    "ComposeCommands", in: "Sources/Compose",
+    ["Arguments", "Client", "ComposeFormat", "ComposeTranslation", "JSON", "Model", "NodeClient", "System", "YAML"]),
 ]
 
 // MARK: CRI: the node as a container runtime of Kubernetes

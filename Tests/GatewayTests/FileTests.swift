@@ -1,5 +1,6 @@
 import JSON
 import Model
+import Substitution
 import Testing
 
 @testable import Client

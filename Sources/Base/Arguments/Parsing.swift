@@ -112,7 +112,8 @@ extension ParsedArguments {
   ) throws(UsageError) {
     var letters = letters
     while let letter = letters.popFirst() {
-      guard let option = options.first(where: { $0.short == letter }) else { throw error("unknown option -\(letter)") }
+      // The letter of a subcommand hides that of its parent, as in `compose -f FILE logs -f`.
+      guard let option = options.last(where: { $0.short == letter }) else { throw error("unknown option -\(letter)") }
       if option.kind == .flag {
         try take(option, "-\(letter)", nil, arguments, &index)
       } else {

@@ -132,6 +132,7 @@ enum CellKind {
       throw .invalid("spec.mounts", "needs spec.namespaces.mount")
     }
     try VolumeMount.check(resource.spec["mounts"], path: "spec.mounts")
+    try SecretFiles.Access.check(mounts: resource.spec["mounts"])
     var targets: [String: Int] = [:]
     for (index, mount) in spec.mounts.enumerated() {
       if let first = targets.updateValue(index, forKey: mount.target) {

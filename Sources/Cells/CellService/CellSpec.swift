@@ -39,6 +39,8 @@ public struct CellSpec: WorkloadSpec, Equatable {
     public var target: String
     /// `nil`: only if the cell can write there.
     public var keepsOwners: Bool?
+    /// Of one value that is mounted as a file.
+    var access: SecretFiles.Access?
   }
 
   /// It runs in a virtual machine of its own.
@@ -102,7 +104,9 @@ public struct CellSpec: WorkloadSpec, Equatable {
     mounts = (spec["mounts"]?.arrayValue ?? []).map { mount in
       let target = mount["target"]?.stringValue ?? ""
       if let size = mount.quantity("tmpfs", .bytes) { return Mount(source: .tmpfs(sizeBytes: size), target: target) }
-      if let reference = ValueReference(mount) { return Mount(source: .values(reference), target: target) }
+      if let reference = ValueReference(mount) {
+        return Mount(source: .values(reference), target: target, access: SecretFiles.Access(mount: mount))
+      }
       if let volume = VolumeMount(mount) { return Mount(source: .volume(volume), target: target) }
       if let name = mount["emptyDir"]?.stringValue {
         return Mount(source: .emptyDir(name, isWritable: mount["mode"] != "readOnly"), target: target)

@@ -33,7 +33,12 @@ public struct CellSupplies: Sendable {
     for mount in mounts {
       guard case .values(let reference) = mount.source else { continue }
       let values = try await values(reference.kind, reference.name, owner: owner)
-      files.append(SecretFiles(target: mount.target, files: values.mapValues { $0.exposed() }))
+        .filter { $0.key == reference.key ?? $0.key }
+      if let key = reference.key, values.isEmpty {
+        throw NodeFailure(
+          .node, code: "No\(reference.kind.name)", message: "\(reference.kind) \(reference.name) has no value \(key)")
+      }
+      files.append(SecretFiles(target: mount.target, files: values.mapValues { $0.exposed() }, single: mount.access))
     }
     return files
   }

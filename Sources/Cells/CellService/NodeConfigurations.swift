@@ -84,6 +84,9 @@ extension CellDriver {
     process.resourceLimits = [ResourceLimit(.core, both: spec.limits.coreSizeBytes)]
     if let count = spec.limits.openFiles { process.resourceLimits.append(ResourceLimit(.openFiles, both: count)) }
     if let size = spec.limits.fileSizeBytes { process.resourceLimits.append(ResourceLimit(.fileSize, both: size)) }
+    for limit in spec.limits.ulimits {
+      process.resourceLimits = process.resourceLimits.filter { $0.resource != limit.resource } + [limit]
+    }
     for name in spec.capabilities {
       guard let capability = Capabilities(name: name) else {
         throw .invalid(

@@ -68,7 +68,7 @@ struct ProcessCore: WorkloadCore {
     // Only when it is stored, so that watchers see how it ended.
     hasEnded = ["Completed", "Failed"].contains(progress.phase) && view.resource.phase == progress.phase
     let hasSay = isRunning || !(declared.isDeleting || ["Completed", "Stopped"].contains(progress.phase))
-    isReady = declared.spec?.probes?.tellReadiness == true && hasSay ? progress.phase == "Running" : nil
+    isReady = declared.spec?.probes?.holdClients == true && hasSay ? progress.phase == "Running" : nil
     history.isStopping = false
     switch (view.inFlight ?? plan.command) as? CellCommand {
     case .stopProcess(_, _, let rule):
@@ -158,7 +158,7 @@ struct ProcessCore: WorkloadCore {
   private func stop(_ running: ProcessObservation, _ view: WorkloadView) -> CellCommand? {
     guard view.parent?.turn?.endsAfter == nil else { return nil }
     var rule = declared.spec?.stop ?? StopRule()
-    let hasClients = declared.spec?.probes?.tellReadiness == true || view.resource.replicated != nil
+    let hasClients = declared.spec?.probes?.holdClients == true || view.resource.replicated != nil
     if hasClients, readyRun == running.run { rule.drainPeriod = declared.spec?.drainPeriod }
     return .stopProcess(declared.workload, cell: running.cell, rule)
   }

@@ -8,9 +8,13 @@ public struct Probes: Sendable, Equatable {
 
   private(set) var all: [Role: Probe] = [:]
   let fingerprint: Fingerprint
+  private let onlyReport: Bool
 
   /// Whether they decide when the process is ready.
   var tellReadiness: Bool { all[.startup] != nil || all[.readiness] != nil }
+
+  /// Whether clients wait until the process is ready.
+  var holdClients: Bool { tellReadiness && !onlyReport }
 
   var runCommands: Bool { all.values.contains { if case .exec = $0.method { true } else { false } } }
 
@@ -21,6 +25,7 @@ public struct Probes: Sendable, Equatable {
     }
     guard let json, !all.isEmpty else { return nil }
     fingerprint = Fingerprint(json)
+    onlyReport = json["holdClients"] == false
   }
 }
 

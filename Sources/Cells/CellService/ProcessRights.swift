@@ -1,4 +1,5 @@
 import Control
+import Linux
 import Model
 
 extension ProcessKind {
@@ -8,6 +9,10 @@ extension ProcessKind {
     var requests: [NodeRight.Request] = []
     for (index, name) in (spec["capabilities"]?.arrayValue ?? []).enumerated() {
       requests.append(.init("spec.capabilities[\(index)]", .capability(name.stringValue ?? "")))
+    }
+    for limit in spec["limits"]?["ulimits"]?.objectValue?.members ?? []
+    where ResourceLimit.Resource(name: limit.name)?.affectsNode == true {
+      requests.append(.init("spec.limits.ulimits.\(limit.name)", .capability("SYS_RESOURCE")))
     }
     if spec["seccomp"] == "unconfined" { requests.append(.init("spec.seccomp", .unconfined)) }
     return requests

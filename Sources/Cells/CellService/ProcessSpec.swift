@@ -1,5 +1,6 @@
 import Control
 import JSON
+import Linux
 import Model
 import Node
 
@@ -35,6 +36,7 @@ public struct ProcessSpec: WorkloadSpec, Equatable {
     public var openFiles: Int64?
     public var fileSizeBytes: Int64?
     public var coreSizeBytes: Int64
+    var ulimits: [ResourceLimit] = []
   }
 
   /// What a change of secrets and configs leads to.
@@ -123,6 +125,7 @@ public struct ProcessSpec: WorkloadSpec, Equatable {
       processCount: limits?["processes"]?.integerValue, openFiles: limits?["openFiles"]?.integerValue,
       fileSizeBytes: limits?.quantity("fileSize", .bytes),
       coreSizeBytes: limits?.quantity("coreSize", .bytes) ?? 0)
+    self.limits.ulimits = try ResourceLimit.list(limits?["ulimits"], path: "spec.limits.ulimits")
     capabilities = (spec["capabilities"]?.arrayValue ?? []).compactMap(\.stringValue).map { LinuxCapability.plain($0) }
     seccomp = spec["seccomp"]?.stringValue.flatMap(Seccomp.init) ?? .standard
     log = Log(

@@ -1,6 +1,7 @@
 import Control
 import JSON
 import Model
+import Node
 
 /// A secret or a config, or one of its values.
 public struct ValueReference: Sendable, Equatable {
@@ -24,6 +25,27 @@ public struct ValueReference: Sendable, Equatable {
   }
 
   func resource(of owner: String) -> ResourceKey { ResourceKey(owner: owner, kind: kind.name, name: name) }
+}
+
+extension SecretFiles.Access {
+  /// `nil` for a mount without `key`.
+  init?(mount: JSON) {
+    guard mount["key"] != nil else { return nil }
+    self.init(
+      permissions: UInt32(mount["permissions"].text, radix: 8) ?? 0o444, user: UInt32(clamping: mount["user"].whole),
+      group: UInt32(clamping: mount["group"].whole))
+  }
+
+  static func check(mounts: JSON?) throws(APIError) {
+    for (index, mount) in mounts.items.enumerated() where ValueReference(mount) != nil {
+      if mount["key"] == nil, let field = ["permissions", "user", "group"].first(where: { mount[$0] != nil }) {
+        throw .invalid("spec.mounts[\(index)].\(field)", "needs key")
+      }
+      if let text = mount["permissions"]?.stringValue, UInt32(text, radix: 8) ?? .max > 0o777 {
+        throw .invalid("spec.mounts[\(index)].permissions", "is \"\(text)\"", accepted: "\"000\" to \"777\", in octal")
+      }
+    }
+  }
 }
 
 extension [ValueReference] {

@@ -1,6 +1,7 @@
 import Glibc
 import JSON
 import Model
+import Substitution
 import YAML
 
 /// One file of manifests. Its first document may be a header with `variables` and `include`.

@@ -2,6 +2,7 @@ import Arguments
 import Glibc
 import JSON
 import Model
+import Substitution
 import YAML
 
 /// The values that a command has for `${NAME}` in files.

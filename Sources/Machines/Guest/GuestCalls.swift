@@ -30,7 +30,7 @@ struct GuestCalls: Wire.GuestService {
       configuration.root.isDurable = request.ownsKernel
       if case .overlay(let upper?) = configuration.root.mode { try Files.makeDirectories(upper) }
       _ = try await node.createCell(
-        configuration, secrets: request.secrets.map { SecretFiles(target: $0.target, files: $0.files) })
+        configuration, secrets: request.secrets.map(SecretFiles.init))
     }
   }
 
@@ -92,7 +92,7 @@ struct GuestCalls: Wire.GuestService {
   }
 
   func replaceFiles(_ request: Wire.Secrets, _ context: GRPCContext) async -> Wire.Report {
-    let files = request.secrets.map { SecretFiles(target: $0.target, files: $0.files) }
+    let files = request.secrets.map(SecretFiles.init)
     return await report { try await node.replaceFiles(cell: cell(request.container), files, labels: [:]) }
   }
 
@@ -218,5 +218,14 @@ struct GuestCalls: Wire.GuestService {
       case .start, .api, nil: break
       }
     }
+  }
+}
+
+extension SecretFiles {
+  fileprivate init(_ secret: Wire.Secret) {
+    let single = secret.single
+    self.init(
+      target: secret.target, files: secret.files,
+      single: single.count == 3 ? Access(permissions: single[0], user: single[1], group: single[2]) : nil)
   }
 }

@@ -236,5 +236,6 @@ extension Machine {
 extension Wire.Secret {
   init(_ mount: SecretFiles) {
     self.init(target: mount.target, files: Dictionary(uniqueKeysWithValues: mount.files.map { ($0, $1) }))
+    single = mount.single.map { [$0.permissions, $0.user, $0.group] } ?? []
   }
 }

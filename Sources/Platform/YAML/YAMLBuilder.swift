@@ -12,6 +12,7 @@ struct YAMLBuilder {
     /// The name whose value follows.
     var pending: (name: String, position: YAMLPosition)?
     var anchor: String?
+    var tag: String?
     var size = Size()
     /// Height of the deepest child.
     var childHeight = 0
@@ -50,6 +51,7 @@ struct YAMLBuilder {
   private static let scanMax = 12
 
   private let limits: YAMLLimits
+  private let resolves: Bool
   private var frames: [Frame] = []
   /// Items of all open sequences, those of the innermost one last; likewise members.
   private var items: [YAMLNode] = []
@@ -60,8 +62,9 @@ struct YAMLBuilder {
   private(set) var documents: [YAMLDocument] = []
   private(set) var isAtEnd = false
 
-  init(limits: YAMLLimits) {
+  init(limits: YAMLLimits, resolves: Bool) {
     self.limits = limits
+    self.resolves = resolves
     frames.reserveCapacity(16)
     items.reserveCapacity(16)
     members.reserveCapacity(64)
@@ -112,7 +115,9 @@ struct YAMLBuilder {
       return
     }
     let value: JSON
-    if let tag {
+    if !resolves {
+      value = .string(text)
+    } else if let tag {
       guard let tagged = try CoreTag.scalar(text, tag: tag) else { throw .valueDoesNotFitTag(tag) }
       value = tagged
     } else if isPlain {
@@ -122,7 +127,7 @@ struct YAMLBuilder {
       value = .string(text)
     }
     let size = Size(text: text.utf8.count)
-    let node = YAMLNode(.scalar(value), position)
+    let node = YAMLNode(.scalar(value), position, tag: resolves ? nil : tag ?? (isPlain ? "?" : nil))
     if let anchor { anchors[anchor] = .built(Built(node: node, size: size, height: 0)) }
     try count(Size())
     try add(node, size, height: 0)
@@ -134,7 +139,7 @@ struct YAMLBuilder {
   ) throws(YAMLError.Reason) {
     let top = frames.count - 1
     if isPlain, tag == nil {
-      if text.utf8.first == UInt8(ascii: "<"), text == "<<" { throw .mergeKey }
+      if text.utf8.first == UInt8(ascii: "<"), text == "<<", resolves { throw .mergeKey }
       if CoreSchema.mayBeNull(text), CoreSchema.isNull(text) { throw .keyNotString }
     } else if let tag, tag != "!", tag != "tag:yaml.org,2002:str" {
       throw .unsupportedTag(tag)
@@ -177,12 +182,12 @@ struct YAMLBuilder {
     isMapping: Bool, tag: String?, anchor: String?, _ position: YAMLPosition
   ) throws(YAMLError.Reason) {
     if waitsForName { throw .keyNotString }
-    if let tag { try CoreTag.checkCollection(tag, is: isMapping ? "map" : "seq") }
+    if let tag, resolves { try CoreTag.checkCollection(tag, is: isMapping ? "map" : "seq") }
     guard frames.count < limits.depthMax else { throw .tooDeep(limits.depthMax) }
     try count(Size())
     if let anchor { anchors[anchor] = .open }
     let start = isMapping ? members.count : items.count
-    frames.append(Frame(isMapping: isMapping, start: start, position: position, anchor: anchor))
+    frames.append(Frame(isMapping: isMapping, start: start, position: position, anchor: anchor, tag: tag))
   }
 
   private mutating func close() throws(YAMLError.Reason) {
@@ -195,7 +200,7 @@ struct YAMLBuilder {
       content = .sequence(Array(items[frame.start...]))
       items.removeSubrange(frame.start...)
     }
-    let node = YAMLNode(content, frame.position)
+    let node = YAMLNode(content, frame.position, tag: resolves ? nil : frame.tag)
     let height = frame.childHeight + 1
     if let anchor = frame.anchor { anchors[anchor] = .built(Built(node: node, size: frame.size, height: height)) }
     try add(node, frame.size, height: height)

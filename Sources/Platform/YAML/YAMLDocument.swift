@@ -54,10 +54,13 @@ public struct YAMLNode: Sendable {
 
   public var content: Content
   public var position: YAMLPosition
+  /// Only from a parser that does not resolve: the tag as written, or `?` for a plain scalar without one.
+  public var tag: String?
 
-  public init(_ content: Content, _ position: YAMLPosition) {
+  public init(_ content: Content, _ position: YAMLPosition, tag: String? = nil) {
     self.content = content
     self.position = position
+    self.tag = tag
   }
 
   /// The value without its positions.

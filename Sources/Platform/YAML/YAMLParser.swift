@@ -14,17 +14,21 @@ public enum YAML {
 
   /// All documents of a stream; none if the text contains only white space and comments.
   /// - Parameter bytes: UTF-8, or UTF-16 as written by PowerShell; a byte order mark is skipped.
-  public static func parse(_ bytes: [UInt8], limits: YAMLLimits = YAMLLimits()) throws(YAMLError) -> [YAMLDocument] {
+  /// - Parameter resolves: `false` for a format with another schema: scalars stay text, `<<` is a name like any other,
+  ///   and nodes keep their ``YAMLNode/tag``.
+  public static func parse(
+    _ bytes: [UInt8], limits: YAMLLimits = YAMLLimits(), resolves: Bool = true
+  ) throws(YAMLError) -> [YAMLDocument] {
     guard bytes.count <= limits.sizeMax else {
       throw YAMLError(reason: .tooLarge(limits.sizeMax), position: YAMLPosition(line: 1, column: 1))
     }
-    if let text = utf16(bytes) { return try parse(Array(text.utf8), limits: limits) }
+    if let text = utf16(bytes) { return try parse(Array(text.utf8), limits: limits, resolves: resolves) }
     var body = bytes.starts(with: [0xEF, 0xBB, 0xBF]) ? bytes[3...] : bytes[...]
     if let position = firstInvalidUTF8(body) { throw YAMLError(reason: .invalidUTF8, position: position) }
     if let joined = SurrogatePairs.joined(body) { body = joined[...] }
     return try body.withUnsafeBufferPointer { (buffer) throws(YAMLError) in
       let events = try YAMLEvents(reading: buffer)
-      var builder = YAMLBuilder(limits: limits)
+      var builder = YAMLBuilder(limits: limits, resolves: resolves)
       while !builder.isAtEnd {
         try builder.take(try events.next())
         events.release()

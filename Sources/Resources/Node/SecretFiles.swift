@@ -4,12 +4,26 @@ import System
 
 /// Files that exist only in the memory of a cell.
 public struct SecretFiles: Sendable {
+  /// Who may use a single file.
+  public struct Access: Sendable, Equatable {
+    public var permissions: UInt32
+    public var user: UInt32
+    public var group: UInt32
+
+    public init(permissions: UInt32, user: UInt32, group: UInt32) {
+      (self.permissions, self.user, self.group) = (permissions, user, group)
+    }
+  }
+
   public let target: String
+  /// `target` is the only one of ``files`` itself; `nil`: it is their directory.
+  public let single: Access?
   public let files: [(key: String, value: [UInt8])]
 
   /// - Parameter files: contents by name.
-  public init(target: String, files: [String: [UInt8]]) {
+  public init(target: String, files: [String: [UInt8]], single: Access? = nil) {
     self.target = target
+    self.single = single
     self.files = files.sorted { $0.key < $1.key }
   }
 
@@ -18,6 +32,10 @@ public struct SecretFiles: Sendable {
 
   /// A file system in memory with the files, which is then made read-only.
   var steps: [MountStep] {
+    if let single {
+      let options = "\(bytes.count) \(single.permissions) \(single.user) \(single.group)"
+      return [MountStep(AI_MOUNT_SECRET_FILE, [.readOnly, .create], target: target, options: options)]
+    }
     let memory = MountStep(
       AI_MOUNT_FILE_SYSTEM, [.noSetUser, .noDevices, .noExecute, .create, .keep], source: "tmpfs", target: target,
       options: "mode=755")
@@ -28,7 +46,7 @@ public struct SecretFiles: Sendable {
 }
 
 extension Cell {
-  /// Replaces the files that the cell was created with, each at once.
+  /// Replaces the files that the cell was created with, each at once; a single one in place, since it is mounted.
   func replaceFiles(_ all: [SecretFiles]) async throws(NodeError) {
     guard supervisorVersion >= 4 else {
       throw .unavailable(feature: "changing mounted files", reason: "an earlier version has created the cell")
@@ -42,6 +60,14 @@ extension Cell {
       var owner = stat()
       fstat(directory, &owner)
       do throws(SystemError) {
+        if let single = mount.single {
+          guard (try? Files.read(path + "/value")) != mount.bytes else { continue }
+          // A daemon without root owns the file, and needs the permission.
+          chmod(path + "/value", single.permissions | 0o200)
+          defer { chmod(path + "/value", single.permissions) }
+          try FileDescriptor.open(path + "/value", O_WRONLY | O_TRUNC).writeAll(mount.bytes)
+          continue
+        }
         for (name, bytes) in mount.files where (try? Files.read("\(path)/\(name)")) != bytes {
           // No value has a name that begins with two dots.
           try Files.replace(path + "/..new", with: bytes, mode: 0o644)

@@ -330,6 +330,34 @@ static int clone_source(const struct ai_mount *mount, int recursive) {
   return tree;
 }
 
+// A mount of one file in memory. Its file system is kept for AI_FILES, and is seen nowhere in the cell.
+static int secret_file(int root, const struct ai_mount *mount, int secrets) {
+  char text[4096];
+  size_t left;
+  unsigned permissions, user, group;
+  errno = EINVAL;
+  if (sscanf(mount->options, "%zu %u %u %u", &left, &permissions, &user, &group) != 4) return -1;
+  if (cell.kept_count == AI_KEPT_MAX) return -1;
+  int memory = new_mount("tmpfs", "mode=700", MOUNT_ATTR_NOSUID | MOUNT_ATTR_NODEV);
+  if (memory < 0) return -1;
+  cell.kept[cell.kept_count++] = memory;
+  int file = openat(memory, "value", O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+  if (file < 0) return -1;
+  for (ssize_t count; left; left -= (size_t)count)
+    if ((count = read(secrets, text, left < sizeof text ? left : sizeof text)) <= 0 ||
+        write(file, text, (size_t)count) != count)
+      return -1;
+  if ((user || group) && fchown(file, outside_uid(user), outside_gid(group))) return -1;
+  if (fchmod(file, permissions)) return -1;
+  close(file);
+  // Before Linux 6.15 only a mount that is attached can be cloned.
+  int somewhere = open_target(root, "dev", 0, 0);
+  if (somewhere < 0 || attach(memory, somewhere)) return -1;
+  close(somewhere);
+  int tree = clone_tree(memory, "value", 0);
+  return tree < 0 || fchdir(memory) || umount2(".", DETACH) ? -1 : tree;
+}
+
 static int do_mount(int root, const struct ai_mount *mount, int secrets, int pod_mounts) {
   unsigned attributes = mount->attributes & AI_MOUNT_KERNEL_ATTRIBUTES;
   int recursive = (mount->attributes & AI_MOUNT_RECURSIVE) != 0;
@@ -352,6 +380,10 @@ static int do_mount(int root, const struct ai_mount *mount, int secrets, int pod
       goto end;
     case AI_MOUNT_SECRET:
       return copy_file(root, mount, secrets, strtoul(mount->options, NULL, 10));
+    case AI_MOUNT_SECRET_FILE:
+      tree = secret_file(root, mount, secrets);
+      is_file = 1;
+      break;
     case AI_MOUNT_DIRECTORY:
       target = open_target(root, mount->target, 1, 0);
       result = target < 0 ? -1 : 0;

@@ -1,16 +1,28 @@
 /// Replaces `${NAME}` in one text. A value is inserted as it is, and never read again.
-struct Interpolation {
-  struct Fault: Error, Equatable {
-    var message: String
+public struct Interpolation {
+  public struct Fault: Error, Equatable {
+    public var message: String
+  }
+
+  public enum Syntax {
+    case manifest
+    /// `$$` stays as it is, since passwords have it.
+    case envFile
+    /// Also `$NAME` and `${NAME:+text}`. A variable that is not set is empty, and reported.
+    case compose(unset: (String) -> Void)
   }
 
   static let nestingMax = 8
   static let bytesMax = 4 << 20
 
-  /// Whether `$$` is one `$`. In env files it is not, since passwords have it.
-  var halvesDollars = true
+  private let syntax: Syntax
 
-  static func isName(_ text: some StringProtocol) -> Bool {
+  public init(_ syntax: Syntax = .manifest) { self.syntax = syntax }
+
+  private var halvesDollars: Bool { if case .envFile = syntax { false } else { true } }
+  var isCompose: Bool { if case .compose = syntax { true } else { false } }
+
+  public static func isName(_ text: some StringProtocol) -> Bool {
     text.utf8.first.map { !isDigit($0) } == true && text.utf8.allSatisfy(isOfName)
   }
 
@@ -21,7 +33,7 @@ struct Interpolation {
   }
 
   /// Errors quote names only: the text may be a secret.
-  func expand(_ text: String, _ value: (String) -> String?) throws(Fault) -> String {
+  public func expand(_ text: String, _ value: (String) -> String?) throws(Fault) -> String {
     guard text.utf8.contains(UInt8(ascii: "$")) else { return text }
     var rest = Array(text.utf8)[...]
     return String(decoding: try expand(&rest, depth: 0, isUsed: true, value), as: UTF8.self)
@@ -37,9 +49,13 @@ struct Interpolation {
     var braces = 0
     while let byte = rest.first {
       if depth > 0, braces == 0, byte == UInt8(ascii: "}") { break }
-      if rest.starts(with: "${".utf8) {
-        rest = rest.dropFirst(2)
-        result += try reference(&rest, depth: depth + 1, isUsed: isUsed, value)
+      let isBraced = rest.starts(with: "${".utf8)
+      let isBare =
+        isCompose && byte == UInt8(ascii: "$")
+        && rest.dropFirst().first.map { Self.isOfName($0) && !Self.isDigit($0) } == true
+      if isBraced || isBare {
+        rest = rest.dropFirst(isBraced ? 2 : 1)
+        result += try reference(&rest, isBraced: isBraced, depth: depth + 1, isUsed: isUsed, value)
         guard result.count <= Self.bytesMax else {
           throw Fault(message: "the text grows beyond \(Self.bytesMax) bytes")
         }
@@ -54,7 +70,7 @@ struct Interpolation {
   }
 
   private func reference(
-    _ rest: inout ArraySlice<UInt8>, depth: Int, isUsed: Bool, _ value: (String) -> String?
+    _ rest: inout ArraySlice<UInt8>, isBraced: Bool, depth: Int, isUsed: Bool, _ value: (String) -> String?
   ) throws(Fault) -> [UInt8] {
     guard depth <= Self.nestingMax else {
       throw Fault(message: "defaults are nested more than \(Self.nestingMax) deep")
@@ -64,23 +80,27 @@ struct Interpolation {
     let malformed = Fault(
       message:
         "${ does not begin a variable; accepted: ${NAME}, ${NAME:-default}, ${NAME:?message}, or $${ for the text ${")
-    guard Self.isName(name), let form = ["}", ":-", "-", ":?", "?"].first(where: { rest.starts(with: $0.utf8) }) else {
-      throw malformed
-    }
+    let forms = isBraced ? ["}", ":-", "-", ":?", "?"] + (isCompose ? [":+", "+"] : []) : [""]
+    guard Self.isName(name), let form = forms.first(where: { rest.starts(with: $0.utf8) }) else { throw malformed }
     rest = rest.dropFirst(form.utf8.count)
+    let (isPlain, isAlternative) = (form.isEmpty || form == "}", form.hasSuffix("+"))
     var found = value(name)
     if form.hasPrefix(":"), found == "" { found = nil }
     var other: [UInt8] = []
-    if form != "}" {
-      other = try expand(&rest, depth: depth, isUsed: isUsed && found == nil, value)
+    if !isPlain {
+      other = try expand(&rest, depth: depth, isUsed: isUsed && (found != nil) == isAlternative, value)
       guard rest.popFirst() != nil else { throw malformed }
     }
+    if isAlternative { return found == nil ? [] : other }
     if let found { return Array(found.utf8) }
     guard isUsed, !form.hasSuffix("-") else { return other }
+    if isPlain, case .compose(let unset) = syntax {
+      unset(name)
+      return []
+    }
+    let source = isCompose ? "set it in .env" : "give it with --var or --env-file"
     let advice =
-      other.isEmpty
-      ? "give it with --var or --env-file, or write $${\(name)} to leave it to a shell"
-      : String(decoding: other, as: UTF8.self)
+      other.isEmpty ? "\(source), or write $${\(name)} to leave it to a shell" : String(decoding: other, as: UTF8.self)
     throw Fault(message: "the variable \(name) is not set: \(advice)")
   }
 }

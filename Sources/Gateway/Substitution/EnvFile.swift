@@ -1,14 +1,17 @@
 import Model
 
 /// A file with `NAME=value` lines, as Compose and shells read them. Errors quote no value, since it may be a secret.
-struct EnvFile {
+public struct EnvFile {
   private let file: String
+  /// Also `NAME: value`, `NAME` alone, and names with dots and dashes.
+  private let isCompose: Bool
   private var rest: ArraySlice<Unicode.Scalar>
   private var line = 1
 
-  /// - Parameter outer: the value of a name that no earlier line has, for `${NAME}` in values.
-  static func values(
-    _ bytes: [UInt8], file: String, outer: (String) -> String?
+  /// - Parameter outer: the value of a name that no earlier line has, for `${NAME}` in values. With the syntax of
+  ///   Compose it comes before earlier lines.
+  public static func values(
+    _ bytes: [UInt8], file: String, syntax: Interpolation.Syntax = .envFile, outer: (String) -> String?
   ) throws(APIError) -> [String: String] {
     guard let text = text(bytes), !text.utf8.contains(0) else {
       throw APIError(.invalid, "\(file): is not text in UTF-8, or in UTF-16 with a byte order mark")
@@ -19,14 +22,21 @@ struct EnvFile {
       if scalar != "\n" || previous != "\r" { scalars.append(scalar == "\r" ? "\n" : scalar) }
       previous = scalar
     }
-    var (reader, values) = (EnvFile(file: file, rest: scalars[...]), [String: String]())
+    let interpolation = Interpolation(syntax)
+    let isCompose = interpolation.isCompose
+    var (reader, values) = (EnvFile(file: file, isCompose: isCompose, rest: scalars[...]), [String: String]())
     while !reader.rest.isEmpty {
       let line = reader.line
       guard let (name, value, isLiteral) = try reader.entry() else { continue }
+      guard let value else {
+        if let inherited = outer(name) { values[name] = inherited }
+        continue
+      }
       do {
-        let known = values
-        values[name] =
-          isLiteral ? value : try Interpolation(halvesDollars: false).expand(value) { known[$0] ?? outer($0) }
+        let expanded =
+          isLiteral
+          ? value : try interpolation.expand(value) { isCompose ? outer($0) ?? values[$0] : values[$0] ?? outer($0) }
+        values[name] = expanded
       } catch {
         throw APIError(.invalid, "\(file):\(line): \(error.message); a value in single quotes is taken as it is")
       }
@@ -67,19 +77,26 @@ struct EnvFile {
   private func fault(_ problem: String) -> APIError { APIError(.invalid, "\(file):\(line): \(problem)") }
 
   /// `nil` for a line without an entry.
-  private mutating func entry() throws(APIError) -> (name: String, value: String, isLiteral: Bool)? {
+  private mutating func entry() throws(APIError) -> (name: String, value: String?, isLiteral: Bool)? {
     if endLine() { return nil }
     if rest.starts(with: "export".unicodeScalars), rest.dropFirst(6).first.map(Self.isBlank) == true {
       rest = rest.dropFirst(6).drop(while: Self.isBlank)
     }
-    let name = take { $0 != "=" && $0 != "\n" && !Self.isBlank($0) }
+    let separators: [Unicode.Scalar?] = isCompose ? ["=", ":"] : ["="]
+    let name = take { !separators.contains($0) && $0 != "\n" && !Self.isBlank($0) }
+    let isName =
+      isCompose
+      ? !name.isEmpty && name.allSatisfy { $0.isLetter || $0.isNumber || "_.-[]".contains($0) }
+      : Interpolation.isName(name)
+    if isCompose, isName, endLine() { return (name, nil, true) }
     skipBlanks()
-    guard Interpolation.isName(name), rest.popFirst() == "=" else {
+    guard isName, separators.contains(rest.popFirst()) else {
       throw fault("is not NAME=value; a name has letters, digits and _, and begins with no digit")
     }
     let quote = rest.drop(while: Self.isBlank).first
     guard let quote, quote == "\"" || quote == "'" else {
       var isAfterBlank = false
+      if isCompose { skipBlanks() }
       let value = take { scalar in
         defer { isAfterBlank = Self.isBlank(scalar) }
         return scalar != "\n" && !(scalar == "#" && isAfterBlank)
@@ -102,13 +119,17 @@ struct EnvFile {
     while let scalar = rest.popFirst() {
       if scalar == quote { return String(value) }
       if scalar == "\n" { line += 1 }
+      if isCompose, quote == "'", scalar == "\\", rest.first == quote {
+        value.append(rest.removeFirst())
+        continue
+      }
       guard quote == "\"", scalar == "\\", let escaped = rest.first.flatMap({ escapes[$0] }) else {
         value.append(scalar)
         continue
       }
       rest.removeFirst()
       value.append(escaped)
-      if escaped == "$", rest.first == "{" { value.append("$") }
+      if escaped == "$", isCompose || rest.first == "{" { value.append("$") }
     }
     throw unclosed
   }

@@ -1,0 +1,118 @@
+import JSON
+import Substitution
+import YAML
+
+/// Turns the YAML of one file into values: merge keys, tags, the types of scalars, and variables.
+struct Document {
+  /// Of all texts of a file after their variables are replaced.
+  private static let textBytesMax = 16 << 20
+
+  let file: String
+  let variables: [String: String]
+  var findings: Findings
+  private var textBytes = 0
+
+  init(file: String, variables: [String: String], findings: Findings) {
+    (self.file, self.variables, self.findings) = (file, variables, findings)
+  }
+
+  /// One value for each document that is not empty.
+  mutating func values(of bytes: [UInt8]) -> [Value] {
+    do {
+      return try YAML.parse(bytes, limits: YAMLLimits(depthMax: 32, documentsMax: 64), resolves: false)
+        .map { value($0.root, Place(file: file, line: $0.root.position.line)) }.filter { !$0.isNull }
+    } catch {
+      findings.error(Place(file: file, line: error.position.line), error.message)
+      return []
+    }
+  }
+
+  private mutating func value(_ node: YAMLNode, _ place: Place) -> Value {
+    var result = Value(content: .scalar(.null), place: place)
+    var isPlain = node.tag == "?"
+    switch node.tag {
+    case "!reset":
+      result.merging = .reset
+      return result
+    case "!override": (result.merging, isPlain) = (.override, true)
+    case nil, "?", "!", "tag:yaml.org,2002:str": break
+    case let tag? where tag.hasPrefix("tag:yaml.org,2002:"): isPlain = true
+    case let tag?: findings.error(place, "has the tag \(tag.prefix(80)); write !reset, !override, or quotes around it")
+    }
+    switch node.content {
+    case .scalar(let scalar):
+      let text = scalar.stringValue ?? ""
+      if isPlain, let typed = Self.typed(text) {
+        (result.content, result.spelling) = (.scalar(typed), typed.doubleValue == nil ? nil : text)
+      } else {
+        result.content = .scalar(.string(expanded(text, place)))
+      }
+    case .sequence(let items):
+      result.content = .list(
+        items.enumerated().map { value($1, Place(file: file, line: $1.position.line, field: "\(place.field)[\($0)]")) })
+    case .mapping(let members):
+      result.content = .map(
+        flattened(members, place).map { member in
+          var inner = place.member(member.name)
+          inner.line = member.position.line
+          return (member.name, value(member.value, inner))
+        })
+    }
+    return result
+  }
+
+  /// With the members of `<<`; own ones come first, then those of earlier mappings (yaml.org/type/merge.html).
+  private mutating func flattened(_ members: [YAMLNode.Member], _ place: Place) -> [YAMLNode.Member] {
+    guard let merge = members.first(where: { $0.name == "<<" }) else { return members }
+    var all = members.filter { $0.name != "<<" }
+    var names = Set(all.map(\.name))
+    let sources = if case .sequence(let items) = merge.value.content { items } else { [merge.value] }
+    for source in sources {
+      guard case .mapping(let inherited) = source.content else {
+        findings.error(
+          Place(file: file, line: merge.position.line, field: place.field),
+          "<< takes mappings; write <<: *NAME or <<: [*ONE, *OTHER]")
+        continue
+      }
+      all += flattened(inherited, place).filter { names.insert($0.name).inserted }
+    }
+    return all
+  }
+
+  private mutating func expanded(_ text: String, _ place: Place) -> String {
+    guard textBytes <= Self.textBytesMax else { return "" }
+    var unset: [String] = []
+    do {
+      let result = try Interpolation(.compose { unset.append($0) }).expand(text) { [variables] in variables[$0] }
+      for name in unset {
+        findings.warn(Place(file: file, line: place.line), "the variable \(name) is not set, and counts as empty")
+      }
+      textBytes += result.utf8.count
+      if textBytes > Self.textBytesMax { findings.error(place, "the file grows beyond \(Self.textBytesMax) bytes") }
+      return result
+    } catch {
+      findings.error(place, error.message)
+      return text
+    }
+  }
+
+  /// A plain scalar as Docker Compose reads it: YAML 1.2, but `010` is octal and `1_000` a number. So `22:22`, `no` and
+  /// `on` are text. `nil`: text.
+  private static func typed(_ text: String) -> JSON? {
+    if ["", "~", "null", "Null", "NULL"].contains(text) { return .some(.null) }
+    if ["true", "True", "TRUE"].contains(text) { return true }
+    if ["false", "False", "FALSE"].contains(text) { return false }
+    guard let first = text.first, "0123456789+-.".contains(first), text.utf8.count <= 64 else { return .none }
+    let plain = text.filter { $0 != "_" }.lowercased()
+    let sign = plain.prefix(first == "-" || first == "+" ? 1 : 0)
+    let digits = plain.dropFirst(sign.count)
+    for (prefix, radix) in [("0x", 16), ("0o", 8), ("0b", 2), ("0", 8), ("", 10)] where digits.hasPrefix(prefix) {
+      let rest = digits.dropFirst(prefix.count)
+      if rest.first?.isHexDigit == true, let number = Int64(sign + rest, radix: radix) { return .integer(number) }
+    }
+    guard digits.allSatisfy({ "0123456789.e+-".contains($0) }), let number = Double(plain), number.isFinite else {
+      return .none
+    }
+    return .number(number)
+  }
+}

@@ -1,0 +1,119 @@
+import JSON
+
+/// A Compose project: its files merged, in the long syntax, with the defaults that other parts rely on.
+public struct Project: Sendable {
+  /// What the command line says.
+  public struct Selection: Sendable {
+    public var files: [String] = []
+    public var name: String?
+    public var directory: String?
+    public var envFiles: [String] = []
+    public var profiles: [String] = []
+    /// Only these, with what they depend on; empty: all whose profiles are active.
+    public var services: [String] = []
+
+    public init() {}
+  }
+
+  private static let defaultFiles = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"]
+
+  /// Empty if there is neither a file nor a given name.
+  public var name = ""
+  public var directory = ""
+  /// The environment, and the values of env files.
+  public var variables: [String: String] = [:]
+  /// Those that are selected, each after those that it depends on.
+  public var services: [Value.Member] = []
+  /// Also those that are not selected.
+  public var allServices: [Value.Member] = []
+  /// `networks`, `volumes`, `secrets` and `configs`, as far as the selected services use them.
+  public var declarations = Value(content: .map([]), place: Place(file: ""))
+  /// With errors the project is incomplete.
+  public var findings = Findings()
+
+  public init(_ selection: Selection, in workspace: Workspace) {
+    var loader = Loader(workspace)
+    func absolute(_ path: String) -> String { path == "-" ? path : Paths.resolved(path, in: workspace.directory) }
+    let envFiles = selection.envFiles.map(absolute)
+    var files = selection.files.map(absolute)
+    let start = selection.directory.map(absolute) ?? workspace.directory
+    if files.isEmpty {
+      variables = loader.environment(envFiles, in: start, outer: workspace.environment)
+      files = (variables["COMPOSE_FILE"] ?? "").split(separator: ":").map { absolute(String($0)) }
+    }
+    if files.isEmpty { files = Self.find(from: start, workspace) }
+    directory = selection.directory == nil ? files.first { $0 != "-" }.map(Paths.parent) ?? start : start
+    variables = loader.environment(
+      envFiles, in: directory, outer: workspace.environment.merging(variables) { old, _ in old })
+    let given = selection.name ?? variables["COMPOSE_PROJECT_NAME"].flatMap { $0.isEmpty ? nil : $0 }
+    guard !files.isEmpty else {
+      name = given ?? ""
+      findings.error(nil, "there is no compose.yaml in \(start) or above it; name a file with -f")
+      return
+    }
+    name = given ?? Self.normalized(String(directory.split(separator: "/").last ?? ""))
+    variables["COMPOSE_PROJECT_NAME"] = name
+    let before = loader
+    var model = loader.model(of: files, at: nil, in: directory, variables)
+    if given == nil, let own = model["name"]?.text.map(Self.normalized), !own.isEmpty, own != name {
+      // The files may use the name as a variable.
+      (name, variables["COMPOSE_PROJECT_NAME"], loader) = (own, own, before)
+      model = loader.model(of: files, at: nil, in: directory, variables)
+    }
+    if name.isEmpty || name != Self.normalized(name) {
+      loader.findings.error(nil, "the project's name is \"\(name.prefix(80))\"; give one of a-z, 0-9, - and _ with -p")
+    }
+    if let models = model["models"] {
+      loader.findings.error(models.place, "Docker's model runner is not here; remove it")
+    }
+    findings = loader.findings
+    allServices = (model["services"]?.members ?? []).map { ($0.name, completed($0.value)) }
+    if allServices.isEmpty, findings.errors.isEmpty { findings.error(model.place, "has no services") }
+    select(selection)
+    loader.findings = findings
+    services = services.map { ($0.name, loader.withFiles($0.value, variables)) }
+    findings = loader.findings
+    declare(model)
+  }
+
+  /// The default file in the directory or the nearest above it, and its override file.
+  private static func find(from start: String, _ workspace: Workspace) -> [String] {
+    func first(_ names: [String], in directory: String) -> String? {
+      // One that cannot be read is there, and is reported later.
+      names.map { Paths.resolved($0, in: directory) }.first { path in
+        do { return try workspace.read(path) != nil } catch { return true }
+      }
+    }
+    for directory in sequence(first: start, next: { $0 == "/" ? nil : Paths.parent($0) }) {
+      guard let file = first(defaultFiles, in: directory) else { continue }
+      let overrides = ["compose", "docker-compose"].flatMap { ["\($0).override.yml", "\($0).override.yaml"] }
+      return [file] + (first(overrides, in: directory).map { [$0] } ?? [])
+    }
+    return []
+  }
+
+  private static func normalized(_ name: String) -> String {
+    String(
+      name.lowercased().filter { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "-" || $0 == "_") }
+        .drop { $0 == "-" || $0 == "_" })
+  }
+
+  public func service(_ name: String) -> Value? { allServices.first { $0.name == name }?.value }
+
+  /// As `config` prints it: a Compose file with the same meaning.
+  public var json: JSON {
+    func escaped(_ json: JSON) -> JSON {
+      switch json {
+      case .string(let text): .string(text.replacing("$", with: "$$"))
+      case .array(let items): .array(items.map(escaped))
+      case .object(let object):
+        .object(JSONObject(uniqueMembers: object.members.map { .init($0.name, escaped($0.value)) }))
+      default: json
+      }
+    }
+    let head: [Value.Member] = [
+      ("name", declarations.made(.string(name))), ("services", declarations.with(.map(services))),
+    ]
+    return escaped(declarations.with(.map(head + declarations.members)).json)
+  }
+}

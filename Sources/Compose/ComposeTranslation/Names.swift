@@ -1,0 +1,77 @@
+import ComposeFormat
+import JSON
+import Model
+
+/// How the names of a project become those of resources.
+public enum Names {
+  public static let projectLabel = "compose/project"
+  public static let serviceLabel = "compose/service"
+  /// The digests of a pod's images, by which `up` sees that one was built or pulled again.
+  public static let imagesAnnotation = "compose/images"
+  /// The services of a pod, in the order of its containers.
+  public static let servicesAnnotation = "compose/services"
+
+  /// `_` and `.` become `-`; a name that is too long ends in a hash of all of it.
+  public static func resource(_ name: String) -> String {
+    var text = name.map { $0.isASCII && ($0.isLetter || $0.isNumber) ? $0 : "-" }.drop { $0 == "-" }
+    while text.last == "-" { text.removeLast() }
+    guard text.isEmpty || text.count > ResourceName.componentLengthMax else { return String(text) }
+    return (text.isEmpty ? "x" : String(text.prefix(54))) + "-" + String(hash(name), radix: 16)
+  }
+
+  /// FNV-1a, which is the same in every run.
+  static func hash(_ text: String) -> UInt32 { text.utf8.reduce(0x811C_9DC5) { ($0 ^ UInt32($1)) &* 0x0100_0193 } }
+
+  static func isLabel(_ text: String) -> Bool {
+    text.utf8.count <= Labels.lengthMax && text.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-_./".contains($0)) }
+  }
+}
+
+extension Project {
+  public func pod(of service: String) -> String { Names.resource("\(name)-\(service)") }
+
+  public func image(of service: Value.Member) -> String {
+    service.value["image"]?.filled?.text ?? Names.resource("\(name)-\(service.name)").lowercased()
+  }
+}
+
+/// What must have become of a service before another starts. A pod has them as an annotation, so that `start` and
+/// `down` need no file.
+public struct Dependency: Sendable, Equatable {
+  public enum Condition: String, Sendable {
+    case started = "service_started"
+    case healthy = "service_healthy"
+    case completed = "service_completed_successfully"
+  }
+
+  static let annotation = "compose/depends-on"
+
+  public var service: String
+  public var pod: String
+  public var condition: Condition
+  public var isRequired = true
+  /// The dependent service restarts when this one is changed or restarted.
+  public var restarts = false
+
+  public init(service: String, pod: String, condition: Condition) {
+    (self.service, self.pod, self.condition) = (service, pod, condition)
+  }
+
+  var json: JSON {
+    [
+      "service": .string(service), "pod": .string(pod), "condition": .string(condition.rawValue),
+      "required": .bool(isRequired), "restart": .bool(restarts),
+    ]
+  }
+
+  public static func list(of pod: JSON) -> [Dependency] {
+    // Somebody may have edited the annotation; the pod then has no dependencies.
+    (try? JSON.parse((pod["metadata"]?["annotations"]?[annotation]).text)).items.map { json in
+      var dependency = Dependency(
+        service: json["service"].text, pod: json["pod"].text,
+        condition: Condition(rawValue: json["condition"].text) ?? .started)
+      (dependency.isRequired, dependency.restarts) = (json["required"] != false, json["restart"] == true)
+      return dependency
+    }
+  }
+}

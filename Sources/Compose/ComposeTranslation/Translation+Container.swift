@@ -1,0 +1,251 @@
+import ComposeFormat
+import JSON
+
+/// A service as a container: its program, and what that may do.
+extension Translation {
+  /// What user 0 has in an image unless `capabilities` is given.
+  private static let defaultCapabilities: Set = [
+    "CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL", "NET_BIND_SERVICE", "NET_RAW", "SETFCAP", "SETGID", "SETPCAP",
+    "SETUID", "SYS_CHROOT",
+  ]
+  /// The kernel asks for these in the node's own user namespace.
+  private static let capabilitiesOfNode: Set = [
+    "ALL", "BPF", "IPC_LOCK", "MKNOD", "PERFMON", "SYSLOG", "SYS_MODULE", "SYS_NICE", "SYS_RAWIO", "SYS_RESOURCE", "SYS_TIME",
+  ]
+
+  mutating func container(_ name: String, _ service: Value) -> JSON {
+    let imageName = project.image(of: (name, service))
+    let image = surroundings.images[imageName]?["configuration"]
+    checkPlatform(service, image)
+    var (command, arguments) = (service["entrypoint"]?.words, service["command"]?.words ?? [])
+    if command == [] { (command, arguments) = (arguments.isEmpty ? (image?["command"]).words : arguments, []) }
+    for field in ["entrypoint", "command"] where service[field]?.words.contains(where: { $0.contains("/proc/1/fd/") }) == true {
+      findings.warn(service[field]?.place, "/proc/1 is not the program here; write /dev/stdout and /dev/stderr")
+    }
+    if let open = service["stdin_open"], open.flag == true, service["tty"]?.flag != true {
+      findings.warn(open.place, "standard input is empty here; with tty: true it stays open")
+    }
+    let signal = service["stop_signal"]?.filled?.text?.uppercased()
+    let grace = service["stop_grace_period"]?.milliseconds ?? 10_000
+    let devices = (service["devices"]?.items ?? []).map { device($0) }
+    return .some(of: [
+      "name": .string(Names.resource(name)), "image": .string(imageName),
+      "pull": service["build"] != nil || service["pull_policy"]?.text == "never" ? "never" : .none,
+      "readOnly": service["read_only"]?.flag == true ? true : .none,
+      "command": command.flatMap { JSON.words($0).unlessEmpty }, "args": JSON.words(arguments).unlessEmpty,
+      "environment": environment(name, service).unlessEmpty, "directory": service["working_dir"]?.filled?.text.map { .string(Paths.resolved($0)) },
+      "user": service["user"]?.filled?.json, "supplementaryGroups": groups(service).unlessEmpty,
+      "tty": service["tty"]?.flag == true ? true : .none, "capabilities": capabilities(service, image),
+      "seccomp": seccomp(service), "mounts": JSON.array(mounts(name, service, image)).unlessEmpty,
+      "devices": JSON.array(devices).unlessEmpty, "limits": limits(service).unlessEmpty, "restart": restart(service),
+      "stop": .some(of: [
+        "signal": signal.map { .string($0.hasPrefix("SIG") || Int($0) != nil ? $0 : "SIG" + $0) },
+        "gracePeriod": .time(milliseconds: grace),
+      ]),
+      // Docker passes clients on to an unhealthy service, whose check may well use its own name.
+      "probes": JSON.some(of: [
+        "readiness": HealthCheck(service, image)?.probe, "holdClients": service.startsFirst ? .none : false,
+      ]).unlessEmpty,
+      "log": log(service).unlessEmpty,
+    ])
+  }
+
+  private mutating func checkPlatform(_ service: Value, _ image: JSON?) {
+    guard let platform = service["platform"]?.filled, let text = platform.text else { return }
+    let parts = text.lowercased().split(separator: "/").map { ["x86_64": "amd64", "aarch64": "arm64"][$0] ?? String($0) }
+    let own = (image?["architecture"]).text
+    if parts.count > 1 && parts[0] != "linux" || !own.isEmpty && !parts.contains(own) && parts != ["linux"] {
+      findings.error(platform.place, "is not that of the node, and nothing is emulated; remove it")
+    }
+  }
+
+  /// Values that look confidential go into a secret, so that those who may read the pod do not see them.
+  private mutating func environment(_ name: String, _ service: Value) -> JSON {
+    let secret = Names.resource(project.pod(of: name) + "-environment")
+    var (all, confidential) = (JSONObject(), JSONObject())
+    for (key, value) in service["environment"]?.members ?? [] {
+      guard let text = value.text else { continue }
+      guard Self.looksConfidential(key, text), confidential.count < 256 else {
+        all.appendUnique(key, .string(text))
+        continue
+      }
+      all.appendUnique(key, ["secret": .string(secret), "key": .string(key)])
+      confidential.appendUnique(key, .string(text))
+    }
+    if !confidential.isEmpty, let place = service["environment"] {
+      let spec: JSON = ["data": .object(confidential)]
+      values.append(resource("Secret", secret, spec, for: "the environment of \(name)", of: place.bare, service: name))
+    }
+    return .object(all)
+  }
+
+  private static func looksConfidential(_ name: String, _ value: String) -> Bool {
+    guard !value.isEmpty, !value.hasPrefix("sealed:"), Names.isLabel(name), !name.contains("/"), !name.hasPrefix(".") else {
+      return false
+    }
+    let upper = name.uppercased()
+    let hasLogin = value.firstRange(of: "://").map { value[$0.upperBound...].contains("@") } == true
+    return hasLogin || value.lowercased().contains("password=")
+      || !upper.hasSuffix("_FILE")
+        && ["PASS", "PWD", "SECRET", "TOKEN", "KEY", "CREDENTIAL", "SALT", "PRIVATE"].contains { upper.contains($0) }
+  }
+
+  private mutating func groups(_ service: Value) -> JSON {
+    .array(
+      (service["group_add"]?.items ?? []).compactMap { group in
+        let number = group.text.flatMap { Int64($0) }
+        if number == nil { findings.error(group.place, "is a name; write the number of the group") }
+        return number.map { .integer($0) }
+      })
+  }
+
+  private mutating func device(_ device: Value) -> JSON {
+    if let permissions = device["permissions"]?.text, !permissions.contains("r") || !permissions.contains("w") {
+      findings.error(device.place, "a device is given for reading and writing; write rw, or remove it")
+    }
+    return .some(of: ["source": device["source"]?.json, "target": (device["target"] ?? device["source"])?.json])
+  }
+
+  private mutating func capabilities(_ service: Value, _ image: JSON?) -> JSON? {
+    func names(_ field: String) -> Set<String> {
+      Set((service[field]?.words ?? []).map { String($0.uppercased().trimmingPrefix("CAP_")) })
+    }
+    let (added, dropped, place) = (names("cap_add"), names("cap_drop"), service["cap_add"]?.place)
+    guard !added.isEmpty || !dropped.isEmpty else { return .none }
+    if added.contains("ALL") {
+      findings.error(place, "ALL is not offered; name the capabilities that the program needs")
+    } else if !service.sharesUsers, let name = added.intersection(Self.capabilitiesOfNode).min() {
+      findings.warn(place, "\(name) holds only inside the container; for the node, add userns_mode: host")
+    }
+    if let name = added.intersection(["SYS_ADMIN", "SYS_PTRACE"]).min(), seccomp(service) == .none {
+      findings.warn(place, "mount and ptrace stay filtered despite \(name); add security_opt: [seccomp=unconfined]")
+    }
+    // Other users would really get what is listed, while in Docker they get nothing of the default set.
+    let user = (service["user"]?.filled?.text ?? (image?["user"]).text).prefix { $0 != ":" }
+    let keepsDefault = ["", "0", "root"].contains(user) && !dropped.contains("ALL")
+    return .words((keepsDefault ? Self.defaultCapabilities : []).subtracting(dropped).union(added).subtracting(["ALL"]).sorted())
+  }
+
+  private mutating func seccomp(_ service: Value) -> JSON? {
+    var result = JSON?.none
+    for option in service["security_opt"]?.items ?? [] {
+      switch (option.text ?? "").split(maxSplits: 1, whereSeparator: { $0 == ":" || $0 == "=" }).map(String.init) {
+      case ["seccomp", "unconfined"]: result = "unconfined"
+      // These ask for what holds anyway.
+      case ["no-new-privileges"], ["no-new-privileges", "true"], ["label", "disable"], ["apparmor", "unconfined"]: break
+      default:
+        findings.error(
+          option.place, "is not offered; accepted: seccomp=unconfined, no-new-privileges, label=disable, apparmor=unconfined")
+      }
+    }
+    return result
+  }
+
+  private mutating func limits(_ service: Value) -> JSON {
+    func positive(_ fields: String...) -> JSON? {
+      fields.compactMap { service.at($0)?.json }.first { $0.doubleValue ?? 0 > 0 }
+    }
+    let memory = positive("deploy.resources.limits.memory", "mem_limit")
+    let share = positive("cpu_quota").map { Double($0.integerValue ?? 0) / (positive("cpu_period")?.doubleValue ?? 1e5) }
+    let cores = positive("deploy.resources.limits.cpus", "cpus")?.doubleValue ?? share
+    var swap = JSON?.none
+    if let total = service["memswap_limit"], let bytes = total.integer, bytes != 0 {
+      if memory == .none || bytes > 0 && bytes < memory.whole {
+        findings.error(total.place, "is memory and swap together; write a mem_limit that is not above it")
+      } else if bytes != memory.whole {
+        swap = .integer(bytes < 0 ? 1 << 40 : bytes - memory.whole)
+      }
+    }
+    return .some(of: [
+      "memory": memory, "swap": swap, "cpu": cores.map { .string("\(Int64(min(max($0 * 1000, 1), 1e9).rounded()))m") },
+      // 1024 shares and a weight of 100 are the defaults.
+      "cpuWeight": positive("cpu_shares")?.integerValue.map { .integer(max(1, min($0, 102_400) * 100 / 1024)) },
+      "processes": positive("deploy.resources.limits.pids", "pids_limit"), "ulimits": service["ulimits"]?.json.unlessEmpty,
+    ])
+  }
+
+  private mutating func restart(_ service: Value) -> JSON {
+    if let policy = service.at("deploy.restart_policy") {
+      let delay = policy["delay"]?.milliseconds.flatMap { $0 > 0 ? JSON.time(milliseconds: $0) : .none }
+      return .some(of: [
+        "policy": ["none": "never", "on-failure": "onFailure"][policy["condition"]?.text ?? ""] ?? "always",
+        "limit": policy["max_attempts"]?.integer == 0 ? .none : policy["max_attempts"]?.json, "backoffMin": delay,
+        "backoffMax": delay, "resetAfter": policy["window"]?.milliseconds.map(JSON.time),
+      ])
+    }
+    let text = service["restart"]?.text ?? ""
+    switch text {
+    case "", "no", "false", "none": return ["policy": "never"]
+    case "always", "unless-stopped": return ["policy": "always"]
+    case "on-failure", "on-failure:0": return ["policy": "onFailure"]
+    default:
+      if text.hasPrefix("on-failure:"), let limit = Int64(text.dropFirst(11)) {
+        return ["policy": "onFailure", "limit": .integer(limit)]
+      }
+      findings.error(service["restart"]?.place, "is \"\(text.prefix(80))\"; write no, always, unless-stopped or on-failure")
+      return [:]
+    }
+  }
+
+  private mutating func log(_ service: Value) -> JSON {
+    if let driver = service.at("logging.driver")?.filled, !["json-file", "local"].contains(driver.text) {
+      if ["none", "journald"].contains(driver.text) {
+        findings.warn(driver.place, "has no effect: the output is kept for aether compose logs")
+      } else {
+        findings.error(driver.place, "is not offered; remove logging, and let a shipper read aether logs -f --all -o json")
+      }
+      return [:]
+    }
+    var log = JSONObject()
+    for (name, option) in service.at("logging.options")?.members ?? [] {
+      let text = option.text ?? ""
+      if name == "max-size", let bytes = Amounts.bytes(text), bytes > 0 {
+        log["maxSize"] = .integer(bytes)
+      } else if name == "max-file", let count = Int64(text) {
+        log["maxFiles"] = .integer(min(count, 100))
+      } else {
+        findings.warn(option.place, "has no effect: logs know max-size, such as 10m, and max-file")
+      }
+    }
+    return .object(log)
+  }
+}
+
+/// The health check of a service, completed by that of its image.
+struct HealthCheck {
+  var command: [String]
+  /// All in milliseconds.
+  var interval, timeout, startPeriod: Int64
+  var retries: Int64
+
+  init?(_ service: Value, _ image: JSON?) {
+    let (own, inherited) = (service["healthcheck"], image?["healthCheck"])
+    let test = own?["test"].flatMap { $0.words.isEmpty ? nil : $0.words } ?? (inherited?["test"]).words
+    guard own?["disable"]?.flag != true, test.count > 1, test[0] != "NONE" else { return nil }
+    command = test[0] == "CMD" ? Array(test.dropFirst()) : ["/bin/sh", "-c"] + test.dropFirst()
+    func first(_ values: Int64?...) -> Int64 { values.compactMap { $0 }.first { $0 > 0 } ?? 0 }
+    func time(_ field: String, _ ofImage: String) -> Int64 {
+      min(max(first(own?[field]?.milliseconds, inherited?[ofImage]?.integerValue, 30_000), 100), 3_600_000)
+    }
+    (interval, timeout) = (time("interval", "intervalMilliseconds"), time("timeout", "timeoutMilliseconds"))
+    startPeriod = min(first(own?["start_period"]?.milliseconds, inherited?["startPeriodMilliseconds"]?.integerValue), 86_400_000)
+    retries = min(first(own?["retries"]?.integer, inherited?["retries"]?.integerValue, 3), 1000)
+  }
+
+  var probe: JSON {
+    [
+      "exec": .words(command), "interval": .time(milliseconds: interval), "timeout": .time(milliseconds: timeout),
+      "failures": .integer(retries),
+    ]
+  }
+
+  /// After so long without a success Docker would have called the service unhealthy.
+  var patience: Int64 { startPeriod + (retries + 1) * interval + min(timeout, retries * interval) }
+}
+
+extension Value {
+  var startsFirst: Bool { at("deploy.update_config.order")?.text == "start-first" }
+
+  /// With a namespace of the node, capabilities count only in the node's user namespace.
+  var sharesUsers: Bool { ["userns_mode", "network_mode", "pid", "ipc"].contains { self[$0]?.text == "host" } }
+}

@@ -1,0 +1,206 @@
+import Bytes
+import ComposeFormat
+import JSON
+
+/// Volumes, folders, tmpfs, secrets and configs.
+extension Translation {
+  /// The only value of the secrets and configs of a project.
+  private static let valueKey: JSON = "value"
+  /// What a secret or config holds; a larger file is mounted where it is.
+  private static let valueBytesMax = 512 << 10
+  /// Docker allows half of the memory. Only what is written counts.
+  private static let tmpfsBytes: Int64 = 4 << 30
+
+  mutating func declare(volume: Value, _ key: String) {
+    Unsupported.report(volume, Unsupported.ofVolumes, &findings)
+    guard folder(of: volume) == nil else { return }
+    var size = JSON?.none
+    for (name, option) in volume["driver_opts"]?.members ?? [] {
+      if name == "size", let bytes = option.text.flatMap(Amounts.bytes) {
+        size = .integer(bytes)
+      } else {
+        findings.error(
+          volume["driver_opts"]?.place,
+          "is not offered, except size and o: bind; mount the storage on the node and write its path, or use tmpfs")
+      }
+    }
+    share("Volume", .some(of: ["size": size]), volume)
+  }
+
+  /// The folder that a volume stands for with `o: bind`.
+  private func folder(of volume: Value?) -> String? {
+    guard let options = volume?["driver_opts"], options["o"]?.text?.contains("bind") == true else { return nil }
+    return options["device"]?.text.map { Paths.resolved($0, in: project.directory) }
+  }
+
+  mutating func mounts(_ name: String, _ service: Value, _ image: JSON?) -> [JSON] {
+    var all: [String: JSON] = [:]
+    func add(_ mount: JSON?) { if let mount { all[mount["target"].text] = mount } }
+    for from in service["volumes_from"]?.items ?? [] {
+      let parts = (from.text ?? "").split(separator: ":").map(String.init)
+      if parts.first == "container" { findings.error(from.place, "names a container; write a service, or share a volume") }
+      for mount in mountsByService[parts.first ?? ""] ?? [] { add(parts.last == "ro" ? mount.with(["mode": "readOnly"]) : mount) }
+    }
+    for item in service["volumes"]?.items ?? [] { add(mount(item, of: name, service)) }
+    for item in service["tmpfs"]?.items ?? [] { add(tmpfs(item)) }
+    // Replicas keep these to themselves, in their writable layers.
+    for target in (image?["volumes"]).words.map({ Paths.resolved($0) })
+    where all[target] == nil && target != "/" && (service.replicas <= 1 || service["read_only"]?.flag == true) {
+      add(["volume": anonymous(target, of: name, service), "target": .string(target)])
+    }
+    mountsByService[name] = all.values.filter { $0["tmpfs"] == nil }
+    for item in service["secrets"]?.items ?? [] { add(file(item, "secret", in: "/run/secrets")) }
+    for item in service["configs"]?.items ?? [] { add(file(item, "config", in: "/")) }
+    add(resolver(name, service))
+    // A mount must not hide those below it.
+    return all.sorted { $0.key < $1.key }.map(\.value)
+  }
+
+  /// Its name follows from service and target, so that the next `up` finds it.
+  private mutating func anonymous(_ target: String, of name: String, _ service: Value) -> JSON {
+    let volume = Names.resource("\(project.pod(of: name))-\(String(Names.hash(target), radix: 16))")
+    share("Volume", [:], service.bare, name: volume)
+    return .string(volume)
+  }
+
+  private mutating func mount(_ item: Value, of name: String, _ service: Value) -> JSON? {
+    Unsupported.report(item, Unsupported.ofMounts, &findings)
+    let (source, target) = (item["source"]?.text ?? "", Paths.resolved(item["target"]?.text ?? ""))
+    let isReadOnly = item["read_only"]?.flag == true
+    switch item["type"]?.text {
+    case "bind":
+      if ["docker.sock", "podman.sock", "containerd.sock"].contains(where: source.hasSuffix) {
+        findings.error(
+          item.place,
+          "there is no Docker daemon here; remove this mount. A proxy needs a static configuration, or use a Route")
+      } else if surroundings.entry(source) == .missing {
+        if item.at("bind.create_host_path")?.flag == true {
+          folders.append((source, item.place))
+        } else {
+          findings.error(item.place, "\(source) does not exist; create it, or write bind: {create_host_path: true}")
+        }
+      }
+      return bind(source, target, isReadOnly: isReadOnly)
+    case "volume":
+      if let folder = folder(of: project.declarations["volumes"]?[source]) {
+        return bind(Paths.resolved(item.at("volume.subpath")?.text ?? "", in: folder), target, isReadOnly: isReadOnly)
+      }
+      if source.isEmpty, service.replicas > 1 { findings.warn(item.place, "the replicas share this volume") }
+      return .some(of: [
+        "volume": source.isEmpty ? anonymous(target, of: name, service) : .string(self.name(of: source, in: "volumes")),
+        "target": .string(target), "mode": isReadOnly ? "readOnly" : .none,
+        "subPath": item.at("volume.subpath")?.filled?.json, "copy": item.at("volume.nocopy")?.flag == true ? false : .none,
+      ])
+    case "tmpfs":
+      let size = item.at("tmpfs.size")?.integer ?? 0
+      return ["tmpfs": .integer(size > 0 ? size : Self.tmpfsBytes), "target": .string(target)]
+    case let type?: findings.error(item.place, "is of the type \(type), which is not offered; write bind, volume or tmpfs")
+    case nil: break
+    }
+    return .none
+  }
+
+  private func bind(_ source: String, _ target: String, isReadOnly: Bool) -> JSON {
+    .some(of: [
+      "source": .string(source), "target": .string(target), "mode": isReadOnly ? "readOnly" : "readWrite",
+      "keepOwners": isReadOnly && surroundings.isAdministrator ? true : .none,
+    ])
+  }
+
+  /// `TARGET[:OPTIONS]`
+  private mutating func tmpfs(_ item: Value) -> JSON {
+    let parts = (item.text ?? "").split(separator: ":", maxSplits: 1)
+    var size = Self.tmpfsBytes
+    for option in parts.dropFirst().flatMap({ $0.split(separator: ",") })
+    where !["rw", "exec", "nosuid", "nodev", "mode=1777"].contains(option) {
+      if !option.hasPrefix("size=") {
+        findings.warn(item.place, "\(option.prefix(80)) has no effect: everybody in the container may write and run files there")
+      } else if let bytes = Amounts.bytes(String(option.dropFirst(5))), bytes > 0 {
+        size = bytes
+      } else {
+        findings.error(item.place, "has no valid size; write size=64m")
+      }
+    }
+    return ["tmpfs": .integer(size), "target": .string(Paths.resolved(String(parts.first ?? "")))]
+  }
+
+  /// - Parameter kind: `secret` or `config`.
+  private mutating func file(_ item: Value, _ kind: String, in directory: String) -> JSON? {
+    let key = item["source"]?.text ?? ""
+    guard let declaration = project.declarations[kind + "s"]?[key] else { return .none }
+    Unsupported.report(declaration, Unsupported.ofValues, &findings)
+    let (target, path) = (Paths.resolved(item["target"]?.text ?? key, in: directory), declaration["file"]?.text)
+    let (name, title) = (name(of: key, in: kind + "s"), kind == "secret" ? "Secret" : "Config")
+    if declaration["external"]?.flag == true {
+      share(title, [:], declaration)
+    } else {
+      if let path, surroundings.entry(path) == .directory { return bind(path, target, isReadOnly: true) }
+      guard let bytes = content(of: declaration) else { return .none }
+      if let path, bytes.count > Self.valueBytesMax { return bind(path, target, isReadOnly: true) }
+      values.append(resource(title, name, Self.spec(bytes), for: declaration["name"]?.text ?? "", of: declaration))
+    }
+    func number(_ field: String) -> JSON? {
+      guard let given = item[field]?.filled else { return .none }
+      if let number = given.text.flatMap({ Int64($0) }) { return .integer(number) }
+      findings.error(given.place, "is not a number")
+      return .none
+    }
+    let mode = item["mode"]?.integer ?? (path.map(surroundings.entry) == .program ? 0o555 : nil)
+    var mount: JSONObject = ["key": Self.valueKey, "target": .string(target)]
+    mount[kind] = .string(name)
+    return JSON.object(mount).with([
+      "permissions": mode.map { .string(String(String(0o1000 | $0 & 0o777, radix: 8).dropFirst())) },
+      "user": number("uid"), "group": number("gid"),
+    ])
+  }
+
+  private static func spec(_ bytes: [UInt8]) -> JSON {
+    guard let text = String(validating: bytes, as: UTF8.self), !text.hasPrefix("sealed:"), !bytes.contains(0) else {
+      return ["binary": ["value": .string(Base64.encode(bytes))]]
+    }
+    return ["data": ["value": .string(text)]]
+  }
+
+  /// The bytes of a secret or config; `nil`, and an error, if it has none.
+  public mutating func content(of declaration: Value) -> [UInt8]? {
+    if let text = declaration["content"]?.text { return Array(text.utf8) }
+    if let variable = declaration["environment"], let name = variable.text {
+      if let text = project.variables[name] { return Array(text.utf8) }
+      findings.error(variable.place, "the variable \(name.prefix(80)) is not set; set it in .env")
+    } else if let file = declaration["file"], let path = file.text {
+      do {
+        if let bytes = try surroundings.read(path) { return bytes }
+        findings.error(file.place, "\(path) does not exist; create it")
+      } catch { findings.error(file.place, error.message) }
+    } else {
+      findings.error(declaration.place, "has no value; write file, environment or content")
+    }
+    return nil
+  }
+
+  /// `/etc/resolv.conf` for `dns`, `dns_search` and `dns_opt`.
+  private mutating func resolver(_ name: String, _ service: Value) -> JSON? {
+    var servers = service["dns"]?.words.filter { !$0.isEmpty } ?? []
+    let (domains, options) = (service["dns_search"]?.words.filter { $0 != "." } ?? [], service["dns_opt"]?.words ?? [])
+    if service["network_mode"]?.text != "host" {
+      // The node must answer: it knows the services, and opens the addresses of its answers.
+      let isPublic = servers.allSatisfy { server in ["1.1.1.", "1.0.0.", "8.8.", "9.9.9.", "208.67."].contains(where: server.hasPrefix) }
+      if !isPublic {
+        findings.error(service["dns"]?.place, "is not offered; remove it. network.dns in aetherd.yaml names the servers for all")
+      } else if !servers.isEmpty {
+        findings.warn(service["dns"]?.place, "has no effect: the node's servers are asked for public names")
+      }
+      servers = domains.isEmpty && options.isEmpty ? [] : ["127.0.0.53"]
+    } else if servers.isEmpty, let given = service["dns_search"] ?? service["dns_opt"] {
+      findings.error(given.place, "needs dns with network_mode: host")
+    }
+    guard !servers.isEmpty else { return .none }
+    let lines =
+      servers.map { "nameserver \($0)\n" }
+      + [("search", domains), ("options", options)].filter { !$1.isEmpty }.map { "\($0) \($1.joined(separator: " "))\n" }
+    let config = Names.resource(project.pod(of: name) + "-resolver")
+    values.append(
+      resource("Config", config, Self.spec(Array(lines.joined().utf8)), for: "the DNS of \(name)", of: service.bare, service: name))
+    return ["config": .string(config), "key": Self.valueKey, "target": "/etc/resolv.conf"]
+  }
+}

@@ -1,0 +1,132 @@
+import ComposeFormat
+import JSON
+
+/// Networks, names and published ports.
+extension Translation {
+  /// Above the ports that Linux gives to outgoing connections.
+  private static let freePorts: ClosedRange<Int64> = 61000...65535
+
+  mutating func declare(network: Value, _ key: String) {
+    Unsupported.report(network, Unsupported.ofNetworks, &findings)
+    if let field = network["enable_ipv4"], field.flag == false { findings.error(field.place, "is not offered; remove it") }
+    for (name, option) in network["driver_opts"]?.members ?? [] {
+      if name.hasSuffix(".name") || name.hasSuffix(".mtu") || option.text == "true" {
+        findings.warn(option.place, "has no effect: the node sets its bridges up")
+      } else {
+        findings.error(option.place, "is not offered; remove it. Addresses go into ports, and internal: true closes a network")
+      }
+    }
+    var spec = JSONObject()
+    let hasIPv6 = network["enable_ipv6"]?.flag == true
+    for pool in network.at("ipam.config")?.items ?? [] {
+      for field in ["ip_range", "aux_addresses", "gateway"] {
+        // The usual gateway is the one that it gets.
+        guard let given = pool[field], given.text?.hasSuffix(".1") != true, given.text?.hasSuffix(":1") != true else { continue }
+        findings.warn(given.place, "has no effect: the first address is the gateway, and services get any of the others")
+      }
+      guard let subnet = pool["subnet"]?.filled, let text = subnet.text, hasIPv6 || !text.contains(":") else { continue }
+      let field = text.contains(":") ? "range6" : "range"
+      if spec[field] != nil { findings.error(subnet.place, "is a second subnet; write one for IPv4, and one for IPv6") }
+      spec[field] = .string(text)
+    }
+    if hasIPv6 { spec["ipv6"] = true }
+    if network["internal"]?.flag == true { spec["internal"] = true }
+    share("Network", .object(spec), network)
+  }
+
+  /// `spec.network` of a pod; `nil` with `network_mode` `host` or `none`.
+  mutating func network(of members: [Member]) -> JSON? {
+    let (name, service) = (members[0].name, members[0].service)
+    var hosts = JSONObject()
+    for entry in service["extra_hosts"]?.items ?? [] {
+      let parts = (entry.text ?? "").split(separator: "=", maxSplits: 1).map(String.init)
+      guard parts.count == 2 else { continue }
+      if hosts[parts[0]] != nil { findings.warn(entry.place, "a name has one address here: the last") }
+      if parts[1] == "host-gateway" {
+        findings.warn(entry.place, "the node's ports are closed to services, except those of network.allow in aetherd.yaml")
+      }
+      hosts[parts[0]] = parts[1] == "host-gateway" ? "gateway" : .string(parts[1])
+    }
+    if let mode = service["network_mode"] {
+      switch mode.text {
+      case "host", "none":
+        if !hosts.isEmpty { findings.error(service["extra_hosts"]?.place, "needs a network; remove it, or network_mode") }
+      case "bridge", "default":
+        // Docker's own bridge knows no names.
+        return .some(of: ["egress": "all", "hosts": JSON.object(hosts).unlessEmpty])
+      case let text? where text.hasPrefix("service:"): break
+      default: findings.error(mode.place, "is not offered; write host, none, bridge or service:NAME, or use networks")
+      }
+      return .none
+    }
+    let linked = project.allServices.flatMap { $0.value["links"]?.words ?? [] }.map { $0.split(separator: ":") }
+      .filter { $0.count == 2 && $0[0] == name }.map { String($0[1]) }
+    let names = [name] + ["container_name", "hostname"].compactMap { service[$0]?.filled?.text } + linked
+    let byPriority = (service["networks"]?.members ?? []).sorted {
+      ($1.value["priority"]?.integer ?? 0, $0.name) < ($0.value["priority"]?.integer ?? 0, $1.name)
+    }
+    let all = byPriority.map { key, attachment in
+      Unsupported.report(attachment, Unsupported.ofAttachments, &findings)
+      let (address, address6) = (attachment["ipv4_address"]?.filled, attachment["ipv6_address"]?.filled)
+      if let fixed = address ?? address6, service.replicas > 1 || service.startsFirst {
+        findings.error(fixed.place, "belongs to one container; remove it, or replicas and start-first")
+      }
+      var seen = Set<String>()
+      let aliases = (names + (attachment["aliases"]?.words ?? [])).filter { !$0.isEmpty && seen.insert($0.lowercased()).inserted }
+      return JSON.some(of: [
+        "name": .string(self.name(of: key, in: "networks")), "aliases": .words(aliases), "address": address?.json,
+        "address6": project.declarations["networks"]?[key]?["enable_ipv6"]?.flag == false ? .none : address6?.json,
+      ])
+    }
+    return all.first?.with([
+      "others": JSON.array(Array(all.dropFirst())).unlessEmpty, "hosts": JSON.object(hosts).unlessEmpty, "egress": "all",
+    ])
+  }
+
+  mutating func ports(_ name: String, _ service: Value) -> [JSON] {
+    if service["network_mode"]?.text == "host" {
+      if let ports = service["ports"], !ports.items.isEmpty {
+        findings.warn(ports.place, "has no effect with network_mode: host, as in Docker")
+      }
+      return []
+    }
+    var all: [JSON] = []
+    for port in service["ports"]?.items ?? [] {
+      let transport = port["protocol"]?.text?.lowercased() ?? "tcp"
+      guard transport == "tcp" || transport == "udp" else {
+        findings.error(port.place, "has a protocol that is not offered; write tcp or udp")
+        continue
+      }
+      guard let hostPort = hostPort(port, of: name) else { continue }
+      let address = port["host_ip"]?.filled?.text ?? (surroundings.hasIPv6 ? "::" : "0.0.0.0")
+      all.append(
+        .some(of: [
+          "port": port["target"]?.json, "hostPort": .integer(hostPort), "hostAddress": .string(address),
+          "protocol": transport == "udp" ? "udp" : .none,
+        ]))
+    }
+    // `::` takes the port for IPv4 as well.
+    return all.filter { $0["hostAddress"] == "::" || !all.contains($0.with(["hostAddress": "::"])) }
+  }
+
+  /// Where the file leaves a choice, the same port at each `up`, as long as nothing else has it.
+  private mutating func hostPort(_ port: Value, of name: String) -> Int64? {
+    let text = port["published"]?.filled?.text ?? "0"
+    guard let range = ShortSyntax.range(text) else {
+      findings.error(port["published"]?.place, "is \"\(text.prefix(80))\"; write a port such as 8080, or 8000-8010")
+      return nil
+    }
+    if range.count == 1, range.lowerBound > 0 { return Int64(range.lowerBound) }
+    let pod = project.pod(of: name)
+    let choices = range.lowerBound == 0 ? Self.freePorts : Int64(range.lowerBound)...Int64(range.upperBound)
+    let start = range.lowerBound == 0 ? Int(Names.hash("\(pod) \(port["target"]?.integer ?? 0)")) : 0
+    let taken = surroundings.ports.filter { $0.key != pod }.values.reduce(into: chosenPorts) { $0.formUnion($1) }
+    let free = (0..<choices.count).lazy.map { choices.lowerBound + Int64((start + $0) % choices.count) }.first { !taken.contains($0) }
+    guard let free else {
+      findings.error(port.place, "has no port that is free")
+      return nil
+    }
+    chosenPorts.insert(free)
+    return free
+  }
+}
