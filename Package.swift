@@ -567,9 +567,10 @@ let routes: [Module] = [
 let compose: [Module] = [
   library("ComposeFormat", in: "Sources/Compose", ["JSON", "Model", "Spelling", "Substitution", "YAML"]),
   library("ComposeTranslation", in: "Sources/Compose", ["Bytes", "ComposeFormat", "JSON", "Model"]),
+  tests("ComposeTranslation", ["ComposeFormat", "JSON"]),
   library(
     "ComposeCommands", in: "Sources/Compose",
-    ["Arguments", "Client", "ComposeFormat", "ComposeTranslation", "JSON", "Model", "NodeClient", "System", "YAML"]),
+    ["Arguments", "Client", "ComposeFormat", "ComposeTranslation", "HTTPClient", "JSON", "Model", "NodeClient", "System", "WebSocket", "YAML"]),
 ]
 
 // MARK: CRI: the node as a container runtime of Kubernetes

@@ -10,12 +10,44 @@ extension CellRoutes {
   @Sendable func exec(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     let key = try gateway.key(kind: "Cell", context)
     try ExecConnection.checkQuery(of: request)
-    let command = try ExecConnection.command(of: request)
+    var command = try ExecConnection.command(of: request)
     let hasInput = try ExecConnection.hasInput(request)
-    let cell = try await gateway.find(key).metadata.uid
-    return try await ExecConnection.response(to: request) { [node] client in
+    let resource = try await gateway.find(key)
+    let cell = resource.metadata.uid
+    if resource.metadata.labels["aether/container"] != nil, let process = try await process(ofContainer: key) {
+      command.resemble(process)
+    }
+    return try await ExecConnection.response(to: request) { [node, command] client in
       await ExecConnection.run(command, hasInput: hasInput, in: cell, of: node.host(of: cell), client)
     }
   }
 
+  /// The process of a pod's container, with the values of its variables.
+  private func process(ofContainer key: ResourceKey) async throws -> ProcessConfiguration? {
+    let main = ResourceKey(owner: key.owner, kind: "Process", name: key.name + "/main")
+    guard let resource = try await gateway.present(main) else { return nil }
+    let spec = try ProcessSpec(resource.spec)
+    var process = try driver.configuration("exec", main, spec)
+    do { process.secrets = try await driver.supplies.variables(spec.secrets, owner: key.owner) } catch {
+      throw APIError(.failedPrecondition, error.message)
+    }
+    return process
+  }
+}
+
+extension ProcessConfiguration {
+  /// Takes the variables, user, directory and privileges of a process, as far as it has none of its own.
+  mutating func resemble(_ process: ProcessConfiguration) {
+    secrets = process.secrets.filter { environment[$0.key] == nil }
+    environment.merge(process.environment) { own, _ in own }
+    if inherited.contains(.directory) { directory = process.directory }
+    (supplementaryGroups, seccomp) = (process.supplementaryGroups, process.seccomp)
+    if userName == nil {
+      (user, userName, group, capabilities) = (process.user, process.userName, process.group, process.capabilities)
+    } else if !process.inherited.contains(.capabilities), ["0", "root"].contains(userName?.prefix { $0 != ":" }) {
+      // Another user would get them as ambient capabilities.
+      capabilities = process.capabilities
+    }
+    inherited.formIntersection(process.inherited)
+  }
 }

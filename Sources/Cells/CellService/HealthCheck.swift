@@ -93,13 +93,7 @@ public struct HealthCheck: Sendable {
     var command = ProcessConfiguration(id: "check", arguments: arguments)
     command.keepsDescendants = false
     command.inherited = [.directory, .user, .capabilities]
-    if let process {
-      (command.environment, command.secrets) = (process.environment, process.secrets)
-      (command.user, command.userName, command.group) = (process.user, process.userName, process.group)
-      (command.directory, command.supplementaryGroups) = (process.directory, process.supplementaryGroups)
-      (command.capabilities, command.seccomp) = (process.capabilities, process.seccomp)
-      command.inherited.formIntersection(process.inherited)
-    }
+    if let process { command.resemble(process) }
     let session = try await node.host(of: cell).exec(cell: cell, command)
     await session.closeInput()
     return await withTaskCancellationHandler {

@@ -106,6 +106,9 @@ extension Project {
       for (network, value) in service["networks"]?.members ?? [] {
         used["networks", default: [:]][network] = value.place
       }
+      for item in service.at("build.secrets")?.items ?? [] {
+        used["secrets", default: [:]][item["source"]?.text ?? ""] = item.place
+      }
       for section in ["volumes", "secrets", "configs"] {
         for item in service[section]?.items ?? [] where section != "volumes" || item["type"]?.text == "volume" {
           let source = item["source"]?.text ?? ""

@@ -23,7 +23,8 @@ public enum Names {
   static func hash(_ text: String) -> UInt32 { text.utf8.reduce(0x811C_9DC5) { ($0 ^ UInt32($1)) &* 0x0100_0193 } }
 
   static func isLabel(_ text: String) -> Bool {
-    text.utf8.count <= Labels.lengthMax && text.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-_./".contains($0)) }
+    text.utf8.count <= Labels.lengthMax
+      && text.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-_./".contains($0)) }
   }
 }
 

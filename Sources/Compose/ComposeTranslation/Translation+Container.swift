@@ -10,7 +10,8 @@ extension Translation {
   ]
   /// The kernel asks for these in the node's own user namespace.
   private static let capabilitiesOfNode: Set = [
-    "ALL", "BPF", "IPC_LOCK", "MKNOD", "PERFMON", "SYSLOG", "SYS_MODULE", "SYS_NICE", "SYS_RAWIO", "SYS_RESOURCE", "SYS_TIME",
+    "ALL", "BPF", "IPC_LOCK", "MKNOD", "PERFMON", "SYSLOG", "SYS_MODULE", "SYS_NICE", "SYS_RAWIO", "SYS_RESOURCE",
+    "SYS_TIME",
   ]
 
   mutating func container(_ name: String, _ service: Value) -> JSON {
@@ -19,7 +20,8 @@ extension Translation {
     checkPlatform(service, image)
     var (command, arguments) = (service["entrypoint"]?.words, service["command"]?.words ?? [])
     if command == [] { (command, arguments) = (arguments.isEmpty ? (image?["command"]).words : arguments, []) }
-    for field in ["entrypoint", "command"] where service[field]?.words.contains(where: { $0.contains("/proc/1/fd/") }) == true {
+    for field in ["entrypoint", "command"]
+    where service[field]?.words.contains(where: { $0.contains("/proc/1/fd/") }) == true {
       findings.warn(service[field]?.place, "/proc/1 is not the program here; write /dev/stdout and /dev/stderr")
     }
     if let open = service["stdin_open"], open.flag == true, service["tty"]?.flag != true {
@@ -33,7 +35,8 @@ extension Translation {
       "pull": service["build"] != nil || service["pull_policy"]?.text == "never" ? "never" : .none,
       "readOnly": service["read_only"]?.flag == true ? true : .none,
       "command": command.flatMap { JSON.words($0).unlessEmpty }, "args": JSON.words(arguments).unlessEmpty,
-      "environment": environment(name, service).unlessEmpty, "directory": service["working_dir"]?.filled?.text.map { .string(Paths.resolved($0)) },
+      "environment": environment(name, service).unlessEmpty,
+      "directory": service["working_dir"]?.filled?.text.map { .string(Paths.resolved($0)) },
       "user": service["user"]?.filled?.json, "supplementaryGroups": groups(service).unlessEmpty,
       "tty": service["tty"]?.flag == true ? true : .none, "capabilities": capabilities(service, image),
       "seccomp": seccomp(service), "mounts": JSON.array(mounts(name, service, image)).unlessEmpty,
@@ -52,7 +55,9 @@ extension Translation {
 
   private mutating func checkPlatform(_ service: Value, _ image: JSON?) {
     guard let platform = service["platform"]?.filled, let text = platform.text else { return }
-    let parts = text.lowercased().split(separator: "/").map { ["x86_64": "amd64", "aarch64": "arm64"][$0] ?? String($0) }
+    let parts = text.lowercased().split(separator: "/").map {
+      ["x86_64": "amd64", "aarch64": "arm64"][$0] ?? String($0)
+    }
     let own = (image?["architecture"]).text
     if parts.count > 1 && parts[0] != "linux" || !own.isEmpty && !parts.contains(own) && parts != ["linux"] {
       findings.error(platform.place, "is not that of the node, and nothing is emulated; remove it")
@@ -80,7 +85,8 @@ extension Translation {
   }
 
   private static func looksConfidential(_ name: String, _ value: String) -> Bool {
-    guard !value.isEmpty, !value.hasPrefix("sealed:"), Names.isLabel(name), !name.contains("/"), !name.hasPrefix(".") else {
+    guard !value.isEmpty, !value.hasPrefix("sealed:"), Names.isLabel(name), !name.contains("/"), !name.hasPrefix(".")
+    else {
       return false
     }
     let upper = name.uppercased()
@@ -123,7 +129,8 @@ extension Translation {
     // Other users would really get what is listed, while in Docker they get nothing of the default set.
     let user = (service["user"]?.filled?.text ?? (image?["user"]).text).prefix { $0 != ":" }
     let keepsDefault = ["", "0", "root"].contains(user) && !dropped.contains("ALL")
-    return .words((keepsDefault ? Self.defaultCapabilities : []).subtracting(dropped).union(added).subtracting(["ALL"]).sorted())
+    return .words(
+      (keepsDefault ? Self.defaultCapabilities : []).subtracting(dropped).union(added).subtracting(["ALL"]).sorted())
   }
 
   private mutating func seccomp(_ service: Value) -> JSON? {
@@ -135,7 +142,8 @@ extension Translation {
       case ["no-new-privileges"], ["no-new-privileges", "true"], ["label", "disable"], ["apparmor", "unconfined"]: break
       default:
         findings.error(
-          option.place, "is not offered; accepted: seccomp=unconfined, no-new-privileges, label=disable, apparmor=unconfined")
+          option.place,
+          "is not offered; accepted: seccomp=unconfined, no-new-privileges, label=disable, apparmor=unconfined")
       }
     }
     return result
@@ -146,7 +154,9 @@ extension Translation {
       fields.compactMap { service.at($0)?.json }.first { $0.doubleValue ?? 0 > 0 }
     }
     let memory = positive("deploy.resources.limits.memory", "mem_limit")
-    let share = positive("cpu_quota").map { Double($0.integerValue ?? 0) / (positive("cpu_period")?.doubleValue ?? 1e5) }
+    let share = positive("cpu_quota").map {
+      Double($0.integerValue ?? 0) / (positive("cpu_period")?.doubleValue ?? 1e5)
+    }
     let cores = positive("deploy.resources.limits.cpus", "cpus")?.doubleValue ?? share
     var swap = JSON?.none
     if let total = service["memswap_limit"], let bytes = total.integer, bytes != 0 {
@@ -160,7 +170,8 @@ extension Translation {
       "memory": memory, "swap": swap, "cpu": cores.map { .string("\(Int64(min(max($0 * 1000, 1), 1e9).rounded()))m") },
       // 1024 shares and a weight of 100 are the defaults.
       "cpuWeight": positive("cpu_shares")?.integerValue.map { .integer(max(1, min($0, 102_400) * 100 / 1024)) },
-      "processes": positive("deploy.resources.limits.pids", "pids_limit"), "ulimits": service["ulimits"]?.json.unlessEmpty,
+      "processes": positive("deploy.resources.limits.pids", "pids_limit"),
+      "ulimits": service["ulimits"]?.json.unlessEmpty,
     ])
   }
 
@@ -182,7 +193,8 @@ extension Translation {
       if text.hasPrefix("on-failure:"), let limit = Int64(text.dropFirst(11)) {
         return ["policy": "onFailure", "limit": .integer(limit)]
       }
-      findings.error(service["restart"]?.place, "is \"\(text.prefix(80))\"; write no, always, unless-stopped or on-failure")
+      findings.error(
+        service["restart"]?.place, "is \"\(text.prefix(80))\"; write no, always, unless-stopped or on-failure")
       return [:]
     }
   }
@@ -192,7 +204,8 @@ extension Translation {
       if ["none", "journald"].contains(driver.text) {
         findings.warn(driver.place, "has no effect: the output is kept for aether compose logs")
       } else {
-        findings.error(driver.place, "is not offered; remove logging, and let a shipper read aether logs -f --all -o json")
+        findings.error(
+          driver.place, "is not offered; remove logging, and let a shipper read aether logs -f --all -o json")
       }
       return [:]
     }
@@ -228,7 +241,8 @@ struct HealthCheck {
       min(max(first(own?[field]?.milliseconds, inherited?[ofImage]?.integerValue, 30_000), 100), 3_600_000)
     }
     (interval, timeout) = (time("interval", "intervalMilliseconds"), time("timeout", "timeoutMilliseconds"))
-    startPeriod = min(first(own?["start_period"]?.milliseconds, inherited?["startPeriodMilliseconds"]?.integerValue), 86_400_000)
+    startPeriod = min(
+      first(own?["start_period"]?.milliseconds, inherited?["startPeriodMilliseconds"]?.integerValue), 86_400_000)
     retries = min(first(own?["retries"]?.integer, inherited?["retries"]?.integerValue, 3), 1000)
   }
 

@@ -38,8 +38,12 @@ extension Translation {
     func add(_ mount: JSON?) { if let mount { all[mount["target"].text] = mount } }
     for from in service["volumes_from"]?.items ?? [] {
       let parts = (from.text ?? "").split(separator: ":").map(String.init)
-      if parts.first == "container" { findings.error(from.place, "names a container; write a service, or share a volume") }
-      for mount in mountsByService[parts.first ?? ""] ?? [] { add(parts.last == "ro" ? mount.with(["mode": "readOnly"]) : mount) }
+      if parts.first == "container" {
+        findings.error(from.place, "names a container; write a service, or share a volume")
+      }
+      for mount in mountsByService[parts.first ?? ""] ?? [] {
+        add(parts.last == "ro" ? mount.with(["mode": "readOnly"]) : mount)
+      }
     }
     for item in service["volumes"]?.items ?? [] { add(mount(item, of: name, service)) }
     for item in service["tmpfs"]?.items ?? [] { add(tmpfs(item)) }
@@ -89,12 +93,14 @@ extension Translation {
       return .some(of: [
         "volume": source.isEmpty ? anonymous(target, of: name, service) : .string(self.name(of: source, in: "volumes")),
         "target": .string(target), "mode": isReadOnly ? "readOnly" : .none,
-        "subPath": item.at("volume.subpath")?.filled?.json, "copy": item.at("volume.nocopy")?.flag == true ? false : .none,
+        "subPath": item.at("volume.subpath")?.filled?.json,
+        "copy": item.at("volume.nocopy")?.flag == true ? false : .none,
       ])
     case "tmpfs":
       let size = item.at("tmpfs.size")?.integer ?? 0
       return ["tmpfs": .integer(size > 0 ? size : Self.tmpfsBytes), "target": .string(target)]
-    case let type?: findings.error(item.place, "is of the type \(type), which is not offered; write bind, volume or tmpfs")
+    case let type?:
+      findings.error(item.place, "is of the type \(type), which is not offered; write bind, volume or tmpfs")
     case nil: break
     }
     return .none
@@ -114,7 +120,8 @@ extension Translation {
     for option in parts.dropFirst().flatMap({ $0.split(separator: ",") })
     where !["rw", "exec", "nosuid", "nodev", "mode=1777"].contains(option) {
       if !option.hasPrefix("size=") {
-        findings.warn(item.place, "\(option.prefix(80)) has no effect: everybody in the container may write and run files there")
+        findings.warn(
+          item.place, "\(option.prefix(80)) has no effect: everybody in the container may write and run files there")
       } else if let bytes = Amounts.bytes(String(option.dropFirst(5))), bytes > 0 {
         size = bytes
       } else {
@@ -135,7 +142,7 @@ extension Translation {
       share(title, [:], declaration)
     } else {
       if let path, surroundings.entry(path) == .directory { return bind(path, target, isReadOnly: true) }
-      guard let bytes = content(of: declaration) else { return .none }
+      guard let bytes = project.content(of: declaration, surroundings, &findings) else { return .none }
       if let path, bytes.count > Self.valueBytesMax { return bind(path, target, isReadOnly: true) }
       values.append(resource(title, name, Self.spec(bytes), for: declaration["name"]?.text ?? "", of: declaration))
     }
@@ -161,32 +168,18 @@ extension Translation {
     return ["data": ["value": .string(text)]]
   }
 
-  /// The bytes of a secret or config; `nil`, and an error, if it has none.
-  public mutating func content(of declaration: Value) -> [UInt8]? {
-    if let text = declaration["content"]?.text { return Array(text.utf8) }
-    if let variable = declaration["environment"], let name = variable.text {
-      if let text = project.variables[name] { return Array(text.utf8) }
-      findings.error(variable.place, "the variable \(name.prefix(80)) is not set; set it in .env")
-    } else if let file = declaration["file"], let path = file.text {
-      do {
-        if let bytes = try surroundings.read(path) { return bytes }
-        findings.error(file.place, "\(path) does not exist; create it")
-      } catch { findings.error(file.place, error.message) }
-    } else {
-      findings.error(declaration.place, "has no value; write file, environment or content")
-    }
-    return nil
-  }
-
   /// `/etc/resolv.conf` for `dns`, `dns_search` and `dns_opt`.
   private mutating func resolver(_ name: String, _ service: Value) -> JSON? {
     var servers = service["dns"]?.words.filter { !$0.isEmpty } ?? []
     let (domains, options) = (service["dns_search"]?.words.filter { $0 != "." } ?? [], service["dns_opt"]?.words ?? [])
     if service["network_mode"]?.text != "host" {
       // The node must answer: it knows the services, and opens the addresses of its answers.
-      let isPublic = servers.allSatisfy { server in ["1.1.1.", "1.0.0.", "8.8.", "9.9.9.", "208.67."].contains(where: server.hasPrefix) }
+      let isPublic = servers.allSatisfy { server in
+        ["1.1.1.", "1.0.0.", "8.8.", "9.9.9.", "208.67."].contains(where: server.hasPrefix)
+      }
       if !isPublic {
-        findings.error(service["dns"]?.place, "is not offered; remove it. network.dns in aetherd.yaml names the servers for all")
+        findings.error(
+          service["dns"]?.place, "is not offered; remove it. network.dns in aetherd.yaml names the servers for all")
       } else if !servers.isEmpty {
         findings.warn(service["dns"]?.place, "has no effect: the node's servers are asked for public names")
       }
@@ -197,10 +190,33 @@ extension Translation {
     guard !servers.isEmpty else { return .none }
     let lines =
       servers.map { "nameserver \($0)\n" }
-      + [("search", domains), ("options", options)].filter { !$1.isEmpty }.map { "\($0) \($1.joined(separator: " "))\n" }
+      + [("search", domains), ("options", options)].filter { !$1.isEmpty }.map {
+        "\($0) \($1.joined(separator: " "))\n"
+      }
     let config = Names.resource(project.pod(of: name) + "-resolver")
     values.append(
-      resource("Config", config, Self.spec(Array(lines.joined().utf8)), for: "the DNS of \(name)", of: service.bare, service: name))
+      resource(
+        "Config", config, Self.spec(Array(lines.joined().utf8)), for: "the DNS of \(name)", of: service.bare,
+        service: name))
     return ["config": .string(config), "key": Self.valueKey, "target": "/etc/resolv.conf"]
+  }
+}
+
+extension Project {
+  /// The bytes of a secret or config; `nil`, and an error, if it has none.
+  public func content(of declaration: Value, _ surroundings: Surroundings, _ findings: inout Findings) -> [UInt8]? {
+    if let text = declaration["content"]?.text { return Array(text.utf8) }
+    if let variable = declaration["environment"], let name = variable.text {
+      if let text = variables[name] { return Array(text.utf8) }
+      findings.error(variable.place, "the variable \(name.prefix(80)) is not set; set it in .env")
+    } else if let file = declaration["file"], let path = file.text {
+      do {
+        if let bytes = try surroundings.read(path) { return bytes }
+        findings.error(file.place, "\(path) does not exist; create it")
+      } catch { findings.error(file.place, error.message) }
+    } else {
+      findings.error(declaration.place, "has no value; write file, environment or content")
+    }
+    return nil
   }
 }

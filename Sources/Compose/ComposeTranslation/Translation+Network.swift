@@ -8,12 +8,15 @@ extension Translation {
 
   mutating func declare(network: Value, _ key: String) {
     Unsupported.report(network, Unsupported.ofNetworks, &findings)
-    if let field = network["enable_ipv4"], field.flag == false { findings.error(field.place, "is not offered; remove it") }
+    if let field = network["enable_ipv4"], field.flag == false {
+      findings.error(field.place, "is not offered; remove it")
+    }
     for (name, option) in network["driver_opts"]?.members ?? [] {
       if name.hasSuffix(".name") || name.hasSuffix(".mtu") || option.text == "true" {
         findings.warn(option.place, "has no effect: the node sets its bridges up")
       } else {
-        findings.error(option.place, "is not offered; remove it. Addresses go into ports, and internal: true closes a network")
+        findings.error(
+          option.place, "is not offered; remove it. Addresses go into ports, and internal: true closes a network")
       }
     }
     var spec = JSONObject()
@@ -21,10 +24,15 @@ extension Translation {
     for pool in network.at("ipam.config")?.items ?? [] {
       for field in ["ip_range", "aux_addresses", "gateway"] {
         // The usual gateway is the one that it gets.
-        guard let given = pool[field], given.text?.hasSuffix(".1") != true, given.text?.hasSuffix(":1") != true else { continue }
-        findings.warn(given.place, "has no effect: the first address is the gateway, and services get any of the others")
+        guard let given = pool[field], given.text?.hasSuffix(".1") != true, given.text?.hasSuffix(":1") != true else {
+          continue
+        }
+        findings.warn(
+          given.place, "has no effect: the first address is the gateway, and services get any of the others")
       }
-      guard let subnet = pool["subnet"]?.filled, let text = subnet.text, hasIPv6 || !text.contains(":") else { continue }
+      guard let subnet = pool["subnet"]?.filled, let text = subnet.text, hasIPv6 || !text.contains(":") else {
+        continue
+      }
       let field = text.contains(":") ? "range6" : "range"
       if spec[field] != nil { findings.error(subnet.place, "is a second subnet; write one for IPv4, and one for IPv6") }
       spec[field] = .string(text)
@@ -43,14 +51,17 @@ extension Translation {
       guard parts.count == 2 else { continue }
       if hosts[parts[0]] != nil { findings.warn(entry.place, "a name has one address here: the last") }
       if parts[1] == "host-gateway" {
-        findings.warn(entry.place, "the node's ports are closed to services, except those of network.allow in aetherd.yaml")
+        findings.warn(
+          entry.place, "the node's ports are closed to services, except those of network.allow in aetherd.yaml")
       }
       hosts[parts[0]] = parts[1] == "host-gateway" ? "gateway" : .string(parts[1])
     }
     if let mode = service["network_mode"] {
       switch mode.text {
       case "host", "none":
-        if !hosts.isEmpty { findings.error(service["extra_hosts"]?.place, "needs a network; remove it, or network_mode") }
+        if !hosts.isEmpty {
+          findings.error(service["extra_hosts"]?.place, "needs a network; remove it, or network_mode")
+        }
       case "bridge", "default":
         // Docker's own bridge knows no names.
         return .some(of: ["egress": "all", "hosts": JSON.object(hosts).unlessEmpty])
@@ -59,8 +70,8 @@ extension Translation {
       }
       return .none
     }
-    let linked = project.allServices.flatMap { $0.value["links"]?.words ?? [] }.map { $0.split(separator: ":") }
-      .filter { $0.count == 2 && $0[0] == name }.map { String($0[1]) }
+    let links: [String] = project.allServices.flatMap { $0.value["links"]?.words ?? [] }
+    let linked = links.filter { $0.hasPrefix(name + ":") }.map { String($0.dropFirst(name.count + 1)) }
     let names = [name] + ["container_name", "hostname"].compactMap { service[$0]?.filled?.text } + linked
     let byPriority = (service["networks"]?.members ?? []).sorted {
       ($1.value["priority"]?.integer ?? 0, $0.name) < ($0.value["priority"]?.integer ?? 0, $1.name)
@@ -72,14 +83,17 @@ extension Translation {
         findings.error(fixed.place, "belongs to one container; remove it, or replicas and start-first")
       }
       var seen = Set<String>()
-      let aliases = (names + (attachment["aliases"]?.words ?? [])).filter { !$0.isEmpty && seen.insert($0.lowercased()).inserted }
+      let aliases = (names + (attachment["aliases"]?.words ?? [])).filter {
+        !$0.isEmpty && seen.insert($0.lowercased()).inserted
+      }
       return JSON.some(of: [
         "name": .string(self.name(of: key, in: "networks")), "aliases": .words(aliases), "address": address?.json,
         "address6": project.declarations["networks"]?[key]?["enable_ipv6"]?.flag == false ? .none : address6?.json,
       ])
     }
     return all.first?.with([
-      "others": JSON.array(Array(all.dropFirst())).unlessEmpty, "hosts": JSON.object(hosts).unlessEmpty, "egress": "all",
+      "others": JSON.array(Array(all.dropFirst())).unlessEmpty, "hosts": JSON.object(hosts).unlessEmpty,
+      "egress": "all",
     ])
   }
 
@@ -121,7 +135,9 @@ extension Translation {
     let choices = range.lowerBound == 0 ? Self.freePorts : Int64(range.lowerBound)...Int64(range.upperBound)
     let start = range.lowerBound == 0 ? Int(Names.hash("\(pod) \(port["target"]?.integer ?? 0)")) : 0
     let taken = surroundings.ports.filter { $0.key != pod }.values.reduce(into: chosenPorts) { $0.formUnion($1) }
-    let free = (0..<choices.count).lazy.map { choices.lowerBound + Int64((start + $0) % choices.count) }.first { !taken.contains($0) }
+    let free = (0..<choices.count).lazy.map { choices.lowerBound + Int64((start + $0) % choices.count) }.first {
+      !taken.contains($0)
+    }
     guard let free else {
       findings.error(port.place, "has no port that is free")
       return nil

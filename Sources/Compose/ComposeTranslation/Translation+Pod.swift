@@ -14,7 +14,8 @@ extension Translation {
     let (name, service) = (members[0].name, members[0].service)
     for member in members.dropFirst() {
       for field in Self.fieldsOfPod {
-        guard let own = member.service.at(field), own.json.unlessEmpty != nil, own.json != service.at(field)?.json else { continue }
+        guard let own = member.service.at(field), own.json.unlessEmpty != nil, own.json != service.at(field)?.json
+        else { continue }
         findings.error(own.place, "holds for all that use the network of \(name); write it there")
       }
       if let ipc = member.service["ipc"], ipc.text == "host" { findings.error(ipc.place, "write it at \(name)") }
@@ -42,12 +43,15 @@ extension Translation {
     let pod = resource("Pod", project.pod(of: name), spec, for: "the service \(name)", of: service, service: name)
     var annotations = pod["metadata"]?["annotations"]?.objectValue ?? [:]
     annotations[Names.servicesAnnotation] = .string(members.map(\.name).joined(separator: " "))
-    annotations[Dependency.annotation] = JSON.array(dependencies(members, hosts).map(\.json)).unlessEmpty.map { .string($0.text()) }
+    annotations[Dependency.annotation] = JSON.array(dependencies(members, hosts).map(\.json)).unlessEmpty.map {
+      .string($0.text())
+    }
     let digests = members.compactMap { surroundings.images[$0.container["image"].text]?["digest"]?.stringValue }
     annotations[Names.imagesAnnotation] = digests.isEmpty ? .none : .string(digests.joined(separator: " "))
     var seen = Set<String>()
     return Workload(
-      services: members.map { ($0.name, $0.service) }, values: members.flatMap(\.values).filter { seen.insert($0.identity).inserted },
+      services: members.map { ($0.name, $0.service) },
+      values: members.flatMap(\.values).filter { seen.insert($0.identity).inserted },
       pod: pod.with(["metadata": pod["metadata"]?.with(["annotations": .object(annotations)])]))
   }
 
@@ -59,7 +63,9 @@ extension Translation {
     members.flatMap { $0.service["depends_on"]?.members ?? [] }.compactMap { name, entry in
       guard let host = hosts[name], let other = project.service(name) else { return nil }
       let condition = Dependency.Condition(rawValue: entry["condition"]?.text ?? "") ?? .started
-      if condition == .healthy, surroundings.images[project.image(of: (name, other))] != nil, healthCheck(name, other) == nil {
+      if condition == .healthy, surroundings.images[project.image(of: (name, other))] != nil,
+        healthCheck(name, other) == nil
+      {
         findings.error(entry.place, "\(name) has no health check; give it one, or write condition: service_started")
       }
       guard host != members[0].name else {
@@ -80,9 +86,11 @@ extension Translation {
     let startsFirst = members[0].service.startsFirst
     let parallelism = update?["parallelism"]?.integer ?? 1
     if !startsFirst, parallelism != 1 {
-      findings.warn(update?["parallelism"]?.place, "has no effect without order: start-first; replicas change one by one")
+      findings.warn(
+        update?["parallelism"]?.place, "has no effect without order: start-first; replicas change one by one")
     }
-    let minReady = max(update?["delay"]?.milliseconds ?? 0, update?["monitor"]?.milliseconds ?? (startsFirst ? 1000 : 0))
+    let minReady = max(
+      update?["delay"]?.milliseconds ?? 0, update?["monitor"]?.milliseconds ?? (startsFirst ? 1000 : 0))
     let patience = members.compactMap { healthCheck($0.name, $0.service)?.patience }.max() ?? 120_000
     return [
       "surge": .integer(!startsFirst ? 0 : parallelism > 0 ? min(parallelism, 100) : 100),
@@ -95,10 +103,14 @@ extension Translation {
     let service = members[0].service
     var shared = JSONObject()
     if service["network_mode"]?.text == "host" { shared["network"] = false }
-    for (field, namespace) in [("pid", "pid"), ("ipc", "ipc"), ("uts", "uts"), ("cgroup", "cgroup"), ("userns_mode", "user")] {
+    for (field, namespace) in [
+      ("pid", "pid"), ("ipc", "ipc"), ("uts", "uts"), ("cgroup", "cgroup"), ("userns_mode", "user"),
+    ] {
       if service[field]?.text == "host" { shared[namespace] = false }
       for member in members {
-        guard let given = member.service[field]?.filled, !["host", "private", "shareable"].contains(given.text) else { continue }
+        guard let given = member.service[field]?.filled, !["host", "private", "shareable"].contains(given.text) else {
+          continue
+        }
         // The containers of a pod share their IPC anyway.
         if field == "ipc", members.contains(where: { given.text == "service:\($0.name)" }) { continue }
         let more = field == "ipc" ? ", or the same service in network_mode" : ""
@@ -119,7 +131,8 @@ extension JSON {
   fileprivate func overlaid(with other: JSON) -> JSON {
     guard var object = objectValue, let changes = other.objectValue else { return other }
     for member in changes.members {
-      object[member.name] = member.value.isNull ? .none : object[member.name]?.overlaid(with: member.value) ?? member.value
+      object[member.name] =
+        member.value.isNull ? .none : object[member.name]?.overlaid(with: member.value) ?? member.value
     }
     return .object(object)
   }

@@ -64,6 +64,7 @@ public struct Translation {
     var groupByService: [String: Int] = [:]
     for (name, service) in project.services {
       Unsupported.report(service, Unsupported.ofServices, &findings)
+      Self.check(build: service, &findings)
       values = []
       let member = Member(name: name, service: service, container: container(name, service), values: values)
       let host = service["network_mode"]?.text.flatMap { $0.hasPrefix("service:") ? String($0.dropFirst(8)) : nil }
@@ -103,7 +104,9 @@ public struct Translation {
         let text = value.text ?? ""
         if key.hasPrefix("aether/") || key.hasPrefix("compose/") {
           findings.error(value.place, "has a name that Aether uses itself; write another")
-        } else if field != "annotations", labels.count < Labels.countMax / 2, !key.isEmpty, [key, text].allSatisfy(Names.isLabel) {
+        } else if field != "annotations", labels.count < Labels.countMax / 2, !key.isEmpty,
+          [key, text].allSatisfy(Names.isLabel)
+        {
           labels[key] = .string(text)
         } else {
           annotations[key] = .string(text)
@@ -127,7 +130,8 @@ public struct Translation {
     let given = name ?? declaration["name"]?.text ?? ""
     let resource = resource(kind, Names.resource(given), spec, for: given, of: declaration)
     guard !shared.contains(where: { $0.resource.identity == resource.identity }) else { return }
-    shared.append(Shared(resource: resource, isExternal: declaration["external"]?.flag == true, place: declaration.place))
+    shared.append(
+      Shared(resource: resource, isExternal: declaration["external"]?.flag == true, place: declaration.place))
   }
 }
 

@@ -37,7 +37,9 @@ struct Unsupported: Sendable {
         + "deploy.resources.reservations.generic_resources deploy.resources.limits.generic_resources",
       "is not offered; write devices: [/dev/dri/renderD128] or the like"),
     refused("device_cgroup_rules", "is not offered; name each device in devices"),
-    refused("runtime", "is not offered; remove it. x-aether: {isolation: machine} gives a kernel of its own", unless: ["runc", "crun"]),
+    refused(
+      "runtime", "is not offered; remove it. x-aether: {isolation: machine} gives a kernel of its own",
+      unless: ["runc", "crun"]),
     refused("isolation credential_spec cpu_count cpu_percent", "is for Windows; remove it", unless: ["default"]),
     refused("cpu_rt_period cpu_rt_runtime", "is not offered; remove it", unless: ["0"]),
     refused("cgroup_parent", "is not offered; limit the service with mem_limit and cpus"),
@@ -47,16 +49,12 @@ struct Unsupported: Sendable {
     refused("mac_address", "is not offered; remove it"),
     refused("external_links", "is not offered; give both services the same external network, and use aliases"),
     refused("volume_driver", "is not offered; mount the storage on the node, and write its path", unless: ["local"]),
-    refused("post_start pre_stop", "is not offered; run it from the entrypoint, or as a service that depends on this one"),
+    refused(
+      "post_start pre_stop", "is not offered; run it from the entrypoint, or as a service that depends on this one"),
     refused("provider models use_api_socket", "needs Docker itself; remove it"),
-    refused("deploy.mode", "is not offered; write replicated, with restart: \"no\" for a job", unless: ["replicated", "global"]),
-    refused("build.additional_contexts", "is not offered; write COPY --from=IMAGE, or move the files into the context"),
-    refused("build.ssh", "is not offered; pass a key with build.secrets"),
-    refused("build.extra_hosts build.privileged build.entitlements build.ulimits build.shm_size", "is not offered; remove it"),
-    refused("build.isolation", "is for Windows; remove it", unless: ["default"]),
-    ignored("build.cache_from build.cache_to", "the node has its own cache of steps"),
-    ignored("build.provenance build.sbom", "images get no attestations", unless: ["false"]),
-    ignored("build.platforms", "the image is built for the node"),
+    refused(
+      "deploy.mode", "is not offered; write replicated, with restart: \"no\" for a job",
+      unless: ["replicated", "global"]),
     ignored("develop", "there is no compose watch"),
     ignored("deploy.placement deploy.endpoint_mode", "there is one node, and a name has the addresses of all replicas"),
     ignored("deploy.resources.reservations.cpus deploy.resources.reservations.pids", "nothing is set aside"),
@@ -65,26 +63,54 @@ struct Unsupported: Sendable {
     ignored("pull_refresh_after", "aether compose pull fetches images again"),
   ]
 
+  static let ofBuilds = [
+    refused("build.additional_contexts", "is not offered; write COPY --from=IMAGE, or move the files into the context"),
+    refused("build.ssh", "is not offered; pass a key with build.secrets"),
+    refused(
+      "build.extra_hosts build.privileged build.entitlements build.ulimits build.shm_size", "is not offered; remove it"),
+    refused("build.isolation", "is for Windows; remove it", unless: ["default"]),
+    ignored("build.cache_from build.cache_to", "the node has its own cache of steps"),
+    ignored("build.provenance build.sbom", "images get no attestations", unless: ["false"]),
+    ignored("build.platforms", "the image is built for the node"),
+  ]
+
   static let ofAttachments = [
     refused("mac_address link_local_ips interface_name driver_opts", "is not offered; remove it"),
     ignored("gw_priority", "every network that is not internal leads out in the same way"),
   ]
 
   static let ofNetworks = [
-    refused("driver", "is not offered; write bridge, and publish ports or use network_mode: host", unless: ["bridge", "overlay", "default"]),
+    refused(
+      "driver", "is not offered; write bridge, and publish ports or use network_mode: host",
+      unless: ["bridge", "overlay", "default"]),
     refused("ipam.driver ipam.options", "is not offered; remove it", unless: ["default"]),
   ]
 
   static let ofVolumes = [
-    refused("driver", "is not offered; mount the storage on the node, and write its path in the service", unless: ["local"])
+    refused(
+      "driver", "is not offered; mount the storage on the node, and write its path in the service", unless: ["local"])
   ]
 
-  static let ofValues = [refused("driver driver_opts template_driver", "is not offered; write file, environment or content")]
+  static let ofValues = [
+    refused("driver driver_opts template_driver", "is not offered; write file, environment or content")
+  ]
 
   static let ofMounts = [
-    refused("bind.propagation", "is not offered: later mounts of the node are not seen; remove it", unless: ["private", "rprivate"]),
+    refused(
+      "bind.propagation", "is not offered: later mounts of the node are not seen; remove it",
+      unless: ["private", "rprivate"]),
     refused("bind.recursive", "is not offered; remove it", unless: ["enabled"]),
     ignored("tmpfs.mode", "everybody in the container may write there", unless: [0o1777]),
     ignored("volume.labels", "give them to a named volume"),
   ]
+}
+
+extension Translation {
+  /// Reports what cannot be done of a service's `build`.
+  public static func check(build service: Value, _ findings: inout Findings) {
+    Unsupported.report(service, Unsupported.ofBuilds, &findings)
+    if let context = service.at("build.context"), context.text?.hasPrefix("/") == false {
+      findings.error(context.place, "is not a folder of this machine; clone the repository, and write its path")
+    }
+  }
 }

@@ -32,20 +32,24 @@ public enum LogOutput {
   /// - Parameters:
   ///   - source: what each line names, where it is one log among several.
   ///   - isWhole: from its beginning, whatever the options say.
+  ///   - follows: `nil`: as the options say.
+  ///   - since: from then on, whatever the options say.
   ///   - route: its path, up to where a parameter can follow.
   public static func run(
-    _ arguments: ParsedArguments, of source: String? = nil, isWhole: Bool = false,
+    _ arguments: ParsedArguments, of source: String? = nil, isWhole: Bool = false, follows: Bool? = nil,
+    since: Timestamp? = nil,
     route: (APIClient) async throws -> String
   ) async throws -> Int32 {
     let isJSON = arguments.value("output") == "json"
     let hasTimes = arguments.flag("timestamps")
     let stream = "stream=\(arguments.value("stream") ?? "all")"
-    var query = isWhole ? [] : try check(arguments)
+    let follows = follows ?? arguments.flag("follow")
+    var query = try since.map { ["since=" + APIClient.segment($0.description)] } ?? (isWhole ? [] : check(arguments))
     let client = try APIClient(arguments)
     let path = try await route(client) + stream
     // Programs colour their lines. Colours are the only escape sequences that reach a terminal.
     let filter = isatty(STDOUT_FILENO) == 1 ? PlainStream(keepsColours: true) : nil
-    guard arguments.flag("follow") || source != nil else {
+    guard follows || source != nil else {
       if hasTimes { query.append("timestamps=true") }
       let response = try await client.open(
         "GET", ([path] + query).joined(separator: "&"),
@@ -56,7 +60,7 @@ public enum LogOutput {
     var position = LogPosition(isJSON: isJSON, hasTimes: hasTimes)
     position.source = source
     var log = FollowedLog(
-      client: client, path: path, follows: arguments.flag("follow"), position: position, filter: filter)
+      client: client, path: path, follows: follows, position: position, filter: filter)
     try await log.run(from: query)
     return 0
   }

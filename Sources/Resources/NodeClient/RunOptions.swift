@@ -175,7 +175,7 @@ public struct RunOptions {
   }
 
   /// `NAME=VALUE`, or `NAME` with the value that it has here; `nil` if it has none.
-  static func variable(_ text: String, _ arguments: ParsedArguments) throws(UsageError) -> (String, String)? {
+  public static func variable(_ text: String, _ arguments: ParsedArguments) throws(UsageError) -> (String, String)? {
     let name = String(text.prefix { $0 != "=" })
     guard !name.isEmpty, !name.contains(where: \.isWhitespace) else {
       throw UsageError("\"\(name)\" is not the name of a variable; accepted: NAME=VALUE", path: arguments.path)

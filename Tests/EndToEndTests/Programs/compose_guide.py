@@ -20,7 +20,8 @@ def move_a_compose_application(node):
         # No notice is sent within the time of this test.
         return text.replace("  webhook:", "  groupWait: 1h\n  webhook:") + "\n"
 
-    for path in glob.glob(PROJECT + "/Examples/shop/*"):
+    node.sh(f"cp -r {PROJECT}/Examples/compose/web .")
+    for path in glob.glob(PROJECT + "/Examples/shop/*") + [PROJECT + "/Examples/compose/compose.yaml"]:
         write(f"{node.folder}/{os.path.basename(path)}", here(path))
     blocks = re.findall(r"```console\n(.*?)```", here(PROJECT + "/docs/guides/compose.md"), re.DOTALL)
     for step in re.split(r"^\$ ", "".join(blocks), flags=re.MULTILINE)[1:]:

@@ -1,0 +1,23 @@
+# A web server that is built here, and Redis with a volume: docs/guides/compose.md.
+name: counter
+services:
+  web:
+    build: web
+    ports: ["127.0.0.1:8080:8000"]
+    environment:
+      GREETING: ${GREETING:-hello}
+    depends_on:
+      cache: {condition: service_healthy}
+    healthcheck:
+      test: [CMD, bash, -c, "</dev/tcp/127.0.0.1/8000"]
+    restart: unless-stopped
+  cache:
+    image: redis:7
+    command: redis-server --appendonly yes --dir /data
+    volumes: [data:/data]
+    healthcheck:
+      test: [CMD, redis-cli, ping]
+      interval: 5s
+    restart: unless-stopped
+volumes:
+  data:

@@ -1,0 +1,132 @@
+import Arguments
+import Client
+import ComposeFormat
+import ComposeTranslation
+import Glibc
+import JSON
+import Model
+import NodeClient
+import WebSocket
+
+/// `aether compose exec` and `run`.
+enum ExecCommands {
+  private static let options = Attachment.options + [.flag("no-tty", "T", "No terminal, even on one")]
+  private static let operands = [Operand("SERVICE", "such as web")]
+
+  private static func wantsTerminal(_ arguments: ParsedArguments) -> Bool {
+    !arguments.flag("no-tty") && isatty(STDIN_FILENO) == 1 && isatty(STDOUT_FILENO) == 1
+  }
+
+  static let exec = Command(
+    "exec", "Run a command in the container of a service, with its user and variables",
+    discussion: "examples:\n  aether compose exec db psql -U postgres",
+    options: options + [.value("index", nil, "N", "Which replica", default: "1")], operands: operands, runsCommand: true
+  ) { arguments in
+    guard !arguments.rest.isEmpty else {
+      throw UsageError("COMMAND is missing, as in: aether compose exec web sh", path: arguments.path)
+    }
+    let application = try await Application(try Project.name(arguments), arguments)
+    let service = arguments.operand("SERVICE") ?? ""
+    let running = try await application.pods(of: [service]).flatMap { $0.processes(of: [service]) }
+      .filter { ["Running", "Unready"].contains($0.phase) }
+    guard let index = Int(arguments.value("index") ?? ""), index > 0, index <= running.count else {
+      throw APIError(
+        .failedPrecondition,
+        running.isEmpty ? "service \(service) is not running" : "--index takes 1 to \(running.count)")
+    }
+    let process = running[index - 1].name
+    return try await Attachment(
+      Application.path("Cell", ResourceName.parent(process) ?? "") + "/exec",
+      query: try Attachment.query(ofCommand: arguments),
+      hasInput: true, wantsTerminal: wantsTerminal(arguments), arguments, application.client
+    ).run()
+  }
+
+  static let run = Command(
+    "run", "Run a command once in a new container of a service, after starting what it depends on",
+    discussion: "examples:\n  aether compose run --rm web ./manage.py migrate",
+    options: options + UpCommand.preparationOptions + [
+      .flag("rm", nil, "The container is deleted afterwards in any case"),
+      .value("entrypoint", nil, "COMMAND", "Instead of the entrypoint"),
+      .flag("service-ports", "P", "Publish the ports of the service"),
+      .flag("use-aliases", nil, "Others find it under the names of the service"),
+    ], operands: operands, runsCommand: true
+  ) { arguments in
+    let service = arguments.operand("SERVICE") ?? ""
+    let preparation = try await Preparation(try Project(arguments, services: [service]), arguments)
+    let (application, workloads) = (preparation.application, preparation.translation.workloads)
+    guard let workload = workloads.first(where: { $0.services.contains { $0.name == service } }) else { return 1 }
+    guard workload.services[0].name == service else {
+      throw APIError(.invalid, "\(service) has the network of \(workload.services[0].name); use up, then exec")
+    }
+    let message = try request(for: workload, arguments)
+    try await preparation.createShared()
+    if !workload.values.isEmpty { _ = try await application.apply(workload.values) }
+    if !arguments.flag("no-deps") {
+      // What runs already stays as it is.
+      let running = try await application.pods().filter {
+        $0.processes(of: []).contains { ["Running", "Unready"].contains($0.phase) }
+      }
+      let steps = workloads.map { other in
+        var step = UpCommand.step(other, application)
+        if other.name == workload.name { step.services = [] }
+        if other.name == workload.name || running.contains(where: { $0.name == other.name }) {
+          step.start = { _ in false }
+        }
+        return step
+      }
+      var startup = Startup(application)
+      try await startup.run(steps, goal: .started)
+    }
+    let attachment = try await Attachment(
+      "/v1/runs", hasInput: true, wantsTerminal: wantsTerminal(arguments), arguments, application.client)
+    try await attachment.socket.send(message.text())
+    if let status = try await attachment.receive() { return status }
+    return try await attachment.run(forwardsSignals: true)
+  }
+
+  /// The pod and its first container as a cell with one command.
+  private static func request(for workload: Translation.Workload, _ arguments: ParsedArguments) throws -> JSON {
+    let spec = workload.pod["spec"] ?? [:]
+    let container = spec["containers"].items.first ?? [:]
+    var network = spec["network"]
+    if !arguments.flag("use-aliases") {
+      // The service may run at the same time.
+      func anonymous(_ json: JSON) -> JSON { json.with(["aliases": .none, "address": .none, "address6": .none]) }
+      network = network.map {
+        anonymous($0).with(["others": $0["others"]?.arrayValue.map { .array($0.map(anonymous)) }])
+      }
+    }
+    let root = JSON.object([:]).with([
+      "image": container["image"], "pull": container["pull"],
+      "mode": container["readOnly"] == true ? "readOnly" : .none,
+    ])
+    let cell = spec.with([
+      "replicas": .none, "rollout": .none, "containers": .none, "services": .none, "autoRemove": true, "root": root,
+      "mounts": container["mounts"], "devices": container["devices"], "network": network,
+      "ports": arguments.flag("service-ports") ? spec["ports"] : .none,
+    ])
+    var process = container.objectValue ?? [:]
+    for field in ["name", "image", "pull", "readOnly", "mounts", "devices", "restart", "stop", "probes", "log", "tty"] {
+      process[field] = nil
+    }
+    if !arguments.rest.isEmpty { process["args"] = .array(arguments.rest.map { .string($0) }) }
+    if let text = arguments.value("entrypoint") {
+      guard let words = ShellWords.split(text)?.words else {
+        throw UsageError("--entrypoint has a quote that is not closed")
+      }
+      (process["command"], process["args"]) = (.array((words + arguments.rest).map { .string($0) }), nil)
+    } else if workload.services[0].value["entrypoint"]?.words == [], !arguments.rest.isEmpty {
+      (process["command"], process["args"]) = (process["args"], nil)
+    }
+    var environment = process["environment"]?.objectValue ?? [:]
+    for text in arguments.all("env") {
+      if let (name, value) = try RunOptions.variable(text, arguments) { environment[name] = .string(value) }
+    }
+    process["environment"] = .object(environment)
+    if let user = arguments.value("user") { process["user"] = .string(user) }
+    if let directory = arguments.value("workdir") { process["directory"] = .string(directory) }
+    let name = Names.resource("\(workload.name)-run-\(String(UInt32.random(in: 0x1000_0000 ... .max), radix: 16))")
+    return ["name": .string(name), "cell": cell, "process": .object(process)]
+  }
+}

@@ -1,0 +1,88 @@
+import ComposeTranslation
+import JSON
+import Model
+
+/// A pod of a project with its processes, as they were read.
+struct Pod: Sendable {
+  enum Verdict: Equatable {
+    case reached
+    /// - Parameter isChecked: it runs, and only its health is in question.
+    case waiting(String, isChecked: Bool, process: String?)
+    case failed(String, process: String?)
+  }
+
+  let resource: JSON
+  let processes: [JSON]
+
+  var name: String { resource.name }
+  var services: [String] { resource.annotation(Names.servicesAnnotation).split(separator: " ").map(String.init) }
+  var dependencies: [Dependency] { Dependency.list(of: resource) }
+  var revision: Int64 { (resource["status"]?["revision"]).whole }
+  var containers: [JSON] { (resource["spec"]?["containers"]).items }
+
+  /// How long its containers may take to end.
+  var gracePeriod: Duration { containers.map { Self.duration($0["stop"]?["gracePeriod"]) }.reduce(.zero, +) }
+  /// For stopping or starting it now.
+  var deadline: ContinuousClock.Instant { ContinuousClock.now + gracePeriod + Duration.seconds(120) }
+  /// How long it may take to get healthy.
+  var patience: Duration { Self.duration(resource["spec"]?["rollout"]?["timeout"]) }
+
+  private static func duration(_ json: JSON?) -> Duration { .milliseconds(Quantity.parse(json.text, .duration) ?? 0) }
+
+  /// - Parameter services: empty: all.
+  func processes(of services: [String]) -> [JSON] {
+    let names = services.map(Names.resource)
+    return processes.filter {
+      $0["metadata"]?["deletedAt"] == nil && (names.isEmpty || names.contains($0.label("aether/container")))
+    }
+  }
+
+  func service(of process: JSON) -> String {
+    services.first { Names.resource($0) == process.label("aether/container") } ?? process.label("aether/container")
+  }
+
+  /// `web`, or `web-2` for one of several replicas.
+  func title(of process: JSON) -> String {
+    let number = process.name.split(separator: "/").dropFirst().first?.split(separator: "-").last ?? ""
+    return service(of: process) + ((resource["spec"]?["replicas"]).whole > 1 ? "-\(number)" : "")
+  }
+
+  /// - Parameter mayEnd: a service that has completed counts as healthy.
+  func verdict(_ service: String, _ condition: Dependency.Condition, mayEnd: Bool) -> Verdict {
+    let status = resource["status"]
+    let message = (status?["message"]).text
+    guard resource.isObserved else { return .waiting("is starting", isChecked: false, process: nil) }
+    if status?["reason"] == "RolledBack" { return .failed(message, process: nil) }
+    let wanted = Int((status?["replicas"]?["wanted"]).whole)
+    let (updated, cells) = (Int((status?["replicas"]?["updated"]).whole), (status?["replicas"]?["cells"]).items)
+    let isReplaced = updated == wanted && cells.count == wanted
+    let current = processes(of: [service]).filter { isReplaced || $0.name.hasPrefix("\(name)/v\(revision)-") }
+    // Until the rollout is complete, a new replica has to get healthy so that the next one follows.
+    let verdicts = current.map {
+      Self.verdict(of: $0, isReplaced || condition == .completed ? condition : .healthy, mayEnd || !isReplaced)
+    }
+    if let failed = verdicts.first(where: { if case .failed = $0 { true } else { false } }) { return failed }
+    if let open = verdicts.first(where: { $0 != .reached }) { return open }
+    return isReplaced && current.count == wanted
+      ? .reached : .waiting("is starting: \(message)", isChecked: false, process: nil)
+  }
+
+  private static func verdict(of process: JSON, _ condition: Dependency.Condition, _ mayEnd: Bool) -> Verdict {
+    let (exit, message) = (process["status"]?["lastExit"], (process["status"]?["message"]).text)
+    let ending = exit?["message"]?.stringValue ?? message
+    switch (process.phase, condition) {
+    case ("Failed", _) where exit?["reason"] == "StartFailed", ("BackOff", _) where exit?["reason"] == "StartFailed":
+      return .failed("cannot be started: \(ending)", process: nil)
+    case ("Running", .started), ("Running", .healthy), ("Completed", .started), ("Completed", .completed),
+      ("Unready", .started), ("BackOff", .started), ("Failed", .started):
+      return .reached
+    case ("Completed", .healthy): return mayEnd ? .reached : .failed("has ended", process: process.name)
+    case ("Failed", _): return .failed("has failed: \(ending)", process: process.name)
+    case ("Stopped", _): return .failed("is stopped", process: nil)
+    case ("BackOff", _): return .waiting("is restarting: \(ending)", isChecked: true, process: process.name)
+    case ("Unready", .healthy): return .waiting("is not healthy: \(message)", isChecked: true, process: process.name)
+    case ("Running", _), ("Unready", _): return .waiting("has not ended", isChecked: false, process: process.name)
+    default: return .waiting("is starting: \(message)", isChecked: false, process: nil)
+    }
+  }
+}

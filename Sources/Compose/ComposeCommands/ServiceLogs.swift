@@ -1,0 +1,100 @@
+import Arguments
+import Client
+import ComposeFormat
+import JSON
+import Model
+import NodeClient
+
+/// The output of services, each line with the name of its service.
+struct ServiceLogs: Sendable {
+  static let command = Command(
+    "logs", "Print the output of services",
+    discussion: "Here -f means --follow; name a file with --file, or before logs.",
+    options: LogOutput.options, operands: [ComposeCommands.services]
+  ) { arguments in
+    try LogOutput.check(arguments)
+    let application = try await Application(try Project.name(arguments), arguments)
+    let logs = ServiceLogs(application, arguments.allOperands("SERVICE"), arguments)
+    let pods = try await application.pods(of: logs.services)
+    if arguments.flag("follow") {
+      try await logs.follow {}
+    } else {
+      for pod in pods {
+        for process in pod.processes(of: logs.services) {
+          try await logs.print(process, of: pod, follows: false, since: nil)
+        }
+      }
+    }
+    return 0
+  }
+
+  let application: Application
+  /// Empty: all.
+  private let services: [String]
+  private let arguments: ParsedArguments
+  /// `nil`: as the options say.
+  private let since: Timestamp?
+
+  init(_ application: Application, _ services: [String], _ arguments: ParsedArguments, since: Timestamp? = nil) {
+    (self.application, self.services, self.arguments, self.since) = (application, services, arguments, since)
+  }
+
+  /// - Returns: false if it has no log, or no longer.
+  @discardableResult
+  private func print(_ process: JSON, of pod: Pod, follows: Bool, since: Timestamp?) async throws -> Bool {
+    let route = Application.path("Process", process.name) + "/logs?"
+    do {
+      _ = try await LogOutput.run(arguments, of: pod.title(of: process), follows: follows, since: since) { _ in route }
+      return true
+    } catch let error as APIError where [.notFound, .failedPrecondition, .unavailable].contains(error.code) {
+      return false
+    }
+  }
+
+  /// Also takes up processes that start later. Ends when `work` is done, and all have ended.
+  func follow(while work: @escaping @Sendable () async throws -> Void) async throws {
+    enum Event { case worked, tick, ended(uid: String, at: Timestamp?) }
+    try await withThrowingTaskGroup(of: Event.self) { group in
+      group.addTask {
+        try await work()
+        return .worked
+      }
+      group.addTask { .tick }
+      var (isWorking, isFirst, followed) = (true, true, Set<String>())
+      // A process that is started again is followed from where its last run ended.
+      var printed: [String: (run: JSON?, until: Timestamp?)] = [:]
+      while let event = try await group.next() {
+        switch event {
+        case .worked: isWorking = false
+        case .ended(let uid, let time):
+          followed.remove(uid)
+          if let time { printed[uid]?.until = time } else { printed[uid] = nil }
+        case .tick:
+          // The daemon may be away.
+          let pods = try? await application.pods()
+          var isBusy = isWorking || pods == nil
+          for pod in pods ?? [] where services.isEmpty || pod.services.contains(where: services.contains) {
+            let processes = pod.processes(of: services)
+            isBusy = isBusy || !pod.resource.isObserved || pod.resource.phase == "Progressing" && processes.isEmpty
+            for process in processes {
+              let (uid, run) = ((process["metadata"]?["uid"]).text, process["status"]?["startedAt"])
+              isBusy = isBusy || !["Stopped", "Completed", "Failed"].contains(process.phase)
+              guard run != nil, printed[uid]?.run != run, followed.insert(uid).inserted else { continue }
+              let begin = printed[uid]?.until ?? since ?? (isFirst ? nil : Timestamp(milliseconds: 0))
+              printed[uid] = (run, begin)
+              group.addTask {
+                .ended(uid: uid, at: try await print(process, of: pod, follows: true, since: begin) ? .now() : nil)
+              }
+            }
+          }
+          isFirst = false
+          guard isBusy || !followed.isEmpty else { return }
+          group.addTask {
+            try await Task.sleep(for: .milliseconds(300))
+            return .tick
+          }
+        }
+      }
+    }
+  }
+}

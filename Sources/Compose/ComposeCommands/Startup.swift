@@ -1,0 +1,112 @@
+import Client
+import ComposeTranslation
+import JSON
+import Model
+
+/// Starts pods as soon as what they depend on allows it.
+struct Startup: Sendable {
+  struct Step: Sendable {
+    var pod: String
+    var services: [String]
+    var dependencies: [Dependency]
+    /// - Parameter restarts: something that it restarts with has changed.
+    /// - Returns: whether it has changed.
+    var start: @Sendable (_ restarts: Bool) async throws -> Bool
+  }
+
+  /// How long a pod may take to begin running, after its old replicas have had their time to end.
+  private static let startTime = Duration.seconds(120)
+
+  let application: Application
+  /// `--wait-timeout`
+  var deadline: ContinuousClock.Instant?
+  private var changed: Set<String> = []
+  /// Since when something has been in the same kind of state, by service and condition.
+  private var waits: [String: (state: String, since: ContinuousClock.Instant)] = [:]
+  private var reached: Set<String> = []
+
+  init(_ application: Application) { self.application = application }
+
+  /// - Parameter goal: of every service in the end.
+  mutating func run(_ steps: [Step], goal: Dependency.Condition) async throws {
+    var open = steps
+    var goals = steps.flatMap { step in step.services.map { Dependency(service: $0, pod: step.pod, condition: goal) } }
+    var pause = Duration.milliseconds(20)
+    while !open.isEmpty || !goals.isEmpty {
+      let pods = Dictionary(try await application.pods().map { ($0.name, $0) }) { $1 }
+      // What is started in this round is judged in the next, by what is read then.
+      let unstarted = Set(open.map(\.pod))
+      for step in open {
+        var isFree = !step.dependencies.contains { unstarted.contains($0.pod) }
+        for dependency in step.dependencies where !unstarted.contains(dependency.pod) {
+          if try await !has(reached: dependency, pods, for: step.services.first) { isFree = false }
+        }
+        guard isFree else { continue }
+        if try await step.start(step.dependencies.contains { $0.restarts && changed.contains($0.pod) }) {
+          changed.insert(step.pod)
+        }
+        open.removeAll { $0.pod == step.pod }
+        pause = .milliseconds(20)
+      }
+      for goal in goals where !unstarted.contains(goal.pod) {
+        if try await has(reached: goal, pods, for: nil) { goals.removeAll { $0 == goal } }
+      }
+      if !open.isEmpty || !goals.isEmpty { try await Task.sleep(for: pause) }
+      pause = min(pause * 3 / 2, .milliseconds(500))
+    }
+  }
+
+  /// - Parameter dependent: the service that waits; `nil`: only this command does.
+  /// - Throws: if it will not be reached.
+  private mutating func has(reached goal: Dependency, _ pods: [String: Pod], for dependent: String?) async throws
+    -> Bool
+  {
+    let key = "\(goal.service) \(goal.condition)"
+    if reached.contains(key) { return true }
+    let pod = pods[goal.pod]
+    var verdict =
+      pod?.verdict(goal.service, goal.condition, mayEnd: dependent == nil) ?? .failed("is not there", process: nil)
+    if let pod, case .waiting(let state, let isChecked, let process) = verdict {
+      let kind = isChecked ? "checked" : process == nil ? "starting \(pod.processes.map(\.name))" : "running"
+      if waits[key]?.state != kind {
+        if process != nil {
+          Progress.print("waiting for \(goal.service) to \(goal.condition == .completed ? "complete" : "get healthy")")
+        }
+        waits[key] = (kind, .now)
+      }
+      let waited = ContinuousClock.now - (waits[key]?.since ?? .now)
+      let isOverdue = isChecked ? waited > pod.patience : process == nil && waited > Self.startTime + pod.gracePeriod
+      if isOverdue {
+        verdict = .failed(state, process: process)
+      } else if let deadline, deadline < .now {
+        throw APIError(.requestTimeout, "timed out: service \(goal.service) \(state)")
+      } else if process == nil, waited > .milliseconds(500), let problem = try await problem(of: pod) {
+        verdict = .failed("cannot be started: \(problem)", process: nil)
+      }
+    }
+    switch verdict {
+    case .waiting: return false
+    case .reached:
+      let word = goal.condition == .started ? "started" : goal.condition == .healthy ? "is ready" : "completed"
+      if changed.contains(goal.pod) { Progress.print("service \(goal.service) \(word)") }
+      reached.insert(key)
+    case .failed(let state, let process):
+      var text = "service \(goal.service) \(Readable.whole(state))"
+      if let dependent {
+        text += goal.isRequired ? "; \(dependent) is not started" : "; \(dependent) starts without it"
+      }
+      if let process { text += await application.lastLines(of: process) }
+      if goal.isRequired { throw APIError(.internal, text) }
+      if reached.insert("\(key) \(dependent ?? "")").inserted { Progress.print("warning: " + text) }
+    }
+    return true
+  }
+
+  /// Why a cell of the latest revision cannot be created.
+  private func problem(of pod: Pod) async throws -> String? {
+    try await application.list("Cell").first {
+      $0.name.hasPrefix("\(pod.name)/v\(pod.revision)-") && $0.phase == "Failed"
+    }
+    .map { ($0["status"]?["message"]).text }
+  }
+}

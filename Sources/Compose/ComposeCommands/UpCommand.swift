@@ -1,0 +1,170 @@
+import Arguments
+import Client
+import ComposeFormat
+import ComposeTranslation
+import Dispatch
+import Glibc
+import JSON
+import Model
+
+/// `aether compose up`
+enum UpCommand {
+  static let preparationOptions: [Option] = [
+    .flag("build", nil, "Build images first, also those that the node has"),
+    .value("pull", nil, "WHEN", "Fetch images from their registries", choices: ["missing", "always", "never"]),
+    .flag("no-deps", nil, "Do not start what the named services depend on"),
+  ]
+
+  static let command = Command(
+    "up", "Create or update the services, and start them in the order of depends_on",
+    discussion: "Without -d and --wait it shows their output until they have ended; Ctrl-C stops them.",
+    options: preparationOptions + [
+      .flag("detach", "d", "Return when the services have started"),
+      .flag("wait", nil, "Return when they are healthy; fail if one is not"),
+      .value("wait-timeout", nil, "SECONDS", "How long to wait at most"),
+      .flag("force-recreate", nil, "Replace the containers although nothing has changed"),
+      .flag("remove-orphans", nil, "Delete services that the file no longer has"),
+    ], operands: [ComposeCommands.services]
+  ) { arguments in
+    let seconds = try arguments.value("wait-timeout").map { (text: String) -> UInt32 in
+      guard let seconds = UInt32(text) else {
+        throw UsageError("--wait-timeout is \"\(text)\"; accepted: a number of seconds", path: arguments.path)
+      }
+      return seconds
+    }
+    let named = arguments.allOperands("SERVICE")
+    let preparation = try await Preparation(try Project(arguments, services: named), arguments)
+    let application = preparation.application
+    try await treatOrphans(preparation, removes: arguments.flag("remove-orphans"))
+    try await preparation.createShared()
+    var steps = preparation.translation.workloads.map { workload in
+      let isNamed = named.isEmpty || workload.services.contains { named.contains($0.name) }
+      return step(workload, application, recreates: isNamed && arguments.flag("force-recreate"))
+    }
+    if arguments.flag("no-deps"), !named.isEmpty { steps = steps.only { $0.services.contains(where: named.contains) } }
+    let since = Timestamp.now()
+    var startup = Startup(application)
+    if let seconds, seconds > 0 { startup.deadline = ContinuousClock.now + Duration.seconds(seconds) }
+    guard !arguments.flag("detach"), !arguments.flag("wait") else {
+      try await startup.run(steps, goal: arguments.flag("wait") ? .healthy : .started)
+      return 0
+    }
+    let services = steps.flatMap(\.services)
+    let shown = (named.isEmpty ? services : named).filter { preparation.project.service($0)?["attach"]?.flag != false }
+    return try await attached(ServiceLogs(application, shown, arguments, since: since), stopping: services) {
+      [steps, startup] in
+      var own = startup
+      try await own.run(steps, goal: .started)
+    }
+  }
+
+  static func step(_ workload: Translation.Workload, _ application: Application, recreates: Bool = false)
+    -> Startup.Step
+  {
+    let (name, resources, services) = (workload.name, workload.values + [workload.pod], workload.services.map(\.name))
+    let images = workload.pod.annotation(Names.imagesAnnotation)
+    return Startup.Step(pod: name, services: services, dependencies: Dependency.list(of: workload.pod)) { restarts in
+      let before = try await application.pods().first { $0.name == name }
+      let results = try await application.apply(resources)
+      guard let before,
+        results.last?["resource"]?["metadata"]?["generation"] == before.resource["metadata"]?["generation"]
+      else {
+        Progress.print("pod \(name) \(before == nil ? "created" : "updated")")
+        // Replicas and rollout are no part of a revision.
+        guard let before, before.resource.annotation(Names.imagesAnnotation) != images || recreates else { return true }
+        try await Waiting.poll(.now + .seconds(120)) {
+          (try await application.get("Pod", name)?.isObserved != false, name)
+        }
+        if try await application.get("Pod", name)?["status"]?["revision"] == .integer(before.revision) {
+          try await replace(before, application)
+        }
+        return true
+      }
+      let hasNewValues = results.dropLast().contains { $0["action"] == "updated" }
+      if recreates || hasNewValues || before.resource.annotation(Names.imagesAnnotation) != images
+        || before.resource["status"]?["reason"] == "RolledBack"
+      {
+        try await replace(before, application)
+        Progress.print("pod \(name) updated")
+        return true
+      }
+      let idle = before.processes(of: []).filter { restarts || ["Stopped", "Completed", "Failed"].contains($0.phase) }
+      try await application.control(restarts ? "restart" : "start", idle, of: before)
+      if idle.isEmpty { Progress.print("pod \(name) unchanged") }
+      return !idle.isEmpty
+    }
+  }
+
+  /// Begins a revision, whose cells get the images and values that there are now.
+  private static func replace(_ pod: Pod, _ application: Application) async throws {
+    _ = try await application.client.call(
+      "POST", Application.path("Pod", pod.name) + "/control", body: ["action": "restart"])
+    try await Waiting.poll(.now + .seconds(120)) {
+      let count = try await application.get("Pod", pod.name)?["status"]?["restartCount"]
+      return (count != pod.resource["status"]?["restartCount"], "pod \(pod.name) is not being replaced")
+    }
+  }
+
+  private static func treatOrphans(_ preparation: Preparation, removes: Bool) async throws {
+    let (project, application) = (preparation.project, preparation.application)
+    // A service that has moved into another's pod must not run twice.
+    let moved = Set(preparation.translation.workloads.flatMap { $0.services.dropFirst().map(\.name) })
+    func isOrphan(_ resource: JSON) -> Bool {
+      let service = resource.label(Names.serviceLabel)
+      return !service.isEmpty && project.service(service) == nil
+    }
+    let pods = try await application.list("Pod")
+    try await application.delete(
+      pods.filter { moved.contains($0.label(Names.serviceLabel)) || removes && isOrphan($0) })
+    if removes {
+      for kind in ["Secret", "Config"] { try await application.delete(application.list(kind).filter(isOrphan)) }
+    } else if pods.contains(where: isOrphan) {
+      let names = pods.filter(isOrphan).map { $0.label(Names.serviceLabel) }.joined(separator: ", ")
+      Progress.print("warning: the file no longer has \(names); --remove-orphans deletes them")
+    }
+  }
+
+  /// Shows the output until all services have ended, or a signal stops them. A second signal ends this program at once.
+  private static func attached(
+    _ logs: ServiceLogs, stopping services: [String], start: @escaping @Sendable () async throws -> Void
+  ) async throws -> Int32 {
+    let (signals, continuation) = AsyncStream.makeStream(of: Int32.self)
+    // One that is ignored stays so, as with nohup(1).
+    let sources = [SIGINT, SIGTERM].filter { signal($0, SIG_IGN) == nil }.map { number in
+      let source = DispatchSource.makeSignalSource(signal: number)
+      source.setEventHandler {
+        signal(number, SIG_DFL)
+        continuation.yield(number)
+      }
+      source.resume()
+      return source
+    }
+    defer { for source in sources { source.cancel() } }
+    let status = try await withThrowingTaskGroup(of: Int32.self) { group in
+      group.addTask {
+        for await number in signals { return 128 + number }
+        return 0
+      }
+      group.addTask {
+        try await logs.follow(while: start)
+        return 0
+      }
+      defer { group.cancelAll() }
+      return try await group.next() ?? 0
+    }
+    if status != 0 { try await ServiceCommands.halt(services, logs.application, isLenient: true) }
+    return status
+  }
+}
+
+extension [Startup.Step] {
+  /// These steps, which no longer wait for the others.
+  func only(_ isKept: (Element) -> Bool) -> Self {
+    let pods = Set(filter(isKept).map(\.pod))
+    return filter(isKept).map { step in
+      var step = step
+      step.dependencies.removeAll { !pods.contains($0.pod) }
+      return step
+    }
+  }
+}
