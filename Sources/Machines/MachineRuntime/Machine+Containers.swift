@@ -100,8 +100,10 @@ extension Machine {
     (stage.role, stage.ancestors, stage.limits) = (.machineWork, [], .init())
     // For these and for secrets, only mount points are needed.
     stage.mounts = cell.mounts.map { if case .emptyDir = $0 { .memory(target: $0.target, bytes: 65_536) } else { $0 } }
-    let pid = try await node.createCell(stage, secrets: secrets.map { SecretFiles(target: $0.target, files: [:]) })
-      .supervisorPid
+    let pid = try await node.createCell(
+      stage, secrets: secrets.map { SecretFiles(target: $0.target, files: [:], single: $0.single) }
+    )
+    .supervisorPid
     let result = await Task {
       try await blocking {
         let from = try FileDescriptor.open("/proc/\(pid)/ns/mnt")
