@@ -36,12 +36,17 @@ struct BuildRoutes: Sendable {
       }
     }
     let options = try await Cancellation.run { [line] _ in try BuildRequest(line) }
+    var bytesLeft = service.images.bodyBytesMax
     let (workspace, files): (Workspace, String)
     do throws(ImageError) {
       workspace = try Workspace(in: service.images.store, owner: caller.user)
       files = try await workspace.unpack {
         if let first = rest.take() { return first }
-        return try await pieces.next()
+        let piece = try await pieces.next()
+        bytesLeft -= piece?.count ?? 0
+        // The server's own limit is that of the largest route.
+        guard bytesLeft >= 0 else { throw APIError(.tooLarge, "the archive is too large") }
+        return piece
       }
     } catch { throw APIError(image: ImageError(error.kind, "context: \(error.message)")) }
     let body = HTTPResponse.Body.stream(length: nil) { [self] writer in
