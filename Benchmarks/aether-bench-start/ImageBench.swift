@@ -18,8 +18,13 @@ struct ImageBench {
     try Files.makeDirectories(runtime + "/daemon")
     symlink(runtime + "/daemon", directory + "/daemon/run")
     daemon = try await BenchDaemon(directory)
-    podman = [
-      "podman", "--root", directory + "/podman", "--runroot", runtime + "/podman", "--cgroup-manager", "cgroupfs",
+    podman = Self.podman(root: directory + "/podman", runRoot: runtime + "/podman")
+  }
+
+  /// The command, with a store of its own.
+  static func podman(root: String, runRoot: String) -> [String] {
+    [
+      "podman", "--root", root, "--runroot", runRoot, "--cgroup-manager", "cgroupfs",
       "--events-backend", "none", "--log-level", "error", "--runtime",
       Files.isDirectory("/sys/fs/cgroup/unified") ? "runc" : "crun",
     ]

@@ -12,12 +12,12 @@ struct Options {
   var only: String?
 
   static let usage = """
-    usage: aether-bench-start [--output FILE] [--runs N] [--cells N] [--dir DIR]
+    usage: aether-bench-start [--output FILE] [--runs N] [--cells N] [--dir DIR] [--only PART]
       --output FILE  write the results as JSON
       --runs N       alternating runs of each tool (40)
-      --cells N      concurrent cells (500)
+      --cells N      concurrent cells, and pods (500)
       --dir DIR      directory for the root file system and the node's state (/tmp)
-      --only PART    nothing but: builds, networks
+      --only PART    nothing but: builds, networks, pods
     """
 
   init?(_ arguments: [String]) {
@@ -26,7 +26,7 @@ struct Options {
       guard let value = rest.popFirst() else { return nil }
       switch (name, Int(value)) {
       case ("--output", _): output = value
-      case ("--only", _) where ["builds", "networks"].contains(value): only = value
+      case ("--only", _) where ["builds", "networks", "pods"].contains(value): only = value
       case ("--dir", _): directory = value
       case ("--runs", .some(let count)) where count > 0: runs = count
       case ("--cells", .some(let count)) where count > 0: cells = count
@@ -61,6 +61,9 @@ exit(await run(options))
     }
     if options.only == nil || options.only == "networks" {
       try await NetworkBench.run(options, scratch: scratch, runtime: runtime, &report)
+    }
+    if options.only == nil || options.only == "pods" {
+      try await PodBench(bundle, runtime: runtime).measure(count: options.cells, &report)
     }
     if options.only != nil { return report.finish(writingTo: options.output) ? 0 : 1 }
     let node = try await NodeRuntime.start(

@@ -9,6 +9,10 @@ extension CellConfiguration {
     for (field, isSet) in [("ports", !ports.isEmpty), ("network", network != nil), ("pod", isPod)] where isSet {
       throw .invalid(field: field, message: "is not accepted for a container; it belongs to its pod \(pod.name)")
     }
+    // It may have been declared before the pod was, without the rights or the approval that the pod needs.
+    guard pod.containers.isEmpty || pod.containers.contains(where: { name == "\(pod.name)/\($0)" }) else {
+      throw .invalid(field: "metadata.name", message: "is not among the containers of pod \(pod.name)")
+    }
     let always: Namespaces = [.network, .ipc, .uts]
     podNamespaces = pod.namespaces.intersection(always.union(namespaces.intersection(.user)))
     namespaces = namespaces.subtracting(always).union(podNamespaces)

@@ -271,10 +271,13 @@ public actor NodeRuntime {
         recursive: recursive, keepsOwners: keepsOwners)
     }
     guard context.isRoot, configuration.namespaces.contains(.user), configuration.userMap.isEmpty else { return placed }
-    let present = cells.values.map(\.configuration).filter { $0.id != configuration.id }
-    let taken = Dictionary(
-      present.compactMap { cell in cell.userMap.first.map { ($0.outside, cell.owner) } },
-      uniquingKeysWith: { first, _ in first })
+    var taken: [UInt32: String] = [:]
+    for cell in cells.values {
+      guard let first = cell.configuration.userMap.first?.outside, taken[first] == nil else { continue }
+      taken[first] = cell.configuration.owner
+      // The owner keeps that range, whatever the others have.
+      if taken[first] == configuration.owner { break }
+    }
     guard let first = context.userRanges.range(of: configuration.owner, taken: taken) else {
       throw .unavailable(feature: "namespaces.user", reason: "all \(UserRanges.count) ranges of user ids are in use")
     }

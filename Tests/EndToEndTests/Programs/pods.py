@@ -63,7 +63,7 @@ def without_root(node):
 
     mounts = [{"emptyDir": "work", "target": "/tmp/work"}]
     # Deeper than a path can be long, and closed to its owner.
-    script = "cd /tmp/work; mkdir -p $(printf d/%.0s $(seq 3000)); chmod 0 d"
+    script = "cd /tmp/work; mkdir -p $(printf d/%.0s $(seq 2100)); chmod 0 d"
     apply(node, "disk", containers=[container("a", script, mounts=mounts, restart=NEVER)])
     node.sh("aether wait pod disk --for phase=Completed; aether delete pod disk shop")
     same(os.listdir(node.root + "/node/cells"), [])
@@ -117,6 +117,10 @@ def containers_start_and_end_in_order(node):
     pid = status(node, "process shop/v1-1/b/main")["pid"]
     assert re.search(r"shop/v1-1/b/main .* 16(\.0)? ?Mi", until(lambda: "b/main" in (top := node.sh("aether top")) and top))
 
+    # Every user may write in them.
+    node.sh("aether exec -u 1000 shop/a -- touch /tmp/disk/x /tmp/memory/x /dev/shm/x")
+    same(node.sh("aether exec shop/c -- stat -c %u /tmp/disk/x"), "1000")
+
     # Another daemon changes nothing.
     node.kill()
     node.start()
@@ -137,6 +141,20 @@ def containers_start_and_end_in_order(node):
     same(log()[14:], ["-c", "-b", "-a"])
     same((node.get("cells")["items"], os.listdir(node.root + "/node/cells"), node.groups()), ([], [], []))
     assert node.root not in read("/proc/self/mounts")
+
+    # A container that never starts does not keep the signal from the one before it.
+    never = {"startup": {"tcp": 1}}
+    node.sh("aether apply -f -", document("stuck", containers=[lasting("a", "echo a >/tmp/out/log;", probes=never), lasting("b")]))
+    until(lambda: log() == ["a"])
+    node.sh("aether delete pod stuck")
+    same(log(), ["a", "-a"])
+
+    # Without surge a replica that is still ending holds up the next.
+    apply(node, "db", rollout=QUICK | {"surge": 0}, containers=[lasting("c", "echo c >>/tmp/out/log;")])
+    until(lambda: len(log()) == 3)
+    node.sh("aether restart db")
+    until(lambda: len(log()) == 5)
+    same(log()[2:], ["c", "-c", "c"])
 
 
 def web(port, word, server="exec /bin/busybox httpd -f -p 80 -h /tmp/site"):
@@ -244,6 +262,7 @@ def rights_and_quotas(node):
         ("Cell", "shop/x", {"replica": True}, "spec.pod"),
         ("Cell", "shop/v1-1/x", {"hostname": "x"}, "spec.hostname is not accepted for a container"),
         ("Cell", "shop/v1-1/x", {"mounts": [{"emptyDir": "d", "target": "/d"}]}, "emptyDirs of the pod"),
+        ("Cell", "shop/v1-1/x", {}, "is not a container of shop/v1-1"),
         ("Cell", "x", {"mounts": [{"emptyDir": "d", "target": "/d"}]}, "for containers of a pod"),
         ("Pod", "x", {"containers": [sleeping[0]] * 2}, "spec.containers[1] has the same name"),
         ("Pod", "x", {"containers": [{"name": "a"}]}, "spec.containers[0].command is required"),
