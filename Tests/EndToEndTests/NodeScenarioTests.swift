@@ -21,4 +21,13 @@ import Testing
   /// Side by side, since each of them mostly waits.
   @Test(arguments: [["rollouts.py", "compose_guide.py"], ["wires.py", "files.py", "teams.py"]])
   func dailyUse(_ files: [String]) throws { #expect(try PythonPeer.failing(scenarios: files) == []) }
+
+  /// The longest come first.
+  @Test func applications() throws {
+    let files = [
+      "pods.py", "networks.py", "routes.py", "compose.py", "volumes.py", "builds.py", "cri.py", "cri_streams.py",
+      "port_forward.py",
+    ]
+    #expect(try PythonPeer.failing(scenarios: files, atOnce: 3) == [])
+  }
 }
