@@ -18,7 +18,7 @@ struct KernelAccess: Sendable, Equatable {
 
   init(_ spec: JSON) {
     let members = spec["sysctls"]?.objectValue?.members ?? []
-    sysctls = Dictionary(members.map { ($0.name, $0.value.stringValue ?? $0.value.text()) }) { $1 }
+    sysctls = Dictionary(members.map { ($0.name, $0.value.stringValue ?? "") }) { $1 }
     devices = spec["devices"].items.map {
       CellDevice(source: $0["source"].text, target: $0["target"]?.stringValue ?? $0["source"].text)
     }

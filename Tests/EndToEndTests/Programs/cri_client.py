@@ -9,11 +9,7 @@ from node import PROJECT, until
 
 sys.path.append(PROJECT + "/proto")
 api = grpc.protos("runtime/v1/api.proto")
-METHODS = {
-    method.name: method
-    for service in api.DESCRIPTOR.services_by_name.values()
-    for method in service.methods
-}
+METHODS = {method.name: method for service in api.DESCRIPTOR.services_by_name.values() for method in service.methods}
 OWNER = "system:kubernetes"
 SLEEP = ["sleep", "1000"]
 NODE_NETWORK = {"namespace_options": {"network": "NODE"}}
@@ -24,26 +20,14 @@ class Runtime:
 
     def __init__(self, node, version="v1", channel=None):
         self.node, self.version, self.called, self.count = node, version, set(), 0
-        options = [
-            ("grpc.max_receive_message_length", 16 << 20),
-            ("grpc.use_local_subchannel_pool", 1),
-        ]
-        self.channel = channel or grpc.insecure_channel(
-            f"unix:{node.root}/run/cri.sock", options
-        )
+        options = [("grpc.max_receive_message_length", 16 << 20), ("grpc.use_local_subchannel_pool", 1)]
+        self.channel = channel or grpc.insecure_channel(f"unix:{node.root}/run/cri.sock", options)
 
     def stub(self, name):
         method = METHODS[name]
         self.called.add(name)
-        request, response = (
-            getattr(api, message.name)
-            for message in [method.input_type, method.output_type]
-        )
-        kind = (
-            self.channel.unary_stream
-            if method.server_streaming
-            else self.channel.unary_unary
-        )
+        request, response = (getattr(api, message.name) for message in [method.input_type, method.output_type])
+        kind = self.channel.unary_stream if method.server_streaming else self.channel.unary_unary
         path = f"/runtime.{self.version}.{method.containing_service.name}/{name}"
         return kind(path, request.SerializeToString, response.FromString), request
 
@@ -67,14 +51,11 @@ class Runtime:
             "command": ["sh", "-c", command] if isinstance(command, str) else command,
             "log_path": f"c{self.count}/0.log",
             "linux": {
-                "security_context": {"namespace_options": {"pid": "CONTAINER"}}
-                | (security or {}),
+                "security_context": {"namespace_options": {"pid": "CONTAINER"}} | (security or {}),
                 "resources": resources or {},
             },
         }
-        return self.CreateContainer(
-            pod_sandbox_id=pod, config=config | fields
-        ).container_id
+        return self.CreateContainer(pod_sandbox_id=pod, config=config | fields).container_id
 
     def start(self, pod, *arguments, **fields):
         container = self.create(pod, *arguments, **fields)
@@ -110,19 +91,9 @@ class Runtime:
         for pod in self.ListPodSandbox().items:
             self.RemovePodSandbox(pod_sandbox_id=pod.id)
         state = self.node.root
-        folders = [
-            "cri/sandbox",
-            "cri/container",
-            "images/holders",
-            "images/snapshots",
-            "node/cells",
-            "run/cells",
-        ]
+        folders = ["cri/sandbox", "cri/container", "images/holders", "images/snapshots", "node/cells", "run/cells"]
         left = [
-            name
-            for folder in folders
-            if os.path.isdir(f"{state}/{folder}")
-            for name in os.listdir(f"{state}/{folder}")
+            name for folder in folders if os.path.isdir(f"{state}/{folder}") for name in os.listdir(f"{state}/{folder}")
         ]
         assert not left + self.node.groups(), left + self.node.groups()
 
@@ -138,9 +109,7 @@ def runtime(node, configuration="", isolated=True, **settings):
     node.inside = ""
     if isolated:
         prepare = "ip link set lo up; ip address add 198.51.100.1 dev lo"
-        holder = node.spawn(
-            f"unshare -nm sh -c '{prepare}; touch isolated; exec sleep 1000'"
-        )
+        holder = node.spawn(f"unshare -nm sh -c '{prepare}; touch isolated; exec sleep 1000'")
         until(lambda: os.path.exists(node.folder + "/isolated"))
         node.inside = f"nsenter -t {holder.pid} -n -m --wdns={node.folder}"
     node.start(node.inside, **settings)
