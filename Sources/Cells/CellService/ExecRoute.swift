@@ -14,7 +14,9 @@ extension CellRoutes {
     let hasInput = try ExecConnection.hasInput(request)
     let resource = try await gateway.find(key)
     let cell = resource.metadata.uid
-    if resource.metadata.labels["aether/container"] != nil, let process = try await process(ofContainer: key) {
+    if resource.metadata.labels["aether/container"] != nil,
+      let process = try await process(ofContainer: key, for: try context.caller())
+    {
       command.resemble(process)
     }
     return try await ExecConnection.response(to: request) { [node, command] client in
@@ -22,11 +24,17 @@ extension CellRoutes {
     }
   }
 
-  /// The process of a pod's container, with the values of its variables.
-  private func process(ofContainer key: ResourceKey) async throws -> ProcessConfiguration? {
+  /// The process of a pod's container, with the values of its variables and the privileges that the caller could grant.
+  private func process(ofContainer key: ResourceKey, for caller: Caller) async throws -> ProcessConfiguration? {
     let main = ResourceKey(owner: key.owner, kind: "Process", name: key.name + "/main")
     guard let resource = try await gateway.present(main) else { return nil }
-    let spec = try ProcessSpec(resource.spec)
+    var spec = try ProcessSpec(resource.spec)
+    // An administrator may have granted them to that program, not to whatever its owner runs.
+    func mayGrant(_ right: NodeRight) -> Bool {
+      (try? gateway.authorize(NodeRight.Request("spec", right), by: caller)) != nil
+    }
+    spec.capabilities = spec.capabilities.filter { mayGrant(.capability($0)) }
+    if !mayGrant(.unconfined) { spec.seccomp = .standard }
     var process = try driver.configuration("exec", main, spec)
     do { process.secrets = try await driver.supplies.variables(spec.secrets, owner: key.owner) } catch {
       throw APIError(.failedPrecondition, error.message)

@@ -88,7 +88,8 @@ extension CellConfiguration {
           message: "would change the whole node; accepted are net.*, fs.mqueue.*, kernel.msg*, kernel.sem, "
             + "kernel.shm* and kernel.domainname")
       }
-      guard namespaces.subtracting(podNamespaces).contains(namespace) else {
+      // The network of a guest is that of its only cell.
+      guard namespaces.subtracting(podNamespaces).contains(namespace) || role == .machineWork else {
         throw .invalid(field: field, message: "belongs to a namespace that is shared with the node or the pod")
       }
       guard (1...1024).contains(value.utf8.count), !value.utf8.contains(0) else {
@@ -119,9 +120,9 @@ extension CellConfiguration {
 
 extension MountPlan {
   /// /dev. There is no list of allowed devices, so those that a cell makes itself must not work. A read-only mount
-  /// protects the owner and mode of the node's file, not the device.
+  /// protects the owner and mode of the node's file, not the device. The devices of a guest are its cell's own.
   static func devices(_ cell: CellConfiguration) -> [MountStep] {
-    let isClosed = cell.capabilities.contains(.mknod) && !cell.exposure.isPrivileged && !cell.ownsKernel
+    let isClosed = cell.capabilities.contains(.mknod) && !cell.exposure.isPrivileged && cell.role != .machineWork
     return [MountStep(AI_MOUNT_DEVICES, [.create, isClosed ? .noDevices : []], target: "/dev")]
       + cell.devices.map { MountStep(AI_MOUNT_BIND, [.readOnly, .create], source: $0.source, target: $0.target) }
   }

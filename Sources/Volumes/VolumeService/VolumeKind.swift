@@ -17,8 +17,7 @@ struct VolumeSpec: WorkloadSpec {
 
 /// A directory that outlives the cells that mount it.
 enum VolumeKind {
-  /// A file in ext4 cannot be much larger.
-  static let sizeMax: Int64 = 15 << 40
+  static let sizeMax = SizedDirectory.bytesMax
 
   static let definition: KindDefinition = {
     var definition = KindDefinition.embedded(

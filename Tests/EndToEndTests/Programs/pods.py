@@ -252,6 +252,14 @@ def rights_and_quotas(node):
     node.refuses(f"{vic} restart shop", "there is no")
     node.refuses(f"{bob} exec shop/v1-1/a --owner ada -- true", "ada")
 
+    # What an administrator has granted to a program is not for the commands of its owner.
+    eve = "AETHER_TOKEN=" + node.sh("aether user add eve >&2; aether user token eve") + " aether"
+    granted = container("a", "exec sleep 999", capabilities=["CHOWN", "SYS_ADMIN"], seccomp="unconfined")
+    node.sh("aether apply --owner eve --wait -f -", document("tool", containers=[granted]))
+    privileges = "tool/v1-1/a -- grep -E '^(CapEff|Seccomp):' /proc/self/status"
+    same(node.sh(f"{eve} exec {privileges}").split()[1::2], ["0000000000000001", "2"])
+    same(node.sh(f"aether exec --owner eve {privileges}").split()[1], "0000000000200001")
+
     # The pod's own cell runs nothing.
     url = f"https://127.0.0.1:{node.port}/v1/cells/shop%2Fv1-1/exec?command=/bin/sh"
     assert "name one of its containers" in node.sh(f"curl -sk -X POST -H 'Authorization: Bearer {tokens['ada']}' '{url}'")

@@ -9,6 +9,8 @@ import System
 public struct SizedDirectory: Sendable {
   /// The journal alone takes 4 MiB.
   public static let bytesMin: Int64 = 16 << 20
+  /// A file in ext4 cannot be much larger.
+  public static let bytesMax: Int64 = 15 << 40
 
   /// Why this daemon cannot have any; `nil`: it can.
   public static var obstacle: String? {
