@@ -173,10 +173,13 @@ def every_call_in_both_versions(node):
     node.sh("grep -rl -D skip sesame state log", status=1)
 
     same(stat.S_IMODE(os.stat(node.root + "/run/cri.sock").st_mode), 0o600)
-    same(Runtime(node, channel=aurae_suite.client(node).channel).Version().runtime_name, "aether")
+    aurae = Runtime(node, channel=aurae_suite.client(node).channel)
+    same(aurae.Version().runtime_name, "aether")
+    stub, request = aurae.stub("ListPodSandbox")
     for name, role in [("ada", ""), ("vic", "--role viewer")]:
-        with fails("PERMISSION_DENIED"):
-            Runtime(node, channel=aurae_suite.client(node, name, role).channel).ListPodSandbox()
+        token = node.sh(f"aether user add {name} {role} >/dev/null; aether user token {name}")
+        with fails("PERMISSION_DENIED", "admin"):
+            stub(request(), metadata=[("authorization", "Bearer " + token)], timeout=180)
 
 
 def processes(cri, pod):
