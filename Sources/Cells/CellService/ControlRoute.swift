@@ -24,7 +24,8 @@ extension CellRoutes {
         "action", "is \"\(word.prefix(80))\"", accepted: Action.allCases.map(\.rawValue).joined(separator: ", "))
     }
     let resource = try await gateway.find(key)
-    if action == .stop, kind == "Process", let whole = resource.replicated {
+    // A container of a pod may be stopped where it is, which keeps its files and logs.
+    if action == .stop, kind == "Process", let whole = resource.replicated, whole.kind != "Pod" {
       throw APIError(
         .failedPrecondition,
         "process \(key.name) is a replica; stop \(whole.kind.lowercased()) \(whole.name), or lower its replicas")

@@ -80,7 +80,9 @@ struct Preparation {
     do { _ = try await application.apply(resources, isDryRun: true) } catch let error as APIError
       where [.invalid, .forbidden, .conflict, .failedPrecondition, .tooLarge].contains(error.code)
     {
-      translation.findings.error(place(error.field ?? ""), error.message)
+      // The position in the request means nothing to the author of the file.
+      let message = error.message.hasPrefix("[") ? error.message.drop { $0 != " " }.dropFirst() : error.message[...]
+      translation.findings.error(place(error.field ?? ""), String(message))
     }
   }
 

@@ -18,6 +18,10 @@ extension Project {
         return item
       }
     }
+    fill("volumes") { mount in
+      guard let target = mount["target"], let path = target.text, path.hasPrefix("/") else { return }
+      mount["target"] = target.made(.string(Paths.resolved(path)))
+    }
     fill("ports") { $0.fill("protocol", "tcp") }
     fill("secrets") { $0.fill("target", .string("/run/secrets/" + ($0["source"]?.text ?? ""))) }
     service["build"]?.fill("context", .string(directory))
@@ -73,7 +77,9 @@ extension Project {
         } else if let target = all[other], isActive(target) {
           visit(other)
           return dependency
-        } else if dependency["required"]?.flag != false {
+        } else if dependency["required"]?.flag == false {
+          return dependency
+        } else {
           let profile = all[other]?["profiles"]?.words.first
           findings.error(
             dependency.place,

@@ -83,7 +83,7 @@ public enum ShortSyntax {
     var long: JSONObject = [
       "type": isBind ? "bind" : "volume", "source": .string(parts[0]), "target": .string(parts[1]),
     ]
-    var bind: JSONObject = ["create_host_path": true]
+    var bind: JSONObject = isBind ? ["create_host_path": true] : [:]
     for option in parts.dropFirst(2).flatMap({ $0.split(separator: ",") }).map(String.init) {
       switch option {
       case "ro", "rw": long["read_only"] = .bool(option == "ro")
@@ -94,7 +94,7 @@ public enum ShortSyntax {
       default: throw Fault(text, accepted: "options such as ro, rw, z or nocopy after the target")
       }
     }
-    if isBind { long["bind"] = .object(bind) }
+    if !bind.isEmpty { long["bind"] = .object(bind) }
     return value.made(.object(long))
   }
 

@@ -1,5 +1,6 @@
 import ComposeFormat
 import JSON
+import Model
 
 /// A service as a container: its program, and what that may do.
 extension Translation {
@@ -27,7 +28,7 @@ extension Translation {
     if let open = service["stdin_open"], open.flag == true, service["tty"]?.flag != true {
       findings.warn(open.place, "standard input is empty here; with tty: true it stays open")
     }
-    let signal = service["stop_signal"]?.filled?.text?.uppercased()
+    let signal = service["stop_signal"]?.filled?.text.map { Int32($0).map(SignalName.name) ?? $0.uppercased() }
     let grace = service["stop_grace_period"]?.milliseconds ?? 10_000
     let devices = (service["devices"]?.items ?? []).map { device($0) }
     return .some(of: [
@@ -42,7 +43,7 @@ extension Translation {
       "seccomp": seccomp(service), "mounts": JSON.array(mounts(name, service, image)).unlessEmpty,
       "devices": JSON.array(devices).unlessEmpty, "limits": limits(service).unlessEmpty, "restart": restart(service),
       "stop": .some(of: [
-        "signal": signal.map { .string($0.hasPrefix("SIG") || Int($0) != nil ? $0 : "SIG" + $0) },
+        "signal": signal.map { .string($0.hasPrefix("SIG") ? $0 : "SIG" + $0) },
         "gracePeriod": .time(milliseconds: grace),
       ]),
       // Docker passes clients on to an unhealthy service, whose check may well use its own name.
