@@ -24,4 +24,17 @@ struct CellRoutes: Sendable {
       Route(.get, "/v1/events", events),
     ]
   }
+
+  /// The cell in which a command is to run; if the node does not have it, the error says why.
+  func startedCell(_ key: ResourceKey) async throws -> Resource {
+    let resource = try await gateway.find(key)
+    let uid = resource.metadata.uid
+    if resource.phase == "Running" { return resource }
+    // The status may be older than the cell.
+    if (try? await node.host(of: uid).status(cell: uid)) != nil { return resource }
+    let message = resource.status["message"]?.stringValue ?? ""
+    throw APIError(
+      .failedPrecondition,
+      "cell \(key.name) is not running: " + (message.isEmpty ? "`aether wait cell \(key.name)` waits for it" : message))
+  }
 }

@@ -12,7 +12,7 @@ extension CellRoutes {
     try ExecConnection.checkQuery(of: request)
     var command = try ExecConnection.command(of: request)
     let hasInput = try ExecConnection.hasInput(request)
-    let resource = try await gateway.find(key)
+    let resource = try await startedCell(key)
     let cell = resource.metadata.uid
     if resource.metadata.labels["aether/container"] != nil,
       let process = try await process(ofContainer: key, for: try context.caller())

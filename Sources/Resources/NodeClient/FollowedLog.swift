@@ -39,6 +39,7 @@ struct FollowedLog {
         }
         return try write(position.rest() + (filter?.end() ?? []))
       } catch let error as HTTPClientError where follows {
+        try Task.checkCancellation()
         Output.error("connection lost: \(error.message); retrying")
       } catch let error as APIError where hasConnected {
         switch error.code {
