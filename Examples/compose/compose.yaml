@@ -13,7 +13,8 @@ services:
     restart: unless-stopped
   cache:
     image: redis:7
-    command: redis-server --appendonly yes --dir /data
+    user: root    # owns the new volume; the official image hands it to its own user
+    command: --appendonly yes --dir /data --protected-mode no
     volumes: [data:/data]
     healthcheck:
       test: [CMD, redis-cli, ping]

@@ -17,7 +17,7 @@ func project(
 
 func json(_ text: String) throws -> JSON { try JSON.parse(text.replacing("'", with: "\"")) }
 
-/// The expected values are what Docker Compose reads from the same files.
+/// The expected values are what Docker Compose reads, except that its `!reset` misses a variable that was an item of a list.
 @Suite struct FormatTests {
   private func field(_ name: String, _ value: String) -> JSON? {
     let read = project("services:\n  a:\n    image: x\n    \(name): \(value)")
