@@ -3,6 +3,13 @@
 #   aether apply -f Examples/pod.yaml --wait
 #   curl http://127.0.0.1:8089/
 #   aether logs shop/visitor
+#   aether cp report.csv shop/api:/data/
+# Without root, /data must exist on the machine.
+apiVersion: aether/v1
+kind: Volume
+metadata:
+  name: shop-data
+---
 apiVersion: aether/v1
 kind: Pod
 metadata:
@@ -19,7 +26,9 @@ spec:
   containers:
     - name: api
       command: [/usr/bin/python3, -u, -m, http.server, --directory, /tmp/site, "8080"]
-      mounts: [{emptyDir: site, target: /tmp/site, mode: readOnly}]
+      mounts:
+        - {emptyDir: site, target: /tmp/site, mode: readOnly}
+        - {volume: shop-data, target: /data}
       probes:
         startup: {tcp: 8080}
     # It starts when the startup probe of api has passed, and ends before api does.

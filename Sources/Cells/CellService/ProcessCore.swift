@@ -24,7 +24,8 @@ struct ProcessCore: WorkloadCore {
   init(resource: Resource) {
     declared = Declared(resource)
     history = ProcessHistory(status: resource.status)
-    if resource.phase == "Running" { readyRun = history.current }
+    // An earlier daemon may have ended while it waited for the clients of a deleted one.
+    if ["Running", "Terminating"].contains(resource.phase) { readyRun = history.current }
   }
 
   var references: [ResourceKey] { declared.spec?.references.map { $0.resource(of: declared.key.owner) } ?? [] }

@@ -19,6 +19,8 @@ extension NodeRight {
       if let address = port["hostAddress"]?.stringValue, !address.hasPrefix("127."), address != "::1" {
         requests.append(.init("spec.ports[\(index)].hostAddress", .address(address)))
       }
+      // Its clients do not pass the input rules of the node's firewall.
+      if port["direct"] == true { requests.append(.init("spec.ports[\(index)].direct", .namespace("network"))) }
     }
     return requests
   }

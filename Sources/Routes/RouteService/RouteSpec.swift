@@ -52,6 +52,9 @@ struct RouteSpec: Sendable, Equatable {
     timeout = try Self.duration("timeout", in: spec)
     idleTimeout = try Self.duration("idleTimeout", in: spec)
     redirects = json["tls"] != nil && json["tls"]?["redirect"] != false
+    guard host != "*.localhost" else {
+      throw .invalid("spec.host", "would take the names of all users", accepted: "NAME.localhost, *.NAME.localhost")
+    }
     if let tls = json["tls"] { certificate = try Self.source(tls, host: host) }
     for (index, item) in json["paths"].items.enumerated() {
       let path = try Self.path(item, field: "spec.paths[\(index)]")

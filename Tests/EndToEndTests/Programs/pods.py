@@ -37,7 +37,8 @@ def fetch(port):
 
 def the_example_runs(node):
     port = free_port()
-    node.sh("aether apply --wait -f -", read(PROJECT + "/Examples/pod.yaml").replace("8089", str(port)))
+    example = read(PROJECT + "/Examples/pod.yaml").replace("8089", str(port)).replace(" /data}", " /tmp/data}")
+    node.sh("aether apply --wait -f -", example)
     same(fetch(port), "hello from shop-v1-1")
     until(lambda: "hello from shop-v1-1" in node.sh("aether logs shop/visitor"))
     node.refuses("aether exec shop -- touch /tmp/site/new", "Read-only")
