@@ -286,26 +286,57 @@ export type CellSpec = {
     /** When to fetch the image from its registry. */ pull?: "missing" | "always" | "never";
     /** readOnly: nobody can write. overlay: writes go to a layer that lives as long as the cell. readWrite: writes change the directory of the node. Absent: overlay for images, else readOnly. */ mode?: "readOnly" | "overlay" | "readWrite";
   };
-  /** Directories and files mounted into the root, in this order. */ mounts?: Array<{
+  /** Directories and files mounted into the root in this order, but each before those inside it. */ mounts?: Array<{
     /** Directory or file on the node. */ source: string;
     /** Mount point inside the cell. */ target: string;
     mode?: "readOnly" | "readWrite";
     /** User N of the cell owns what user N of the node owns. False: the cell accesses it like an unprivileged account of the node. Absent: true with readWrite. */ keepOwners?: boolean;
   } | {
+    /** Name of a volume. */ volume: string;
+    /** Mount point inside the cell. */ target: string;
+    mode?: "readOnly" | "readWrite";
+    /** Directory or file in the volume to mount instead of all of it. A missing one is created as a directory. */ subPath?: string;
+    /** An empty volume first gets what the cell's image has at the target, with its owner and mode. Absent: true without subPath. */ copy?: boolean;
+  } | {
     /** Name of a secret, whose values become files in memory. */ secret: string;
-    /** Directory inside the cell. */ target: string;
+    /** Directory inside the cell; with key, a file. */ target: string;
+    /** Only this value, as the file target. */ key?: string;
+    /** With key: of the file, in octal. Absent: "444". */ permissions?: string;
+    /** With key: the owner of the file. Absent: 0. */ user?: number;
+    /** With key: the group of the file. Absent: 0. */ group?: number;
   } | {
     /** Name of a config, whose values become files in memory. */ config: string;
-    /** Directory inside the cell. */ target: string;
+    /** Directory inside the cell; with key, a file. */ target: string;
+    /** Only this value, as the file target. */ key?: string;
+    /** With key: of the file, in octal. Absent: "444". */ permissions?: string;
+    /** With key: the owner of the file. Absent: 0. */ user?: number;
+    /** With key: the group of the file. Absent: 0. */ group?: number;
+  } | {
+    /** Name of a directory that the containers of the pod share. */ emptyDir: string;
+    /** Mount point inside the container. */ target: string;
+    mode?: "readOnly" | "readWrite";
   } | {
     /** Size of an in-memory file system, empty at the start. */ tmpfs: string | number;
     /** Mount point inside the cell. */ target: string;
   }>;
   /** Hostname inside the cell. Absent: the last component of the name. */ hostname?: string;
   /** NIS domain name inside the cell. Absent: that of the node. */ domainname?: string;
+  /** Kernel settings of the cell's own namespaces, such as net.core.somaxconn. */ sysctls?: Record<string, string>;
+  /** Devices of the node that the cell may read and write, as far as their modes allow. */ devices?: Array<{
+    /** Device file on the node. */ source: string;
+    /** Where it appears in the cell. Absent: as on the node. */ target?: string;
+  }>;
   /** Give the cell an identity and the programs of Aether: a process without a command is then an aetherd of its own, on port 7443. */ daemon?: boolean;
-  /** It is one of several cells NAME/..., which share their ports and are found in their network as NAME while they are ready. Deployments set this. */ replica?: boolean;
-  /** The cells inside it are its containers: they share its network, IPC, host name and users. Pods set this. */ pod?: boolean;
+  /** It is one of several cells NAME/..., which share their ports and are found in their network as NAME while they are ready. Deployments and pods set this. */ replica?: boolean;
+  /** The cells inside it are its containers: they share its network, IPC, host name and users. It has no root or processes itself. Pods set this. */ pod?: boolean;
+  /** Of a pod: cells inside it whose processes main complete one after the other before those of containers start, and again when it is created anew. Pods set this. */ initContainers?: Array<string>;
+  /** Of a pod: cells inside it whose processes main start in this order and end in reverse. Its ports take clients while all are ready. Pods set this. */ containers?: Array<string>;
+  /** Directories that the containers of a pod can mount. They are empty at first, and last as long as the replica. */ emptyDirs?: Array<{
+    name: string;
+    /** memory counts towards the limits of whoever writes, and is empty again after a reboot. */ medium?: "disk" | "memory";
+    /** Writes beyond it fail. Needed with memory; on disk at least 16Mi, and absent: no limit. */ size?: string | number;
+  }>;
+  /** Size of /dev/shm, which the containers of a pod share. Absent: 64Mi. */ shmSize?: string | number;
   /** Delete the cell when all its processes have ended and will not be restarted. */ autoRemove?: boolean;
   /** Services that the cell announces. While one is healthy, cells of the same network find it as NAME.service. */ services?: Array<{
     /** Several cells may announce the same name. */ name: string;
@@ -324,12 +355,27 @@ export type CellSpec = {
   /** Ports of the cell that are published on the node. */ ports?: Array<{
     /** http: TCP with HTTP/1, whose clients are asked to reconnect before a process is stopped. */ protocol?: "tcp" | "udp" | "http";
     /** keep: connections come from the client's address. proxyProtocol: they begin with a line of the PROXY protocol. Absent, hidden: they come from 127.0.0.1. */ clientAddress?: "hidden" | "keep" | "proxyProtocol";
+    /** The kernel forwards TCP clients (DNAT) to the cell's address in its network, which is faster. The program must listen on all addresses. */ direct?: boolean;
     /** Port inside the cell. */ port: number;
     /** Port on the node. */ hostPort: number;
     /** Address on the node. */ hostAddress?: string;
   }>;
   /** Network access beyond the cell's loopback. Absent: none. */ network?: {
     /** A private network of the owner. Its cells reach each other by name; cells of other owners cannot join it. */ name?: string;
+    /** Further names under which the network's members find it. */ aliases?: Array<string>;
+    /** Its IPv4 address in the range of a declared Network. Absent: the node chooses one. */ address?: string;
+    /** Its IPv6 address, likewise. */ address6?: string;
+    /** Further networks, each a declared Network. */ others?: Array<{
+      name: string;
+      /** Further names under which the network's members find it. */ aliases?: Array<string>;
+      /** Its IPv4 address in the range of a declared Network. Absent: the node chooses one. */ address?: string;
+      /** Its IPv6 address, likewise. */ address6?: string;
+    }>;
+    /** Names that it alone resolves, each to an address, or to gateway: the node's address in its declared Network. */ hosts?: Record<string, string>;
+    /** Limits for each of its links. */ bandwidth?: {
+      /** Bytes per second that it receives, such as 10Mi. */ ingress?: string | number;
+      /** Bytes per second that it sends. */ egress?: string | number;
+    };
     /** Outside destinations that processes may connect to: all, none, or a list. */ egress?: "none" | "all" | Array<{
       /** A hostname (*.example.org: all its subdomains), an address, or a network such as 10.1.0.0/16. */ to: string;
       /** Ports such as 443 or 8000-8100. Absent: all. */ ports?: Array<number | string>;
@@ -492,13 +538,17 @@ export type JobSpec = {
     /** Maximum number of open file descriptors (RLIMIT_NOFILE). */ openFiles?: number;
     /** Maximum size of a written file (RLIMIT_FSIZE). */ fileSize?: string | number;
     /** Maximum size of a core dump (RLIMIT_CORE). */ coreSize?: string | number;
+    /** Resource limits by their names in getrlimit(2), such as memlock or nproc, in the kernel's units. They come before openFiles, fileSize and coreSize. */ ulimits?: Record<string, {
+      /** The limit in effect; -1: unlimited. */ soft: number;
+      /** How far the process may raise it; -1: unlimited. */ hard: number;
+    }>;
   };
   capabilities?: Array<string>;
   seccomp?: "default" | "unconfined";
   stop?: {
     /** Signal that is sent first. */ signal?: string;
     /** Time between the signal and SIGKILL. */ gracePeriod?: string | number;
-    /** With a startup or readiness probe: how long open connections of the cell's ports may take to end before the signal. */ drainPeriod?: string | number;
+    /** With a startup or readiness probe, or in a replica: how long open connections of the cell's ports may take to end before the signal. */ drainPeriod?: string | number;
   };
   log?: {
     /** Size of one log file. */ maxSize?: string | number;
@@ -563,6 +613,14 @@ export type MachineSpec = {
   }>;
   /** Network access beyond the machine's loopback. Absent: none. */ network?: {
     /** A private network of the owner. Its cells and machines reach each other by name; cells of other owners cannot join it. */ name?: string;
+    /** Further names under which the network's members find it. */ aliases?: Array<string>;
+    /** Its IPv4 address in the range of a declared Network. Absent: the node chooses one. */ address?: string;
+    /** Its IPv6 address, likewise. */ address6?: string;
+    /** Names that it alone resolves, each to an address, or to gateway: the node's address in its declared Network. */ hosts?: Record<string, string>;
+    /** Limits for each of its links. */ bandwidth?: {
+      /** Bytes per second that it receives, such as 10Mi. */ ingress?: string | number;
+      /** Bytes per second that it sends. */ egress?: string | number;
+    };
     /** Outside destinations that processes may connect to: all, none, or a list. */ egress?: "none" | "all" | Array<{
       /** A hostname (*.example.org: all its subdomains), an address, or a network such as 10.1.0.0/16. */ to: string;
       /** Ports such as 443 or 8000-8100. Absent: all. */ ports?: Array<number | string>;
@@ -571,6 +629,49 @@ export type MachineSpec = {
   };
 };
 export type Machine = Resource<MachineSpec>;
+
+/** A bridge with its own addresses and policy, for the cells of its owner that name it in spec.network. */
+export type NetworkSpec = {
+  /** Private IPv4 network such as 172.28.0.0/16; its first address is the gateway. Absent: the node chooses one. */ range?: string;
+  /** Members have an IPv6 address as well. Absent: only with range6. */ ipv6?: boolean;
+  /** IPv6 network such as fd00:1::/64. Absent: the node chooses one. */ range6?: string;
+  /** Nothing leaves through this network, whatever the egress of its members. */ internal?: boolean;
+  /** Limits for each member. */ bandwidth?: {
+    /** Bytes per second that it receives, such as 10Mi. */ ingress?: string | number;
+    /** Bytes per second that it sends. */ egress?: string | number;
+  };
+  /** Who may open connections to members. Absent: all members, and nobody else. */ policy?: {
+    /** For connections between members that no rule matches. Absent: allow. */ default?: "allow" | "deny";
+    /** The first rule that matches decides. */ rules?: Array<{
+      /** Absent: allow. */ action?: "allow" | "deny";
+      /** Absent: all members. */ from?: {
+        /** Cells of this owner; without network, in any network. */ owner?: string;
+        /** Members of this network instead of the present one. */ network?: string;
+        /** Any of these cells, pods, deployments, machines or aliases. */ names?: Array<string>;
+        /** Cells that have all of these labels. */ labels?: Record<string, string>;
+      };
+      /** Absent: all members. */ to?: {
+        /** Any of these cells, pods, deployments, machines or aliases. */ names?: Array<string>;
+        /** Cells that have all of these labels. */ labels?: Record<string, string>;
+      };
+      /** Ports such as 443 or 8000-8100. Absent: all. */ ports?: Array<number | string>;
+      /** Absent: all. */ protocol?: "tcp" | "udp";
+    }>;
+  };
+};
+export type Network = Resource<NetworkSpec>;
+
+/** Containers that share a network, IPC and a host name. The daemon adds replicas, stopped and rollout of deployment.json, and isolation, hostname, domainname, namespaces, limits, ports, network, services, shmSize and emptyDirs of cell.json. A container also has mounts of cell.json, and every field of process.json but stopped. */
+export type PodSpec = {
+  /** They run one after the other, each until it succeeds, before the containers start. Fields as in containers, without probes; restart.policy is onFailure or never. */ initContainers?: Array<unknown>;
+  /** They start in this order, each when the one before runs and has passed its startup probe, and end in reverse. */ containers: Array<{
+    /** Unique in the pod. Commands take POD/NAME. */ name: string;
+    /** Container image, such as debian:12. Absent: the root of the node. */ image?: string;
+    /** When to fetch the image from its registry. */ pull?: "missing" | "always" | "never";
+    /** Nobody can write to its root. False: writes go to a layer that lasts as long as the replica. Absent: false with an image, else true. */ readOnly?: boolean;
+  }>;
+};
+export type Pod = Resource<PodSpec>;
 
 /** A program that runs in a cell. The cell is the name without its last component. */
 export type ProcessSpec = {
@@ -599,6 +700,10 @@ export type ProcessSpec = {
     /** Maximum number of open file descriptors (RLIMIT_NOFILE). */ openFiles?: number;
     /** Maximum size of a written file (RLIMIT_FSIZE). */ fileSize?: string | number;
     /** Maximum size of a core dump (RLIMIT_CORE). */ coreSize?: string | number;
+    /** Resource limits by their names in getrlimit(2), such as memlock or nproc, in the kernel's units. They come before openFiles, fileSize and coreSize. */ ulimits?: Record<string, {
+      /** The limit in effect; -1: unlimited. */ soft: number;
+      /** How far the process may raise it; -1: unlimited. */ hard: number;
+    }>;
   };
   /** Linux capabilities that the process keeps, such as NET_BIND_SERVICE. All others are dropped. */ capabilities?: Array<string>;
   /** Seccomp filter. default: allows the system calls that ordinary programs need. unconfined: no filter. */ seccomp?: "default" | "unconfined";
@@ -612,13 +717,13 @@ export type ProcessSpec = {
   /** How the process is stopped. */ stop?: {
     /** Signal that is sent first. */ signal?: string;
     /** Time between the signal and SIGKILL. */ gracePeriod?: string | number;
-    /** With a startup or readiness probe: how long open connections of the cell's ports may take to end before the signal. */ drainPeriod?: string | number;
+    /** With a startup or readiness probe, or in a replica: how long open connections of the cell's ports may take to end before the signal. */ drainPeriod?: string | number;
   };
   /** It does not run. The commands stop and start set this. */ stopped?: boolean;
   /** How the process is told to read its configuration again. */ reload?: {
     /** Sent to the process itself, not to its children. */ signal?: string;
   };
-  /** What happens when a secret or config changes that it has as a variable, or its cell as files. reload restarts it for variables. Absent: ignore; in a deployment restart. */ onChange?: "ignore" | "reload" | "restart";
+  /** What happens when a secret or config changes that it has as a variable, or its cell as files. reload restarts it for variables. Absent: ignore; in a deployment or pod restart. */ onChange?: "ignore" | "reload" | "restart";
   /** Checks of its health, each with one of http, tcp, grpc and exec. */ probes?: {
     /** Must pass once before the others begin. The process is restarted if it has not within failures times interval. */ startup?: {
       /** GET of this path at port must have a status from 200 to 399. */ http?: string;
@@ -630,6 +735,7 @@ export type ProcessSpec = {
       /** A check that takes longer has failed. */ timeout?: string | number;
       /** How many checks in a row must fail. */ failures?: number;
     };
+    /** False: the probes only report. Ports and names of the cell lead to the process whether it is ready or not. Absent: true. */ holdClients?: boolean;
     /** While it fails, the ports of the cell take no new clients. */ readiness?: {
       /** GET of this path at port must have a status from 200 to 399. */ http?: string;
       /** This port must accept a connection. */ tcp?: number;
@@ -675,6 +781,32 @@ export type RolloutSpec = {
   /** It is withdrawn. Cannot be undone. */ aborted?: boolean;
 };
 export type Rollout = Resource<RolloutSpec>;
+
+/** Leads HTTP requests for a host name and its paths to ports of pods, deployments or cells of the same owner. */
+export type RouteSpec = {
+  /** A name in lower case, such as shop.example.com. *.example.com stands for every name with one more label. */ host: string;
+  /** Where requests go. An exact path comes first, then the longest prefix. */ paths: Array<{
+    /** Begins with /. */ path?: string;
+    /** prefix: the path and everything below it, by whole segments. exact: only the path. */ match?: "prefix" | "exact";
+    /** Removes the path from the request, and sends it as X-Forwarded-Prefix. */ strip?: boolean;
+    /** Name of a pod. Exactly one of pod, deployment and cell is given. */ pod?: string;
+    /** Name of a deployment. */ deployment?: string;
+    /** Name of a cell. */ cell?: string;
+    /** The port inside, which speaks HTTP/1.1. It need not be published. */ port: number;
+  }>;
+  /** Serves HTTPS, with a certificate from exactly one of issuer, secret and files. Absent: only HTTP. */ tls?: {
+    /** node: the node's authority for routes. acme: the authority in the daemon's settings. */ issuer?: "node" | "acme";
+    /** Name of a secret with the values tls.crt and tls.key, in PEM. */ secret?: string;
+    /** Files of the node in PEM, which are read again when they change. Needs the right to these paths. */ files?: {
+      /** The certificate, followed by its intermediate certificates. */ certificate: string;
+      /** The private key, not encrypted. */ key: string;
+    };
+    /** Answers HTTP with a redirect to HTTPS. false: serves both. */ redirect?: boolean;
+  };
+  /** How long the target may take to begin its response, or to take more of a request's content. */ timeout?: string | number;
+  /** How long a response that has begun, or a WebSocket, may be silent. */ idleTimeout?: string | number;
+};
+export type Route = Resource<RouteSpec>;
 
 /** Passwords, keys and other confidential values. They are encrypted before they are stored, and shown only in that form. */
 export type SecretSpec = {
@@ -740,6 +872,12 @@ export type SwarmSpec = {
   /** Set by aether swarm join: the fingerprint of a swarm that was founded elsewhere. */ joined?: string;
 };
 export type Swarm = Resource<SwarmSpec>;
+
+/** A directory that outlives the cells that mount it. */
+export type VolumeSpec = {
+  /** Size of a file system of its own, from 16Mi; it can be raised later. Needs a daemon that runs as root. Absent: it shares the disk of the daemon's state. */ size?: string | number;
+};
+export type Volume = Resource<VolumeSpec>;
 
 /** Carries values between a port of an automaton and MQTT, HTTP, Modbus TCP, an app or a process. */
 export type WireSpec = {
@@ -857,10 +995,14 @@ export interface Kinds {
   jobs: Job;
   machinesnapshots: MachineSnapshot;
   machines: Machine;
+  networks: Network;
+  pods: Pod;
   processes: Process;
   rollouts: Rollout;
+  routes: Route;
   secrets: Secret;
   swarms: Swarm;
+  volumes: Volume;
   wires: Wire;
 }
 
@@ -877,10 +1019,14 @@ export interface Specs {
   Job: JobSpec;
   MachineSnapshot: MachineSnapshotSpec;
   Machine: MachineSpec;
+  Network: NetworkSpec;
+  Pod: PodSpec;
   Process: ProcessSpec;
   Rollout: RolloutSpec;
+  Route: RouteSpec;
   Secret: SecretSpec;
   Swarm: SwarmSpec;
+  Volume: VolumeSpec;
   Wire: WireSpec;
 }
 
@@ -942,7 +1088,7 @@ export interface Schemas {
   FirmwareStatus: { state: "idle"; percent: number; running_version: string };
   HostUpdateRequest: { url: string };
   HostUpdate: { state: "idle" | "receiving" | "validating" | "installing" | "ready" | "onTrial" | "confirmed" | "rolledBack" | "failed"; running: string; release?: string; previous?: string; percent?: number; reason?: string; enabled: boolean };
-  Image: { name: string; names: Array<string>; digest: string; owner: string; size: number; layers: number; createdAt: string; configuration: { entrypoint?: Array<string>; command?: Array<string>; environment?: Array<string>; user?: string; directory?: string; ports?: Array<string>; volumes?: Array<string>; labels?: Record<string, string>; architecture?: string; os?: string } };
+  Image: { name: string; names: Array<string>; digest: string; owner: string; size: number; layers: number; createdAt: string; configuration: { entrypoint?: Array<string>; command?: Array<string>; environment?: Array<string>; user?: string; directory?: string; ports?: Array<string>; volumes?: Array<string>; labels?: Record<string, string>; architecture?: string; os?: string; healthCheck?: { test?: Array<string>; retries?: number; intervalMilliseconds?: number; timeoutMilliseconds?: number; startPeriodMilliseconds?: number; startIntervalMilliseconds?: number } | null } };
   ImagePrune: { images: number; layers: number; bytes: number };
   Labels: Record<string, string>;
   Roles: Array<string>;
@@ -1064,6 +1210,8 @@ export interface Operations {
   "POST /v1/automata/{name}/control": { params: { name: string }; query?: { device?: string }; json: Schemas["AutomatonControl"]; answer: Schemas["AutomatonState"] };
   "POST /v1/processes/{name}/control": { params: { name: string }; json: { action: "start" | "stop" | "restart" | "reload" }; answer: Record<string, unknown> };
   "POST /v1/deployments/{name}/control": { params: { name: string }; json: { action: "start" | "stop" | "restart" | "reload" }; answer: Record<string, unknown> };
+  "POST /v1/pods/{name}/control": { params: { name: string }; json: { action: "start" | "stop" | "restart" | "reload" }; answer: Record<string, unknown> };
+  "PUT /v1/cells/{name}/files": { params: { name: string }; query: { path: string; user?: string; name?: string; keepOwners?: boolean }; body?: Body; answer: undefined };
   "POST /v1/console/tickets": { json: { loopback?: boolean | null }; answer: Schemas["ConsoleTicket"] };
   "GET /v1/console/sign-in": { answer: { provider?: string } };
   "POST /v1/console/sign-in": { json: Schemas["ConsoleSignIn"]; answer: { proof: string; session: Schemas["ConsoleSession"] } };
@@ -1155,5 +1303,6 @@ export interface Operations {
   "POST /v1/swarms/{name}/control": { params: { name: string }; json: { action: "suspect" | "rejoin"; member?: string }; answer: Schemas["SwarmState"] };
   "GET /v1/swarms/{name}/discoveries": { params: { name: string }; query?: { limit?: number }; answer: Schemas["SwarmList"] };
   "POST /v1/swarms/{name}/discoveries": { params: { name: string }; answer: Schemas["SwarmList"] };
+  "PUT /v1/volumes/{name}/files": { params: { name: string }; body?: Body; answer: undefined };
   "POST /v1/wires/{name}/values": { params: { name: string }; json?: unknown; body?: Body; answer: Schemas["WireValue"] };
 }

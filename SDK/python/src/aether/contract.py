@@ -46,15 +46,21 @@ CellSpecLimits = TypedDict("CellSpecLimits", {"cpu": str | float, "cpuQuota": in
 CellSpecNamespaces = TypedDict("CellSpecNamespaces", {"mount": bool, "pid": bool, "network": bool, "ipc": bool, "uts": bool, "cgroup": bool, "user": bool}, total=False)
 CellSpecRoot = TypedDict("CellSpecRoot", {"path": str, "image": str, "pull": Literal["missing", "always", "never"], "mode": Literal["readOnly", "overlay", "readWrite"]}, total=False)
 CellSpecMountsItem = TypedDict("CellSpecMountsItem", {"source": Required[str], "target": Required[str], "mode": Literal["readOnly", "readWrite"], "keepOwners": bool}, total=False)
-CellSpecMountsItemFields = TypedDict("CellSpecMountsItemFields", {"secret": Required[str], "target": Required[str]}, total=False)
-CellSpecMountsItemFieldsFields = TypedDict("CellSpecMountsItemFieldsFields", {"config": Required[str], "target": Required[str]}, total=False)
-CellSpecMountsItemFieldsFieldsFields = TypedDict("CellSpecMountsItemFieldsFieldsFields", {"tmpfs": Required[str | int], "target": Required[str]}, total=False)
+CellSpecMountsItemFields = TypedDict("CellSpecMountsItemFields", {"volume": Required[str], "target": Required[str], "mode": Literal["readOnly", "readWrite"], "subPath": str, "copy": bool}, total=False)
+CellSpecMountsItemFieldsFields = TypedDict("CellSpecMountsItemFieldsFields", {"secret": Required[str], "target": Required[str], "key": str, "permissions": str, "user": int, "group": int}, total=False)
+CellSpecMountsItemFieldsFieldsFields = TypedDict("CellSpecMountsItemFieldsFieldsFields", {"config": Required[str], "target": Required[str], "key": str, "permissions": str, "user": int, "group": int}, total=False)
+CellSpecMountsItemFieldsFieldsFieldsFields = TypedDict("CellSpecMountsItemFieldsFieldsFieldsFields", {"emptyDir": Required[str], "target": Required[str], "mode": Literal["readOnly", "readWrite"]}, total=False)
+CellSpecMountsItemFieldsFieldsFieldsFieldsFields = TypedDict("CellSpecMountsItemFieldsFieldsFieldsFieldsFields", {"tmpfs": Required[str | int], "target": Required[str]}, total=False)
+CellSpecDevicesItem = TypedDict("CellSpecDevicesItem", {"source": Required[str], "target": str}, total=False)
+CellSpecEmptyDirsItem = TypedDict("CellSpecEmptyDirsItem", {"name": Required[str], "medium": Literal["disk", "memory"], "size": str | int}, total=False)
 CellSpecServicesItemCheck = TypedDict("CellSpecServicesItemCheck", {"http": str, "grpc": str, "exec": list[str], "port": int, "interval": str | float, "timeout": str | float, "failures": int}, total=False)
 CellSpecServicesItem = TypedDict("CellSpecServicesItem", {"name": Required[str], "port": Required[int], "protocol": Literal["tcp", "udp"], "check": CellSpecServicesItemCheck}, total=False)
-CellSpecPortsItem = TypedDict("CellSpecPortsItem", {"protocol": Literal["tcp", "udp", "http"], "clientAddress": Literal["hidden", "keep", "proxyProtocol"], "port": Required[int], "hostPort": Required[int], "hostAddress": str}, total=False)
+CellSpecPortsItem = TypedDict("CellSpecPortsItem", {"protocol": Literal["tcp", "udp", "http"], "clientAddress": Literal["hidden", "keep", "proxyProtocol"], "direct": bool, "port": Required[int], "hostPort": Required[int], "hostAddress": str}, total=False)
+CellSpecNetworkOthersItem = TypedDict("CellSpecNetworkOthersItem", {"name": Required[str], "aliases": list[str], "address": str, "address6": str}, total=False)
+CellSpecNetworkBandwidth = TypedDict("CellSpecNetworkBandwidth", {"ingress": str | int, "egress": str | int}, total=False)
 CellSpecNetworkEgressItem = TypedDict("CellSpecNetworkEgressItem", {"to": Required[str], "ports": list[int | str], "protocol": Literal["tcp", "udp"]}, total=False)
-CellSpecNetwork = TypedDict("CellSpecNetwork", {"name": str, "egress": Literal["none", "all"] | list[CellSpecNetworkEgressItem]}, total=False)
-CellSpec = TypedDict("CellSpec", {"limits": CellSpecLimits, "namespaces": CellSpecNamespaces, "root": CellSpecRoot, "mounts": list[CellSpecMountsItem | CellSpecMountsItemFields | CellSpecMountsItemFieldsFields | CellSpecMountsItemFieldsFieldsFields], "hostname": str, "domainname": str, "daemon": bool, "replica": bool, "pod": bool, "autoRemove": bool, "services": list[CellSpecServicesItem], "ports": list[CellSpecPortsItem], "network": CellSpecNetwork, "isolation": Literal["namespaces", "machine"], "paused": bool}, total=False)
+CellSpecNetwork = TypedDict("CellSpecNetwork", {"name": str, "aliases": list[str], "address": str, "address6": str, "others": list[CellSpecNetworkOthersItem], "hosts": dict[str, str], "bandwidth": CellSpecNetworkBandwidth, "egress": Literal["none", "all"] | list[CellSpecNetworkEgressItem]}, total=False)
+CellSpec = TypedDict("CellSpec", {"limits": CellSpecLimits, "namespaces": CellSpecNamespaces, "root": CellSpecRoot, "mounts": list[CellSpecMountsItem | CellSpecMountsItemFields | CellSpecMountsItemFieldsFields | CellSpecMountsItemFieldsFieldsFields | CellSpecMountsItemFieldsFieldsFieldsFields | CellSpecMountsItemFieldsFieldsFieldsFieldsFields], "hostname": str, "domainname": str, "sysctls": dict[str, str], "devices": list[CellSpecDevicesItem], "daemon": bool, "replica": bool, "pod": bool, "initContainers": list[str], "containers": list[str], "emptyDirs": list[CellSpecEmptyDirsItem], "shmSize": str | int, "autoRemove": bool, "services": list[CellSpecServicesItem], "ports": list[CellSpecPortsItem], "network": CellSpecNetwork, "isolation": Literal["namespaces", "machine"], "paused": bool}, total=False)
 ConfigSpec = TypedDict("ConfigSpec", {"data": dict[str, str], "binary": dict[str, str]}, total=False)
 DeploymentSpecRollout = TypedDict("DeploymentSpecRollout", {"surge": int, "minReady": str | float, "timeout": str | float, "onFailure": Literal["rollback", "wait"]}, total=False)
 DeploymentSpec = TypedDict("DeploymentSpec", {"replicas": int, "stopped": bool, "cell": dict[str, Any], "process": dict[str, Any], "rollout": DeploymentSpecRollout}, total=False)
@@ -71,7 +77,8 @@ InitiativeSpecValidatorsItem = TypedDict("InitiativeSpecValidatorsItem", {"name"
 InitiativeSpecAccess = TypedDict("InitiativeSpecAccess", {"account": Required[str], "kind": Required[str], "name": Required[str], "uid": str, "member": Required[str]}, total=False)
 InitiativeSpec = TypedDict("InitiativeSpec", {"title": Required[str], "description": str, "category": str, "amount": int, "data": dict[str, Any], "tasks": list[InitiativeSpecTasksItem], "onFailure": list[InitiativeSpecTasksItem], "member": InitiativeSpecMember, "voters": list[InitiativeSpecVotersItem], "validators": list[InitiativeSpecValidatorsItem], "rules": dict[str, Any], "access": InitiativeSpecAccess}, total=False)
 JobSpecEnvironmentValue = TypedDict("JobSpecEnvironmentValue", {"config": Required[str], "key": Required[str]}, total=False)
-JobSpecLimits = TypedDict("JobSpecLimits", {"cpu": str | float, "cpuWeight": int, "memory": str | int, "swap": str | int, "processes": int, "openFiles": int, "fileSize": str | int, "coreSize": str | int}, total=False)
+JobSpecLimitsUlimitsValue = TypedDict("JobSpecLimitsUlimitsValue", {"soft": Required[int], "hard": Required[int]}, total=False)
+JobSpecLimits = TypedDict("JobSpecLimits", {"cpu": str | float, "cpuWeight": int, "memory": str | int, "swap": str | int, "processes": int, "openFiles": int, "fileSize": str | int, "coreSize": str | int, "ulimits": dict[str, JobSpecLimitsUlimitsValue]}, total=False)
 JobSpecStop = TypedDict("JobSpecStop", {"signal": str, "gracePeriod": str | float, "drainPeriod": str | float}, total=False)
 JobSpecLog = TypedDict("JobSpecLog", {"maxSize": str | int, "maxFiles": int}, total=False)
 JobSpec = TypedDict("JobSpec", {"schedule": str, "timeZone": str, "catchUp": bool | str | float, "overlap": Literal["skip", "queue", "replace"], "suspend": bool, "retries": int, "backoffMin": str | float, "backoffMax": str | float, "timeout": str | float, "deadline": str | float, "history": int, "command": list[str], "args": list[str], "environment": dict[str, str | AlertSpecWebhookUrl | JobSpecEnvironmentValue], "directory": str, "user": int | str, "group": int, "supplementaryGroups": list[int], "stdin": str, "tty": bool, "limits": JobSpecLimits, "capabilities": list[str], "seccomp": Literal["default", "unconfined"], "stop": JobSpecStop, "log": JobSpecLog}, total=False)
@@ -81,13 +88,25 @@ MachineSpecProcess = TypedDict("MachineSpecProcess", {"command": list[str], "arg
 MachineSpecStop = TypedDict("MachineSpecStop", {"gracePeriod": str | float}, total=False)
 MachineSpecDisksItem = TypedDict("MachineSpecDisksItem", {"source": Required[str], "target": str, "format": Literal["ext4", "xfs", "vfat"], "mode": Literal["readOnly", "readWrite"]}, total=False)
 MachineSpecPortsItem = TypedDict("MachineSpecPortsItem", {"protocol": Literal["tcp", "udp"], "port": Required[int], "hostPort": Required[int], "hostAddress": str}, total=False)
-MachineSpec = TypedDict("MachineSpec", {"image": str, "pull": Literal["missing", "always", "never"], "from": str, "kernel": MachineSpecKernel, "memory": str | int, "cpus": int, "disk": str | int, "driver": Literal["qemu", "firecracker", "cloud-hypervisor"], "state": Literal["running", "paused", "hibernated", "stopped"], "process": MachineSpecProcess, "stop": MachineSpecStop, "autoRemove": bool, "mounts": list[CellSpecMountsItem | CellSpecMountsItemFieldsFieldsFields], "disks": list[MachineSpecDisksItem], "ports": list[MachineSpecPortsItem], "network": CellSpecNetwork}, total=False)
+MachineSpecNetwork = TypedDict("MachineSpecNetwork", {"name": str, "aliases": list[str], "address": str, "address6": str, "hosts": dict[str, str], "bandwidth": CellSpecNetworkBandwidth, "egress": Literal["none", "all"] | list[CellSpecNetworkEgressItem]}, total=False)
+MachineSpec = TypedDict("MachineSpec", {"image": str, "pull": Literal["missing", "always", "never"], "from": str, "kernel": MachineSpecKernel, "memory": str | int, "cpus": int, "disk": str | int, "driver": Literal["qemu", "firecracker", "cloud-hypervisor"], "state": Literal["running", "paused", "hibernated", "stopped"], "process": MachineSpecProcess, "stop": MachineSpecStop, "autoRemove": bool, "mounts": list[CellSpecMountsItem | CellSpecMountsItemFieldsFieldsFieldsFieldsFields], "disks": list[MachineSpecDisksItem], "ports": list[MachineSpecPortsItem], "network": MachineSpecNetwork}, total=False)
+NetworkSpecPolicyRulesItemFrom = TypedDict("NetworkSpecPolicyRulesItemFrom", {"owner": str, "network": str, "names": list[str], "labels": dict[str, str]}, total=False)
+NetworkSpecPolicyRulesItemTo = TypedDict("NetworkSpecPolicyRulesItemTo", {"names": list[str], "labels": dict[str, str]}, total=False)
+NetworkSpecPolicyRulesItem = TypedDict("NetworkSpecPolicyRulesItem", {"action": Literal["allow", "deny"], "from": NetworkSpecPolicyRulesItemFrom, "to": NetworkSpecPolicyRulesItemTo, "ports": list[int | str], "protocol": Literal["tcp", "udp"]}, total=False)
+NetworkSpecPolicy = TypedDict("NetworkSpecPolicy", {"default": Literal["allow", "deny"], "rules": list[NetworkSpecPolicyRulesItem]}, total=False)
+NetworkSpec = TypedDict("NetworkSpec", {"range": str, "ipv6": bool, "range6": str, "internal": bool, "bandwidth": CellSpecNetworkBandwidth, "policy": NetworkSpecPolicy}, total=False)
+PodSpecContainersItem = TypedDict("PodSpecContainersItem", {"name": Required[str], "image": str, "pull": Literal["missing", "always", "never"], "readOnly": bool}, total=False)
+PodSpec = TypedDict("PodSpec", {"initContainers": list[Any], "containers": Required[list[PodSpecContainersItem]]}, total=False)
 ProcessSpecRestart = TypedDict("ProcessSpecRestart", {"policy": Literal["always", "onFailure", "never"], "backoffMin": str | float, "backoffMax": str | float, "resetAfter": str | float, "limit": int}, total=False)
 ProcessSpecReload = TypedDict("ProcessSpecReload", {"signal": str}, total=False)
 ProcessSpecProbesStartup = TypedDict("ProcessSpecProbesStartup", {"http": str, "tcp": int, "grpc": str, "exec": list[str], "port": int, "interval": str | float, "timeout": str | float, "failures": int}, total=False)
-ProcessSpecProbes = TypedDict("ProcessSpecProbes", {"startup": ProcessSpecProbesStartup, "readiness": ProcessSpecProbesStartup, "liveness": ProcessSpecProbesStartup}, total=False)
+ProcessSpecProbes = TypedDict("ProcessSpecProbes", {"startup": ProcessSpecProbesStartup, "holdClients": bool, "readiness": ProcessSpecProbesStartup, "liveness": ProcessSpecProbesStartup}, total=False)
 ProcessSpec = TypedDict("ProcessSpec", {"command": list[str], "args": list[str], "environment": dict[str, str | AlertSpecWebhookUrl | JobSpecEnvironmentValue], "directory": str, "user": int | str, "group": int, "supplementaryGroups": list[int], "stdin": str, "tty": bool, "keepDescendants": bool, "limits": JobSpecLimits, "capabilities": list[str], "seccomp": Literal["default", "unconfined"], "restart": ProcessSpecRestart, "stop": JobSpecStop, "stopped": bool, "reload": ProcessSpecReload, "onChange": Literal["ignore", "reload", "restart"], "probes": ProcessSpecProbes, "log": JobSpecLog}, total=False)
 RolloutSpec = TypedDict("RolloutSpec", {"firmware": Required[str], "artifact": str, "device": AppSpecDevice, "stages": list[str | int], "maxFailures": str | int, "deadline": str | float, "soak": str | float, "concurrency": int, "paused": bool, "aborted": bool}, total=False)
+RouteSpecPathsItem = TypedDict("RouteSpecPathsItem", {"path": str, "match": Literal["prefix", "exact"], "strip": bool, "pod": str, "deployment": str, "cell": str, "port": Required[int]}, total=False)
+RouteSpecTlsFiles = TypedDict("RouteSpecTlsFiles", {"certificate": Required[str], "key": Required[str]}, total=False)
+RouteSpecTls = TypedDict("RouteSpecTls", {"issuer": Literal["node", "acme"], "secret": str, "files": RouteSpecTlsFiles, "redirect": bool}, total=False)
+RouteSpec = TypedDict("RouteSpec", {"host": Required[str], "paths": Required[list[RouteSpecPathsItem]], "tls": RouteSpecTls, "timeout": str | float, "idleTimeout": str | float}, total=False)
 SecretSpec = TypedDict("SecretSpec", {"data": dict[str, str], "binary": dict[str, str], "registry": str}, total=False)
 SwarmSpecMembersItem = TypedDict("SwarmSpecMembersItem", {"name": Required[str], "stake": int, "capacity": int, "listen": str, "address": str}, total=False)
 SwarmSpecVotersItem = TypedDict("SwarmSpecVotersItem", {"name": Required[str], "stake": int, "key": Required[str]}, total=False)
@@ -97,6 +116,7 @@ SwarmSpecExecution = TypedDict("SwarmSpecExecution", {"lease": str | float, "att
 SwarmSpecStake = TypedDict("SwarmSpecStake", {"deposit": int, "penalty": int, "allowDominant": bool}, total=False)
 SwarmSpecSourcesItem = TypedDict("SwarmSpecSourcesItem", {"name": Required[str], "url": Required[str], "category": str, "every": str | float, "proposeFrom": int}, total=False)
 SwarmSpec = TypedDict("SwarmSpec", {"members": list[SwarmSpecMembersItem], "voters": list[SwarmSpecVotersItem], "validators": list[InitiativeSpecValidatorsItem], "validation": SwarmSpecValidation, "voting": SwarmSpecVoting, "execution": SwarmSpecExecution, "stake": SwarmSpecStake, "network": Literal["lan", "wan"], "sources": list[SwarmSpecSourcesItem], "joined": str}, total=False)
+VolumeSpec = TypedDict("VolumeSpec", {"size": str | int}, total=False)
 WireSpecFromMqttHomeAssistant = TypedDict("WireSpecFromMqttHomeAssistant", {"name": str, "id": str, "prefix": str, "deviceClass": str, "unit": str, "min": float, "max": float, "step": float}, total=False)
 WireSpecFromMqtt = TypedDict("WireSpecFromMqtt", {"broker": Required[str], "topic": Required[str], "secret": str, "qos": int, "retain": bool, "homeAssistant": WireSpecFromMqttHomeAssistant}, total=False)
 WireSpecFromHttp = TypedDict("WireSpecFromHttp", {"url": Required[str], "method": Literal["GET", "POST"], "headers": dict[str, str], "secret": str}, total=False)
@@ -137,17 +157,25 @@ MachineSnapshot: TypeAlias = ResourceOf[MachineSnapshotSpec]
 MachineSnapshotManifest = TypedDict("MachineSnapshotManifest", {"apiVersion": str, "kind": Required[Literal["MachineSnapshot"]], "metadata": Required[DeclaredMetadata], "spec": MachineSnapshotSpec}, total=False)
 Machine: TypeAlias = ResourceOf[MachineSpec]
 MachineManifest = TypedDict("MachineManifest", {"apiVersion": str, "kind": Required[Literal["Machine"]], "metadata": Required[DeclaredMetadata], "spec": MachineSpec}, total=False)
+Network: TypeAlias = ResourceOf[NetworkSpec]
+NetworkManifest = TypedDict("NetworkManifest", {"apiVersion": str, "kind": Required[Literal["Network"]], "metadata": Required[DeclaredMetadata], "spec": NetworkSpec}, total=False)
+Pod: TypeAlias = ResourceOf[PodSpec]
+PodManifest = TypedDict("PodManifest", {"apiVersion": str, "kind": Required[Literal["Pod"]], "metadata": Required[DeclaredMetadata], "spec": PodSpec}, total=False)
 Process: TypeAlias = ResourceOf[ProcessSpec]
 ProcessManifest = TypedDict("ProcessManifest", {"apiVersion": str, "kind": Required[Literal["Process"]], "metadata": Required[DeclaredMetadata], "spec": ProcessSpec}, total=False)
 Rollout: TypeAlias = ResourceOf[RolloutSpec]
 RolloutManifest = TypedDict("RolloutManifest", {"apiVersion": str, "kind": Required[Literal["Rollout"]], "metadata": Required[DeclaredMetadata], "spec": RolloutSpec}, total=False)
+Route: TypeAlias = ResourceOf[RouteSpec]
+RouteManifest = TypedDict("RouteManifest", {"apiVersion": str, "kind": Required[Literal["Route"]], "metadata": Required[DeclaredMetadata], "spec": RouteSpec}, total=False)
 Secret: TypeAlias = ResourceOf[SecretSpec]
 SecretManifest = TypedDict("SecretManifest", {"apiVersion": str, "kind": Required[Literal["Secret"]], "metadata": Required[DeclaredMetadata], "spec": SecretSpec}, total=False)
 Swarm: TypeAlias = ResourceOf[SwarmSpec]
 SwarmManifest = TypedDict("SwarmManifest", {"apiVersion": str, "kind": Required[Literal["Swarm"]], "metadata": Required[DeclaredMetadata], "spec": SwarmSpec}, total=False)
+Volume: TypeAlias = ResourceOf[VolumeSpec]
+VolumeManifest = TypedDict("VolumeManifest", {"apiVersion": str, "kind": Required[Literal["Volume"]], "metadata": Required[DeclaredMetadata], "spec": VolumeSpec}, total=False)
 Wire: TypeAlias = ResourceOf[WireSpec]
 WireManifest = TypedDict("WireManifest", {"apiVersion": str, "kind": Required[Literal["Wire"]], "metadata": Required[DeclaredMetadata], "spec": WireSpec}, total=False)
-Manifest: TypeAlias = AgentManifest | AlertManifest | AppManifest | AutomatonManifest | CellManifest | ConfigManifest | DeploymentManifest | DeviceManifest | FirmwareManifest | JobManifest | MachineSnapshotManifest | MachineManifest | ProcessManifest | RolloutManifest | SecretManifest | SwarmManifest | WireManifest
+Manifest: TypeAlias = AgentManifest | AlertManifest | AppManifest | AutomatonManifest | CellManifest | ConfigManifest | DeploymentManifest | DeviceManifest | FirmwareManifest | JobManifest | MachineSnapshotManifest | MachineManifest | NetworkManifest | PodManifest | ProcessManifest | RolloutManifest | RouteManifest | SecretManifest | SwarmManifest | VolumeManifest | WireManifest
 AgentState: TypeAlias = Literal["provisioning", "running", "idle", "hibernating", "stopping", "stopped", "error"]
 AgentSizeFields = TypedDict("AgentSizeFields", {"cpu_millicores": Required[int], "memory_mb": Required[int], "runtime_version": Required[str], "isolation": Literal["container", "micro_v_m", "microvm"] | None}, total=False)
 AgentSize: TypeAlias = AgentSizeFields | None
@@ -216,7 +244,8 @@ DeviceCommandList = TypedDict("DeviceCommandList", {"items": Required[list[Devic
 FirmwareStatus = TypedDict("FirmwareStatus", {"state": Required[Literal["idle"]], "percent": Required[int], "running_version": Required[str]}, total=False)
 HostUpdateRequest = TypedDict("HostUpdateRequest", {"url": Required[str]}, total=False)
 HostUpdate = TypedDict("HostUpdate", {"state": Required[Literal["idle", "receiving", "validating", "installing", "ready", "onTrial", "confirmed", "rolledBack", "failed"]], "running": Required[str], "release": str, "previous": str, "percent": int, "reason": str, "enabled": Required[bool]}, total=False)
-ImageConfiguration = TypedDict("ImageConfiguration", {"entrypoint": list[str], "command": list[str], "environment": list[str], "user": str, "directory": str, "ports": list[str], "volumes": list[str], "labels": dict[str, str], "architecture": str, "os": str}, total=False)
+ImageConfigurationHealthCheck = TypedDict("ImageConfigurationHealthCheck", {"test": list[str], "retries": int, "intervalMilliseconds": int, "timeoutMilliseconds": int, "startPeriodMilliseconds": int, "startIntervalMilliseconds": int}, total=False)
+ImageConfiguration = TypedDict("ImageConfiguration", {"entrypoint": list[str], "command": list[str], "environment": list[str], "user": str, "directory": str, "ports": list[str], "volumes": list[str], "labels": dict[str, str], "architecture": str, "os": str, "healthCheck": ImageConfigurationHealthCheck | None}, total=False)
 Image = TypedDict("Image", {"name": Required[str], "names": Required[list[str]], "digest": Required[str], "owner": Required[str], "size": Required[int], "layers": Required[int], "createdAt": Required[str], "configuration": Required[ImageConfiguration]}, total=False)
 ImagePrune = TypedDict("ImagePrune", {"images": Required[int], "layers": Required[int], "bytes": Required[int]}, total=False)
 Roles: TypeAlias = list[str]
@@ -324,6 +353,7 @@ ContinueUploadQuery = TypedDict("ContinueUploadQuery", {"offset": Required[int]}
 CommitUploadQuery = TypedDict("CommitUploadQuery", {"install": str}, total=False)
 AutomatonEventsQuery = TypedDict("AutomatonEventsQuery", {"kinds": str}, total=False)
 ControlProcessJson = TypedDict("ControlProcessJson", {"action": Required[Literal["start", "stop", "restart", "reload"]]}, total=False)
+WriteCellFilesQuery = TypedDict("WriteCellFilesQuery", {"path": Required[str], "user": str, "name": str, "keepOwners": bool}, total=False)
 IssueConsoleTicketJson = TypedDict("IssueConsoleTicketJson", {"loopback": bool | None}, total=False)
 DescribeSignInAnswer = TypedDict("DescribeSignInAnswer", {"provider": str}, total=False)
 SignInAnswer = TypedDict("SignInAnswer", {"proof": Required[str], "session": Required[ConsoleSession]}, total=False)
@@ -471,6 +501,10 @@ class Typed(Untyped):
     def call(self, operation: Literal["POST /v1/processes/{name}/control"], /, *, name: str | int, json: ControlProcessJson, headers: Headers = ...) -> dict[str, Any]: ...
     @overload
     def call(self, operation: Literal["POST /v1/deployments/{name}/control"], /, *, name: str | int, json: ControlProcessJson, headers: Headers = ...) -> dict[str, Any]: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/pods/{name}/control"], /, *, name: str | int, json: ControlProcessJson, headers: Headers = ...) -> dict[str, Any]: ...
+    @overload
+    def call(self, operation: Literal["PUT /v1/cells/{name}/files"], /, *, name: str | int, query: WriteCellFilesQuery, body: Body = ..., headers: Headers = ...) -> None: ...
     @overload
     def call(self, operation: Literal["POST /v1/console/tickets"], /, *, json: IssueConsoleTicketJson, headers: Headers = ...) -> ConsoleTicket: ...
     @overload
@@ -654,6 +688,8 @@ class Typed(Untyped):
     @overload
     def call(self, operation: Literal["POST /v1/swarms/{name}/discoveries"], /, *, name: str | int, headers: Headers = ...) -> SwarmList: ...
     @overload
+    def call(self, operation: Literal["PUT /v1/volumes/{name}/files"], /, *, name: str | int, body: Body = ..., headers: Headers = ...) -> None: ...
+    @overload
     def call(self, operation: Literal["POST /v1/wires/{name}/values"], /, *, name: str | int, json: Any = ..., body: Body = ..., headers: Headers = ...) -> WireValue: ...
     def call(self, *arguments: Any, **options: Any) -> Any:
         return self._call(*arguments, **options)
@@ -683,13 +719,21 @@ class Typed(Untyped):
     @overload
     def get(self, plural: Literal["machines"], name: str) -> Machine: ...
     @overload
+    def get(self, plural: Literal["networks"], name: str) -> Network: ...
+    @overload
+    def get(self, plural: Literal["pods"], name: str) -> Pod: ...
+    @overload
     def get(self, plural: Literal["processes"], name: str) -> Process: ...
     @overload
     def get(self, plural: Literal["rollouts"], name: str) -> Rollout: ...
     @overload
+    def get(self, plural: Literal["routes"], name: str) -> Route: ...
+    @overload
     def get(self, plural: Literal["secrets"], name: str) -> Secret: ...
     @overload
     def get(self, plural: Literal["swarms"], name: str) -> Swarm: ...
+    @overload
+    def get(self, plural: Literal["volumes"], name: str) -> Volume: ...
     @overload
     def get(self, plural: Literal["wires"], name: str) -> Wire: ...
     @overload
@@ -722,13 +766,21 @@ class Typed(Untyped):
     @overload
     def list(self, plural: Literal["machines"], *, selector: str | None = None) -> builtins.list[Machine]: ...
     @overload
+    def list(self, plural: Literal["networks"], *, selector: str | None = None) -> builtins.list[Network]: ...
+    @overload
+    def list(self, plural: Literal["pods"], *, selector: str | None = None) -> builtins.list[Pod]: ...
+    @overload
     def list(self, plural: Literal["processes"], *, selector: str | None = None) -> builtins.list[Process]: ...
     @overload
     def list(self, plural: Literal["rollouts"], *, selector: str | None = None) -> builtins.list[Rollout]: ...
     @overload
+    def list(self, plural: Literal["routes"], *, selector: str | None = None) -> builtins.list[Route]: ...
+    @overload
     def list(self, plural: Literal["secrets"], *, selector: str | None = None) -> builtins.list[Secret]: ...
     @overload
     def list(self, plural: Literal["swarms"], *, selector: str | None = None) -> builtins.list[Swarm]: ...
+    @overload
+    def list(self, plural: Literal["volumes"], *, selector: str | None = None) -> builtins.list[Volume]: ...
     @overload
     def list(self, plural: Literal["wires"], *, selector: str | None = None) -> builtins.list[Wire]: ...
     @overload
