@@ -72,7 +72,7 @@ private func evaluate(_ text: String, _ given: [String: String] = [:]) throws(Co
     ("FROM a\n\nRUN \\\n <<E\nx", "f:3: no line \"E\""), ("FROM a\nCOPY --form=b c d", "accepted: --from"),
     ("FROM a\nADD https://example.com/x /", "f:2: ADD does not download"), ("FROM $X", "f:1: \"$X\" is empty"),
     ("FROM --platform=linux/s390x a", "linux/amd64 only"), ("FROM a\nENV a=b c", "needs quotes"),
-    ("FROM a\nENV a=${b:?set b}", "f:2: b: set b"), ("FROM a\nEXPOSE 70000", "not a port"), ("F\0R\0", "UTF-16"),
+    ("FROM a\nENV a=\"${b:?set b}\"", "f:2: b: set b"), ("FROM a\nEXPOSE 70000", "not a port"), ("F\0R\0", "UTF-16"),
     ("FROM a AS b\nFROM a AS B", "in line 1"), ("# syntax=other/frontend\nFROM a", "f:1: the frontend"),
     ("FROM a\nRUN --mount=type=ssh x", "--secret"), ("FROM a\nHEALTHCHECK --interval=5 CMD x", "such as 30s"),
     ("FROM a\nENV a=12345678\n" + String(repeating: "ENV a=$a$a$a$a\n", count: 40), "MiB"),

@@ -23,6 +23,8 @@ import Testing
     expected.ports = [.init(443), .init(53, .udp), .init(80)]
     (expected.stopSignal, expected.labels) = ("SIGQUIT", ["a": "b"])
     (expected.architecture, expected.os) = ("amd64", "linux")
+    #expect(configuration.healthCheck?.test == ["NONE"])
+    expected.healthCheck = configuration.healthCheck
     #expect(configuration == expected)
   }
 

@@ -79,6 +79,8 @@ import Testing
       }
     }
     try await write(0..<10)
+    // They would be dropped if the disk were full before they are written.
+    for await line in try node.logs(cell: "c", process: "cat", follow: true) where line.text.hasPrefix("9 ") { break }
     let filler = test.directory + "/state/filler"
     let raw = open(filler, O_WRONLY | O_CREAT, 0o600)
     let block = [UInt8](repeating: 0, count: 4096)

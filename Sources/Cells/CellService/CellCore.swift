@@ -72,7 +72,12 @@ struct CellCore: WorkloadCore {
     noteLoss(cell, view)
     var plan = Plan()
     let progress = decide(cell, view, &plan)
-    place.update(view, order: declared.spec?.order, isLeaving: hosting == .leaving, &plan)
+    place.update(view, order: declared.spec?.order, isLeaving: hosting == .leaving, knowsChildren: knowsChildren)
+    if !knowsChildren, cell != nil, hosting == .leaving {
+      // What runs in it is not known yet, and would be killed without its grace period.
+      (plan.command, plan.wakeAt) = (nil, view.now)
+    }
+    knowsChildren = true
     filesVersion = cell?.filesVersion ?? ""
     if plan.command?.isRemoval == true { isExpected = false }
     let hasProblem = progress.phase == "Failed" || progress.reason == CellSpec.noVolume
@@ -227,7 +232,6 @@ struct CellCore: WorkloadCore {
       }
       return .setCellServing(declared.workload, isReady && !cell.isPaused)
     }
-    defer { knowsChildren = true }
     guard knowsChildren || cell.serving.isOn != nil else {
       plan.wakeAt = view.now
       return nil
