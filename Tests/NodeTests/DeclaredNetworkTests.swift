@@ -96,9 +96,11 @@ extension OutsideWorld {
       let own = node.addresses(cell: "web").map(\.description)
       let wanted = ["jail,7000,tcp,4": own[0], "jail,7000,tcp,6": own[1]]
       try await expect(node, "web", wanted)
-      let policy: JSON = ["default": "deny", "rules": [["ports": [7000]]]]
-      try node.networks.declare(NetworkDefinition(key, spec: ["ipv6": true, "policy": policy]), pool: pool)
-      try await expect(node, "web", wanted.merging(["jail,7001,tcp,4": "EHOSTUNREACH"]) { $1 })
+      for (port, results) in [(7000, wanted), (7001, wanted.mapValues { _ in "ECONNREFUSED" })] {
+        let policy: JSON = ["default": "deny", "rules": [["ports": [.integer(Int64(port))]]]]
+        try node.networks.declare(NetworkDefinition(key, spec: ["ipv6": true, "policy": policy]), pool: pool)
+        try await expect(node, "web", results)
+      }
       return nil
     }
   }

@@ -62,7 +62,7 @@ class Place:
         try:
             self.connect(address, port).close()
         except OSError as error:
-            assert error.errno in (errno.EHOSTUNREACH, errno.EACCES), error
+            assert error.errno in (errno.EHOSTUNREACH, errno.EACCES, errno.ECONNREFUSED), error
             return False
         return True
 

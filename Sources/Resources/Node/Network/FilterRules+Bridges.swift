@@ -55,11 +55,11 @@ extension FilterRules {
         let (from, to) = ("from_\(network.number)_\(index)_\(digit)", "to_\(network.number)_\(index)_\(digit)")
         lines += [from, to].map { "add set \(head) \($0) { type \(type); }" }
         let match = "\(family) saddr @\(from) \(family) daddr @\(to) \(self.match(rule.service))"
-        rules += rule.allows ? ["iifname \(link) \(match)accept", "\(match)goto invited"] : [match + Self.refusal]
+        rules += rule.allows ? ["iifname \(link) \(match)accept", "\(match)goto invited"] : [match + "goto denied"]
       }
     }
     if network.definition.allowsByDefault { rules.append("iifname \(link) accept") }
-    lines += (rules + [Self.refusal]).map { "add rule \(head) \(name) \($0)" }
+    lines += (rules + ["goto denied"]).map { "add rule \(head) \(name) \($0)" }
     lines.append("add element \(head) networks { \(link) : goto \(name) }")
     if !network.definition.restrictsMembers { lines.append("add element \(head) open { \(link) . \(link) }") }
     lines += network.ranges.map {

@@ -76,6 +76,8 @@ struct FilterRules {
     lines += both("@outward# jump allowed") + [refusal, "}"]
     lines += ["chain outside {", "jump allowed"] + refusals(IPNetwork.guarded + pools) + both("vmap @lists#")
     lines += refusals(IPNetwork.private) + ["accept", "}"]
+    // Between members the kernel would hold an ICMP error back, since it has just tried to send a redirect.
+    lines += ["chain denied {", "meta l4proto tcp reject with tcp reset", refusal, "}"]
     // A network lets the sender in, whose own egress must allow it as well.
     lines += ["chain invited {"] + both("vmap @lists#") + both("@outward# accept") + [refusal, "}"]
     lines += [
