@@ -94,6 +94,8 @@ import Testing
         "--exclude-path", "/v1/runs", "--exclude-path", "/v1/events", "--exclude-path", "/v1/image-pulls",
         // Follows a device that the test has made, without an end; device_telemetry.py covers it.
         "--exclude-path", "/v1/devices/{name}/logs",
+        // Schemathesis cannot make tar archives; volumes.py sends damaged ones.
+        "--exclude-operation-id", "writeCellFiles", "--exclude-operation-id", "restoreVolume",
         // Each agent would boot a machine; the scenarios of agents cover it.
         "--exclude-operation-id", "createAgent",
       ])

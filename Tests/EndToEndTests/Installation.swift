@@ -185,7 +185,7 @@ final class Installation {
 
   /// `remains` without the running daemon and its sockets.
   func remainsOfCells() throws -> [String] {
-    try remains().filter { !$0.contains("aetherd") && $0 != "socket aurae.sock" }
+    try remains().filter { !$0.contains("aetherd") && !["socket aurae.sock", "socket cri.sock"].contains($0) }
   }
 
   private var knownUIDs: Set<String> = []

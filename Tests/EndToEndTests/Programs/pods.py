@@ -196,7 +196,7 @@ def no_request_fails(node):
     until(lambda: fetch(port) == "one web-v4-1")
 
     node.sh("aether restart web/side")
-    node.refuses("aether stop web/side", "stop pod web")
+    node.sh("aether stop web/side; aether wait pod web --for phase=Degraded; aether start web/side")
     node.refuses("aether exec web/nobody -- true", "it has server, side, fill")
     assert re.search(r"web +\w+ +\d/2", node.sh("aether get pods,secrets"))
     node.sh("aether stop web")

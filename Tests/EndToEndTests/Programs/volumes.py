@@ -309,6 +309,8 @@ def backup_and_restore(node):
     for name in ["cut", "unended", "empty", "page", "big.tar", "dots", "link", "hard"]:
         node.refuses(f"aether volume restore copy {name}", "is unchanged")
     node.refuses("aether volume restore copy cut.zst", "ends early")
+    # The client has given up before the daemon has.
+    until(lambda: "is unchanged" in node.result("aether volume restore copy empty").stderr)
     same(os.listdir(node.folder + "/outside"), [])
     # The daemon is killed in the middle of one.
     staged = data(node, "copy").replace("/live/", "/new/")
