@@ -570,7 +570,10 @@ let compose: [Module] = [
   tests("ComposeTranslation", ["ComposeFormat", "JSON"]),
   library(
     "ComposeCommands", in: "Sources/Compose",
-    ["Arguments", "Client", "ComposeFormat", "ComposeTranslation", "HTTPClient", "JSON", "Model", "NodeClient", "System", "WebSocket", "YAML"]),
+    [
+      "Arguments", "Client", "ComposeFormat", "ComposeTranslation", "HTTPClient", "JSON", "Model", "NodeClient",
+      "System", "WebSocket", "YAML",
+    ]),
 ]
 
 // MARK: CRI: the node as a container runtime of Kubernetes

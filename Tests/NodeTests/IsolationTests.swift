@@ -125,8 +125,10 @@ import Testing
       defer { try? Files.removeTree(folder) }
       symlink(String(repeating: "a/../", count: 10) + "a", folder + "/link")
       _ = try await node.createCell(CellConfiguration(id: "busy"))
-      let renames = "import os\nos.mkdir('/tmp/x')\nwhile True: os.rename('/tmp/x', '/tmp/y'); os.rename('/tmp/y', '/tmp/x')"
-      try await node.startProcess(cell: "busy", ProcessConfiguration(id: "p", arguments: ["/usr/bin/python3", "-c", renames]))
+      let renames =
+        "import os\nos.mkdir('/tmp/x')\nwhile True: os.rename('/tmp/x', '/tmp/y'); os.rename('/tmp/y', '/tmp/x')"
+      try await node.startProcess(
+        cell: "busy", ProcessConfiguration(id: "p", arguments: ["/usr/bin/python3", "-c", renames]))
       for index in 0..<50 {
         var cell = CellConfiguration(id: "c\(index)")
         cell.mounts = [.bind(source: folder, target: "/mnt"), .memory(target: "/mnt/link", bytes: 65_536)]
