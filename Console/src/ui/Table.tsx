@@ -81,7 +81,13 @@ export function Table<Row>({ label, columns, rows, rowKey, empty, rowsMax, onSho
       role="group"
       aria-label={label}
       onScroll={measure}
-      onKeyDown={moveFocus}
+      onKeyDown={(event) => {
+        const table = event.currentTarget;
+        if (event.target !== table || !["Home", "End"].includes(event.key)) return moveFocus(event);
+        // The browser's animation can stop halfway when rows are exchanged meanwhile.
+        event.preventDefault();
+        table.scrollTop = event.key === "Home" ? 0 : table.scrollHeight;
+      }}
     >
       <table aria-label={label} aria-rowcount={rows.length + 1}>
         <thead>
