@@ -46,16 +46,16 @@ struct PodBench {
     let name = "podman, \(peerCount) pods"
     report.add("\(count) pods, until all are Running", unit: "s", ours: Samples([many.startSeconds]))
     report.add("  until all are deleted", unit: "s", ours: Samples([many.endSeconds]))
+    // Without the peer: what its few pods take is less than the noise of the machine's free memory.
+    report.add("  total memory per pod", unit: "KiB", ours: Samples([many.memoryKiB / Double(count)]))
     let rows: [(String, String, (Cost) -> Double)] = [
       ("start", "ms", { $0.startSeconds * 1000 }), ("deletion", "ms", { $0.endSeconds * 1000 }),
-      ("total memory", "KiB", { $0.memoryKiB }),
     ]
     for (metric, unit, value) in rows {
       let each = value(many) / Double(count)
       report.add(
         "  \(metric) per pod", unit: unit, ours: Samples([each]), peer: Samples([value(peer) / Double(peerCount)]),
         peerName: name)
-      guard unit == "ms" else { continue }
       report.add(
         "  \(metric) per pod, growth", unit: unit, ours: Samples([each]),
         peer: Samples([value(few) / Double(fewCount)]), peerName: "ours, \(fewCount) pods", aim: "<= 1.5")

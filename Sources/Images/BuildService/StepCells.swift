@@ -79,7 +79,18 @@ struct StepCells: Sendable {
         "cells of \(key.owner) need the approval of \(approver), which a step cannot wait for; build the image "
           + "elsewhere and import it")
     }
-    let (quota, used) = (gateway.storeQuota(of: key.owner).limits, try await gateway.store.use(of: key.owner))
+    let used = try await gateway.store.use(of: key.owner)
+    let (cell, documents) = try describe(key, network, egress: egress, gateway.storeQuota(of: key.owner).limits, used)
+    _ = try await gateway.checked(documents, by: caller)
+    return cell
+  }
+
+  /// The cell, and the resource that would declare it.
+  ///
+  /// Not inlined: as part of an async function, Swift 6.3 optimises it into code that corrupts the task's stack.
+  @inline(never) private func describe(
+    _ key: ResourceKey, _ network: RunStep.Network, egress: JSON?, _ quota: QuotaAmounts, _ used: QuotaAmounts
+  ) throws -> (CellConfiguration, [JSON]) {
     func limit(_ name: Quota, _ setting: Int64?, least: Int64) throws(APIError) -> Int64? {
       guard quota[name] != .max else { return setting }
       guard quota[name] - used[name] >= least else {
@@ -95,9 +106,6 @@ struct StepCells: Sendable {
       "limits": JSON.object([:]).with(["memory": memory.map { .integer($0) }, "cpu": cpu.map { .string("\($0)m") }]),
       "namespaces": network == .host ? ["network": false] : nil, "network": access,
     ])
-    _ = try await gateway.checked(
-      [["kind": "Cell", "metadata": ["name": .string(key.name)], "spec": spec]], by: caller)
-
     var cell = CellConfiguration(id: key.name)
     (cell.role, cell.owner, cell.hostname) = (.sandbox, key.owner, "build")
     cell.defaults = ProcessDefaults(ImageConfiguration())
@@ -107,7 +115,7 @@ struct StepCells: Sendable {
     if hasLimits { cell.limits.processesMax = UInt64(settings.processCount) }
     if network == .host { cell.namespaces.remove(.network) }
     cell.network = try access.map { try CellNetworkSpec($0, path: "build").network(of: key) }
-    return cell
+    return (cell, [["kind": "Cell", "metadata": ["name": .string(key.name)], "spec": spec]])
   }
 
   func add(secret value: [UInt8], _ mount: RunStep.Mount, to cell: inout CellConfiguration, _ process: inout Process)
