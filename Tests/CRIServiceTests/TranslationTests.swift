@@ -97,7 +97,7 @@ private func mutated(_ json: JSON, _ numbers: inout SeededNumbers) -> JSON {
     let hybrid = CgroupHierarchy(
       unified: "/", unifiedControllers: [], legacy: ["cpu": "/", "cpuset": "/", "memory": "/"])
     var (accepted, refused) = (0, 0)
-    for _ in 0..<300 {
+    for _ in 0..<1500 {
       guard let pod = try? CRI.PodSandboxConfig(json: mutated(sandbox, &numbers), options: .init()),
         let config = try? CRI.ContainerConfig(json: mutated(container, &numbers), options: .init())
       else { continue }
@@ -119,6 +119,6 @@ private func mutated(_ json: JSON, _ numbers: inout SeededNumbers) -> JSON {
         #expect(error.code == .invalidArgument && error.message.contains(": "), "\(error)")
       }
     }
-    #expect(accepted > 0 && refused > 0)
+    #expect(accepted > 50 && refused > 50)
   }
 }
