@@ -169,7 +169,7 @@ def files_are_bounded_backed_up_and_removed(node):
     node.refuses("aether rollout start firmware/one", "no device matches")
     node.refuses("aether rollout start firmware/one --stages 10%,1%", "spec.stages[1]")
     node.refuses("aether rollout start firmware/one --label ,", "spec.device.label")
-    node.refuses("aether rollout status nothing", 'Deployment "nothing"')
+    node.refuses("aether rollout status nothing", "there is no deployment or pod nothing")
     # Who may not control devices cannot update them, nor make tokens for them.
     token = node.sh(
         "aether user add bob >&2; aether user allow bob --kinds firmwares,rollouts >&2; aether user token bob"
