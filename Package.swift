@@ -160,6 +160,7 @@ let platform: [Module] = [
   tests(
     "GRPC", ["Bytes", "HTTP", "HTTPServer", "Net", "Protobuf", "PythonPeer", "TestAuthority"],
     plugins: ["ProtobufGenerator"]),
+  library("Etcd", in: "Sources/Platform", ["GRPC", "Net", "Protobuf"]),
   system("CRocksDB", apt: "librocksdb-dev"),
   library("RocksDB", in: "Sources/Platform", ["Bytes", "CRocksDB"]), tests("RocksDB"),
   system("CZlib", pkgConfig: "zlib", apt: "zlib1g-dev"), system("CZstd", pkgConfig: "libzstd", apt: "libzstd-dev"),
@@ -205,6 +206,8 @@ let resources: [Module] = [
   library(
     "NodeClient", in: "Sources/Resources",
     ["Arguments", "Bytes", "Client", "Containerfile", "HTTPClient", "JSON", "Model", "System", "WebSocket"]),
+  library(
+    "ClusterAPI", in: "Sources/Resources", ["Gateway", "HTTP", "HTTPServer", "JSON", "Model", "Store", "Tunnels"]),
   library("Containerfile", in: "Sources/Resources", ["JSON"]), tests("Containerfile", ["JSON", "PythonPeer"]),
   library("Tunnels", in: "Sources/Resources", ["Net", "WebSocket"]),
   library("Packages", in: "Sources/Resources"),
@@ -219,6 +222,7 @@ let fleet: [Module] = [
   library("Store", in: "Sources/Fleet", ["Bytes", "JSON", "Model", "RocksDB", "System"]),
   tests("Store", ["JSON", "Model", "RocksDB", "aether-store-torture"]),
   executable("aether-store-torture", in: "Tests/Programs", ["JSON", "Model", "Store"]),
+  library("EtcdStore", in: "Sources/Fleet", ["Bytes", "Etcd", "JSON", "Logging", "Model", "Net", "Store"]),
   library("Control", in: "Sources/Fleet", ["JSON", "Logging", "Model", "Net", "Store"]),
   tests(
     "Control",
@@ -562,6 +566,40 @@ let routes: [Module] = [
   tests("RouteService", ["HTTP", "JSON", "Model"]),
 ]
 
+// MARK: Cluster: several daemons as one
+
+let cluster: [Module] = [
+  library("Scheduler", in: "Sources/Cluster", ["ClusterAPI", "Control", "JSON", "Logging", "Model", "Store"]),
+  library("NodeProtocol", in: "Sources/Cluster", ["GRPC", "Protobuf"], plugins: ["ProtobufGenerator"]),
+  library(
+    "ClusterService", in: "Sources/Cluster",
+    [
+      "Archive", "Arguments", "Artifacts", "Bytes", "ClusterAPI", "Control", "Crypto", "Etcd", "EtcdStore", "GRPC",
+      "Gateway", "HTTP", "HTTPClient", "HTTPServer", "Identity", "Images", "JSON", "Linux", "Logging", "Model", "Net",
+      "Node", "NodeAPI", "NodeProtocol", "Protobuf", "Scheduler", "Secrets", "Store", "System", "Telemetry", "Tunnels",
+      "Version", "WebSocket",
+    ], resources: [.embedInCode("Contract")]),
+  library("ClusterCommands", in: "Sources/Cluster", ["Arguments", "Client", "HTTPClient", "JSON", "Model", "System"]),
+]
+
+// MARK: Kubernetes: a cluster of theirs as a node
+
+let kubernetes: [Module] = [
+  library(
+    "KubernetesClient", in: "Sources/Kubernetes",
+    [
+      "Bytes", "Crypto", "HTTP", "HTTPClient", "JSON", "Logging", "Model", "Net", "System", "Tunnels", "WebSocket",
+      "YAML",
+    ]),
+  library(
+    "KubernetesService", in: "Sources/Kubernetes",
+    [
+      "Arguments", "Bytes", "ClusterAPI", "Control", "Crypto", "Gateway", "HTTP", "HTTPServer", "Images", "JSON",
+      "KubernetesClient", "Logging", "Model", "Net", "Node", "NodeAPI", "Secrets", "Store", "System", "Telemetry",
+      "Tunnels", "WebSocket",
+    ]),
+]
+
 // MARK: Compose: applications in the files of Docker Compose
 
 let compose: [Module] = [
@@ -740,7 +778,8 @@ let programs: [Module] = [
       "MachineService", "Model", "Net", "SecretService", "Store", "SwarmService", "System",
       "Telemetry", "Version", "YAML", "AlertService", "JobService", "WireService", "ConsoleService",
       "AetheriumAPI", "DeviceService", "DeviceTelemetry", "PlacementService", "RolloutService", "Artifacts",
-      "MCPService", "BuildService", "CRIService", "RouteService", "VolumeService",
+      "MCPService", "BuildService", "CRIService", "RouteService", "VolumeService", "ClusterService",
+      "KubernetesService", "EtcdStore",
     ]),
   executable(
     "aether", in: "Sources",
@@ -748,7 +787,7 @@ let programs: [Module] = [
       + [
         "AgentCommands", "AppCommands", "AutomatonCommands", "CellCommands", "HostCommands", "ImageCommands",
         "MachineCommands", "SecretCommands", "SwarmCommands", "AlertCommands", "JobCommands", "ConsoleCommands",
-        "DeviceCommands", "MCPCommands", "ComposeCommands", "VolumeCommands",
+        "DeviceCommands", "MCPCommands", "ComposeCommands", "VolumeCommands", "ClusterCommands",
       ]),
   tests(
     "aether",
@@ -800,7 +839,7 @@ let tools: [Module] = [
 
 let modules =
   core + base + platform + resources + fleet + gateway + cells + machines + agents + swarm + automata + apps + host
-  + images + volumes + routes + compose + cri
+  + images + volumes + routes + compose + cri + cluster + kubernetes
   + secrets + jobs + alerts + wires + devices + console + mcp
   + programs
   + tools

@@ -826,7 +826,20 @@ components:
             labels: {$ref: "#/components/schemas/Labels"}
             annotations: {$ref: "#/components/schemas/Labels"}
             approval: {type: string, description: "Who must agree to every change, such as swarm/grants"}
+            placement: {$ref: "#/components/schemas/NodePlacement"}
         spec: {type: object}
+    NodePlacement:
+      type: object
+      description: "On which nodes of a cluster it may run"
+      additionalProperties: false
+      properties:
+        node: {type: string, description: "The only node that is accepted"}
+        selector: {type: string, description: "Labels of the node, such as zone=a,!spot"}
+        tolerations: {type: array, items: {type: string}, description: "Taints that are accepted: KEY, KEY=VALUE or *"}
+        spreadGroup: {type: string, description: "Resources with the same group are kept apart"}
+        spreadBy: {type: string, description: "The label of nodes over whose values it is spread"}
+        onNodeLoss: {type: string, enum: [move, wait]}
+        moveAfter: {type: string, description: "How long its node must have been away; default 60s"}
     Manifests: {type: array, minItems: 1, maxItems: 256, items: {$ref: "#/components/schemas/Manifest"}}
     Resource:
       type: object
@@ -843,6 +856,7 @@ components:
             labels: {$ref: "#/components/schemas/Labels"}
             annotations: {$ref: "#/components/schemas/Labels"}
             approval: {type: string, description: "Who must agree to every change, such as swarm/grants"}
+            placement: {$ref: "#/components/schemas/NodePlacement"}
             uid: {type: string}
             generation: {type: integer, format: int64}
             revision: {type: integer, format: int64}

@@ -5,6 +5,7 @@ import AppCommands
 import AutomatonCommands
 import CellCommands
 import Client
+import ClusterCommands
 import ComposeCommands
 import ConsoleCommands
 import DeviceCommands
@@ -20,5 +21,5 @@ import VolumeCommands
 let systems: [CommandSet] = [
   CellCommands.all, MachineCommands.all, AgentCommands.all, AutomatonCommands.all, AppCommands.all, ImageCommands.all,
   SwarmCommands.all, SecretCommands.all, HostCommands.all, JobCommands.all, AlertCommands.all, ConsoleCommands.all,
-  DeviceCommands.all, MCPCommands.all, VolumeCommands.all, ComposeCommands.all,
+  DeviceCommands.all, MCPCommands.all, VolumeCommands.all, ComposeCommands.all, ClusterCommands.all,
 ]

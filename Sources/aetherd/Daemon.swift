@@ -65,8 +65,10 @@ enum Daemon {
       folders: configuration.paths.services, store: store,
       audit: try AuditLog(directory: configuration.paths.audit), metrics: metrics)
     context.certificates = certificates
+    context.membership = configuration.services.compactMap(\.membership).first ?? Membership()
     for service in configuration.services { context.services.append(try await service.start(context)) }
-    let controller = Controller(store: store, drivers: context.services.compactMap(\.driver))
+    let controller = Controller(
+      store: store, drivers: context.services.compactMap(\.driver), membership: context.membership)
     try await controller.start()
 
     let gateway = Gateway(

@@ -9,6 +9,7 @@ import AutomatonService
 import BuildService
 import CRIService
 import CellService
+import ClusterService
 import ConsoleService
 import DeviceService
 import DeviceTelemetry
@@ -17,6 +18,7 @@ import Gateway
 import HostService
 import ImageService
 import JobService
+import KubernetesService
 import MCPService
 import PlacementService
 import RolloutService
@@ -32,11 +34,11 @@ let systems: [any ServicePlan] = [
   Planned<CellService>(), Planned<NetworkService>(), Planned<DeploymentService>(),
   Planned<MachineService>(), Planned<DiscoveryService>(), Planned<CRIService>(), Planned<AuraeService>(),
   Planned<GuestService>(),
-  Planned<BuildService>(), Planned<RouteService>(),
+  Planned<BuildService>(), Planned<RouteService>(), Planned<KubernetesService>(),
   Planned<DeviceService>(), Planned<DeviceTelemetryService>(), Planned<PlacementService>(), Planned<RolloutService>(),
   Planned<AutomatonService>(), Planned<AppService>(), Planned<AgentService>(), Planned<SwarmService>(),
   Planned<JobService<CellService>>(), Planned<AlertService>(), Planned<ConsoleService>(),
-  Planned<AetheriumService>(), Planned<MCPService>(),
+  Planned<AetheriumService>(), Planned<MCPService>(), Planned<ClusterService>(),
   // Last, and so stopped first: wires deliver safe values to apps and cells that still run.
   Planned<WireService>(),
 ]

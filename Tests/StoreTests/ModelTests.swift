@@ -55,6 +55,7 @@ private struct Oracle {
       return finish(next, current)
     case .require(_, let revision):
       return revision == current?.metadata.revision ?? 0 ? "unchanged" : "conflict"
+    case .place, .mirror, .discard: return "not modelled"
     }
   }
 

@@ -26,6 +26,16 @@ enum AgentKind {
         PrinterColumn("MESSAGE", "status.message", isWide: true),
       ], validate: validate, rights: rights, consequence: consequence)
     (definition.lendsPath, definition.allowsUnderscores) = (true, true)
+    definition.site = .node { resource in
+      var needs = NodeNeeds()
+      let (spec, tools) = (resource.spec, resource.spec["tools"])
+      needs.tie(resource, to: name, spec["from"]?["agent"]?.stringValue)
+      for automaton in (tools?["automata"]).items { needs.tie(resource, to: "Automaton", automaton.stringValue) }
+      for app in (tools?["apps"]).items { needs.tie(resource, to: "App", app.stringValue) }
+      if spec["isolation"] == "machine" { needs.features = [NodeNeeds.machines] }
+      needs.keepsData = true
+      return needs
+    }
     definition.amounts = { spec in
       var amounts = QuotaAmounts()
       amounts[.agents] = 1

@@ -31,7 +31,14 @@ enum AppKind {
       PrinterColumn("DENIED", "status.capabilities.denied", .list, isWide: true),
       PrinterColumn("MESSAGE", "status.message", isWide: true),
     ],
-    validate: validate, consequence: { DeviceTarget.move($0, from: $1) })
+    validate: validate, consequence: { DeviceTarget.move($0, from: $1) }
+  ).at(
+    .node { resource in
+      var needs = NodeNeeds()
+      needs.needsLeader = resource.spec["device"] != nil
+      needs.keepsData = !needs.needsLeader
+      return needs
+    })
 
   /// All fields can be changed after creation.
   @Sendable static func validate(_ resource: Resource, _ previous: Resource?) throws(APIError) {

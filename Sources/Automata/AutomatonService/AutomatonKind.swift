@@ -28,7 +28,17 @@ enum AutomatonKind {
         (resource.spec["connections"]?.arrayValue ?? []).compactMap { connection in
           connection["from"]?.stringValue.flatMap { ResourceName.parent($0) }
         }
-      }, check: checkPeers), consequence: consequence)
+      }, check: checkPeers), consequence: consequence
+  ).at(
+    .node { resource in
+      var needs = NodeNeeds()
+      for connection in resource.spec["connections"].items {
+        needs.tie(resource, to: resource.kind, ResourceName.parent(connection["from"].text))
+      }
+      needs.needsLeader = resource.spec["device"] != nil
+      needs.keepsData = !needs.needsLeader
+      return needs
+    })
 
   @Sendable static func validate(_ resource: Resource, _ previous: Resource?) throws(APIError) {
     let spec = try AutomatonSpec(resource.spec)

@@ -10,6 +10,7 @@ enum CellKind {
   static let definition = {
     var definition = embedded
     definition.nests = true
+    definition.site = .node(NodeNeeds.init(cellOrMachine:))
     definition.peers = PodCell.containerRule
     definition.quotaFields = [(.memory, "limits.memory"), (.cpu, "limits.cpu")]
     definition.amounts = { spec in

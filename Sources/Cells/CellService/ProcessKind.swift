@@ -6,6 +6,7 @@ import Model
 enum ProcessKind {
   static let definition = {
     var definition = embedded
+    definition.site = .node { _ in NodeNeeds() }
     definition.amounts = { spec in
       var amounts = QuotaAmounts()
       amounts[.processes] = 1

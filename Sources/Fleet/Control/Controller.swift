@@ -12,7 +12,12 @@ public actor Controller {
   public static let eventResourcesMax = 10_000
 
   private let store: ResourceStore
-  private let drivers: [any Driver]
+  private let membership: Membership
+  /// Those that take part: drivers of the control plane only once this daemon leads.
+  private var drivers: [any Driver]
+  private var waitingDrivers: [any Driver]
+  private let sites: [String: Site]
+  private var following: Task<Void, Never>?
   /// The driver of each kind.
   private let byKind: [String: any Driver]
   private let logger = Logger("control")
@@ -35,9 +40,16 @@ public actor Controller {
     var cpuMillicores: Int64?
   }
 
-  public init(store: ResourceStore, drivers: [any Driver]) {
+  public init(store: ResourceStore, drivers: [any Driver], membership: Membership = Membership()) {
     self.store = store
-    self.drivers = drivers
+    self.membership = membership
+    let isLeader = membership.isLeader
+    func waits(_ driver: any Driver) -> Bool {
+      let kinds = type(of: driver).kinds
+      return !isLeader && !kinds.isEmpty && !kinds.contains { $0.definition.site.isNode }
+    }
+    (self.drivers, waitingDrivers) = (drivers.filter { !waits($0) }, drivers.filter(waits))
+    sites = drivers.flatMap { type(of: $0).kinds }.reduce(into: [:]) { $0[$1.definition.kind] = $1.definition.site }
     var byKind: [String: any Driver] = [:]
     for driver in drivers { for kind in type(of: driver).kinds { byKind[kind.definition.kind] = driver } }
     self.byKind = byKind
@@ -50,12 +62,38 @@ public actor Controller {
   public func start() async throws(StoreError) {
     // Subscribed before the first listing, so that nothing in between is missed.
     let reports = drivers.map { $0.reports() }
-    let revision = try await listResources()
+    follow(reports, and: try await listResources())
+    work.append(Task { [weak self] in await self?.sampleUsage() })
+    guard !waitingDrivers.isEmpty else { return }
+    work.append(Task { [weak self, membership] in if await membership.leadership() { await self?.lead() } })
+  }
+
+  private func follow(_ reports: [AsyncStream<NodeReport>], and revision: Int64) {
+    guard !isStopping else { return }
     for reports in reports {
       work.append(Task { [weak self] in for await report in reports { await self?.take(report) } })
     }
-    work.append(Task { [weak self] in await self?.follow(from: revision) })
-    work.append(Task { [weak self] in await self?.sampleUsage() })
+    let task = Task { [weak self] () -> Void in await self?.follow(from: revision) }
+    following = task
+    work.append(task)
+  }
+
+  /// Their resources and their drivers join in the same step, so that nothing of theirs is taken for undeclared work.
+  private func lead() async {
+    following?.cancel()
+    await following?.value
+    let reports = waitingDrivers.map { $0.reports() }
+    repeat {
+      guard let (all, revision) = try? await stored() else { continue }
+      (drivers, waitingDrivers) = (drivers + waitingDrivers, [])
+      step(.driversAdded)
+      step(.resourcesListed(all.filter(isResponsible)))
+      return follow(reports, and: revision)
+    } while (try? await Task.sleep(for: .milliseconds(200))) != nil
+  }
+
+  private func isResponsible(for resource: Resource) -> Bool {
+    sites[resource.kind]?.isNode == true ? membership.hosts(resource) : waitingDrivers.isEmpty
   }
 
   /// Stops making decisions, and waits for the commands in progress, so that nothing is created while workloads are
@@ -79,11 +117,16 @@ public actor Controller {
 
   /// - Returns: the revision from which to watch for changes.
   private func listResources() async throws(StoreError) -> Int64 {
+    let (all, revision) = try await stored()
+    step(.resourcesListed(all.filter(isResponsible)))
+    return revision
+  }
+
+  private func stored() async throws(StoreError) -> ([Resource], revision: Int64) {
     var all: [Resource] = []
     let revision = store.revision
     for kind in byKind.keys.sorted() { all += try await store.all(kind: kind) }
-    step(.resourcesListed(all))
-    return revision
+    return (all, revision)
   }
 
   private func follow(from start: Int64) async {
@@ -107,12 +150,10 @@ public actor Controller {
   }
 
   private func take(_ change: Change) {
-    switch change.type {
-    case .created, .updated: step(.resource(change.resource))
-    case .deleted:
-      records[change.resource.key] = nil
-      step(.resourceRemoved(change.resource.key, uid: change.resource.metadata.uid))
-    }
+    let resource = change.resource
+    if change.type != .deleted, isResponsible(for: resource) { return step(.resource(resource)) }
+    if change.type == .deleted { records[resource.key] = nil }
+    step(.resourceRemoved(resource.key, uid: resource.metadata.uid))
   }
 
   private func take(_ report: NodeReport) {
@@ -201,6 +242,8 @@ public actor Controller {
     _ status: JSON, _ key: ResourceKey, _ uid: WorkloadID
   ) async -> ControlCore.StatusWrite {
     do throws(StoreError) {
+      // It may have been placed elsewhere in the meantime.
+      if membership.node != nil, let stored = try await store.find(key), !isResponsible(for: stored) { return .gone }
       let resource = try await store.updateStatus(key, uid: uid, expected: nil, status: status)
       return .written(revision: resource.metadata.revision)
     } catch {
@@ -226,7 +269,8 @@ public actor Controller {
     step(.timer(key))
   }
 
-  private func keep(_ record: EventRecord) {
+  /// Logs an event, and keeps it among those of its resource.
+  public func keep(_ record: EventRecord) {
     logger.log(
       record.isWarning ? .warning : .info, "\(record.reason): \(record.message)",
       ["resource": record.key.map { .init($0) } ?? "none", "workload": .string(record.workload)])
@@ -264,8 +308,12 @@ public actor Controller {
 
   public typealias Usage = (key: ResourceKey, usage: WorkloadUsage, cpuMillicores: Int64?)
 
-  /// Current use of every running workload of an owner.
-  public func usage(owner: String) -> [Usage] {
+  /// Current use of every running workload of an owner, on all nodes.
+  public func usage(owner: String) async -> [Usage] {
+    localUsage(owner: owner) + (await membership.others?.usage(owner: owner) ?? [])
+  }
+
+  public func localUsage(owner: String) -> [Usage] {
     // An ended workload may still have pages in the kernel's cache; they do not count as usage.
     (usage[ExactString(owner)] ?? [:]).compactMap { uid, sample in present(uid, sample) }
       .filter { $0.usage.taskCount > 0 }
@@ -281,8 +329,13 @@ public actor Controller {
 
   /// Adds to resources what changes too often to be stored: `status.usage` and continuously changing fields.
   public func withLiveStatus(_ resources: [Resource]) async -> [Resource] {
+    let local = await withLocalStatus(resources)
+    return await membership.others?.withLiveStatus(local) ?? local
+  }
+
+  public func withLocalStatus(_ resources: [Resource]) async -> [Resource] {
     var live: [WorkloadID: JSONObject] = [:]
-    for (kind, group) in Dictionary(grouping: resources, by: \.kind) {
+    for (kind, group) in Dictionary(grouping: resources.filter(isResponsible), by: \.kind) {
       guard let driver = byKind[kind] else { continue }
       live.merge(await driver.liveStatus(of: group.map(\.metadata.uid))) { $1 }
     }
@@ -312,11 +365,19 @@ public actor Controller {
   }
 
   /// Recent events of a resource, oldest first.
-  public func events(of key: ResourceKey) -> [EventRecord] { records[key] ?? [] }
+  public func events(of key: ResourceKey) async -> [EventRecord] { await events(owner: key.owner, of: key) }
 
-  /// Recent events of all resources of an owner, oldest first.
-  public func events(owner: String) -> [EventRecord] {
-    records.filter { $0.key.owner.isExactly(owner) }.flatMap(\.value).sorted { $0.at < $1.at }
+  /// Recent events on all nodes, oldest first.
+  ///
+  /// - Parameter key: `nil`: of all resources of the owner.
+  public func events(owner: String, of key: ResourceKey? = nil) async -> [EventRecord] {
+    let others = await membership.others?.events(owner: owner, of: key) ?? []
+    return (localEvents(owner: owner, of: key) + others).sorted { $0.at < $1.at }
+  }
+
+  public func localEvents(owner: String, of key: ResourceKey?) -> [EventRecord] {
+    if let key { return records[key] ?? [] }
+    return records.filter { $0.key.owner.isExactly(owner) }.flatMap(\.value)
   }
 
   /// The workload that contains another one, or would contain it.

@@ -69,6 +69,9 @@ public struct KindDefinition: Sendable {
   public var approves = false
   /// Whether its deletion destroys data that no file can declare again: it is not pruned, nor deleted with its file.
   public var holdsData = false
+  public var site = Site.controlPlane
+  /// The owner of all resources of a kind that describes the cluster. Only administrators see them.
+  public var fixedOwner: String?
 
   public init(
     kind: String, plural: String, singular: String, shortNames: [String] = [], summary: String, schemaJSON: JSON,
@@ -100,7 +103,8 @@ public struct KindDefinition: Sendable {
         "metadata.name", "is \"\(resource.metadata.name)\"",
         accepted: "\(parentKind.lowercased())/name, since a \(kind) is inside a \(parentKind)")
     }
-    try Labels.check(resource.metadata.labels)
+    try Labels.check(resource.metadata.labels.filter { $0.key != Metadata.nodeLabel })
+    _ = try resource.metadata.placement()
     if !isConfidential { try schema.validate(resource.spec, path: "spec") }
     try validate(resource, previous)
   }
@@ -111,7 +115,7 @@ public struct KindDefinition: Sendable {
       "kind": .string(kind), "plural": .string(plural), "singular": .string(singular),
       "shortNames": .array(shortNames.map { .string($0) }), "summary": .string(summary),
       "parentKind": parentKind.map { .string($0) } ?? .null, "columns": .array(columns.map(\.json)),
-      "schema": schemaJSON, "holdsData": .bool(holdsData),
+      "schema": schemaJSON, "holdsData": .bool(holdsData), "runsOnNodes": .bool(site.isNode),
       "path": .string((lendsPath ? "/v1/resources/" : "/v1/") + plural),
     ]
   }
@@ -193,7 +197,7 @@ public enum Labels {
     }
   }
 
-  static func isValid(_ text: String, min: Int) -> Bool {
+  public static func isValid(_ text: String, min: Int) -> Bool {
     (min...lengthMax).contains(text.utf8.count)
       && text.utf8.allSatisfy { byte in
         switch byte {

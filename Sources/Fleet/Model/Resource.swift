@@ -95,6 +95,7 @@ extension Resource {
     if !self.metadata.labels.isEmpty { metadata["labels"] = Resource.json(self.metadata.labels) }
     var plain = self.metadata
     metadata["approval"] = plain.approval.take().map { .string($0) }
+    metadata["placement"] = plain.declaredPlacement.take()
     if !plain.annotations.isEmpty { metadata["annotations"] = Resource.json(plain.annotations) }
     metadata["uid"] = .string(self.metadata.uid)
     metadata["generation"] = .integer(self.metadata.generation)
@@ -130,6 +131,7 @@ extension Resource {
     metadata.labels = try meta.stringMap("labels")
     metadata.annotations = try meta.stringMap("annotations")
     if let approval = try meta.optionalString("approval") { metadata.approval = approval }
+    if let placement = try meta.optionalObject("placement") { metadata.declaredPlacement = placement }
     metadata.uid = try meta.optionalString("uid") ?? ""
     metadata.generation = try meta.optionalInteger("generation") ?? 0
     metadata.revision = try meta.optionalInteger("revision") ?? 0

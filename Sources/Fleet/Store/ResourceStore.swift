@@ -1,6 +1,7 @@
 import JSON
 import Model
 import RocksDB
+import Synchronization
 
 /// The store of all resources: durable, with compare-and-set writes, lists by owner, kind and label, and an ordered
 /// feed of changes.
@@ -17,6 +18,9 @@ public final class ResourceStore: Sendable {
   let pool: BlockingPool
   let options: StoreOptions
   let writer: Writer
+  private let upstream = Mutex<Upstream?>(nil)
+
+  public typealias Upstream = @Sendable ([Write]) async throws(StoreError) -> [WriteOutcome]
 
   /// Opens the store in a directory, which is created if it does not exist; its parent must exist. Blocks.
   ///
@@ -49,6 +53,9 @@ public final class ResourceStore: Sendable {
   /// The revision of the last write.
   public var revision: Int64 { hub.latest }
 
+  /// Makes this store a mirror: from now on, transactions with a declaration (``Write/isDeclaration``) go there.
+  public func sendDeclarations(to upstream: @escaping Upstream) { self.upstream.withLock { $0 = upstream } }
+
   /// Executes several writes atomically: all of them take effect, at consecutive revisions, or none.
   ///
   /// Later writes see the results of earlier ones.
@@ -56,6 +63,9 @@ public final class ResourceStore: Sendable {
   /// - Returns: the outcome of each write, in order.
   public func transaction(_ writes: [Write], within quota: StoreQuota? = nil) async throws(StoreError) -> [WriteOutcome]
   {
+    if let upstream = upstream.withLock({ $0 }), writes.contains(where: \.isDeclaration) {
+      return try await upstream(writes)
+    }
     let writer = writer
     return try await counting { () throws(StoreError) in
       let result: Result<[WriteOutcome], StoreError> = await withCheckedContinuation { continuation in

@@ -17,13 +17,28 @@ public enum Write: Sendable {
   case removeFinalizer(ResourceKey, String, uid: String? = nil)
   /// Writes nothing; fails unless the resource is at the revision (0: does not exist).
   case require(ResourceKey, revision: Int64)
+  /// Sets the node and the status. No other write changes the node, except `mirror`.
+  case place(ResourceKey, uid: String, expected: Int64? = nil, node: String?, status: JSON)
+  /// Stores a resource of another store with its uid, generation and times. One that is already there keeps its status
+  /// and its finalizers.
+  case mirror(Resource)
+  /// Removes the resource without waiting for its finalizers.
+  case discard(ResourceKey, uid: String)
 
   public var key: ResourceKey {
     switch self {
-    case .create(let resource), .update(let resource, _), .apply(let resource, _): resource.key
+    case .create(let resource), .update(let resource, _), .apply(let resource, _), .mirror(let resource): resource.key
     case .updateStatus(let key, _, _, _), .delete(let key, _, _), .removeFinalizer(let key, _, _),
-      .require(let key, _):
+      .require(let key, _), .place(let key, _, _, _, _), .discard(let key, _):
       key
+    }
+  }
+
+  /// Whether it changes what is wanted, as opposed to what is known about it.
+  public var isDeclaration: Bool {
+    switch self {
+    case .create, .update, .apply, .delete: true
+    case .updateStatus, .removeFinalizer, .require, .place, .mirror, .discard: false
     }
   }
 }
@@ -97,6 +112,22 @@ enum WriteRules {
       let stored = current?.metadata.revision ?? 0
       guard stored == revision else { throw .conflict(key, expected: revision, current: stored) }
       return .unchanged
+    case .place(let key, let uid, let expected, let node, let status):
+      var resource = try existing(current, key, uid: uid, expected: expected)
+      (resource.metadata.node, resource.status) = (node, status)
+      try checkDepth(status, "status")
+      return resource == current ? .unchanged : .put(resource)
+    case .mirror(var resource):
+      try check(resource)
+      try checkDepth(resource.status, "status")
+      guard let current else { return .put(resource) }
+      _ = try existing(current, resource.key, uid: resource.metadata.uid, expected: nil)
+      resource.status = current.status
+      (resource.metadata.revision, resource.metadata.finalizers) =
+        (current.metadata.revision, current.metadata.finalizers)
+      return ResourceCodec.encode(resource) == ResourceCodec.encode(current) ? .unchanged : .put(resource)
+    case .discard(let key, let uid):
+      return .remove(try existing(current, key, uid: uid, expected: nil))
     }
   }
 
@@ -118,6 +149,7 @@ enum WriteRules {
     try checkDepth(resource.status, "status")
     var resource = resource
     resource.metadata.uid = uid
+    resource.metadata.node = nil
     resource.metadata.generation = 1
     resource.metadata.createdAt = now
     resource.metadata.deletedAt = nil
@@ -130,6 +162,7 @@ enum WriteRules {
     try check(wanted)
     var resource = current
     resource.metadata.labels = wanted.metadata.labels
+    resource.metadata.node = current.metadata.node
     resource.metadata.annotations = wanted.metadata.annotations
     resource.metadata.finalizers = finalizers
     if !isSame(wanted.spec, current.spec) {
@@ -156,7 +189,7 @@ enum WriteRules {
           field: field, problem: "has \(value.utf8.count) bytes", accepted: "1 to \(StoreLimits.keyComponentBytesMax)")
       }
     }
-    guard metadata.labels.count <= StoreLimits.labelsMax else {
+    guard metadata.labels.count <= StoreLimits.labelsMax + (metadata.node == nil ? 0 : 1) else {
       throw .tooLarge(what: "metadata.labels", size: metadata.labels.count, max: StoreLimits.labelsMax)
     }
     for (name, value) in metadata.labels {

@@ -41,4 +41,7 @@ public struct Caller: Sendable, Equatable {
 
   /// The owner whose resources a list contains; `nil`: all owners.
   public var listedOwner: String? { seesAllOwners ? nil : user }
+
+  /// Whose resources of a kind the caller means.
+  func owner(of kind: KindDefinition?) -> String { isAdministrator ? kind?.fixedOwner ?? user : user }
 }

@@ -24,6 +24,7 @@ struct FieldChange: Equatable {
       let metadata = resource.json["metadata"]
       return JSON.object([:]).with([
         "labels": metadata?["labels"], "annotations": metadata?["annotations"], "approval": metadata?["approval"],
+        "placement": metadata?["placement"],
       ])
     }
     var spec = between(old?.spec ?? [:], new.spec, at: "spec")

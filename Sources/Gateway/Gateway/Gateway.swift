@@ -36,7 +36,8 @@ public final class Gateway: Sendable {
   /// Provides the live state of workloads.
   public let controller: Controller
   public let configuration: Configuration
-  let services: [any Service]
+  public let membership: Membership
+  public let services: [any Service]
   let approvers: [any Approver]
   /// Who callers are; gRPC services use it directly.
   public let access: Access
@@ -55,6 +56,7 @@ public final class Gateway: Sendable {
 
   public init(_ context: ServiceContext, controller: Controller, access: Access, configuration: Configuration) {
     services = context.services
+    membership = context.membership
     approvers = services.compactMap { $0 as? any Approver }
     kinds = KindRegistry(services.flatMap { type(of: $0).kinds.map(\.definition) })
     store = context.store
@@ -85,12 +87,19 @@ public final class Gateway: Sendable {
       serviceRoutes + userRoutes + teamRoutes + identityRoutes + inspectionRoutes
       + services.flatMap { $0.routes(self) } + [watchRoute, liveRoute] + resourceRoutes + local
     // Every kind is below /v1/resources as well.
-    let aliases = resourceRoutes.filter { $0.pattern.hasPrefix("/v1/{kinds}") }.map(limited).map {
+    let aliases = resourceRoutes.filter { $0.pattern.hasPrefix("/v1/{kinds}") }.map(intercepted).map(limited).map {
       Route($0.method, "/v1/resources" + $0.pattern.dropFirst(3), $0.handler)
     }
     return Router(
-      routes.map(guarded).map(limited) + aliases,
+      routes.map(intercepted).map(guarded).map(limited) + aliases,
       middleware: [Subprotocols.adapt] + services.compactMap(\.adapter) + [observe, authenticate, share])
+  }
+
+  private func intercepted(_ route: Route) -> Route { services.reduce(route) { $1.intercept($0, self) } }
+
+  /// The first service of that type or protocol.
+  public func service<Wanted>(_ type: Wanted.Type = Wanted.self) -> Wanted? {
+    services.lazy.compactMap { $0 as? Wanted }.first
   }
 
   /// Limits and error responses for the server that uses the router.

@@ -40,7 +40,8 @@ extension Gateway {
       var found: [Resource] = []
       for parts in names.compactMap({ $0.stringValue?.split(separator: "/", maxSplits: 1).map(String.init) }) {
         guard parts.count == 2, let kind = kinds[parts[0]]?.kind, allows(.get, kind: kind, name: parts[1], by: caller),
-          let resource = try? await store.get(ResourceKey(owner: caller.user, kind: kind, name: parts[1]))
+          let resource = try? await store.get(
+            ResourceKey(owner: caller.owner(of: kinds[kind]), kind: kind, name: parts[1]))
         else { continue }
         found.append(resource)
       }

@@ -37,7 +37,8 @@ extension Gateway {
     try request.requireAccept("application/json")
     let selector = try request.query("selector").first.map { text throws(APIError) in try LabelSelector(text) }
     let limit = try request.queryInteger("limit", 1...Gateway.pageSizeMax) ?? 500
-    let owner = try context.caller().listedOwner
+    let caller = try context.caller()
+    let owner = caller.seesAllOwners ? nil : caller.owner(of: kind)
     let page = try await store.list(
       kind: kind.kind, owner: owner, selector: selector, limit: Int(limit), continue: request.query("continue").first)
     return try .json(
@@ -183,7 +184,8 @@ extension Gateway {
     _ resource: Resource, _ kind: KindDefinition, previous: Resource?, among together: [ResourceKey: Resource],
     by caller: Caller
   ) async throws -> Resource {
-    let resource = ResourceSet.keepingMembership(resource, previous: previous)
+    var resource = ResourceSet.keepingMembership(resource, previous: previous)
+    resource.metadata.node = previous?.metadata.node
     try kind.check(resource, previous: previous)
     try requireDeclaredLimits(resource, kind)
     try await checkApproval(of: resource, kind, previous: previous, by: caller)
@@ -197,7 +199,7 @@ extension Gateway {
   }
 
   /// The resource in the form in which the service of its kind stores it.
-  private func admitted(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource {
+  public func admitted(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource {
     for service in services where type(of: service).kinds.contains(where: { $0.definition.kind == resource.kind }) {
       return try await service.admit(resource, previous: previous)
     }
@@ -327,7 +329,7 @@ extension Gateway {
     guard ResourceName.isValid(name, allowsUnderscores: true) else {
       throw .invalid("name", "is \"\(name.prefix(80))\"", accepted: ResourceName.accepted)
     }
-    return ResourceKey(owner: try context.caller().user, kind: kind, name: name)
+    return ResourceKey(owner: try context.caller().owner(of: kinds[kind]), kind: kind, name: name)
   }
 
   /// - Throws: ``StoreError`` `notFound`.
@@ -354,14 +356,16 @@ extension Gateway {
       throw .invalid("spec", "is \(spec.typeName)", accepted: "object")
     }
     let sent = try Resource(json: json)
-    guard sent.metadata.owner.isEmpty || sent.metadata.owner.isExactly(caller.user) else {
-      throw .invalid("metadata.owner", "is \"\(sent.metadata.owner.prefix(80))\"", accepted: caller.user)
+    let owner = caller.owner(of: kinds[sent.kind])
+    guard sent.metadata.owner.isEmpty || sent.metadata.owner.isExactly(owner) else {
+      throw .invalid("metadata.owner", "is \"\(sent.metadata.owner.prefix(80))\"", accepted: owner)
     }
     let kind = try kinds.require(sent.kind)
+    if kind.fixedOwner != nil { try caller.requireAdministrator() }
     return Resource(
       kind: sent.kind,
       metadata: Metadata(
-        name: sent.metadata.name, owner: caller.user, labels: sent.metadata.labels,
+        name: sent.metadata.name, owner: owner, labels: sent.metadata.labels,
         annotations: sent.metadata.annotations, finalizers: kind.finalizers),
       spec: sent.spec)
   }

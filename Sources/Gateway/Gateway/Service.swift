@@ -42,6 +42,8 @@ public protocol Service: Sendable {
   func routes(_ gateway: Gateway) -> [Route]
   /// Sees every request before the gateway does, and its response afterwards: for the conventions of another system's API.
   var adapter: HTTPMiddleware? { get }
+  /// Changes how a route of any service is answered, after the caller has been identified and authorized.
+  func intercept(_ route: Route, _ gateway: Gateway) -> Route
   /// Starts what needs the gateway, such as listeners for other protocols.
   ///
   /// - Returns: ends it, when the API stops accepting requests.
@@ -61,6 +63,7 @@ extension Service {
   public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] { [] }
   public var bodyBytesMax: Int { 0 }
   public var adapter: HTTPMiddleware? { nil }
+  public func intercept(_ route: Route, _ gateway: Gateway) -> Route { route }
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void { {} }
   public func ready() {}
 }
@@ -87,6 +90,8 @@ public protocol ServiceSettings: Sendable {
   static var options: [Option] { get }
   /// Further names in DNS for the certificate of the gateway.
   var serverNames: [String] { get }
+  /// `nil`: these settings do not make the daemon part of a cluster.
+  var membership: Membership? { get }
 
   init()
   /// - Throws: an error for the first invalid field.
@@ -104,6 +109,7 @@ public protocol ServiceSettings: Sendable {
 extension ServiceSettings {
   public static var options: [Option] { [] }
   public var serverNames: [String] { [] }
+  public var membership: Membership? { nil }
   public mutating func take(_ arguments: ParsedArguments) {}
   public mutating func enter(
     _ arguments: [String], _ folders: ServiceFolders, _ say: @escaping @Sendable (String) -> Void
@@ -130,6 +136,7 @@ public struct ServiceContext: Sendable {
   public let metrics: MetricsRegistry
   /// Issues identities to workloads.
   public var certificates: CertificateIssuer?
+  public var membership = Membership()
   /// The services that were started before.
   public var services: [any Service] = []
 
@@ -172,6 +179,7 @@ public protocol ServicePlan: Sendable {
   var section: String { get }
   var options: [Option] { get }
   var serverNames: [String] { get }
+  var membership: Membership? { get }
   var kinds: [ControlledKind] { get }
   var features: [ServiceFeature] { get }
   mutating func read(_ section: JSON) throws(APIError)
@@ -190,6 +198,7 @@ public struct Planned<S: Service>: ServicePlan {
   public var section: String { S.Settings.section }
   public var options: [Option] { S.Settings.options }
   public var serverNames: [String] { settings.serverNames }
+  public var membership: Membership? { settings.membership }
   public var kinds: [ControlledKind] { S.kinds }
   public var features: [ServiceFeature] { S.features() }
   public mutating func read(_ section: JSON) throws(APIError) { try settings.read(section) }

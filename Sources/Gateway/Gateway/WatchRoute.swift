@@ -28,8 +28,9 @@ extension Gateway {
     let wanted = chosen
     let selector = try request.query("selector").first.map { text throws(APIError) in try LabelSelector(text) }
     let since = try request.queryInteger("since", 0...Int64.max)
-    let filter = ChangeFilter(
-      kind: wanted.count == 1 ? wanted.first : nil, owner: caller.user, selector: selector)
+    let only = wanted.count == 1 ? wanted.first : nil
+    let owner = caller.owner(of: only.flatMap { kinds[$0] })
+    let filter = ChangeFilter(kind: only, owner: owner, selector: selector)
     let names = wanted.isEmpty ? kinds.kinds.map(\.kind) : kinds.kinds.map(\.kind).filter(wanted.contains)
     // An invalid `since` is reported as a response to the request, not as an event.
     if let since { _ = try store.changes(since: since, filter: filter) }
@@ -37,7 +38,7 @@ extension Gateway {
       do {
         try await withExpiry(of: caller, socket) { [self] in
           var position = since ?? 0
-          if since == nil { position = try await sendPresent(names, caller, selector, socket) }
+          if since == nil { position = try await sendPresent(names, owner, selector, socket) }
           for try await change in try store.changes(since: position, filter: filter) {
             guard wanted.isEmpty || wanted.contains(change.resource.kind) else { continue }
             try await socket.send(change.event(shown(change.resource)).text())
@@ -55,7 +56,7 @@ extension Gateway {
   ///
   /// - Returns: the revision from which changes continue without a gap.
   private func sendPresent(
-    _ names: [String], _ caller: Caller, _ selector: LabelSelector?, _ socket: WebSocket
+    _ names: [String], _ owner: String, _ selector: LabelSelector?, _ socket: WebSocket
   ) async throws -> Int64 {
     // The revision of the first page: a change during the listing is sent twice rather than missed.
     var revision: Int64?
@@ -63,7 +64,7 @@ extension Gateway {
       var next: String?
       repeat {
         let page = try await store.list(
-          kind: kind, owner: caller.user, selector: selector, limit: Int(Gateway.pageSizeMax), continue: next)
+          kind: kind, owner: owner, selector: selector, limit: Int(Gateway.pageSizeMax), continue: next)
         revision = revision ?? page.revision
         for item in page.items {
           let event: JSON = [

@@ -21,6 +21,12 @@ enum MachineKind {
         PrinterColumn("ADDRESSES", "status.addresses", .list, isWide: true),
         PrinterColumn("MESSAGE", "status.message", isWide: true),
       ], validate: validate, rights: rights, consequence: consequence)
+    definition.site = .node { resource in
+      var needs = NodeNeeds(cellOrMachine: resource)
+      needs.tie(resource, to: SnapshotCore.definition.kind, resource.spec["from"]?.stringValue)
+      needs.keepsData = true
+      return needs
+    }
     definition.amounts = { spec in
       var amounts = QuotaAmounts()
       amounts[.memory] = QuotaAmounts.bounded(spec.quantity("memory", .bytes) ?? MachineSpec.defaultMemory)

@@ -19,6 +19,13 @@ struct SnapshotCore: WorkloadCore {
       if let previous, previous.spec != resource.spec {
         throw .invalid("spec.machine", "cannot be changed", accepted: "a snapshot of another name")
       }
+    }
+  ).at(
+    .node { resource in
+      var needs = NodeNeeds()
+      needs.tie(resource, to: "Machine", resource.spec["machine"]?.stringValue)
+      (needs.keepsData, needs.features) = (true, [NodeNeeds.machines])
+      return needs
     })
 
   private struct Spec: WorkloadSpec {

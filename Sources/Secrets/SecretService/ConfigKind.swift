@@ -15,5 +15,6 @@ enum ConfigKind {
       try SecretSpec.check(resource.spec)
       _ = try SecretSpec.plain(resource.spec, of: resource.key)
     },
-    consequence: { $0.spec == $1.spec ? nil : "what uses it reloads or restarts, as its onChange says" })
+    consequence: { $0.spec == $1.spec ? nil : "what uses it reloads or restarts, as its onChange says" }
+  ).at(.withUsers)
 }

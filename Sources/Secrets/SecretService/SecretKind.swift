@@ -16,7 +16,8 @@ enum SecretKind {
         PrinterColumn("REGISTRY", "spec.registry"),
         PrinterColumn("AGE", "metadata.createdAt", .age),
       ],
-      validate: { (resource, _) throws(APIError) in try SecretSpec.check(resource.spec) })
+      validate: { (resource, _) throws(APIError) in try SecretSpec.check(resource.spec) }
+    ).at(.withUsers)
     definition.isConfidential = true
     return definition
   }()

@@ -31,6 +31,11 @@ enum VolumeKind {
       ], validate: validate)
     definition.holdsData = true
     definition.quotaFields = [(.volumes, "size")]
+    definition.site = .node { _ in
+      var needs = NodeNeeds()
+      (needs.keepsData, needs.isPassive) = (true, true)
+      return needs
+    }
     definition.amounts = { spec in
       var amounts = QuotaAmounts()
       amounts[.volumes] = QuotaAmounts.bounded(spec.quantity("size", .bytes))

@@ -74,7 +74,15 @@ enum WireKind {
     ],
     validate: { (resource, _) throws(APIError) in _ = try WireSpec(resource.spec) },
     // What listens on the node's own addresses is otherwise open only to cells that share its network.
-    rights: { $0.spec.flag("allowLocal") == true ? [.init("spec.allowLocal", .namespace("network"))] : [] })
+    rights: { $0.spec.flag("allowLocal") == true ? [.init("spec.allowLocal", .namespace("network"))] : [] }
+  ).at(
+    .node { resource in
+      var needs = NodeNeeds()
+      for end in WireService.accesses(of: resource, previous: nil) where end.kind != "Secret" {
+        needs.tie(resource, to: end.kind, end.name)
+      }
+      return needs
+    })
 }
 
 extension MetricsRegistry {

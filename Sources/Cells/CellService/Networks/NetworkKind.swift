@@ -31,7 +31,8 @@ enum NetworkKind {
       },
       rights: { resource in
         ["range", "range6"].filter { resource.spec[$0] != nil }.map { .init("spec.\($0)", .networkRange) }
-      })
+      }
+    ).at(.withUsers)
     // As in Compose's `shop_default`.
     definition.allowsUnderscores = true
     return definition

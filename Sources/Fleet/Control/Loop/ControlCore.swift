@@ -25,6 +25,8 @@ public struct ControlCore: Sendable {
     case restartRequested(WorkloadID)
     /// Reports of the node may have been missed.
     case nodeStale
+    /// Further drivers take part from now on: nothing is decided until they have been asked.
+    case driversAdded
     /// The answer to ``Effect/listNode(_:)``.
     case nodeListed(Int, Result<[any WorkloadObservation], NodeFailure>)
     /// With the observed state of the workload after the command.
@@ -73,6 +75,7 @@ public struct ControlCore: Sendable {
   private var queue = DirtyQueue()
   private var areResourcesKnown = false
   private var isNodeKnown = false
+  private var firstCompleteListing = 0
   private var listing = NodeListing()
   private let kinds: [String: ControlledKind]
   /// Workloads by the workload that contains them.
@@ -119,6 +122,9 @@ public struct ControlCore: Sendable {
       entries[uid]?.core?.restart()
       queue.push(uid)
     case .nodeStale: requestListing(&effects)
+    case .driversAdded:
+      (isNodeKnown, firstCompleteListing) = (false, listing.number + 1)
+      requestListing(&effects)
     case .nodeListed(let number, let result): takeListing(number, result, now, &effects)
     case .commandFinished(let uid, let result): takeResult(uid, result, now, &effects)
     case .statusWritten(let uid, let write): takeStatusWrite(uid, write, now)
@@ -295,7 +301,7 @@ public struct ControlCore: Sendable {
       let retryAt = now + listing.noteFailure()
       effects.append(.setTimer(.node, retryAt))
     case .success(let observations):
-      isNodeKnown = true
+      isNodeKnown = number >= firstCompleteListing
       listing.noteSuccess()
       let listed = Dictionary(observations.map { ($0.workload, $0) }) { first, _ in first }
       for uid in listed.keys where entries[uid] == nil { entries[uid] = Entry() }

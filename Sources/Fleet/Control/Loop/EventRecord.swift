@@ -13,6 +13,12 @@ public struct EventRecord: Sendable, Equatable {
   public var reason: String
   /// A sentence for people.
   public var message: String
+
+  public init(at: Timestamp, key: ResourceKey?, workload: WorkloadID, isWarning: Bool, reason: String, message: String)
+  {
+    (self.at, self.key, self.workload) = (at, key, workload)
+    (self.isWarning, self.reason, self.message) = (isWarning, reason, message)
+  }
 }
 
 extension EventRecord {

@@ -1,0 +1,9 @@
+import Arguments
+import Client
+
+/// Commands for nodes, beyond those that every kind has.
+public enum ClusterCommands {
+  public static let all = CommandSet([
+    Command("node", "Add, drain and remove the machines of a cluster", subcommands: [])
+  ])
+}

@@ -1,0 +1,79 @@
+import JSON
+import Model
+import Synchronization
+
+/// The place of a daemon in its cluster. A single machine has no name, and leads.
+///
+/// Leadership is only ever gained: a daemon that loses it restarts in place, so that nothing goes on in its name.
+public final class Membership: Sendable {
+  private struct State {
+    var isLeader: Bool
+    var waiting: [Int: CheckedContinuation<Void, Never>] = [:]
+    var waitCount = 0
+    var represented: [String: Set<String>] = [:]
+    var others: (any OtherNodes)?
+  }
+
+  /// The name of this node.
+  public let node: String?
+  private let state: Mutex<State>
+
+  public init(node: String? = nil, isLeader: Bool = true) {
+    self.node = node
+    state = Mutex(State(isLeader: isLeader))
+  }
+
+  public var isLeader: Bool { state.withLock { $0.isLeader } }
+
+  public func lead() {
+    let waiting = state.withLock { state in
+      defer { (state.isLeader, state.waiting) = (true, [:]) }
+      return state.waiting.values
+    }
+    for continuation in waiting { continuation.resume() }
+  }
+
+  /// Returns when this daemon leads. What must run once in a cluster starts after this.
+  ///
+  /// - Returns: false if the task was cancelled first.
+  public func leadership() async -> Bool {
+    let number = state.withLock { state in
+      state.waitCount += 1
+      return state.waitCount
+    }
+    await withTaskCancellationHandler {
+      await withCheckedContinuation { continuation in
+        state.withLock { state in
+          if state.isLeader || Task.isCancelled { continuation.resume() } else { state.waiting[number] = continuation }
+        }
+      }
+    } onCancel: {
+      state.withLock { $0.waiting.removeValue(forKey: number) }?.resume()
+    }
+    return !Task.isCancelled
+  }
+
+  /// Lets the leader's drivers run these kinds for a node that has no daemon. Before the control loop starts.
+  public func represent(_ node: String, kinds: Set<String>) { state.withLock { $0.represented[node] = kinds } }
+
+  /// Whether this daemon's drivers are responsible for a resource of a kind that runs on nodes.
+  public func hosts(_ resource: Resource) -> Bool {
+    guard let node else { return true }
+    guard let placed = resource.metadata.node else { return false }
+    return placed == node || state.withLock { $0.isLeader && $0.represented[placed]?.contains(resource.kind) == true }
+  }
+
+  public var others: (any OtherNodes)? {
+    get { state.withLock { $0.others } }
+    set { state.withLock { $0.others = newValue } }
+  }
+}
+
+/// What only the control loops of other nodes know. Nodes that do not answer in time are left out.
+public protocol OtherNodes: Sendable {
+  /// - Returns: the same resources, in the same order.
+  func withLiveStatus(_ resources: [Resource]) async -> [Resource]
+  func usage(owner: String) async -> [Controller.Usage]
+  /// - Parameter key: `nil`: of all resources of the owner.
+  func events(owner: String, of key: ResourceKey?) async -> [EventRecord]
+}
