@@ -23,3 +23,8 @@ public protocol SecretSource: Sendable {
     registry: String, owner: String
   ) async throws(APIError) -> (username: String, password: Secret)?
 }
+
+/// The service that has the daemon's keys.
+public protocol SecretKeeper: Sendable {
+  var keys: SecretKeys { get }
+}

@@ -137,6 +137,21 @@ public enum SecretSpec {
     return opened
   }
 
+  /// A specification that declares the values of a stored one, for a daemon with other keys.
+  public static func unsealed(_ spec: JSON, of resource: ResourceKey, by keys: SecretKeys) throws(APIError) -> JSON {
+    var values: JSONObject = [:]
+    for (name, value) in try opened(spec, of: resource, by: keys).sorted(by: { $0.key < $1.key }) {
+      values.appendUnique(name, .string(value.withBytes { Base64.encode($0) }))
+    }
+    var unsealed: JSONObject = [Values.binary.rawValue: .object(values)]
+    unsealed["registry"] = spec["registry"]
+    return .object(unsealed)
+  }
+
+  public static func hasSealedValues(_ spec: JSON) -> Bool {
+    values(of: spec).contains { SecretKeys.isSealed($0.text) }
+  }
+
   /// The values of a `Config`, which has the form of a secret and is not sealed.
   ///
   /// - Parameter spec: a valid one.

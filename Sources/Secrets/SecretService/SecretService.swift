@@ -8,11 +8,11 @@ import Secrets
 import Store
 
 /// Secrets, sealed before they are stored, and configurations. Other systems read both through ``SecretSource``.
-public struct SecretService: Service {
+public struct SecretService: Service, SecretKeeper {
   public static let kinds = [SecretKind.definition, ConfigKind.definition].map(ControlledKind.stored)
   public static var contract: [UInt8] { PackageResources.secrets_yaml }
 
-  let keys: SecretKeys
+  public let keys: SecretKeys
   let store: ResourceStore
   private let logger = Logger("secrets")
 
