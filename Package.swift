@@ -569,7 +569,9 @@ let routes: [Module] = [
 // MARK: Cluster: several daemons as one
 
 let cluster: [Module] = [
-  library("Scheduler", in: "Sources/Cluster", ["ClusterAPI", "Control", "JSON", "Logging", "Model", "Store"]),
+  library(
+    "Scheduler", in: "Sources/Cluster", ["ClusterAPI", "Control", "Gateway", "JSON", "Logging", "Model", "Store"]),
+  tests("Scheduler", ["ClusterAPI", "JSON", "Model", "Store"]),
   library("NodeProtocol", in: "Sources/Cluster", ["GRPC", "Protobuf"], plugins: ["ProtobufGenerator"]),
   library(
     "ClusterService", in: "Sources/Cluster",

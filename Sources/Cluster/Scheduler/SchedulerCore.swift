@@ -1,1 +1,279 @@
-// To be written.
+import ClusterAPI
+import JSON
+import Model
+import Store
+
+/// Decides where work runs: a value without I/O, clock or randomness. It decides from the present state alone, so a new
+/// leader goes on where the last one ended.
+struct SchedulerCore: Sendable {
+  /// How long a node may be away before the statuses of its work say so: a daemon restarts within that.
+  static let unknownAfter = Duration.seconds(5)
+  /// How long what is passive waits for its first user, who then decides where both go.
+  static let userPatience = Duration.seconds(1)
+  /// How long a replica that has moved, and does not get ready, holds up the next.
+  static let settlingMax = Duration.seconds(120)
+
+  /// Each is answered by ``finish(_:retryAt:problem:)``.
+  struct Step: Sendable, Equatable {
+    enum Action: Sendable, Equatable {
+      /// On a node that has nothing of them.
+      case place(String)
+      /// With their data.
+      case move(String)
+      case markUnschedulable(String)
+      /// Nobody knows how they are.
+      case markUnknown(node: String)
+      /// Deleted, and no node is going to confirm that.
+      case release
+    }
+
+    var action: Action
+    var workloads: [Workload]
+  }
+
+  private let kinds: KindRegistry
+  private let leader: String
+  /// Nodes have not been away for longer than somebody has waited for them.
+  private let startedAt: Timestamp
+  private(set) var inventory: Inventory
+  /// As they are stored; the inventory has those that are under way on their targets.
+  private var stored: [ResourceKey: (workload: Workload, revision: Int64, mark: Mark?, isSettled: Bool)] = [:]
+  private var targets: [ResourceKey: String] = [:]
+  private var busy: Set<ResourceKey> = []
+  private var dirty: Set<ResourceKey> = []
+  /// By the second.
+  private var wakes: [Int64: Set<ResourceKey>] = [:]
+  private var notBefore: [ResourceKey: Timestamp] = [:]
+  /// Why a group cannot go where it should, by its first member. They are tried again whenever room is made.
+  private(set) var blocked: [ResourceKey: String] = [:]
+  private var hasMoreRoom = false
+  private var blockedTriedAt = Timestamp(milliseconds: 0)
+  /// For each set of replicas, those that have moved and are not ready yet.
+  private var settling: [ResourceKey: [(keys: [ResourceKey], until: Timestamp)]] = [:]
+
+  /// What the scheduler has written into a status.
+  private enum Mark: Equatable {
+    case unschedulable(String)
+    /// Or it has ended, which stays true.
+    case unknown
+  }
+
+  init(kinds: KindRegistry, leader: String, at now: Timestamp) {
+    (self.kinds, self.leader, startedAt, inventory) = (kinds, leader, now, Inventory(kinds))
+  }
+
+  // MARK: Events
+
+  mutating func take(_ resource: Resource, isRemoved: Bool = false, at now: Timestamp) {
+    let key = resource.key
+    if resource.kind == NodeRecord.kind { return take(isRemoved ? nil : .init(NodeRecord(resource)), of: key.name) }
+    guard let workload = Workload(resource, kinds) else {
+      return dirty.formUnion(inventory.set(isRemoved ? nil : try? resource.metadata.placement(), ofMaker: key))
+    }
+    let old = stored[key]
+    guard resource.metadata.revision > old?.revision ?? 0 else { return }
+    let mark: Mark? =
+      resource.phase == "Unknown" || resource.hasEnded
+      ? .unknown : resource.status["reason"] == "Unschedulable" ? .unschedulable(resource.status["message"].text) : nil
+    stored[key] = isRemoved ? nil : (workload, resource.metadata.revision, mark, resource.isSettled)
+    if old?.mark != mark { dirty.insert(key) }
+    guard isRemoved || old?.workload != workload else { return }
+    if isRemoved { (notBefore[key], blocked[key]) = (nil, nil) }
+    if old == nil, !isRemoved, workload.needs.isPassive, workload.placement == nil, workload.node == nil {
+      notBefore[key] = now + Self.userPatience
+    }
+    if old?.workload.node != nil { hasMoreRoom = true }
+    // What was tied to it is a group of its own now.
+    if isRemoved || old?.workload.edges != workload.edges {
+      dirty.formUnion(inventory.workloads[key]?.edges ?? [])
+      if isRemoved { dirty.formUnion(inventory.neighbours(of: key)) }
+    }
+    refresh(key)
+  }
+
+  /// What a step has written, ahead of the feed. That may have told of its removal already.
+  mutating func take(_ outcome: WriteOutcome, at now: Timestamp) {
+    guard let resource = outcome.resource, stored[resource.key]?.workload.uid == resource.metadata.uid else { return }
+    take(resource, isRemoved: outcome.action == .removed, at: now)
+  }
+
+  private mutating func take(_ offer: Candidate.Offer?, of node: String) {
+    guard inventory.nodes[node]?.offer != offer else { return }
+    inventory.set(offer, ofNode: node)
+    dirty.formUnion(inventory.nodes[node]?.residents ?? [])
+    (hasMoreRoom, blockedTriedAt) = (true, Timestamp(milliseconds: 0))
+  }
+
+  /// - Parameter retryAt: it has failed.
+  mutating func finish(_ step: Step, retryAt: Timestamp? = nil, problem: String? = nil) {
+    for key in step.workloads.map(\.key) {
+      busy.remove(key)
+      targets[key] = nil
+      if stored[key] != nil { notBefore[key] = retryAt }
+      refresh(key)
+    }
+    if let problem, let first = step.workloads.first?.key, stored[first] != nil { blocked[first] = problem }
+  }
+
+  private mutating func refresh(_ key: ResourceKey) {
+    var workload = stored[key]?.workload
+    if let target = targets[key] { workload?.node = target }
+    inventory.set(workload, for: key)
+    dirty.insert(key)
+  }
+
+  // MARK: Plans
+
+  /// When to plan again, unless something changes first.
+  var wakeAt: Timestamp? {
+    let retry = hasMoreRoom && !blocked.isEmpty ? blockedTriedAt + .seconds(1) : nil
+    return [wakes.keys.min().map { Timestamp(milliseconds: $0 * 1000) }, retry].compactMap(\.self).min()
+  }
+
+  mutating func plan(at now: Timestamp) -> [Step] {
+    for second in wakes.keys where second * 1000 <= now.milliseconds {
+      dirty.formUnion(wakes.removeValue(forKey: second) ?? [])
+    }
+    if hasMoreRoom, now >= blockedTriedAt + .seconds(1) {
+      dirty.formUnion(blocked.keys)
+      (hasMoreRoom, blockedTriedAt) = (false, now)
+    }
+    var (steps, done, open) = ([Step](), Set<ResourceKey>(), dirty)
+    dirty = []
+    // A network stands for its members.
+    for key in open where stored[key] == nil { open.formUnion(inventory.neighbours(of: key).prefix(1)) }
+    for key in open.sorted() where stored[key] != nil && !done.contains(key) {
+      let group = inventory.group(of: key)
+      done.formUnion(group.keys)
+      guard !group.keys.contains(where: busy.contains) else { continue }
+      for step in plan(group, now) where !step.workloads.isEmpty {
+        begin(step)
+        steps.append(step)
+      }
+    }
+    return steps
+  }
+
+  private mutating func begin(_ step: Step) {
+    for var workload in step.workloads {
+      busy.insert(workload.key)
+      switch step.action {
+      case .place(let node), .move(let node):
+        (targets[workload.key], workload.node) = (node, node)
+        inventory.set(workload, for: workload.key)
+      case .markUnschedulable, .markUnknown, .release: break
+      }
+    }
+  }
+
+  private mutating func plan(_ whole: Group, _ now: Timestamp) -> [Step] {
+    guard let first = whole.keys.first else { return [] }
+    /// Whether a time has come; if not, the group is looked at again then.
+    func hasCome(_ time: Timestamp) -> Bool {
+      if time > now { wakes[(time.milliseconds + 999) / 1000, default: []].insert(first) }
+      return time <= now
+    }
+    // The first user of what is passive does not wait with it.
+    let isUnused = whole.members.allSatisfy(\.needs.isPassive)
+    let delayed = whole.members.filter { isUnused || !$0.needs.isPassive || $0.node != nil }
+    guard delayed.compactMap({ notBefore[$0.key] }).max().map(hasCome) ?? true else { return [] }
+    for key in whole.keys { (notBefore[key], blocked[key]) = (nil, nil) }
+
+    let away = Dictionary(grouping: whole.members.filter { awaySince($0) != nil }) { $0.node ?? "" }
+    func isLost(_ member: Workload) -> Bool { awaySince(member).map { hasCome($0 + whole.moveAfter) } ?? false }
+    let released = whole.members.filter { $0.isDeleting && ($0.node == nil || isLost($0)) }
+    if !released.isEmpty { return [Step(action: .release, workloads: released.reversed())] }
+
+    var group = whole
+    group.members.removeAll(where: \.isDeleting)
+    let isHeld = group.members.contains { awaySince($0) != nil && !(group.movesOnLoss && isLost($0)) }
+    var steps: [Step] = []
+    if isHeld, let node = away.keys.min() {
+      if group.members.contains(where: { $0.node == nil }) {
+        steps = block(group, "waits for node \(node), which is unreachable and has what this is tied to")
+      }
+    } else if !isAtHome(group) {
+      switch inventory.choose(for: group, leader: leader) {
+      case .success(let node): return bring(group, to: node, now)
+      case .failure(let reason): steps = block(group, reason.message)
+      }
+    }
+    for (node, members) in away.sorted(by: { $0.key < $1.key }) {
+      guard let since = members.first.flatMap(awaySince), hasCome(since + Self.unknownAfter) else { continue }
+      let unmarked = members.filter { stored[$0.key]?.mark != .unknown }
+      steps.append(Step(action: .markUnknown(node: node), workloads: unmarked))
+    }
+    return steps
+  }
+
+  /// `nil`: it has no node, or one that is connected.
+  private func awaySince(_ workload: Workload) -> Timestamp? {
+    guard let node = workload.node else { return nil }
+    guard let offer = inventory.nodes[node]?.offer, !offer.isRemoved else { return Timestamp(milliseconds: 0) }
+    return offer.awaySince.map { max($0, startedAt) }
+  }
+
+  private func isAtHome(_ group: Group) -> Bool {
+    guard let first = group.members.first else { return true }
+    guard let home = first.node, awaySince(first) == nil, group.members.allSatisfy({ $0.node == home }) else {
+      return false
+    }
+    return inventory.nodes[home]?.objection(to: group, leader: leader) == nil
+  }
+
+  private mutating func block(_ group: Group, _ message: String) -> [Step] {
+    if let first = group.keys.first { blocked[first] = message }
+    let unmarked = group.members.filter { $0.node == nil && stored[$0.key]?.mark != .unschedulable(message) }
+    return [Step(action: .markUnschedulable(message), workloads: unmarked)]
+  }
+
+  private mutating func bring(_ group: Group, to node: String, _ now: Timestamp) -> [Step] {
+    let coming = group.members.filter { $0.node != node }
+    let running = coming.filter { $0.node != nil && awaySince($0) == nil }
+    guard !running.isEmpty else { return [Step(action: .place(node), workloads: coming)] }
+    guard mayDisturb(group, now) else {
+      wakes[now.milliseconds / 1000 + 1, default: []].formUnion(group.keys.prefix(1))
+      return []
+    }
+    // The rest follows when these have arrived.
+    return [Step(action: running.contains(where: \.needs.keepsData) ? .move(node) : .place(node), workloads: running)]
+  }
+
+  /// A quarter of a pod's replicas, and at least one, may be on their way at a time.
+  private mutating func mayDisturb(_ group: Group, _ now: Timestamp) -> Bool {
+    for (set, _) in group.spreads {
+      let unready = (settling[set] ?? []).filter { keys, until in
+        until > now && keys.contains { busy.contains($0) || stored[$0]?.isSettled == false }
+      }
+      settling[set] = unready.isEmpty ? nil : unready
+      if unready.count >= max(1, inventory.members(of: set) / 4) { return false }
+    }
+    for (set, _) in group.spreads { settling[set, default: []].append((group.keys, now + Self.settlingMax)) }
+    return true
+  }
+
+  // MARK: Nodes
+
+  /// The fields of each node's status that are the scheduler's.
+  var reports: [String: JSONObject] {
+    var stuck: [String: (count: Int, key: ResourceKey, why: String)] = [:]
+    for (key, why) in blocked {
+      guard let node = stored[key]?.workload.node else { continue }
+      let earlier = stuck[node] ?? (0, key, why)
+      stuck[node] = key < earlier.key ? (earlier.count + 1, key, why) : (earlier.count + 1, earlier.key, earlier.why)
+    }
+    let leaving = Set(targets.keys.compactMap { stored[$0]?.workload.node })
+    return inventory.nodes.compactMapValues { node in
+      guard let offer = node.offer else { return nil }
+      let isEmpty = node.residents.isEmpty && !leaving.contains(node.name)
+      let phase =
+        offer.awaySince != nil
+        ? "Unreachable"
+        : offer.isDraining ? (isEmpty ? "Drained" : "Draining") : offer.isCordoned ? "Cordoned" : "Ready"
+      let message = stuck[node.name].map { count, key, why in
+        "\(key.kind.lowercased()) \(key.name) of \(key.owner)\(count > 1 ? " and \(count - 1) more" : "") cannot leave: \(why)"
+      }
+      return ["phase": .string(phase), "allocated": node.allocated.json, "message": message.map(JSON.string) ?? .null]
+    }
+  }
+}

@@ -20,6 +20,7 @@ public enum Description {
       metadata?["labels"]?.objectValue?.members.map { "\($0.name)=\($0.value.stringValue ?? "")" }.joined(
         separator: ", "))
     line("Approval", metadata?["approval"]?.stringValue)
+    line("Placement", metadata?["placement"]?.text())
     line("Created", metadata?["createdAt"]?.stringValue)
     line("Deleting", metadata?["deletedAt"]?.stringValue)
     line(

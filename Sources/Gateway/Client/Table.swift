@@ -25,7 +25,11 @@ public struct Table {
 extension KindDescription {
   /// - Parameter hasKind: whether names are printed as KIND/NAME.
   public func table(_ items: [JSON], isWide: Bool, hasKind: Bool, now: Timestamp) -> Table {
-    let columns = columns.filter { isWide || !$0.isWide }
+    var columns = columns.filter { isWide || !$0.isWide }
+    if items.contains(where: { $0["metadata"]?["labels"]?[Metadata.nodeLabel] != nil }) {
+      let place = columns.firstIndex { $0.format == .age } ?? columns.count
+      columns.insert(PrinterColumn("NODE", "metadata.labels.\(Metadata.nodeLabel)"), at: place)
+    }
     var table = Table(columns.map(\.title))
     for item in items {
       table.add(

@@ -1,0 +1,263 @@
+import ClusterAPI
+import Control
+import JSON
+import Logging
+import Model
+import Store
+
+/// The shell around ``SchedulerCore``: follows the store, and carries out its steps. Runs on the leader.
+public actor Scheduler {
+  private static let writesAtOnceMax = 128
+  private static let movesAtOnceMax = 4
+  private static let movedTogetherMax = 200
+  private static let moveRetryDelay = Duration.seconds(10)
+  private static let writeRetryDelay = Duration.milliseconds(300)
+  private static let reportInterval = Duration.milliseconds(250)
+
+  private let store: ResourceStore
+  private let controller: Controller
+  private let kinds: KindRegistry
+  private let leader: String
+  private let mover: any Mover
+  private let logger = Logger("scheduler")
+  private var core: SchedulerCore
+  private var writes: ArraySlice<SchedulerCore.Step> = []
+  private var moves: [String: [SchedulerCore.Step]] = [:]
+  private var (writeCount, moveCount) = (0, 0)
+  /// The feed, the timer and finished steps all say here that there may be something to do.
+  private var signal: AsyncStream<Void>.Continuation?
+
+  /// - Parameter leader: the name of this node.
+  public init(store: ResourceStore, controller: Controller, kinds: KindRegistry, leader: String, mover: any Mover) {
+    (self.store, self.controller, self.kinds, self.leader, self.mover) = (store, controller, kinds, leader, mover)
+    core = SchedulerCore(kinds: kinds, leader: leader, at: .now())
+  }
+
+  /// Returns when the task is cancelled.
+  public func run() async {
+    let startedAt = Timestamp.now()
+    repeat {
+      do {
+        let revision = store.revision
+        core = SchedulerCore(kinds: kinds, leader: leader, at: startedAt)
+        (writes, moves, writeCount, moveCount) = ([], [:], 0, 0)
+        for kind in kinds.kinds {
+          for resource in try await store.all(kind: kind.kind) { core.take(resource, at: .now()) }
+        }
+        try await withThrowingTaskGroup(of: Void.self) { tasks in
+          tasks.addTask { try await self.follow(since: revision) }
+          tasks.addTask { await self.decide() }
+          tasks.addTask { try await self.keepReporting() }
+          defer { tasks.cancelAll() }
+          try await tasks.next()
+        }
+      } catch {
+        if !Task.isCancelled { logger.warning("watching failed; listing resources again", ["error": .init(error)]) }
+      }
+    } while (try? await Task.sleep(for: .milliseconds(200))) != nil
+  }
+
+  private func follow(since revision: Int64) async throws {
+    var feed = try store.changes(since: revision).makeAsyncIterator()
+    while case let changes = try await feed.nextBatch(), !changes.isEmpty {
+      for change in changes { core.take(change.resource, isRemoved: change.type == .deleted, at: .now()) }
+      // The parts of one transaction are placed together, so all that is there is read first.
+      if feed.position >= store.revision || changes.count < StoreLimits.logChunkChangesMax { signal?.yield() }
+    }
+  }
+
+  private func decide() async {
+    let (signals, signal) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
+    self.signal = signal
+    signal.yield()
+    var timer: Task<Void, any Error>?
+    defer { timer?.cancel() }
+    await withDiscardingTaskGroup { tasks in
+      for await _ in signals {
+        for step in core.plan(at: .now()) {
+          if case .move(let node) = step.action { moves[node, default: []].append(step) } else { writes.append(step) }
+        }
+        while writeCount < Self.writesAtOnceMax, let step = writes.popFirst() {
+          writeCount += 1
+          tasks.addTask { await self.carryOut(step) }
+        }
+        while moveCount < Self.movesAtOnceMax, let (node, steps) = nextMoves() {
+          moveCount += 1
+          tasks.addTask { await self.carryOut(steps, to: node) }
+        }
+        timer?.cancel()
+        timer = core.wakeAt.map { time in
+          Task {
+            try await Task.sleep(for: max(.zero, time - .now()))
+            signal.yield()
+          }
+        }
+      }
+    }
+  }
+
+  // MARK: Steps
+
+  private func carryOut(_ step: SchedulerCore.Step) async {
+    _ = await write(step)
+    writeCount -= 1
+    signal?.yield()
+  }
+
+  /// - Returns: whether all of it is stored.
+  private func write(_ step: SchedulerCore.Step) async -> Bool {
+    do throws(StoreError) {
+      var rest = step.workloads[...]
+      while !rest.isEmpty {
+        let part = rest.prefix(StoreLimits.transactionWritesMax - 1)
+        rest = rest.dropFirst(part.count)
+        for outcome in try await store.transaction(try await writes(step.action, part)) {
+          core.take(outcome, at: .now())
+        }
+      }
+      await record(step)
+      core.finish(step)
+      return true
+    } catch {
+      switch error {
+      case .conflict, .notFound, .replaced: break
+      default: logger.error("cannot place resources", ["error": .init(error)])
+      }
+      core.finish(step, retryAt: .now() + Self.writeRetryDelay)
+      return false
+    }
+  }
+
+  private func writes(_ action: SchedulerCore.Step.Action, _ workloads: ArraySlice<Workload>) async throws(StoreError)
+    -> [Write]
+  {
+    var writes: [Write] = []
+    if case .markUnknown(let name) = action, let node = try await store.find(NodeRecord.key(name)) {
+      // A node that is back has reported everything, and would not do so again.
+      if NodeRecord(node).isConnected, !node.isDeleting { throw .conflict(node.key, expected: 0, current: 0) }
+      writes.append(.require(node.key, revision: node.metadata.revision))
+    }
+    for workload in workloads {
+      guard let resource = try await store.find(workload.key), resource.metadata.uid == workload.uid else { continue }
+      writes.append(action.write(resource, at: .now()))
+    }
+    return writes
+  }
+
+  private func record(_ step: SchedulerCore.Step) async {
+    guard let first = step.workloads.first else { return }
+    let (reason, message, isWarning): (String, String, Bool)
+    switch (step.action, first.node) {
+    case (.place(let node), let old?):
+      (reason, message, isWarning) = ("Moved", "started anew on \(node), was on \(old)", false)
+    case (.move(let node), let old?):
+      (reason, message, isWarning) = ("Moved", "from \(old) to \(node), with its data", false)
+    case (.markUnschedulable(let why), _): (reason, message, isWarning) = ("Unschedulable", why, true)
+    default: return
+    }
+    await controller.keep(
+      EventRecord(
+        at: .now(), key: first.key, workload: first.uid, isWarning: isWarning, reason: reason, message: message))
+  }
+
+  private func nextMoves() -> (node: String, steps: [SchedulerCore.Step])? {
+    guard let (node, waiting) = moves.max(by: { $0.value.count < $1.value.count }) else { return nil }
+    var count = 0
+    let steps = waiting.prefix { step in
+      defer { count += step.workloads.count }
+      return count < Self.movedTogetherMax
+    }
+    moves[node] = steps.count == waiting.count ? nil : Array(waiting.dropFirst(steps.count))
+    return (node, Array(steps))
+  }
+
+  private func carryOut(_ steps: [SchedulerCore.Step], to node: String) async {
+    await move(steps[...], to: node)
+    moveCount -= 1
+    signal?.yield()
+  }
+
+  private func move(_ steps: ArraySlice<SchedulerCore.Step>, to node: String) async {
+    var resources: [ResourceKey: Resource] = [:]
+    func present(_ steps: some Sequence<SchedulerCore.Step>) -> [Resource] {
+      steps.flatMap(\.workloads).compactMap { resources[$0.key] }
+    }
+    do {
+      for workload in steps.flatMap(\.workloads) { resources[workload.key] = try await store.find(workload.key) }
+      try await mover.prepare(present(steps), for: node)
+    } catch {
+      await mover.abandon(present(steps))
+      guard steps.count == 1 || Task.isCancelled else {
+        // One that cannot move must not hold the others back.
+        await move(steps.prefix(steps.count / 2), to: node)
+        return await move(steps.dropFirst(steps.count / 2), to: node)
+      }
+      let problem = "cannot move to \(node): \((error as? APIError)?.message ?? "\(error)")"
+      for step in steps { core.finish(step, retryAt: .now() + Self.moveRetryDelay, problem: problem) }
+      for first in present(steps).prefix(1) {
+        await controller.keep(
+          EventRecord(
+            at: .now(), key: first.key, workload: first.metadata.uid, isWarning: true, reason: "CannotMove",
+            message: problem))
+      }
+      return
+    }
+    await withDiscardingTaskGroup { [mover] tasks in
+      for step in steps {
+        let resources = present([step])
+        tasks.addTask { if await !self.write(step) { await mover.abandon(resources) } }
+      }
+    }
+  }
+
+  // MARK: Nodes
+
+  private func keepReporting() async throws {
+    while true {
+      for (name, fields) in core.reports {
+        do throws(StoreError) {
+          let node = try await store.get(NodeRecord.key(name))
+          var fields = fields
+          if node.isDeleting {
+            try await store.removeFinalizer(node.key, KindDefinition.nodeFinalizer, uid: node.metadata.uid)
+          } else if core.inventory.nodes[name]?.offer == Candidate.Offer(NodeRecord(node)) {
+            fields["observedGeneration"] = .integer(node.metadata.generation)
+            if fields.members.contains(where: { node.status[$0.name] ?? .null != $0.value }) {
+              try await store.report(fields, ofNode: name)
+            }
+          }
+        } catch .notFound {
+          continue
+        } catch { logger.error("cannot write status", ["node": .string(name), "error": .init(error)]) }
+      }
+      try await Task.sleep(for: Self.reportInterval)
+    }
+  }
+}
+
+extension SchedulerCore.Step.Action {
+  func write(_ resource: Resource, at now: Timestamp) -> Write {
+    let (key, uid, revision) = (resource.key, resource.metadata.uid, resource.metadata.revision)
+    switch self {
+    case .place(let node):
+      return .place(key, uid: uid, node: node, status: resource.hasEnded ? resource.status : ["phase": "Pending"])
+    case .move(let node): return .place(key, uid: uid, node: node, status: resource.status)
+    case .release: return .discard(key, uid: uid)
+    case .markUnschedulable(let message):
+      let status: JSON = [
+        "phase": "Pending", "reason": "Unschedulable", "message": .string(message),
+        "observedGeneration": .integer(resource.metadata.generation),
+      ]
+      return .updateStatus(key, uid: uid, expected: revision, status: status)
+    case .markUnknown(let node):
+      guard !resource.hasEnded else { return .require(key, revision: revision) }
+      let message = "node \(node) is unreachable"
+      var conditions = ConditionSet(status: resource.status)
+      conditions.set("Ready", false, reason: "NodeUnreachable", message: message, at: now)
+      let status = resource.status.with([
+        "phase": "Unknown", "reason": "NodeUnreachable", "message": .string(message), "conditions": conditions.json,
+      ])
+      return .updateStatus(key, uid: uid, expected: revision, status: status)
+    }
+  }
+}

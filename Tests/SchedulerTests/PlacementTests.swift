@@ -1,0 +1,155 @@
+import ClusterAPI
+import JSON
+import Model
+import Testing
+
+@testable import Scheduler
+
+@Suite struct PlacementTests {
+  @Test func balancesAndSpreadsOverZonesBeforeNodes() {
+    var bench = Bench()
+    for (name, zone) in [("a", "x"), ("b", "x"), ("c", "y")] { bench.node(name, labels: ["zone": zone]) }
+    bench.pod("web", replicas: 8, placement: ["spreadBy": "zone"])
+    bench.run()
+    #expect(bench.counts("Cell") == ["a": 2, "b": 2, "c": 4])
+    #expect(bench.counts("Process") == bench.counts("Cell"))
+    for number in 0..<14 { bench.apply("Automaton/a\(number)") }
+    bench.run()
+    #expect(bench.counts("Automaton") == ["a": 6, "b": 6, "c": 2])
+  }
+
+  @Test func saysWhyNothingFitsAndPlacesWhenSomethingDoes() {
+    var bench = Bench(nodes: "a")
+    bench.node("b", ["taints": [["key": "gpu"]]])
+    bench.node("c", ["cordoned": true])
+    bench.apply("Cell/one", ["memory": 600])
+    bench.apply("Cell/two", ["memory": 600])
+    bench.run()
+    #expect(
+      bench["Cell/two"]?.status["message"] == "no node fits: cordoned (c), taint gpu (b), too little memory (a)")
+    bench.delete(Bench.key("Cell/one"))
+    bench.run()
+    #expect(bench.node(of: "Cell/two") == "a")
+    bench.apply("Cell/three", ["memory": 600], placement: ["tolerations": ["gpu"]])
+    bench.run()
+    #expect(bench.node(of: "Cell/three") == "b")
+  }
+
+  @Test func processorTimeIsALimitOnlyWhereDeclared() {
+    var bench = Bench()
+    bench.node("a", ["capacity": ["cpu": 1]])
+    bench.apply("Cell/big", ["cpu": 4000])
+    bench.run()
+    #expect(bench["Cell/big"]?.status["message"] == "no node fits: too little cpu (a)")
+    bench.node("b")
+    bench.run()
+    #expect(bench.node(of: "Cell/big") == "b")
+  }
+
+  @Test func replicasShareAPortAndOthersAvoidIt() {
+    var bench = Bench(nodes: "a", "b")
+    bench.pod("web", replicas: 2, ["ports": ["tcp/80"]], placement: ["node": "a"])
+    bench.run()
+    for name in ["one", "two"] { bench.apply("Cell/\(name)", ["ports": ["tcp/80"]]) }
+    bench.run()
+    #expect(bench.counts("Cell") == ["a": 2, "b": 1, "none": 1])
+  }
+
+  @Test func aVolumeFollowsItsFirstUserWithItsData() {
+    var bench = Bench(nodes: "a", "b")
+    bench.apply("Volume/early")
+    bench.run()
+    bench.apply("Volume/late")
+    bench.run(for: .milliseconds(100))
+    bench.apply("Cell/db", ["Volume": ["early", "late"]], placement: ["node": "b"])
+    bench.run(for: .zero)
+    #expect(bench.counts("Volume") == ["b": 2])
+    #expect(bench.steps.map(\.action) == [.place("a"), .move("b"), .place("b")])
+  }
+
+  @Test func membersOfANetworkShareANodeButNamesBelowNoCellDoNot() {
+    var bench = Bench(nodes: "a", "b")
+    for name in ["team/one", "team/two"] { bench.apply("Cell/\(name)") }
+    bench.run()
+    #expect(bench.counts("Cell") == ["a": 1, "b": 1])
+    for name in ["team/one", "team/two"] { bench.apply("Cell/\(name)", ["Network": ["shop"]]) }
+    bench.run()
+    #expect(bench.counts("Cell").count == 1)
+  }
+
+  @Test func drainMovesAQuarterOfTheReplicasAtATime() {
+    var bench = Bench(nodes: "a")
+    bench.pod("web", replicas: 8)
+    bench.run()
+    bench.node("a", ["drain": true])
+    bench.run()
+    #expect(bench.core.reports["a"]?["phase"] == "Draining")
+    #expect(
+      bench.core.reports["a"]?["message"] == "cell web/r0 of ada and 7 more cannot leave: no node fits: draining (a)")
+    bench.node("b")
+    bench.nodesStartWork = false
+    bench.run(for: .seconds(30))
+    #expect(bench.counts("Cell") == ["a": 6, "b": 2])
+    bench.nodesStartWork = true
+    bench.run(for: .seconds(10))
+    #expect(bench.core.reports["a"]?["phase"] == "Drained")
+  }
+
+  @Test func aLostNodesWorkMovesOrWaits() {
+    var bench = Bench(nodes: "a")
+    bench.pod("web", replicas: 1, placement: ["moveAfter": "20s"])
+    bench.apply("Automaton/kept")
+    bench.apply("Automaton/anew", placement: ["onNodeLoss": "move"])
+    bench.apply("Cell/pinned", placement: ["onNodeLoss": "wait"])
+    bench.apply("Volume/data")
+    // The volume has not agreed to lose its data.
+    bench.apply("Cell/db", ["Volume": ["data"]], placement: ["onNodeLoss": "move"])
+    bench.apply("Cell/job")
+    bench.apply("Process/job/done")
+    bench.run()
+    var done = bench["Process/job/done"]!
+    done.status = ["phase": "Completed"]
+    bench.put(done)
+    bench.node("b")
+    bench.node("a", isConnected: false)
+    bench.run(for: .seconds(4))
+    #expect(bench["Cell/db"]?.phase == "Running")
+    bench.run(for: .seconds(15))
+    #expect(bench["Cell/web/r0"]?.phase == "Unknown")
+    bench.run(for: .seconds(2))
+    #expect(bench.node(of: "Process/web/r0/main") == "b")
+    #expect(bench.node(of: "Automaton/anew") == "a")
+    bench.run(for: .seconds(3600))
+    #expect(bench.counts("Automaton") == ["a": 1, "b": 1])
+    #expect(["Cell/pinned", "Cell/db", "Cell/job"].map(bench.node(of:)) == ["a", "a", "b"])
+    #expect(bench["Process/job/done"]?.phase == "Completed")
+    bench.delete(Bench.key("Automaton/kept"))
+    bench.run()
+    #expect(bench["Automaton/kept"] == nil)
+  }
+
+  @Test func aNewLeaderWaitsForNodesBeforeItMovesTheirWork() {
+    var bench = Bench(nodes: "b")
+    bench.apply("Cell/one")
+    bench.run()
+    bench.node("a")
+    bench.node("b", isConnected: false)
+    bench.now = bench.now + .seconds(3600)
+    bench.core = SchedulerCore(kinds: Bench.kinds, leader: "a", at: bench.now)
+    for resource in bench.resources.values { bench.put(resource) }
+    bench.run(for: .seconds(59))
+    #expect(bench.node(of: "Cell/one") == "b")
+    bench.run(for: .seconds(2))
+    #expect(bench.node(of: "Cell/one") == "a")
+  }
+
+  @Test func refusesBadPlacements() {
+    let cases: [(JSON, String)] = [
+      (["nodes": "a"], "nodes"), (["selector": "a=b=c"], "selector"), (["onNodeLoss": "stay"], "onNodeLoss"),
+      (["moveAfter": "0s"], "moveAfter"), (["tolerations": ["a="]], "tolerations[0]"), (["node": ""], "node"),
+    ]
+    for (json, field) in cases {
+      #expect(#expect(throws: APIError.self) { try Placement(json) }?.field == "metadata.placement.\(field)")
+    }
+  }
+}
