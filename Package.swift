@@ -160,7 +160,7 @@ let platform: [Module] = [
   tests(
     "GRPC", ["Bytes", "HTTP", "HTTPServer", "Net", "Protobuf", "PythonPeer", "TestAuthority"],
     plugins: ["ProtobufGenerator"]),
-  library("Etcd", in: "Sources/Platform", ["GRPC", "Net", "Protobuf"]),
+  library("Etcd", in: "Sources/Platform", ["GRPC", "Net", "Protobuf"], plugins: ["ProtobufGenerator"]),
   system("CRocksDB", apt: "librocksdb-dev"),
   library("RocksDB", in: "Sources/Platform", ["Bytes", "CRocksDB"]), tests("RocksDB"),
   system("CZlib", pkgConfig: "zlib", apt: "zlib1g-dev"), system("CZstd", pkgConfig: "libzstd", apt: "libzstd-dev"),
