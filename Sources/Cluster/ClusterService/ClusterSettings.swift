@@ -1,0 +1,110 @@
+import Arguments
+import Control
+import Gateway
+import Glibc
+import JSON
+import Model
+import Net
+
+/// The section `cluster` of the configuration, and what the daemon's state says about its place in a cluster.
+public struct ClusterSettings: ServiceSettings {
+  enum Role: Sendable { case single, controlPlane, worker }
+
+  public static let section = "cluster"
+  public static let options: [Option] = [
+    .value("cluster-listen", nil, "ADDRESS:PORT", "Be a control plane, which nodes dial at this address"),
+    .value("node-name", nil, "NAME", "Name of this machine in a cluster [default: its host name]"),
+    .value("join-token-file", nil, "FILE", "Join the cluster of the token in this file", completion: .files),
+  ]
+
+  private var isGiven = false
+  private(set) var name: String?
+  private(set) var listen: String?
+  private(set) var advertise: [String] = []
+  /// The file with a join token.
+  private(set) var join: String?
+  private(set) var labels: [String: String] = [:]
+  /// After this much silence a session ends.
+  private(set) var timeout = Duration.seconds(10)
+  private(set) var certificateLifetime = Duration.seconds(365 * 86_400)
+
+  // Known after `enter`.
+  private(set) var role = Role.single
+  private(set) var saved: SavedNode?
+  public private(set) var membership: Membership?
+  /// Why the daemon must not start.
+  private(set) var failure: APIError?
+
+  public init() {}
+
+  public mutating func read(_ section: JSON) throws(APIError) {
+    var reader = try FieldReader(section, path: Self.section)
+    func duration(_ field: String, _ range: ClosedRange<Int64>, _ accepted: String) throws(APIError) -> Duration? {
+      guard let value = reader.optional(field) else { return nil }
+      guard let milliseconds = Quantity.parse(value, .duration), range.contains(milliseconds / 1000) else {
+        throw .invalid(reader.path(field), "is \(value.text().prefix(80))", accepted: accepted)
+      }
+      return .milliseconds(milliseconds)
+    }
+    isGiven = true
+    (name, listen) = (try reader.optionalString("name"), try reader.optionalString("listen"))
+    (advertise, labels) = (try reader.stringArray("advertise"), try reader.stringMap("labels"))
+    join = try reader.optionalString("join")
+    timeout = try duration("timeout", 1...600, "1s to 10m") ?? timeout
+    certificateLifetime = try duration("certificateLifetime", 3...31_536_000, "3s to 365d") ?? certificateLifetime
+    try reader.refuseUnknown()
+    if join?.hasPrefix("/") == false {
+      throw .invalid("cluster.join", "is not an absolute path", accepted: "the path of a file with the token")
+    }
+    try check()
+  }
+
+  public mutating func take(_ arguments: ParsedArguments) {
+    listen = arguments.value("cluster-listen") ?? listen
+    name = arguments.value("node-name") ?? name
+    join = arguments.value("join-token-file") ?? join
+    isGiven = isGiven || listen != nil || name != nil
+  }
+
+  private func check() throws(APIError) {
+    if let name { try NodeNames.check(name, field: "cluster.name") }
+    try NodeNames.check(labels: labels, field: "cluster.labels")
+    _ = try listenAddress()
+    try NodeNames.check(addresses: advertise, field: "cluster.advertise")
+  }
+
+  func listenAddress() throws(APIError) -> SocketAddress {
+    guard let listen else { return .anyIPv4(port: 7444) }
+    guard let address = try? SocketAddress(parsing: listen), !address.isUnix else {
+      throw .invalid("cluster.listen", "is \"\(listen.prefix(80))\"", accepted: "ADDRESS:PORT such as 0.0.0.0:7444")
+    }
+    return address
+  }
+
+  public mutating func enter(
+    _ arguments: [String], _ folders: ServiceFolders, _ say: @escaping @Sendable (String) -> Void
+  ) async {
+    do { try settle(in: folders) } catch { failure = error }
+  }
+
+  private mutating func settle(in folders: ServiceFolders) throws(APIError) {
+    try check()
+    saved = try SavedNode.read(in: folders.state)
+    if saved?.worker != nil {
+      guard listen == nil else {
+        throw .invalid(
+          "cluster.listen", "is for control planes, and this machine is a worker",
+          accepted: "none, until after `aether node leave`")
+      }
+      role = .worker
+    } else if listen != nil || (isGiven && join == nil) {
+      role = .controlPlane
+    } else {
+      return
+    }
+    if let name, let saved, name != saved.name {
+      throw .invalid("cluster.name", "is \"\(name)\", but a node cannot be renamed", accepted: saved.name)
+    }
+    membership = Membership(node: saved?.name ?? name ?? NodeNames.ofMachine(), isLeader: false)
+  }
+}
