@@ -590,7 +590,7 @@ let kubernetes: [Module] = [
   library(
     "KubernetesClient", in: "Sources/Kubernetes",
     [
-      "Bytes", "Crypto", "HTTP", "HTTPClient", "JSON", "Logging", "Model", "Net", "System", "Tunnels", "WebSocket",
+      "Bytes", "HTTP", "HTTPClient", "JSON", "JSONRPC", "Linux", "Model", "Net", "System", "Tunnels", "WebSocket",
       "YAML",
     ]),
   library(

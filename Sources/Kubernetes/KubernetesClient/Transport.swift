@@ -1,0 +1,140 @@
+import HTTP
+import HTTPClient
+import JSON
+import Net
+import Synchronization
+import WebSocket
+
+/// Sends requests with the current credentials, and repeats those that the server asks to be repeated.
+///
+/// It speaks HTTP/1.1, where a timeout closes the connection. With HTTP/2 it would end one stream, and the next request
+/// would go into the same dead connection.
+struct Transport: Sendable {
+  private final class Allowance: Sendable {
+    let bucket: Mutex<TokenBucket>
+    init(_ bucket: TokenBucket) { self.bucket = Mutex(bucket) }
+  }
+
+  static let answerBytesMax = 256 << 20
+  private static let attemptsMax = 6
+  private static let retrySecondsMax = 30
+
+  /// For a request that is not a stream. The server gives up after 60 s.
+  var timeout = Duration.seconds(65)
+  var limitsWrites = true
+  private let configuration: ClusterConfiguration
+  private let credentials: CredentialCache
+  private let http: HTTPClient
+  private let loops: EventLoopGroup
+  private let allowance: Allowance
+
+  init(_ configuration: ClusterConfiguration, loops: EventLoopGroup, _ bucket: TokenBucket) throws(KubernetesError) {
+    (self.configuration, self.loops, allowance) = (configuration, loops, Allowance(bucket))
+    credentials = CredentialCache(configuration)
+    do { http = try HTTPClient(idleConnectionsMax: 16) } catch { throw KubernetesError(error) }
+  }
+
+  func close() { http.close() }
+
+  func json(
+    _ method: String, _ path: String, _ query: Query = [], body: JSON? = nil, as type: String = "application/json"
+  ) async throws(KubernetesError) -> JSON {
+    let answer = try await send(method, path, query, body: body, as: type, within: timeout)
+    let bytes: [UInt8]
+    do { bytes = try await answer.collect(sizeMax: Self.answerBytesMax) } catch { throw KubernetesError(error) }
+    do { return try JSON.parse(bytes, limits: JSONLimits(depthMax: 128, sizeMax: Self.answerBytesMax)) } catch {
+      throw .badAnswer("the answer to \(method) \(path) is not JSON: \(error)")
+    }
+  }
+
+  /// - Returns: the body of a successful answer.
+  func send(
+    _ method: String, _ path: String, _ query: Query, body: JSON? = nil, as type: String = "", within limit: Duration?
+  ) async throws(KubernetesError) -> HTTPClient.ResponseBody {
+    var headers: HTTPClient.Headers = ["Accept": "application/json, */*"]
+    if body != nil { headers.add("Content-Type", type) }
+    for (name, value) in configuration.impersonation { headers.add(name, value) }
+    let content = body.map { HTTPClient.RequestBody.bytes($0.bytes()) } ?? .none
+    let url = configuration.server.origin + target(path, query)
+    var (attempt, hasRenewed) = (0, false)
+    while true {
+      attempt += 1
+      if method != "GET", limitsWrites { try await waitForTurn() }
+      let identity = try await credentials.current()
+      let options = HTTPClient.Options(
+        tls: .init(
+          authority: identity.authority.map { .text($0) }, certificate: identity.certificate.map { .text($0) },
+          key: identity.key.map { .text($0) }),
+        bearer: identity.token, version: .http1, totalTimeout: limit)
+      let (response, failure): (HTTPClient.Response, KubernetesError)
+      do {
+        response = try await http.send(.init(method, url, headers: headers, body: content, options: options))
+        if response.isSuccess { return response.body }
+        failure = KubernetesError(code: response.status, body: try await response.body.collect(sizeMax: 1 << 20))
+      } catch {
+        throw KubernetesError(error)
+      }
+      if failure.code == 401, !exchange(&hasRenewed, with: true), try await credentials.renew(identity) { continue }
+      let asked = response.headers["Retry-After"].flatMap { Int($0) }
+      guard attempt < Self.attemptsMax, failure.code == 429 || (failure.code >= 500 && asked != nil) else {
+        throw failure
+      }
+      try await pause(.seconds(min(max(asked ?? 1, 0), Self.retrySecondsMax)))
+    }
+  }
+
+  func openSocket(_ path: String, _ query: Query, protocols: [String]) async throws(KubernetesError) -> WebSocket {
+    var hasRenewed = false
+    while true {
+      let identity = try await credentials.current()
+      do { return try await connect(target(path, query), protocols, identity) } catch WebSocketError.refused(let code) {
+        if code == 401, !exchange(&hasRenewed, with: true), try await credentials.renew(identity) { continue }
+        // A refused handshake has no text. The same request without the upgrade starts nothing, and has one.
+        do { _ = try await send("GET", path, query, within: timeout) } catch {
+          if error.code == code { throw error }
+        }
+        throw KubernetesError(code: code, reason: "", "status \(code) instead of a WebSocket for \(path)")
+      } catch {
+        throw KubernetesError(reason: "Unreachable", "\(configuration.server.origin): \(error)")
+      }
+    }
+  }
+
+  private func connect(_ target: String, _ protocols: [String], _ identity: Credentials) async throws -> WebSocket {
+    let server = configuration.server
+    var (options, socket) = (ConnectOptions(), WebSocketConfiguration())
+    var headers = HTTPHeaders(configuration.impersonation)
+    if let token = identity.token { headers.add("authorization", "Bearer \(token)") }
+    if server.usesTLS {
+      var tls = TLSConfiguration()
+      tls.minimumVersion = .tls12
+      tls.trustRoots = identity.authority.map { .text(Array($0.utf8)) }
+      if let certificate = identity.certificate, let key = identity.key {
+        tls.identity = .init(chain: .text(Array(certificate.utf8)), key: .text(Array(key.utf8)))
+      }
+      options.tls = try TLSContext(client: tls)
+      options.peerName = .host(configuration.serverName ?? server.host)
+    }
+    (socket.protocols, socket.handshakeTimeout) = (protocols, timeout)
+    return try await WebSocket.connect(
+      to: .host(server.host, port: server.port), host: server.authority, target: target, headers: headers,
+      on: loops.next(), options: options, configuration: socket)
+  }
+
+  private func target(_ path: String, _ query: Query) -> String {
+    let pairs = query.compactMap { name, value in value.map { "\(name)=\(PercentCoding.encode($0))" } }
+    return configuration.server.prefix + path + (pairs.isEmpty ? "" : "?" + pairs.joined(separator: "&"))
+  }
+
+  private func waitForTurn() async throws(KubernetesError) {
+    let delay = allowance.bucket.withLock { $0.take(at: .now) }
+    do { if delay > .zero { try await pause(delay) } } catch {
+      allowance.bucket.withLock { $0.giveBack() }
+      throw error
+    }
+  }
+}
+
+func pause(_ duration: Duration) async throws(KubernetesError) {
+  do { try await Task.sleep(for: duration) } catch { throw .cancelled }
+}
