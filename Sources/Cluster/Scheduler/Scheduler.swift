@@ -222,6 +222,7 @@ public actor Scheduler {
             try await store.removeFinalizer(node.key, KindDefinition.nodeFinalizer, uid: node.metadata.uid)
           } else if core.inventory.nodes[name]?.offer == Candidate.Offer(NodeRecord(node)) {
             fields["observedGeneration"] = .integer(node.metadata.generation)
+            if let refusal = node.status["refusal"] { fields["message"] = refusal }
             if fields.members.contains(where: { node.status[$0.name] ?? .null != $0.value }) {
               try await store.report(fields, ofNode: name)
             }
