@@ -249,6 +249,27 @@ END
   wait
 }
 
+# A second daemon stands for another machine.
+join_node() {
+  echo 'cluster: {name: first, listen: "127.0.0.1:7446"}' >>/etc/aether/aetherd.yaml
+  check "work survives the step to a cluster" 'systemctl restart aetherd && aether get nodes | grep first && same'
+  systemd-run --quiet --unit second -p Delegate=yes -p Type=notify \
+    aetherd run --root /srv/second --listen 127.0.0.1:7447 --on-exit stop
+  cat >/srv/far.yaml <<'END'
+kind: Pod
+metadata: {name: far}
+spec: {containers: [{name: main, command: [sleep, infinity], stop: {gracePeriod: 1s}}]}
+END
+  check "a node joins, and a pod there is reached through the first" '
+    aether node token | AETHER_SERVER=unix:///srv/second/run/aetherd.sock aether node join - --name second &&
+      aether wait node second --for phase=Ready --timeout 120s && aether node cordon first &&
+      aether apply -f /srv/far.yaml --wait && aether get cells | grep "^far/.* second " && aether exec far -- hostname | grep far'
+  check "the node is drained and removed" '
+    aether node uncordon first && aether node drain second && aether node remove second &&
+      aether get cells | grep "^far/.* first " && aether delete -f /srv/far.yaml'
+  systemctl stop second
+}
+
 remove_package() {
   check "delete" 'aether delete -f $examples/limits.yaml && ! aether get cell limits'
   check "apt removes the package and ends its work" 'apt-get remove -qy aether && groups_are_empty && ! pgrep aether'

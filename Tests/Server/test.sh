@@ -44,5 +44,6 @@ upgrade
 roll_out
 ordinary_user
 in_container
+join_node
 remove_package
 shut_down
