@@ -22,6 +22,10 @@ os.environ.setdefault("AETHER_INIT", PROJECT + "/.build/libexec/aether-init")
 scenarios = []
 
 
+class Skipped(Exception):
+    """Ends a scenario that cannot run here, with the reason."""
+
+
 def scenario(function):
     scenarios.append(function)
     return function
@@ -40,6 +44,8 @@ def main():
         try:
             function(node)
             print(f"ok    {function.__name__}, {time.monotonic() - begin:.1f} s", flush=True)
+        except Skipped as reason:
+            print(f"skip  {function.__name__}: {reason}", flush=True)
         except (Exception, SystemExit):  # noqa: BLE001
             failed = True
             print(f"FAIL  {function.__name__}\n{traceback.format_exc()}{read(node.folder + '/log')[-800:]}", flush=True)
