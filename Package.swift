@@ -328,13 +328,16 @@ let machines: [Module] = [
 let agents: [Module] = [
   c("CAgent", in: "Sources/Agents"),
   library(
-    "AgentRuntime", in: "Sources/Agents", ["Bytes", "CAgent", "CZlib", "HTTP", "JSON", "JSONRPC", "System", "Version"],
+    "AgentRuntime", in: "Sources/Agents",
+    ["Bridge", "Bytes", "CAgent", "CZlib", "HTTP", "JSON", "JSONRPC", "System", "Version"],
     linker: [.linkedLibrary("crypto")]),
+  library("Bridge", in: "Sources/Agents", ["System"]), tests("Bridge", ["System"]),
   library("Egress", in: "Sources/Agents", ["CLinux", "Crypto", "HTTP", "JSON", "Model", "Net", "Node", "System"]),
   library(
     "AgentService", in: "Sources/Agents",
     [
-      "Bytes", "CLinux", "Control", "Crypto", "Egress", "Gateway", "HTTP", "HTTPServer", "Identity", "Images", "JSON",
+      "Bridge", "Bytes", "CLinux", "Control", "Crypto", "Egress", "Gateway", "HTTP", "HTTPServer", "Identity", "Images",
+      "JSON",
       "JSONRPC", "Linux", "Logging", "Model", "Net", "Node", "NodeAPI", "Protobuf", "Secrets", "Store", "System",
       "Version", "WebSocket",
     ], resources: [.embedInCode("Contract")], plugins: ["ProtobufGenerator"]),

@@ -49,7 +49,7 @@ public struct AgentService: Service {
 
   /// A fork's specification gets what it inherits, so that it outlasts its source.
   public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource {
-    guard geteuid() == 0 else {
+    guard geteuid() == 0 || fleet.remote != nil else {
       throw APIError(.failedPrecondition, "agents need a daemon that runs as root, for their limits")
     }
     var resource = resource

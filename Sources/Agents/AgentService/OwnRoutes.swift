@@ -136,7 +136,7 @@ extension Agent {
     let pulling = facts.step == .create ? fleet.images.progress(of: spec.json["image"].text, owner: key.owner) : nil
     return JSON.object(liveStatus).with([
       "phase": .string(isLeaving ? "Terminating" : life.state.phase), "settled": .bool(life.isSettled),
-      "message": .string(pulling ?? life.message(facts)),
+      "message": .string(pulling ?? remote?.progress(of: link.sandbox) ?? life.message(facts)),
     ])
   }
 

@@ -36,6 +36,7 @@ public final class EgressProxy: Sendable {
   let delegate: any EgressDelegate
   let loop: EventLoop
   private let connections = Mutex<[Int: Task<Void, Never>]>([:])
+  private let connectionCount = Atomic(0)
 
   public init(delegate: any EgressDelegate, loop: EventLoop) { (self.delegate, self.loop) = (delegate, loop) }
 
@@ -81,24 +82,30 @@ public final class EgressProxy: Sendable {
       for number in 0... {
         _ = try? await Readiness.wait(socket, .readable, loop: loop)
         if Task.isCancelled { return }
-        let isAccepted = connections.withLock { all in
-          guard all.count < Self.connectionsMax, case let accepted = clinux_accept(socket), accepted >= 0 else {
-            return false
-          }
-          all[number] = Task(executorPreference: loop) { [self] in
-            await serve(accepted)
-            connections.withLock { $0[number] = nil }
-          }
-          return true
-        }
+        let accepted = connections.withLock { $0.count < Self.connectionsMax } ? clinux_accept(socket) : -1
+        if accepted >= 0 { take(accepted) }
         // The pause bounds the work that one agent can make for the daemon.
-        if !isAccepted || number % 16 == 15 { try? await Task.sleep(for: .milliseconds(10)) }
+        if accepted < 0 || number % 16 == 15 { try? await Task.sleep(for: .milliseconds(10)) }
+      }
+    }
+  }
+
+  /// Serves a connection of the sandbox, and closes its socket.
+  public func take(_ socket: Int32) {
+    let number = connectionCount.add(1, ordering: .relaxed).newValue
+    connections.withLock { all in
+      guard all.count < Self.connectionsMax else {
+        close(socket)
+        return
+      }
+      all[number] = Task(executorPreference: loop) { [self] in
+        await serve(socket)
+        connections.withLock { $0[number] = nil }
       }
     }
   }
 
   private func serve(_ socket: Int32) async {
-
     _ = clinux_set_blocking(socket, 0)
     var options = ConnectOptions()
     options.connection.idleTimeout = Self.idleTime

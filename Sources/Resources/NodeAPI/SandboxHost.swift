@@ -1,4 +1,5 @@
 import Images
+import Model
 import Node
 
 /// A sandbox is a root file system that lasts, with one main process and no network. The system that creates it decides
@@ -14,7 +15,7 @@ public enum Sandbox {
     /// - Parameter loss: why, if nobody asked for it.
     case stopped(loss: String?)
     case hibernated
-    /// The node has a cell with its id, in whose network 127.0.0.1 is the sandbox and 127.0.0.53 is free for the node.
+    /// Unless its host is remote, the node has a cell with its id, in whose network 127.0.0.1 is the sandbox and 127.0.0.53 is free for the node.
     case up(main: ProcessState?)
   }
 
@@ -26,22 +27,39 @@ public enum Sandbox {
       (self.memoryBytes, self.millicores) = (memoryBytes, millicores)
     }
   }
+
+  /// All that a ``RemoteSandboxHost`` needs to know of a sandbox.
+  public struct Plan: Sendable {
+    public var resource: ResourceKey
+    /// A reference, which the host pulls.
+    public var image: String?
+    public var isMachine: Bool
+    public var size: Size
+    public var diskBytes: Int64
+    /// The only folder that lasts.
+    public var state: String
+    /// Of the runtime.
+    public var environment: [String: String]
+    /// One that runs with another value is replaced.
+    public var boot: String
+
+    public init(
+      resource: ResourceKey, image: String?, isMachine: Bool, size: Size, diskBytes: Int64, state: String,
+      environment: [String: String], boot: String
+    ) {
+      (self.resource, self.image, self.isMachine, self.size) = (resource, image, isMachine, size)
+      (self.diskBytes, self.state, self.environment, self.boot) = (diskBytes, state, environment, boot)
+    }
+  }
 }
 
-/// Keeps sandboxes of one kind of isolation. Calls that change a state do nothing where they do not apply.
-public protocol SandboxHost: Sendable {
-  var ids: [String] { get }
+/// What can be done with a sandbox wherever it is. Calls that change a state do nothing where they do not apply.
+public protocol SandboxRunner: Sendable {
   /// Ids whose state may have changed; for one reader.
   var changes: AsyncStream<String> { get }
   /// `nil`: there is no such sandbox.
   func state(_ id: String) async -> Sandbox.State?
-  /// The folder that has all of its data.
-  func folder(_ id: String) -> String
 
-  /// Makes a stopped one.
-  func create(_ id: String, owner: String, image: StoredImage?, diskBytes: Int64) async throws
-  /// Wakes it, or boots it with that size; then starts `main` unless the main process runs.
-  func start(_ id: String, _ size: Sandbox.Size, main: ProcessConfiguration) async throws
   /// Frees its memory. Where that cannot be saved, it stops.
   func hibernate(_ id: String) async throws
   func stop(_ id: String) async throws
@@ -53,6 +71,35 @@ public protocol SandboxHost: Sendable {
 
   func exec(_ id: String, _ command: ProcessConfiguration) async throws -> any CommandSession
   func readLog(_ id: String, _ query: LogQuery) async throws -> any LogSource
+}
+
+/// Keeps this node's sandboxes of one kind of isolation.
+public protocol SandboxHost: SandboxRunner {
+  var ids: [String] { get }
+  /// The folder that has all of its data.
+  func folder(_ id: String) -> String
+
+  /// Makes a stopped one.
+  func create(_ id: String, owner: String, image: StoredImage?, diskBytes: Int64) async throws
+  /// Wakes it, or boots it with that size; then starts `main` unless the main process runs.
+  func start(_ id: String, _ size: Sandbox.Size, main: ProcessConfiguration) async throws
+}
+
+/// Keeps the sandboxes of a node without a daemon. The only way into one is `exec`, and its id is ``Sandbox/prefix`` and
+/// the uid of its resource.
+public protocol RemoteSandboxHost: SandboxRunner {
+  var node: String { get }
+  /// Why it cannot give sandboxes kernels of their own; `nil` if it can.
+  func lackOfMachines() async throws -> String?
+  /// Makes what is missing of it, and returns when the runtime has been started.
+  func start(_ id: String, _ plan: Sandbox.Plan) async throws
+  /// What a start is waiting for.
+  func progress(of id: String) -> String?
+}
+
+/// The service that may have one.
+public protocol RemoteSandboxProvider: Sendable {
+  var sandboxes: (any RemoteSandboxHost)? { get }
 }
 
 /// Sandboxes with kernels of their own.

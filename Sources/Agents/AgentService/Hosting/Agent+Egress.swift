@@ -10,7 +10,11 @@ import Net
 /// The agent's way out.
 extension Agent: EgressDelegate {
   func openProxy() async throws {
-    if proxy == nil {
+    if proxy == nil, let remote {
+      let (new, network, id) = (EgressProxy(delegate: self, loop: fleet.loop), RemoteNetwork(), link.sandbox)
+      let task = Task { [fleet] in await network.serve(id, on: remote, proxy: new, loop: fleet.loop) }
+      (proxy, remoteNetwork) = ((new, task), network)
+    } else if proxy == nil {
       let new = EgressProxy(delegate: self, loop: fleet.loop)
       let socket = try await fleet.node.openSocket(cell: link.sandbox)
       // A request may be waiting already.
@@ -18,6 +22,7 @@ extension Agent: EgressDelegate {
       proxy = (new, try new.listen(on: socket))
     }
     try updateRules(of: proxy?.server)
+    try await remoteNetwork?.requireConnection()
   }
 
   /// If it throws, nothing is allowed.

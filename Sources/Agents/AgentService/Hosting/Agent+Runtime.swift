@@ -34,8 +34,8 @@ extension Agent {
     let (url, model) = ("http://" + EgressProxy.address, try model(spec).json)
     var all = RuntimeLink.main.environment.merging(["AGENT_ID": id, "USER_ID": userID, "CONTROL_PLANE_URL": url]) { $1 }
     all.merge(Self.proxyVariables(for: proxy?.server.rules ?? [])) { $1 }
-    // The node's root is read-only.
-    if spec.json["image"] == nil { all["HOME"] = RuntimeLink.state + "/home" }
+    // The node's root is read-only, and so is a pod's.
+    if spec.json["image"] == nil || remote != nil { all["HOME"] = RuntimeLink.state + "/home" }
     if spec.servesItself { all["AURA_LISTEN_ADDR"] = "0.0.0.0:\(RuntimeLink.foreignPort)" }
     if record.lineage?.authority.isEmpty == false {
       for name in Self.bundleVariables { all[name] = RuntimeLink.state + "/config/authorities.pem" }
@@ -93,7 +93,8 @@ extension Agent {
         // A copy halts it.
         guard facts.step == nil else { continue }
         do { try await probe() } catch {
-          guard !Task.isCancelled, facts.step != .copy else { continue }
+          // An API server that is away says nothing about the agent, which its kubelet probes meanwhile.
+          guard !Task.isCancelled, facts.step != .copy, remoteNetwork?.isConnected != false else { continue }
           journal.add("missed a heartbeat: \(error.reason)", level: "warn")
           facts.missedHeartbeats += 1
         }
@@ -164,7 +165,7 @@ extension Agent {
 
   /// Nothing but this bounds the files of a cell.
   func checkDisk() async throws {
-    guard record.lineage?.isMachine == false else { return }
+    guard record.lineage?.isMachine == false, remote == nil else { return }
     cellBytes = try await fleet.cells.usedBytes(link.sandbox)
     guard cellBytes > spec.diskBytes else { return }
     fail("evicted: its files take \(cellBytes >> 20)Mi, more than spec.disk; start it and delete some", wish)
@@ -172,7 +173,7 @@ extension Agent {
   }
 
   var evictableSince: Timestamp? {
-    facts.presence == .ready && !facts.isBusy && !facts.isEvicted && wish.sleepAfter != nil
+    facts.presence == .ready && !facts.isBusy && !facts.isEvicted && wish.sleepAfter != nil && remote == nil
       ? max(facts.activeAt, facts.sessionsUntil) : nil
   }
 

@@ -90,8 +90,8 @@ extension Agent {
       isStale = true
       return
     }
-    // Every step looks at its end.
-    if facts.isUp { try? await perform(.look) { _ in } }
+    // Every step looks at its end. A pod may be found only after its agent has been adopted.
+    if facts.isUp || remote != nil { try? await perform(.look) { _ in } }
   }
 
   /// Brings the facts in line with the sandbox.
@@ -115,6 +115,7 @@ extension Agent {
 
   private func create() async throws {
     if let damage { throw APIError(.failedPrecondition, damage) }
+    if let remote { return try await createRemotely(on: remote) }
     let spec = spec
     var (sandbox, lineage) = (Kept.Copy(id: Templates.newID(), boot: spec.wish.boot), Kept.Lineage())
     if let from = spec.json["from"] {
@@ -158,7 +159,8 @@ extension Agent {
   }
 
   private func start() async throws {
-    let (spec, link, before) = (spec, link, facts.presence)
+    try checkPlacement()
+    let (spec, before) = (spec, facts.presence)
     if before == .stopped, (facts.boot, facts.restartedAt) != (spec.wish.boot, spec.wish.restartedAt) {
       try save {
         $0.sandbox?.boot = spec.wish.boot
@@ -167,7 +169,11 @@ extension Agent {
     }
     // A cell that is made again has another network.
     if before != .ready { await disconnect(.restart) }
-    try await host.start(link.sandbox, spec.size, main: RuntimeLink.main)
+    if let remote {
+      try await startRemotely(on: remote)
+    } else {
+      try await localHost.start(link.sandbox, spec.size, main: RuntimeLink.main)
+    }
     if before != .ready { facts.presence = .started }
     try await openProxy()
     // A runtime that wakes still knows its configuration.
@@ -184,9 +190,10 @@ extension Agent {
     work?.cancel()
     try await perform(.erase) { agent in
       await agent.disconnect(.deleted)
-      let (fleet, host, ids) = (agent.fleet, agent.host, agent.record.sandboxes + agent.record.discarded)
+      let (fleet, host, isRemote) = (agent.fleet, agent.host, agent.remote != nil)
+      let ids = isRemote ? [Self.remoteID(agent.uid)] : agent.record.sandboxes + agent.record.discarded
       for id in ids { try await host.remove(id) }
-      let paths = ids.map(host.folder) + [agent.folder]
+      let paths = (isRemote ? [] : ids.map(agent.localHost.folder)) + [agent.folder]
       for id in ids where (try? await fleet.node.status(cell: id)) != nil {
         throw APIError(.internal, "sandbox \(id) still runs")
       }
@@ -199,7 +206,7 @@ extension Agent {
       }
       let detail =
         agent.damage == nil
-        ? "no processes; gone: " + paths.joined(separator: " ")
+        ? "no processes; gone: " + (isRemote ? "its pod and its volume claim, " : "") + paths.joined(separator: " ")
         : "its sandboxes are not known, and go at the daemon's next start"
       fleet.audit.record(
         .init(

@@ -132,7 +132,9 @@ extension Agent {
     facts.streams += 1
     if case .session(let session) = purpose { sessions[session]?.expiresAt = nil }
     noteSessions()
-    return Lease(self, RuntimeLink(sandbox: link.sandbox, node: fleet.node, loop: loop), serial, ends)
+    var link = link
+    link.loop = loop
+    return Lease(self, link, serial, ends)
   }
 
   fileprivate func release(_ number: Int) {

@@ -33,6 +33,7 @@ actor Agent {
   var leases: [Int: (purpose: Lease.Purpose, end: AsyncStream<StreamEnd>.Continuation)] = [:]
   /// These exist while it is up.
   var proxy: (server: EgressProxy, task: Task<Void, Never>)?
+  var remoteNetwork: RemoteNetwork?
   var toolServers: [String: ToolServer] = [:]
   var keeper: Task<Void, Never>?
   var upSince: Timestamp?
@@ -52,8 +53,11 @@ actor Agent {
   private var reported: Facts?
 
   nonisolated var folder: String { "\(fleet.directory)/\(uid)" }
-  var host: any SandboxHost { record.lineage?.isMachine == true ? fleet.machines : fleet.cells }
-  var link: RuntimeLink { RuntimeLink(sandbox: record.sandbox?.id ?? "", node: fleet.node, loop: fleet.loop) }
+  var host: any SandboxRunner { remote ?? localHost }
+  var localHost: any SandboxHost { record.lineage?.isMachine == true ? fleet.machines : fleet.cells }
+  var link: RuntimeLink {
+    RuntimeLink(sandbox: record.sandbox?.id ?? "", node: fleet.node, loop: fleet.loop, remote: remoteNetwork)
+  }
 
   var isLeaving: Bool { isErased || resource.isDeleting }
   var life: Lifecycle { Lifecycle(wish, facts, at: .now()) }
@@ -78,6 +82,7 @@ actor Agent {
   /// - Returns: its sandboxes; `nil` if they are not known.
   func adopt() async -> [String]? {
     do {
+      try takeOver()
       if Files.exists(folder + "/record") {
         let stored = try Kept.Agent(serialized: Files.read(folder + "/record"))
         guard stored.version == Self.version else {
@@ -90,7 +95,7 @@ actor Agent {
     } catch { damage = "\(folder)/record cannot be read: \(error.reason)" }
     loadSessions()
     await look()
-    if facts.presence == .stopped, ["Running", "Idle"].contains(resource.phase) {
+    if facts.presence == .stopped, remote == nil, ["Running", "Idle"].contains(resource.phase) {
       journal.add("its sandbox has ended while the daemon was away", level: "warn")
     }
     changed()
@@ -226,6 +231,7 @@ actor Agent {
     members["isolation"] = record.lineage.map { $0.isMachine ? "machine" : "cell" } ?? resource.status["isolation"]
     if let reason = record.lineage?.reason, !reason.isEmpty { members["isolationReason"] = .string(reason) }
     members["sandbox"] = record.sandbox.map { .string($0.id) }
+    if remote != nil { members["controlPlane"] = fleet.membership.node.map(JSON.string) }
     members["lastFault"] = facts.fault.map { ["at": .string($0.at.description), "message": .string($0.message)] }
     return AgentObservation(workload: uid, facts: facts, time: SystemClock.monotonic, members: members)
   }

@@ -30,12 +30,14 @@ final class AgentFleet: Driver {
 
   let settings: AgentSettings
   let store: ResourceStore
+  let membership: Membership
   let audit: AuditLog
   let node: NodeRuntime
   let images: any ImageProvider
   let secrets: any SecretSource
   let machines: any MachineSandboxHost
   let cells: CellSandboxes
+  let remote: (any RemoteSandboxHost)?
   let templates: Templates
   let loop: EventLoop
   /// Has a folder for each agent.
@@ -58,13 +60,16 @@ final class AgentFleet: Driver {
     (self.settings, self.node, self.images, self.secrets, self.machines, self.loop) = (
       settings, node, images, secrets, machines, loop
     )
-    (store, audit, directory) = (context.store, context.audit, root + "/agents")
+    (store, membership, audit, directory) = (context.store, context.membership, context.audit, root + "/agents")
+    remote = context.service((any RemoteSandboxProvider).self)?.sandboxes
     cells = CellSandboxes(directory: root + "/cells", node: node, images: images)
     templates = Templates(machines, directory: root + "/templates", sparesMax: settings.spares) {
       RuntimeLink(sandbox: $0, node: node, loop: loop)
     }
 
-    let (revision, changes) = (store.revision, [machines.changes, cells.changes])
+    let (revision, changes) = (
+      store.revision, [machines.changes, cells.changes] + [remote?.changes].compactMap(\.self)
+    )
     try await adopt()
     let watchers = changes.map { ids in
       Task {
@@ -113,9 +118,17 @@ final class AgentFleet: Driver {
       try Files.removeTree(folder)
       return []
     }
+    let record = try? Kept.Agent(serialized: Files.read(folder + "/record"))
+    // One in a pod is the leader's, which this daemon may yet become.
+    if let uid = folder.split(separator: "/").last, record?.sandbox?.id == Agent.remoteID(String(uid)) {
+      if try await !store.all(kind: AgentKind.name).contains(where: { $0.metadata.uid == uid }) {
+        try Files.removeTree(folder)
+      }
+      return []
+    }
     Logger("agents").warning(
       "the store lacks an agent; its data is kept until this folder is deleted", ["path": .string(folder)])
-    guard let record = try? Kept.Agent(serialized: Files.read(folder + "/record")) else { return nil }
+    guard let record else { return nil }
     let host: any SandboxHost = record.lineage?.isMachine == true ? machines : cells
     if let id = record.sandbox?.id { Task { try await host.hibernate(id) } }
     return record.sandboxes
@@ -156,6 +169,12 @@ final class AgentFleet: Driver {
     else {
       throw APIError(
         .failedPrecondition, "spec.from.agent: there is no agent \(from["agent"].text)", field: "spec.from.agent")
+    }
+    guard remote == nil || remote?.node != resource.metadata.node else {
+      throw APIError(
+        .failedPrecondition,
+        "spec.from.agent: agent \(resource.metadata.name) is on Kubernetes, where a pod cannot be copied; only agents on other nodes have forks",
+        field: "spec.from.agent")
     }
     let source = try await agent(resource)
     if let name = from["checkpoint"]?.stringValue { _ = try await source.checkpoint(named: name) }

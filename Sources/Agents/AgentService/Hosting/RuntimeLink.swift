@@ -27,14 +27,17 @@ struct RuntimeLink {
 
   let sandbox: String
   let node: NodeRuntime
-  let loop: EventLoop
+  var loop: EventLoop
+  /// Of a sandbox that is not on this node.
+  var remote: RemoteNetwork?
   /// For ::1, which only cells can be reached at.
   var usesIPv6 = false
 
-  private var options: ConnectOptions {
+  private func options(_ port: UInt16) -> ConnectOptions {
     var options = ConnectOptions()
     options.timeout = .seconds(30)
     options.openSocket = { () async throws(NetError) in
+      if let remote { return try await remote.openSocket(port: port) }
       guard let socket = try? await node.openSocket(cell: sandbox, family: usesIPv6 ? AF_INET6 : AF_INET) else {
         throw .system(call: "socket", errno: ENETDOWN)
       }
@@ -59,7 +62,7 @@ struct RuntimeLink {
     try await dial {
       try await ByteStream(
         to: .address(usesIPv6 ? .ipv6(high: 0, low: 1, port: port, scope: 0) : .loopback(port: port)), on: loop,
-        options: options)
+        options: options(port))
     } close: {
       $0.abort()
     }
@@ -68,7 +71,8 @@ struct RuntimeLink {
   /// A server that listens on "localhost" may have taken either address.
   func connect(toLocalhost port: UInt16) async throws -> ByteStream {
     do { return try await connect(port: port) } catch {
-      guard let stream = try? await Self(sandbox: sandbox, node: node, loop: loop, usesIPv6: true).connect(port: port)
+      guard remote == nil,
+        let stream = try? await Self(sandbox: sandbox, node: node, loop: loop, usesIPv6: true).connect(port: port)
       else { throw error }
       return stream
     }
@@ -80,7 +84,8 @@ struct RuntimeLink {
       // Heartbeats watch the runtime, once for all of its connections.
       (configuration.pingInterval, configuration.messageBytes) = (nil, Self.messageBytesMax)
       return try await WebSocket.connect(
-        to: .address(.loopback(port: port)), host: "localhost:\(port)", target: target, on: loop, options: options,
+        to: .address(.loopback(port: port)), host: "localhost:\(port)", target: target, on: loop,
+        options: options(port),
         configuration: configuration)
     } close: {
       $0.abort()
@@ -109,7 +114,7 @@ struct RuntimeLink {
 
   /// Repeats a call until a program that is starting answers it.
   @discardableResult
-  func untilAnswered(on host: any SandboxHost, _ call: () async throws -> JSON) async throws -> JSON {
+  func untilAnswered(on host: any SandboxRunner, _ call: () async throws -> JSON) async throws -> JSON {
     var pause = Duration.milliseconds(1)
     while true {
       do { return try await call() } catch is NetError {} catch is HTTP1Error {}
@@ -120,7 +125,7 @@ struct RuntimeLink {
   }
 
   /// Why the runtime does not run; `nil` if it does.
-  func loss(on host: any SandboxHost) async -> String? {
+  func loss(on host: any SandboxRunner) async -> String? {
     switch await host.state(sandbox) {
     case .up(main: .running): return nil
     case .up(let main):

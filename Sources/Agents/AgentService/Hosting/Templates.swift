@@ -159,7 +159,7 @@ actor Templates {
   }
 }
 
-extension SandboxHost {
+extension SandboxRunner {
   /// Removes the sandbox if the work that makes it fails.
   func discarding(_ id: String, isolation: isolated (any Actor)? = #isolation, _ work: () async throws -> Void)
     async throws

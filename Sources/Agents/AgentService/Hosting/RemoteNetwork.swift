@@ -1,0 +1,93 @@
+import Bridge
+import Egress
+import Glibc
+import Model
+import Net
+import Node
+import NodeAPI
+import Synchronization
+import System
+
+/// The network of a sandbox on a ``RemoteSandboxHost``, reached through `aether-agent bridge` in it. That command is
+/// started again whenever it ends, since a connection through an API server does not last.
+final class RemoteNetwork: Sendable {
+  private static let egressConnectionsMax = 256
+  private static let patience = Duration.seconds(30)
+
+  /// `nil` while the other end is not known to run.
+  private let bridge = Mutex<Bridge?>(nil)
+  private let failure = Mutex("it has not answered")
+
+  var isConnected: Bool { bridge.withLock { $0 != nil } }
+
+  /// Until it is cancelled.
+  func serve(_ sandbox: String, on host: any SandboxRunner, proxy: EgressProxy, loop: EventLoop) async {
+    var pause = Duration.zero
+    repeat {
+      let start = ContinuousClock.now
+      do { try await carry(sandbox, host, proxy, loop) } catch { failure.withLock { $0 = error.reason } }
+      pause = .now - start > Self.patience ? .zero : min(pause * 2 + .milliseconds(100), .seconds(5))
+    } while (try? await Task.sleep(for: pause)) != nil
+    proxy.replace([], authority: nil)
+  }
+
+  private func carry(_ sandbox: String, _ host: any SandboxRunner, _ proxy: EgressProxy, _ loop: EventLoop) async throws
+  {
+    let command = ProcessConfiguration(id: "bridge", arguments: [Sandbox.runtime, "bridge", EgressProxy.address])
+    let (session, new) = (try await host.exec(sandbox, command), try Bridge(.node))
+    let (near, far) = try Bridge.socketPair()
+    let running = Task {
+      defer { close(far) }
+      try await blocking {
+        try new.run(input: far, output: far, acceptedMax: Self.egressConnectionsMax) { _ in
+          guard let (ours, theirs) = try? Bridge.socketPair() else { return nil }
+          proxy.take(theirs)
+          return ours
+        }
+      }
+    }
+    var options = ConnectOptions()
+    (options.openSocket, options.connection.idleTimeout) = ({ near }, nil)
+    let stream = try await ByteStream(to: .address(.loopback(port: 0)), on: loop, options: options)
+    // Whichever way it ends, the next attempt begins afresh.
+    await withThrowingTaskGroup(of: Void.self) { group in
+      group.addTask { while let bytes = try await stream.read() { try await session.write(bytes) } }
+      group.addTask { [self] in
+        while let output = await session.read() {
+          switch output {
+          case .errors(let bytes): failure.withLock { $0 = String(decoding: bytes, as: UTF8.self).printable(300) }
+          case .output(let bytes):
+            bridge.withLock { $0 = new }
+            try await stream.write(bytes)
+          }
+        }
+      }
+      _ = await group.nextResult()
+      group.cancelAll()
+    }
+    bridge.withLock { $0 = nil }
+    stream.abort()
+    try await running.value
+  }
+
+  /// Waits for the bridge.
+  func requireConnection() async throws {
+    let deadline = ContinuousClock.now + Self.patience
+    while !isConnected {
+      guard .now < deadline else { throw APIError(.unavailable, "cannot reach its pod: " + failure.withLock { $0 }) }
+      try await Task.sleep(for: .milliseconds(20))
+    }
+  }
+
+  /// A socket that is connected to a port on the sandbox's loopback interface.
+  func openSocket(port: UInt16) async throws(NetError) -> Int32 {
+    guard (try? await requireConnection()) != nil, let bridge = bridge.withLock({ $0 }),
+      let (ours, theirs) = try? Bridge.socketPair()
+    else { throw .system(call: "connect", errno: ENETDOWN) }
+    if await withCheckedContinuation({ done in bridge.open(theirs, to: port) { done.resume(returning: $0) } }) {
+      return ours
+    }
+    close(ours)
+    throw .system(call: "connect", errno: ECONNREFUSED)
+  }
+}
