@@ -596,6 +596,7 @@ let kubernetes: [Module] = [
       "Bytes", "HTTP", "HTTPClient", "JSON", "JSONRPC", "Linux", "Model", "Net", "System", "Tunnels", "WebSocket",
       "YAML",
     ]),
+  tests("KubernetesClient", ["Bytes", "JSON", "Model", "Net", "PythonPeer", "System", "TestAuthority"]),
   library(
     "KubernetesService", in: "Sources/Kubernetes",
     [

@@ -55,17 +55,20 @@ struct Transport: Sendable {
     if body != nil { headers.add("Content-Type", type) }
     for (name, value) in configuration.impersonation { headers.add(name, value) }
     let content = body.map { HTTPClient.RequestBody.bytes($0.bytes()) } ?? .none
-    let url = configuration.server.origin + target(path, query)
+    var named = configuration.server
+    named.host = configuration.serverName ?? named.host
+    let url = named.origin + target(path, query)
     var (attempt, hasRenewed) = (0, false)
     while true {
       attempt += 1
       if method != "GET", limitsWrites { try await waitForTurn() }
       let identity = try await credentials.current()
-      let options = HTTPClient.Options(
+      var options = HTTPClient.Options(
         tls: .init(
           authority: identity.authority.map { .text($0) }, certificate: identity.certificate.map { .text($0) },
           key: identity.key.map { .text($0) }),
         bearer: identity.token, version: .http1, totalTimeout: limit)
+      options.connectTo = configuration.serverName == nil ? nil : configuration.server.authority
       let (response, failure): (HTTPClient.Response, KubernetesError)
       do {
         response = try await http.send(.init(method, url, headers: headers, body: content, options: options))

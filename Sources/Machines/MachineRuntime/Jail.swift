@@ -53,7 +53,7 @@ final class Jail: Sendable {
     var cell = CellConfiguration(id: id, name: layout.cell.name)
     (cell.role, cell.owner, cell.ancestors) = (.jail, layout.cell.owner, layout.cell.ancestors)
     (cell.ports, cell.network, cell.limits) = (layout.cell.ports, layout.cell.network, layout.jailLimits)
-    cell.replicaOf = layout.cell.replicaOf
+    (cell.replicaOf, cell.groupParent) = (layout.cell.replicaOf, layout.cell.groupParent)
     // Booting is not the work that a share of a core was chosen for.
     if layout.record.isCell { cell.limits.cpuQuotaMicroseconds = nil }
     cell.namespaces.insert(.user)

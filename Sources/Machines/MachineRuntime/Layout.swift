@@ -117,7 +117,7 @@ struct Layout {
     (inner.hostname, inner.isPod, inner.containers, inner.sysctls) = (
       cell.hostname, cell.isPod, cell.containers, cell.sysctls
     )
-    inner.allowsNewPrivileges = !record.isCell
+    inner.allowsNewPrivileges = !record.isCell || cell.allowsNewPrivileges
     (inner.limits.memoryMax, inner.limits.memoryHigh) = (cell.limits.memoryMax, cell.limits.memoryHigh)
     (inner.limits.processesMax, inner.limits.hugePages) = (cell.limits.processesMax, cell.limits.hugePages)
     if !shared.isEmpty {

@@ -72,10 +72,10 @@ extension Machine {
     )
     inner.namespaces = [.mount, .pid, .cgroup]
     inner.root = .directory("\(Layout.guestShare)/\(container.root)", .readWrite)
-    inner.limits = cell.limits
+    (inner.limits, inner.allowsNewPrivileges) = (cell.limits, cell.allowsNewPrivileges)
     // They name processors and disks of the node.
     (inner.limits.cpus, inner.limits.memoryNodes, inner.limits.devices, inner.limits.ioWeight) = (nil, nil, [], nil)
-    if cell.root.mode == .readOnly || cell.root.layers == ["/"] {
+    if cell.root.mode == .readOnly || cell.root.layers == ["/"], cell.role != .kubernetes {
       inner.mounts = ["/run", "/tmp"].map { .memory(target: $0, bytes: UInt64(record.memoryBytes / 2)) }
     }
     inner.mounts += cell.mounts.filter { if case .bind = $0 { false } else { true } }

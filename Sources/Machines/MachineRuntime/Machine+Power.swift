@@ -13,6 +13,8 @@ import System
 extension Machine {
   /// After this time a guest that has not powered off is killed.
   static let stopGrace = Duration.seconds(30)
+  /// Labels of the record of a machine whose network a CNI plugin has made.
+  private static let (addressesLabel, mtuLabel) = ("cni.addresses", "cni.mtu")
   private static let bootTime = Duration.seconds(300)
 
   /// - Parameter describe: changes the cell that the machine was allocated with.
@@ -64,9 +66,11 @@ extension Machine {
       entropy: SecureRandom.bytes(64),
       hostname: try record.cellConfiguration().hostname
         ?? String(record.name.utf8.split(separator: 47).last?.printable(64) ?? ""),
-      addresses: node.addresses(cell: id).map(\.address), mtu: 1500, isRestored: isRestored,
+      addresses: guestAddresses, mtu: 1500, isRestored: isRestored,
       staysFrozen: record.workload.isEmpty, cpuCount: record.cpuCount)
-    if !presence.addresses.isEmpty { presence.mtu = try GuestLink.mtu() }
+    if !presence.addresses.isEmpty {
+      presence.mtu = try record.labels[Self.mtuLabel].flatMap { UInt32($0) } ?? GuestLink.mtu()
+    }
     let holder = WorkloadIdentity.machine(record.workload.isEmpty ? id : record.workload)
     // A sandbox gets nothing secret.
     if !record.isSandbox {
@@ -80,11 +84,28 @@ extension Machine {
     announcedAddresses = presence.addresses
   }
 
+  private var guestAddresses: [[UInt8]] {
+    let taken = record.labels[Self.addressesLabel]?.split(separator: " ").compactMap { IPNetwork(String($0)) }
+    return (taken ?? node.addresses(cell: id)).map(\.address)
+  }
+
+  /// Makes the addresses of a link in the jail the guest's.
+  func take(_ addresses: [IPNetwork], on link: String) async throws {
+    try await enqueue { machine in
+      let mtu = try GuestLink.handOver(addresses, on: link, inJailOf: machine.running().jail.supervisorPid)
+      try machine.change {
+        $0.labels[Self.addressesLabel] = addresses.map(\.description).joined(separator: " ")
+        $0.labels[Self.mtuLabel] = "\(min(mtu, 1500))"
+      }
+      try await machine.announce()
+    }.value
+  }
+
   /// A jail gets other addresses when its network is declared while it runs.
   func followAddresses() {
-    guard node.addresses(cell: id).map(\.address) != announcedAddresses else { return }
+    guard guestAddresses != announcedAddresses else { return }
     later("give the guest its addresses") { machine in
-      let addresses = machine.node.addresses(cell: machine.id).map(\.address)
+      let addresses = machine.guestAddresses
       if machine.record.state == .running, addresses != machine.announcedAddresses { try await machine.announce() }
     }
   }

@@ -83,7 +83,9 @@ extension Machine {
       record.processes[reported.id] = process
       guard isNews else { continue }
       note { _ in }
-      if record.isCell { node.publish(.process(cell: process.cell(of: id), process: reported.id, process.state)) }
+      if record.isCell {
+        node.publish(.process(cell: process.cell(of: id), process: reported.id, process.state), role: role)
+      }
     }
   }
 
@@ -145,7 +147,7 @@ extension Machine {
     let cell = record.processes[process]?.cell(of: id) ?? id
     note { $0.processes[process] = nil }
     usage[process] = nil
-    if record.isCell { node.publish(.processRemoved(cell: cell, process: process)) }
+    if record.isCell { node.publish(.processRemoved(cell: cell, process: process), role: role) }
   }
 
   func signal(process: String, _ signal: PosixSignal) async throws(NodeError) {

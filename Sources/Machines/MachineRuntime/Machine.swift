@@ -51,6 +51,8 @@ public actor Machine {
   private var last: Task<Void, Never>?
 
   var node: NodeRuntime { fleet.node }
+  /// Of its cell; it decides who hears of its events.
+  var role: CellConfiguration.Role { (try? record.cellConfiguration().role) ?? .declared }
   var layout: Layout { get throws { Layout(record: record, cell: try record.cellConfiguration(), driver: driver) } }
 
   init(id: String, _ record: Wire.Record, _ fleet: MachineFleet) throws {
@@ -171,7 +173,7 @@ public actor Machine {
     try folder.discardSaved()
     if record.isCell, let reason {
       warn("the machine of a cell has ended", MachineError(reason))
-      for cell in containers + [id] { node.publish(.cellLost(cell)) }
+      for cell in containers + [id] { node.publish(.cellLost(cell), role: role) }
     }
   }
 
@@ -198,7 +200,7 @@ public actor Machine {
   /// Called for every event of its jail.
   func jailChanged(_ event: NodeEvent) async {
     if case .cellChanged = event { followAddresses() }
-    if case .cellChanged = event, record.isCell, record.isUp { node.publish(event) }
+    if case .cellChanged = event, record.isCell, record.isUp, role == .declared { node.publish(event) }
     fleet.changed(self, record)
     // The event may be of an earlier jail.
     guard let jail = up?.jail, (try? await node.status(cell: id))?.processes.allSatisfy(\.state.isRunning) != true

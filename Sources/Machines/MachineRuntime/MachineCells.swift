@@ -35,7 +35,7 @@ struct MachineCells: MachineHost {
     } else {
       try await boot(cell, secrets: secrets)
     }
-    fleet.node.publish(.cellCreated(cell.id))
+    fleet.node.publish(.cellCreated(cell.id), role: cell.role)
     return try await status(cell: cell.id)
   }
 
@@ -96,11 +96,16 @@ struct MachineCells: MachineHost {
     try await machine(id).setCellPaused(paused, in: container(id))
   }
 
+  func handOver(_ addresses: [IPNetwork], on link: String, to id: String) async throws(NodeError) {
+    try await translating { try await machine(id).take(addresses, on: link) }
+  }
+
   func removeCell(_ id: String) async throws(NodeError) {
+    let role = await (try? machine(id))?.role ?? .declared
     try await translating {
       if fleet.pod(of: id) == nil { try await fleet.remove(id) } else { try await machine(id).remove(container: id) }
     }
-    fleet.node.publish(.cellRemoved(id))
+    fleet.node.publish(.cellRemoved(id), role: role)
   }
 
   func list() async -> [CellStatus] {

@@ -7,6 +7,7 @@ final class EasyHandle {
   let easy: UnsafeMutableRawPointer
   let transfer: Transfer
   private var headerList: UnsafeMutablePointer<curl_slist>?
+  private var connectList: UnsafeMutablePointer<curl_slist>?
   private let errorBuffer: UnsafeMutablePointer<CChar>
   private var head = ResponseHead()
 
@@ -25,6 +26,7 @@ final class EasyHandle {
   deinit {
     curl_easy_cleanup(easy)
     curl_slist_free_all(headerList)
+    curl_slist_free_all(connectList)
     errorBuffer.deallocate()
   }
 
@@ -67,6 +69,10 @@ final class EasyHandle {
     try set(CURLOPT_SUPPRESS_CONNECT_HEADERS, 1)
     try set(CURLOPT_BUFFERSIZE, 16 << 10)
     if let path = options.unixSocketPath { try set(CURLOPT_UNIX_SOCKET_PATH, path) }
+    if let address = options.connectTo {
+      connectList = curl_slist_append(nil, "::" + address)
+      try set(CURLOPT_CONNECT_TO, connectList)
+    }
     if followsRedirects {
       try set(CURLOPT_FOLLOWLOCATION, 1)
       try set(CURLOPT_MAXREDIRS, options.redirectsMax)

@@ -72,6 +72,8 @@ extension HTTPClient {
     public var tls: TLS
     /// Connects here instead of to the URL's host and port.
     public var unixSocketPath: String?
+    /// `HOST:PORT` to connect to instead of the URL's, whose host is still the one that the certificate must name.
+    public var connectTo: String?
     /// Sent as `Authorization: Bearer`; libcurl does not send it to other hosts when it follows a redirect.
     public var bearer: String?
     public var version: Version

@@ -141,6 +141,16 @@ public struct NetworkLinks: ~Copyable {
     try socket.perform(message, "remove route", "default")
   }
 
+  /// The address stays on its link, but packets for it are routed like any others.
+  public func remove(localRouteTo address: [UInt8]) throws(SystemError) {
+    // Local table, any scope, of the type local.
+    var message = NetlinkMessage(
+      type: 25, [.request, .acknowledge],
+      body: [NetworkLinks.family(address), UInt8(address.count * 8), 0, 0, 255, 0, 255, 2] + raw(UInt32(0)))
+    message.attribute(1, address)
+    try socket.perform(message, "remove route", "local")
+  }
+
   /// - Parameters:
   ///   - destination: `nil`: the default route.
   ///   - gateway: `nil`: the destination is directly reachable on the link.

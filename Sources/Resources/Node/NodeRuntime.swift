@@ -406,7 +406,9 @@ public actor NodeRuntime {
   }
 
   /// Tells listeners what has happened to a cell in a machine.
-  public nonisolated func publish(_ event: NodeEvent) { context.events.send(event) }
+  public nonisolated func publish(_ event: NodeEvent, role: CellConfiguration.Role = .declared) {
+    (role == .declared ? context.events : context.machineEvents).send(event)
+  }
 
   /// The events of cells that are not ``CellConfiguration/Role/declared``, which ``events()`` leaves out.
   public nonisolated func machineEvents() -> AsyncStream<NodeEvent> { context.machineEvents.stream() }

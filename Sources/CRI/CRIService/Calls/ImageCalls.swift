@@ -32,7 +32,7 @@ struct ImageCalls: CRI.ImageServiceService {
   }
 
   func pullImage(_ request: CRI.PullImageRequest, _ context: GRPCContext) async throws -> CRI.PullImageResponse {
-    try RuntimeHandler.check(request.image?.runtimeHandler ?? "")
+    _ = try RuntimeHandler(named: request.image?.runtimeHandler ?? "")
     do {
       let reference = try ImageReference(request.image?.image ?? "")
       let image = try await runtime.images.pull(reference, owner: owner, credentials: try request.auth?.credentials())

@@ -48,6 +48,9 @@ extension RuntimeCalls {
   func attach(_ request: CRI.AttachRequest, _ context: GRPCContext) async throws -> CRI.AttachResponse {
     let channels = try Self.channels(request.stdin, request.stdout, request.stderr, tty: request.tty)
     let container = try await runtime.runningContainer(request.containerId)
+    if await runtime.isInMachine(container.id) {
+      throw GRPCError(.unimplemented, "a container in a machine cannot be attached to; use exec, or follow its log")
+    }
     guard request.tty == container.config?.tty else { throw GRPCError.invalid("tty", "must be as in the container") }
     guard !request.stdin || container.config?.stdin == true else {
       throw GRPCError.invalid("stdin", "the container was created without it")

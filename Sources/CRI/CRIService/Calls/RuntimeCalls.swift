@@ -18,7 +18,6 @@ struct RuntimeCalls: CRI.RuntimeServiceService {
 
   func status(_ request: CRI.StatusRequest, _ context: GRPCContext) async -> CRI.StatusResponse {
     let network = await runtime.networkCondition()
-    let features = CRI.RuntimeHandlerFeatures(recursiveReadOnlyMounts: true, userNamespaces: true)
     let configuration: JSON = [
       "owner": .string(runtime.traits.owner), "cni": runtime.cni.map { .string($0.configurations) } ?? .null,
       "podCIDRs": .array(await runtime.ranges.map { .string($0) }),
@@ -26,7 +25,7 @@ struct RuntimeCalls: CRI.RuntimeServiceService {
     return .init(
       status: .init(conditions: [.init(type: "RuntimeReady", status: true), network]),
       info: request.verbose ? ["config": configuration.text()] : [:],
-      runtimeHandlers: RuntimeHandler.names.map { .init(name: $0, features: features) },
+      runtimeHandlers: RuntimeHandler.allCases.map { .init(name: $0.rawValue, features: $0.features) },
       features: .init(supplementalGroupsPolicy: true))
   }
 

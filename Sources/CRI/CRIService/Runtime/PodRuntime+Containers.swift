@@ -81,6 +81,12 @@ extension PodRuntime {
     cell = try await Thread.run(name: "cri-mounts") { [cell] in
       Result { try NodeFiles.prepare(cell, logFile: plan.process.logFile) }
     }.get()
+    let sandbox = try sandboxes.get(container.sandboxId)
+    if sandbox.isInMachine {
+      let machines = try host(for: sandbox)
+      _ = try await machines.createCell(cell.sharedWithMachine, secrets: [])
+      return try await machines.startProcess(cell: container.id, plan.process).state
+    }
     let supervisor = try await node.createCell(cell).supervisorPid
     // Processes inherit it. With the same score, the kernel prefers them to their small supervisor.
     let score = container.config?.linux?.resources?.oomScoreAdj ?? 0
@@ -97,18 +103,20 @@ extension PodRuntime {
         container.startedAt = Int64(clamping: process.state.startedAt)
         containers.note(container)
       }
+      if isInMachine(container.id) { return follow(container.id) }
       guard case .exited(let reason, _, let time) = process.state else { return follow(container.id) }
       await finish(container.id, reason, at: time)
     } else if container.state == .containerRunning {
       await finish(container.id, nil, at: wallTime())
     } else {
-      try await node.removeCell(container.id)
+      try await node.host(of: container.id).removeCell(container.id)
       // A layer that was mounted once cannot be mounted again.
       if cell != nil { await finish(container.id, .startFailed(step: "", message: "the daemon ended"), at: wallTime()) }
     }
   }
 
   private func follow(_ id: String) {
+    if isInMachine(id) { return followInMachine(id) }
     Task {
       // Without the process, somebody else has recorded its end.
       guard let state = try? await node.waitForExit(cell: id, process: ContainerPlan.processID) else { return }
@@ -116,7 +124,7 @@ extension PodRuntime {
     }
   }
 
-  private func settle(_ id: String, _ state: ProcessState) async throws(GRPCError) {
+  func settle(_ id: String, _ state: ProcessState) async throws(GRPCError) {
     guard case .exited(let reason, _, let time) = state, !isStopped else { return }
     try await inTurn(of: id) { await $0.finish(id, reason, at: time) }
   }
@@ -124,13 +132,15 @@ extension PodRuntime {
   /// Records the end and removes the cell, with whatever still runs in it.
   private func finish(_ id: String, _ exit: ExitReason?, at time: WallTime) async {
     guard var container = containers[id], container.state != .containerExited else { return }
+    // Whoever sees the end expects the whole log.
+    await logCopies.removeValue(forKey: id)?.finish()
     container.end(exit, at: time)
     containers.note(container)
     // It closes the log, with a last line that has no newline. A cell that is lost has no process.
-    try? await node.removeProcess(cell: id, process: ContainerPlan.processID)
+    try? await node.host(of: id).removeProcess(cell: id, process: processID(of: id))
     for attachment in attachments.removeValue(forKey: id) ?? [] { await attachment.end() }
-    // It fails only for an id that is not valid.
-    try? await node.removeCell(id)
+    // It fails only for an id that is not valid, or in a machine that is ended for it.
+    try? await node.host(of: id).removeCell(id)
     announce(.containerStoppedEvent, id, in: sandboxes[container.sandboxId])
   }
 
@@ -139,7 +149,9 @@ extension PodRuntime {
     guard let id = try containers.find(prefix)?.id,
       try await inTurn(of: id, { $0.containers[id]?.state == .containerRunning })
     else { return }
-    let stopping = Task { try await node.stopProcess(cell: id, process: ContainerPlan.processID, grace: grace) }
+    let stopping = Task {
+      try await node.host(of: id).stopProcess(cell: id, process: processID(of: id), signal: nil, grace: grace)
+    }
     switch await stopping.result {
     case .success(let state): try await settle(id, state)
     case .failure(let error):
@@ -153,6 +165,7 @@ extension PodRuntime {
     try await inTurn(of: id) { runtime in
       guard let container = runtime.containers[id] else { return }
       if container.state == .containerRunning { await runtime.finish(id, .signal(9), at: wallTime()) }
+      try Files.removeTree(runtime.logMark(of: id))
       try runtime.containers.remove(id)
       runtime.images.release(runtime.holder(id))
       runtime.samples.forget(id)
@@ -168,7 +181,7 @@ extension PodRuntime {
       let resources = (linux.resources ?? .init()).updated(by: change)
       let limits = try ContainerResources(resources, on: runtime.traits).limits
       if container.state == .containerRunning {
-        _ = try await runtime.node.updateCell(id, limits: limits, ports: [], labels: [:])
+        _ = try await runtime.node.host(of: id).updateCell(id, limits: limits, ports: [], labels: [:])
       }
       linux.resources = resources
       container.config?.linux = linux
@@ -180,18 +193,20 @@ extension PodRuntime {
     let id = try containers.get(prefix).id
     try await inTurn(of: id) { runtime in
       let path = try runtime.runningContainer(id).logPath
-      if !path.isEmpty { try await runtime.node.reopenLog(cell: id, process: ContainerPlan.processID, at: path) }
+      if path.isEmpty { return }
+      if runtime.isInMachine(id) { return try LogCopy.append([], to: path) }
+      try await runtime.node.reopenLog(cell: id, process: ContainerPlan.processID, at: path)
     }
   }
 
   // MARK: Sessions
 
-  func exec(_ prefix: String, _ arguments: [String], hasTerminal: Bool) async throws(GRPCError) -> ExecSession {
+  func exec(_ prefix: String, _ arguments: [String], hasTerminal: Bool) async throws(GRPCError) -> any CommandSession {
     let container = try runningContainer(prefix)
     do {
       let image = try images.store.image(container.imageId, owner: traits.owner)
       let command = try plan(container, image: image.configuration).command(arguments, hasTerminal: hasTerminal)
-      return try await node.exec(cell: container.id, command)
+      return try await node.host(of: container.id).exec(cell: container.id, command)
     } catch { throw GRPCError(error) }
   }
 

@@ -6,9 +6,9 @@ import System
 
 extension PodRuntime {
   func runSandbox(_ config: CRI.PodSandboxConfig, handler: String) async throws(GRPCError) -> String {
-    try RuntimeHandler.check(handler)
+    let isInMachine = try RuntimeHandler(named: handler) == .machine
     var sandbox = Kept.Sandbox(id: Self.newID(), config: config, createdAt: Self.now, runtimeHandler: handler)
-    let (id, plan) = (sandbox.id, try SandboxPlan(id: sandbox.id, config, on: traits))
+    let (id, plan) = (sandbox.id, try SandboxPlan(id: sandbox.id, config, isInMachine: isInMachine, on: traits))
     if let other = sandboxes.items.values.first(where: { $0.config?.metadata == config.metadata }) {
       throw GRPCError(.alreadyExists, "the name \(sandbox.name) with this uid and attempt is reserved for \(other.id)")
     }
@@ -34,12 +34,16 @@ extension PodRuntime {
     if let text = plan.resolver ?? (plan.cell.network == nil ? try? Files.text("/etc/resolv.conf") + "\n" : nil) {
       try Files.replace(resolverFile(of: id), with: Array(text.utf8), mode: 0o644)
     }
-    let cell = try await node.createCell(plan.cell)
+    let cell = try await host(for: sandbox).createCell(plan.cell, secrets: [])
     sandbox.addresses = node.addresses(cell: id).map(\.description)
     if let call = call(for: sandbox, pid: cell.supervisorPid) {
       let result = try await call.add()
       (sandbox.pluginResult, sandbox.addresses) = (result.text(), CNINetwork.addresses(in: result))
       if sandbox.addresses.isEmpty { throw GRPCError(.unknown, "the CNI plugins have given the pod no address") }
+      if sandbox.isInMachine {
+        let addresses = sandbox.addresses.compactMap { IPNetwork($0) }
+        try await node.machines?.handOver(addresses, on: CNINetwork.interface, to: id)
+      }
     }
     guard try await node.status(cell: id).phase == .running else { throw GRPCError(.aborted, "the sandbox was killed") }
     sandbox.phase = .ready
@@ -94,7 +98,7 @@ extension PodRuntime {
     try await call(for: sandbox, pid: cell?.phase == .running ? cell?.supervisorPid : nil)?.delete()
     (sandbox.plugins, sandbox.pluginResult, sandbox.addresses) = ([], "", [])
     if sandbox != sandboxes[id] { sandboxes.note(sandbox) }
-    try await node.removeCell(id)
+    try await node.host(of: id).removeCell(id)
     samples.forget(id)
     if wasReady { announce(.containerStoppedEvent, id, in: sandbox) }
   }
@@ -121,17 +125,6 @@ extension PodRuntime {
       (linux.resources, linux.overhead) = (request.resources, request.overhead)
       sandbox.config?.linux = linux
       try runtime.sandboxes.store(sandbox)
-    }
-  }
-}
-
-/// The only one, under the name of the default and under a name for a RuntimeClass.
-enum RuntimeHandler {
-  static let names = ["", "aether"]
-
-  static func check(_ name: String) throws(GRPCError) {
-    guard names.contains(name) else {
-      throw .invalid("runtime_handler", "\"\(name.prefix(100))\" is not known; accepted are aether and none")
     }
   }
 }

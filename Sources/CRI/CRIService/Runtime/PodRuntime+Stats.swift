@@ -34,6 +34,7 @@ extension PodRuntime {
 
   /// `nil`: the cell is gone.
   private func usage(of id: String, limit: Int64) async -> Usage? {
+    if isInMachine(id) { return await usageInMachine(of: id) }
     guard let group = try? await node.controlGroup(cell: id), let stats = try? group.stats(),
       sandboxes[id] != nil || containers[id] != nil
     else { return nil }
@@ -51,6 +52,19 @@ extension PodRuntime {
       majorPageFaults: memory.majorPageFaults.boxed)
     usage.swap = memory.swapBytes.map { .init(timestamp: now, swapUsageBytes: $0.boxed) }
     return usage
+  }
+
+  /// A guest reports fewer figures, and those of the time when it was last asked.
+  private func usageInMachine(of id: String) async -> Usage? {
+    guard let stats = try? await node.host(of: id).stats(cell: id, process: nil), containers[id] != nil else {
+      return nil
+    }
+    let now = Self.now
+    let rate = samples.rate(of: id, used: stats.cpuNanoseconds, at: now)
+    return Usage(
+      cpu: .init(timestamp: now, usageCoreNanoSeconds: stats.cpuNanoseconds.boxed, usageNanoCores: rate?.boxed),
+      memory: stats.memoryBytes.map { .init(timestamp: now, workingSetBytes: $0.boxed, usageBytes: $0.boxed) },
+      tasks: stats.tasks)
   }
 
   func stats(of container: Kept.Container) async -> CRI.ContainerStats {

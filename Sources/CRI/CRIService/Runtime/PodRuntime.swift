@@ -28,6 +28,8 @@ actor PodRuntime {
   private(set) var ranges: [String] = []
   /// By container.
   var attachments: [String: [Attachment]] = [:]
+  /// By container, of those in machines.
+  var logCopies: [String: LogCopy] = [:]
   var samples = Samples()
   private var turns: [String: Task<Void, Never>] = [:]
   private var listeners: [Int: AsyncStream<CRI.ContainerEventResponse>.Continuation] = [:]
@@ -59,12 +61,14 @@ actor PodRuntime {
     }
     let events = node.machineEvents()
     watch = Task { [weak self] in
-      for await case .cellLost(let id) in events { await self?.noteLoss(ofSandbox: id) }
+      for await event in events { await self?.notice(event) }
     }
-    let cells = await node.list().filter { $0.configuration.role == .kubernetes }
+    let cells = await (node.list() + (node.machines?.list() ?? [])).filter { $0.configuration.role == .kubernetes }
     let byID = Dictionary(cells.map { ($0.configuration.id, $0) }) { $1 }
     for container in containers.items.values { try await recover(container, byID[container.id]) }
-    for id in byID.keys where sandboxes[id] == nil && containers[id] == nil { try await node.removeCell(id) }
+    for id in byID.keys where sandboxes[id] == nil && containers[id] == nil {
+      try await node.host(of: id).removeCell(id)
+    }
     for sandbox in sandboxes.items.values {
       if sandbox.phase == .creating {
         // Nobody knows its id. Plugins may be slow, which must not hold up the daemon.
@@ -78,6 +82,11 @@ actor PodRuntime {
     }
   }
 
+  private func notice(_ event: NodeEvent) {
+    if case .cellLost(let id) = event { noteLoss(ofSandbox: id) }
+    noticeInMachine(event)
+  }
+
   func stop(endsWork: Bool) async {
     watch?.cancel()
     if endsWork {
@@ -87,6 +96,7 @@ actor PodRuntime {
       }
     }
     for turn in turns.values { await turn.value }
+    for copy in logCopies.values { copy.cancel() }
     isStopped = true
   }
 

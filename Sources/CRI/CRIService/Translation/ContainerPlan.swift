@@ -43,6 +43,7 @@ struct ContainerPlan: Sendable {
     try chooseUser()
     try confine(on: node)
     try mount(resolverFile: resolverFile)
+    if pod.isInMachine { try moveIntoMachine() }
     do throws(NodeError) {
       try cell.validate()
       var whole = process

@@ -8,7 +8,7 @@ struct SandboxPlan: Sendable {
   /// The pod's /etc/resolv.conf; `nil`: none was asked for.
   private(set) var resolver: String?
 
-  init(id: String, _ config: CRI.PodSandboxConfig, on node: NodeTraits) throws(GRPCError) {
+  init(id: String, _ config: CRI.PodSandboxConfig, isInMachine: Bool = false, on node: NodeTraits) throws(GRPCError) {
     guard let metadata = config.metadata, !metadata.name.isEmpty else { throw .invalid("metadata.name", "is missing") }
     // CNI_ARGS is a list of NAME=VALUE;
     guard !(metadata.name + metadata.namespace + metadata.uid).utf8.contains(where: { "=;\0".utf8.contains($0) }),
@@ -29,6 +29,7 @@ struct SandboxPlan: Sendable {
     try placeInNamespaces(config)
     try placeInGroup(config.linux?.cgroupParent ?? "")
     try connect(config, on: node)
+    if isInMachine { try Self.moveIntoMachine(&cell, config, on: node) }
     resolver = try config.dnsConfig?.resolverFile()
     do throws(NodeError) { try cell.validate() } catch { throw GRPCError(error) }
   }

@@ -20,21 +20,23 @@ public final class Informer: Sendable {
   }
 
   private static let eventBytesMax = 8 << 20
-  /// How long after the agreed end of a watch its connection counts as dead.
-  private static let patience = Duration.seconds(15)
 
   private let client: KubernetesClient
   private let type: ResourceType
   private let selector: Selector
   private let watchSeconds: ClosedRange<Int>
+  private let patience: Duration
   private let core = Mutex(InformerCore())
 
-  /// - Parameter watchSeconds: how long a watch lasts. The server sends a bookmark before it ends one.
+  /// - Parameters:
+  ///   - watchSeconds: how long a watch lasts. The server sends a bookmark before it ends one.
+  ///   - patience: how long after that its connection counts as dead.
   public init(
     _ client: KubernetesClient, _ type: ResourceType, _ selector: Selector = Selector(),
-    watchSeconds: ClosedRange<Int> = 45...75
+    watchSeconds: ClosedRange<Int> = 45...75, patience: Duration = .seconds(15)
   ) {
     (self.client, self.type, self.selector, self.watchSeconds) = (client, type, selector, watchSeconds)
+    self.patience = patience
   }
 
   /// By name, without `managedFields`. Has a change before its event is delivered.
@@ -75,7 +77,7 @@ public final class Informer: Sendable {
       ("timeoutSeconds", "\(seconds)"),
     ]
     var body = try await client.transport.send(
-      "GET", type.path(in: client.namespace), selector.query + query, within: .seconds(seconds) + Self.patience
+      "GET", type.path(in: client.namespace), selector.query + query, within: .seconds(seconds) + patience
     ).makeAsyncIterator()
     if exchange(&hasFailed, with: false) { await handle(.resumed) }
     var lines = LineSplitter(bytesMax: Self.eventBytesMax)

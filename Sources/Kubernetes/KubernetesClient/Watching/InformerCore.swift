@@ -4,6 +4,7 @@ import JSON
 struct InformerCore {
   private static let delayMin = Duration.milliseconds(250)
   private static let delayMax = Duration.seconds(30)
+  private static let silencesMax = 5
 
   /// By name.
   private(set) var objects: [String: JSON] = [:]
@@ -11,6 +12,8 @@ struct InformerCore {
   private(set) var version: String?
   /// Attempts in a row that did not lead to a working watch.
   private var failures = 0
+  /// Watches in a row without even a bookmark.
+  private var silences = 0
 
   /// How long to wait before the next request.
   var delay: Duration { failures == 0 ? .zero : min(Self.delayMin * (1 << min(failures - 1, 10)), Self.delayMax) }
@@ -19,7 +22,7 @@ struct InformerCore {
   mutating func listed(_ items: [JSON], version: String) -> [Informer.Event] {
     let names = Set(items.map(\.objectName))
     let gone = objects.keys.filter { !names.contains($0) }.sorted().compactMap { objects.removeValue(forKey: $0) }
-    self.version = version
+    (self.version, silences) = (version, 0)
     return gone.map { .deleted($0) } + items.flatMap { store($0) } + [.synced]
   }
 
@@ -39,12 +42,17 @@ struct InformerCore {
     case "BOOKMARK": events = []
     default: throw unreadable()
     }
-    (version, failures) = (object.resourceVersion, 0)
+    (version, failures, silences) = (object.resourceVersion, 0, 0)
     return events
   }
 
   /// The server has ended a watch. One that ends at once must not be repeated at full speed.
-  mutating func ended(after duration: Duration) { failures = duration < .seconds(1) ? failures + 1 : 0 }
+  mutating func ended(after duration: Duration) {
+    failures = duration < .seconds(1) ? failures + 1 : 0
+    silences += 1
+    // After etcd was restored, a server accepts a watch from a version that it has not reached, and says nothing.
+    if silences > Self.silencesMax { version = nil }
+  }
 
   mutating func failed(_ error: KubernetesError) {
     failures += 1

@@ -42,6 +42,33 @@ public enum GuestLink {
     try links.route(to: address, gateway: nil, through: link)
   }
 
+  /// Leads addresses to the guest that somebody else, such as a CNI plugin, has put on a link of the jail. They stay on
+  /// that link, because its routes would go with them.
+  ///
+  /// - Returns: the MTU of the link.
+  public static func handOver(_ addresses: [IPNetwork], on name: String, inJailOf pid: Int32) throws(SystemError)
+    -> UInt32
+  {
+    let namespace = try FileDescriptor.network(of: pid)
+    let links = try NetworkLinks(namespace: namespace.raw)
+    guard let link = try links.all().first(where: { $0.name == name }) else {
+      throw SystemError("find link", name, errno: ENODEV)
+    }
+    for address in addresses {
+      let settings =
+        address.isIPv6
+        ? ["ipv6/conf/\(name)/proxy_ndp"] : ["ipv4/conf/\(tap)/accept_local", "ipv4/neigh/\(name)/proxy_delay"]
+      for setting in settings {
+        let status = clinux_enable_in(namespace.raw, "/proc/sys/net/" + setting)
+        if status < 0 { throw SystemError("write", setting, errno: -status) }
+      }
+      try links.remove(localRouteTo: address.address)
+      try links.add(proxy: address.address, on: link.index)
+      try forward(address.address, links)
+    }
+    return link.mtu
+  }
+
   /// The largest packet that leaves the node whole.
   public static func mtu() throws -> UInt32 { min(1500, try Surroundings.look().mtu) }
 
