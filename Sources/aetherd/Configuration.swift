@@ -1,5 +1,6 @@
 import System
 import Arguments
+import ClusterService
 import Gateway
 import Glibc
 import Identity
@@ -110,8 +111,19 @@ extension Configuration {
     paths = Paths.standard(root: try arguments.value("root").map(Configuration.absolute))
     let file = arguments.value("config")
     if let file { paths.configuration = file }
+    var joined = self
     if let text = try Configuration.read(paths.configuration, mustExist: file != nil) {
       try apply(fileText: text, file: paths.configuration)
+    }
+    let merged = ClusterSettings.configuration(self.file, state: paths.state)
+    do {
+      if merged != self.file {
+        try joined.apply(merged)
+        self = joined
+      }
+    } catch {
+      // The leader may be newer. A node that did not start could not be updated; and the leader checks every request.
+      report("using its own configuration, since that of the cluster is not understood: \(error.message)")
     }
     if let listen = arguments.value("listen") { self.listen = listen }
     if let onExit = arguments.value("on-exit").flatMap(OnExit.init(rawValue:)) { self.onExit = onExit }

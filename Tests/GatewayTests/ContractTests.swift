@@ -13,7 +13,7 @@ import YAML
   /// everything in the description.
   @Test(arguments: [
     ("Gateway/Gateway", "openapi"), ("Cells/CellService", "cells"), ("Automata/AutomatonService", "automata"),
-    ("Volumes/VolumeService", "volumes"),
+    ("Volumes/VolumeService", "volumes"), ("Cluster/ClusterService", "cluster"),
     ("Apps/AppService", "apps"), ("Host/HostService", "host"), ("Images/ImageService", "images"),
     ("Secrets/SecretService", "secrets"), ("Cells/Discovery", "discovery"), ("Machines/MachineService", "machines"),
     ("Agents/AgentService", "agents"), ("Swarm/SwarmService", "swarms"),

@@ -4,6 +4,7 @@ import Client
 /// Commands for nodes, beyond those that every kind has.
 public enum ClusterCommands {
   public static let all = CommandSet([
-    Command("node", "Add, drain and remove the machines of a cluster", subcommands: PlacementCommands.all)
+    Command(
+      "node", "Add, drain and remove the machines of a cluster", subcommands: JoinCommands.all + PlacementCommands.all)
   ])
 }

@@ -13,30 +13,44 @@ public struct ClusterService: Service {
   let settings: ClusterSettings
   let context: ServiceContext
   let links = NodeLinks()
+  let content: Content
+  /// `nil` on a single machine.
+  let node: ClusterNode?
+  private let joining: Joining
 
   public init(_ settings: ClusterSettings, _ context: ServiceContext) async throws {
     if let failure = settings.failure { throw failure }
     (self.settings, self.context) = (settings, context)
+    content = Content(context, links)
+    node = try await ClusterNode(settings, context, links, content)
+    joining = Joining(settings, context, node)
 
     if settings.role == .controlPlane { context.membership.lead() }
   }
 
+  public func admit(_ resource: Resource, previous: Resource?) throws(APIError) -> Resource {
+    guard node != nil else {
+      throw APIError(.failedPrecondition, "this daemon is in no cluster; start it with the section `cluster`")
+    }
+    return resource
+  }
+
   public func routes(_ gateway: Gateway) -> [Route] {
-    []
+    ClusterRoutes(gateway: gateway, node: node, joining: joining).all
   }
 
   public func intercept(_ route: Route, _ gateway: Gateway) -> Route {
-    route
+    ClusterRoutes(gateway: gateway, node: node, joining: joining).guarding(route)
   }
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
-    guard settings.role != .single else { return {} }
+    let endJoining = joining.serve(gateway, on: group)
+    guard let node else { return endJoining }
 
     // Handlers of streams are registered above this line.
-    let leading = Task { if await context.membership.leadership() { await lead(gateway) } }
+    let endNode = try node.serve(gateway, on: group) { await lead(gateway) }
     return {
-      leading.cancel()
-      await leading.value
+      await endNode()
     }
   }
 

@@ -1,7 +1,6 @@
 import Arguments
 import Control
 import Gateway
-import Glibc
 import JSON
 import Model
 import Net
@@ -73,12 +72,34 @@ public struct ClusterSettings: ServiceSettings {
     try NodeNames.check(addresses: advertise, field: "cluster.advertise")
   }
 
-  func listenAddress() throws(APIError) -> SocketAddress {
+  func listenAddress() throws(APIError) -> SocketAddress { try Self.listenAddress(listen, field: "cluster.listen") }
+
+  static func listenAddress(_ listen: String?, field: String) throws(APIError) -> SocketAddress {
     guard let listen else { return .anyIPv4(port: 7444) }
-    guard let address = try? SocketAddress(parsing: listen), !address.isUnix else {
-      throw .invalid("cluster.listen", "is \"\(listen.prefix(80))\"", accepted: "ADDRESS:PORT such as 0.0.0.0:7444")
+    guard let address = try? SocketAddress(parsing: listen), !address.isUnix, address.port != 0 else {
+      throw .invalid(field, "is \"\(listen.prefix(80))\"", accepted: "ADDRESS:PORT such as 0.0.0.0:7444")
     }
     return address
+  }
+
+  /// A configuration file with what this node has got from the leader: on a worker that replaces `policy`, `quotas` and
+  /// `rate`, and on a control plane that has joined it fills in the sections that the file lacks.
+  public static func configuration(_ file: JSON, state: String) -> JSON {
+    // `enter` reports a file that cannot be read.
+    guard let saved = try? SavedNode.read(in: state), var merged = file.objectValue else { return file }
+    for section in saved.worker == nil ? [] : SavedNode.sharedSections {
+      merged[section] = saved.configuration[section]
+    }
+    for section in saved.worker == nil ? saved.configuration.objectValue?.members ?? [] : [] {
+      guard let own = merged[section.name] else {
+        merged[section.name] = section.value
+        continue
+      }
+      guard section.name == Self.section, var fields = own.objectValue else { continue }
+      for field in section.value.objectValue?.members ?? [] { fields[field.name] = fields[field.name] ?? field.value }
+      merged[section.name] = .object(fields)
+    }
+    return .object(merged)
   }
 
   public mutating func enter(
@@ -97,7 +118,7 @@ public struct ClusterSettings: ServiceSettings {
           accepted: "none, until after `aether node leave`")
       }
       role = .worker
-    } else if listen != nil || (isGiven && join == nil) {
+    } else if isGiven, join == nil || saved != nil {
       role = .controlPlane
     } else {
       return

@@ -16,13 +16,16 @@ struct SavedNode: Sendable, Equatable {
     /// Used instead of all of these, unless empty.
     var through: [String]
     var labels: [String: String]
-    /// The sections of the leader's configuration that hold on every node.
-    var configuration: JSON
   }
+
+  /// Of the configuration: those that hold on every node.
+  static let sharedSections = ["policy", "quotas", "rate"]
 
   var name: String
   /// `nil` on a control plane.
   var worker: Worker?
+  /// Sections of the configuration that came from the leader.
+  var configuration: JSON = [:]
 
   static func folder(in state: String) -> String { state + "/cluster" }
   private static func path(_ state: String) -> String { folder(in: state) + "/node.json" }
@@ -38,19 +41,18 @@ struct SavedNode: Sendable, Equatable {
       Worker(
         certificate: json["certificate"].text, authority: json["authority"].text, addresses: json["addresses"].words,
         firstAddresses: json["firstAddresses"].words, through: json["through"].words,
-        labels: [String: String](json["labels"]), configuration: json["configuration"] ?? [:])
+        labels: [String: String](labels: json["labels"]))
     }
-    return SavedNode(name: json["name"].text, worker: worker)
+    return SavedNode(name: json["name"].text, worker: worker, configuration: json["configuration"] ?? [:])
   }
 
   func write(in state: String) async throws {
-    var json: JSONObject = ["name": .string(name)]
+    var json: JSONObject = ["name": .string(name), "configuration": configuration]
     if let worker {
       json["worker"] = [
         "certificate": .string(worker.certificate), "authority": .string(worker.authority),
         "addresses": JSON(words: worker.addresses), "firstAddresses": JSON(words: worker.firstAddresses),
         "through": JSON(words: worker.through), "labels": JSON(labels: worker.labels),
-        "configuration": worker.configuration,
       ]
     }
     let bytes = JSON.object(json).bytes()
@@ -59,23 +61,24 @@ struct SavedNode: Sendable, Equatable {
       try ProtectedFile.write(bytes, to: Self.path(state), mode: 0o600)
     }
   }
-}
 
-/// For calls that block.
-func onThread<Value: Sendable>(_ work: @escaping @Sendable () throws -> Value) async throws -> Value {
-  try await Thread.run(name: "cluster") { Result(catching: work) }.get()
-}
-
-extension JSON {
-  init(words: [String]) { self = .array(words.map { .string($0) }) }
-
-  init(labels: [String: String]) {
-    self = .object(JSONObject(labels.sorted { $0.key < $1.key }.map { ($0.key, .string($0.value)) }))
+  static func remove(in state: String) async throws {
+    try await onThread {
+      for path in [path(state), keyPath(state)] where Files.exists(path) { try Files.removeTree(path) }
+      try Files.sync(directory: folder(in: state))
+    }
   }
-}
 
-extension [String: String] {
-  init(_ labels: JSON?) {
-    self.init((labels?.objectValue?.members ?? []).map { ($0.name, $0.value.stringValue ?? "") }) { $1 }
+  private static func keyPath(_ state: String) -> String { folder(in: state) + "/node.key" }
+
+  /// Made when it is first needed, and kept: a join whose answer was lost can be repeated.
+  static func key(in state: String) async throws -> PrivateKey {
+    try await onThread {
+      if let key = try PrivateKey.load(keyPath(state)) { return key }
+      let key = try PrivateKey.generate(.p256)
+      try ProtectedFile.makeDirectory(folder(in: state), mode: 0o700)
+      try key.store(keyPath(state))
+      return key
+    }
   }
 }

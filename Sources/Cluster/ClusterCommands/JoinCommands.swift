@@ -1,0 +1,169 @@
+import Arguments
+import Client
+import JSON
+import Model
+
+/// Commands that add machines to a cluster, and take them out.
+enum JoinCommands {
+  static let all = [token, tokens, revoke, join, status, leave, remove]
+
+  private static let timeout = Option.value("timeout", nil, "TIME", "How long to wait", default: "2m")
+
+  private static let token = Command(
+    "token", "Print a token with which a machine joins",
+    discussion: """
+      For administrators, at a control plane. Whoever has the token can add a machine, which gets work and its secrets.
+
+      example:
+        aether node token | ssh new-machine sudo aether node join -
+      """,
+    options: [
+      .value("ttl", nil, "TIME", "How long it is valid", default: "1h"),
+      .value("uses", nil, "COUNT", "How many machines may join with it", default: "1"),
+      .value("label", nil, "KEY=VALUE", "A label for the nodes that join with it", isRepeatable: true),
+      .flag("control-plane", nil, "For a further control plane; needs etcd"),
+    ]
+  ) { arguments in
+    let (ttl, count) = (arguments.value("ttl") ?? "", arguments.value("uses") ?? "")
+    guard let milliseconds = Quantity.parse(ttl, .duration), (1000...31_536_000_000).contains(milliseconds) else {
+      throw UsageError("--ttl is \"\(ttl)\"; accepted: 1s to 365d", path: arguments.path)
+    }
+    guard let uses = Int64(count) else {
+      throw UsageError("--uses is \"\(count)\"; accepted: a number", path: arguments.path)
+    }
+    let body: JSON = [
+      "lifetimeSeconds": .integer(milliseconds / 1000), "uses": .integer(uses), "labels": try labels(arguments),
+      "controlPlane": .bool(arguments.flag("control-plane")),
+    ]
+    let answer = try await APIClient(arguments).call("POST", "/v1/cluster/tokens", body: body)
+    try Output.write(answer["token"].text + "\n")
+    return 0
+  }
+
+  private static let tokens = Command("tokens", "List the join tokens that can still be used") { arguments in
+    var table = Table(["ID", "FOR", "USES LEFT", "EXPIRES", "CREATED BY", "LABELS"])
+    for token in try await APIClient(arguments).call("GET", "/v1/cluster/tokens")["items"].items {
+      let labels = (token["labels"]?.objectValue?.members ?? []).map { "\($0.name)=\($0.value.stringValue ?? "")" }
+      table.add([
+        token["id"].text, token["controlPlane"] == true ? "control plane" : "worker", "\(token["uses"].whole)",
+        token["expiresAt"].text, Readable.whole(token["createdBy"].text), labels.joined(separator: ","),
+      ])
+    }
+    try Output.write(table.text)
+    return 0
+  }
+
+  private static let revoke = Command(
+    "revoke", "Revoke a join token; the nodes that have joined with it stay",
+    operands: [Operand("ID", "from aether node tokens")]
+  ) { arguments in
+    let id = arguments.operand("ID") ?? ""
+    _ = try await APIClient(arguments).call("DELETE", "/v1/cluster/tokens/" + APIClient.segment(id))
+    try Output.write("token \(id) revoked\n")
+    return 0
+  }
+
+  private static let join = Command(
+    "join", "Make this machine a node of a cluster",
+    discussion: """
+      Run it on the new machine, whose daemon must be running and must have no resources. The daemon restarts in place.
+      On a worker it fetches a new certificate, and the present addresses of its control planes.
+      """,
+    options: [
+      .value("name", nil, "NAME", "Name of the node [default: the host name]"),
+      .value("label", nil, "KEY=VALUE", "A label for the node", isRepeatable: true),
+      .value(
+        "through", nil, "HOST:PORT", "Always reach the control planes there, such as at a load balancer",
+        isRepeatable: true),
+      .value("listen", nil, "ADDRESS:PORT", "Where nodes dial a further control plane [default: 0.0.0.0:7444]"),
+      timeout,
+    ], operands: [Operand("TOKEN", "from aether node token; - for standard input, which other accounts cannot see")]
+  ) { arguments in
+    let (client, deadline) = (try APIClient(arguments), try Waiting.deadline(arguments))
+    var token = arguments.operand("TOKEN") ?? ""
+    if token == "-" { token = String(decoding: try File.read("-") ?? [], as: UTF8.self) }
+    let body = JSON.object([:]).with([
+      "token": .string(token), "name": arguments.value("name").map(JSON.string), "labels": try labels(arguments),
+      "through": .array(arguments.all("through").map(JSON.string)),
+      "listen": arguments.value("listen").map(JSON.string),
+    ])
+    let name = try await client.call("POST", "/v1/cluster/join", body: body)["node"].text
+    try await waitForRestart(client, deadline) { $0["connected"] == true }
+    try Output.write("node \(name) joined\n")
+    return 0
+  }
+
+  private static let status = Command("status", "Show this machine's place in its cluster") { arguments in
+    let state = try await APIClient(arguments).call("GET", "/v1/cluster")
+    try Output.write(sentence(state) + "\n")
+    return state["connected"] == false ? 1 : 0
+  }
+
+  private static let leave = Command(
+    "leave", "Make this worker a single machine again",
+    discussion: "Run it on the worker, after aether node drain. The daemon restarts in place.",
+    options: [.flag("force", nil, "End the work that is still on it, and delete its data"), timeout]
+  ) { arguments in
+    let (client, deadline) = (try APIClient(arguments), try Waiting.deadline(arguments))
+    let answer = try await client.call("POST", "/v1/cluster/leave", body: ["force": .bool(arguments.flag("force"))])
+    try await waitForRestart(client, deadline) { $0["clustered"] == false }
+    let name = answer["node"].text
+    try Output.write("node \(name) left\n")
+    if answer["removed"] != true {
+      Output.error(
+        "the cluster still lists it; unless another machine is \(name), run `aether node remove \(name)` there")
+    }
+    return 0
+  }
+
+  private static let remove = Command(
+    "remove", "Remove a node from the cluster, and revoke its certificate at once",
+    discussion: "Its work starts anew on other nodes, without its data; aether node drain takes that along.",
+    options: [timeout], operands: [Operand("NAME", "a node of aether get nodes")]
+  ) { arguments in
+    let (client, deadline) = (try APIClient(arguments), try Waiting.deadline(arguments))
+    let name = arguments.operand("NAME") ?? ""
+    let path = "/v1/nodes/" + APIClient.segment(name)
+    let uid = try await client.call("DELETE", path)["metadata"]?["uid"]
+    try await Waiting.poll(deadline) {
+      do {
+        let node = try await client.call("GET", path)
+        return (node["metadata"]?["uid"] != uid, "node \(name) is revoked; \((node["status"]?["message"]).text)")
+      } catch let error as APIError where error.code == .notFound { return (true, "") }
+    }
+    try Output.write("node \(name) removed\n")
+    return 0
+  }
+
+  private static func sentence(_ state: JSON) -> String {
+    guard state["clustered"] == true else { return "a single machine" }
+    let start = "node \(state["node"].text), \(state["role"].text)"
+    guard state["role"] != "leader" else { return start }
+    return state["connected"] == true
+      ? "\(start), connected to \(Readable.whole(state["leader"].text))"
+      : "\(start), not connected: \(Readable.whole(state["problem"]?.stringValue ?? "it is dialling"))"
+  }
+
+  private static func waitForRestart(
+    _ client: APIClient, _ deadline: ContinuousClock.Instant, until isDone: (JSON) -> Bool
+  ) async throws {
+    try await Waiting.poll(deadline) {
+      guard let state = try? await client.call("GET", "/v1/cluster") else {
+        return (false, "the daemon does not answer since its restart; see its log")
+      }
+      return (isDone(state), sentence(state))
+    }
+  }
+
+  private static func labels(_ arguments: ParsedArguments) throws(UsageError) -> JSON {
+    var labels: JSONObject = [:]
+    for word in arguments.all("label") {
+      let parts = word.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
+      guard parts.count == 2 else {
+        throw UsageError("--label is \"\(word)\"; accepted: KEY=VALUE", path: arguments.path)
+      }
+      labels[parts[0]] = .string(parts[1])
+    }
+    return .object(labels)
+  }
+}

@@ -1,0 +1,132 @@
+import ClusterAPI
+import Gateway
+import HTTP
+import HTTPServer
+import JSON
+import Model
+import Store
+
+/// Tokens, joining and leaving. Each daemon answers these itself.
+struct ClusterRoutes: Sendable {
+  let gateway: Gateway
+  let node: ClusterNode?
+  let joining: Joining
+
+  var all: [Route] {
+    [
+      Route(.get, "/v1/cluster") { request, _ in
+        try request.checkQuery([])
+        try request.requireAccept("application/json")
+        return .json(node?.json ?? ["clustered": false, "role": "single"])
+      },
+      Route(.get, "/v1/cluster/tokens", listTokens), Route(.post, "/v1/cluster/tokens", createToken),
+      Route(.delete, "/v1/cluster/tokens/{name}", revokeToken),
+      Route(.post, "/v1/cluster/join", join), Route(.post, "/v1/cluster/leave", leave),
+    ]
+  }
+
+  /// A worker's store is a copy, and a leader cannot remove itself.
+  func guarding(_ route: Route) -> Route {
+    guard let node, route.method != .get, ["/v1/apply", "/v1/{kinds}", "/v1/{kinds}/{name}"].contains(route.pattern)
+    else { return route }
+    var route = route
+    route.handler = route.handler.wrapped { request, context, next in
+      guard node.plane != nil else {
+        throw APIError(
+          .failedPrecondition,
+          "this is the worker \(node.name); resources are declared at a control plane (aether login, or --server)")
+      }
+      if request.head.method == .delete, context.parameter("kinds") == NodeKind.definition.plural,
+        try context.caller().isAdministrator,
+        try await gateway.present(NodeRecord.key(context.parameter("name")))?.status["role"] == "leader"
+      {
+        throw APIError(
+          .failedPrecondition, "node \(context.parameter("name")) leads the cluster, and cannot be removed")
+      }
+      return try await next(request, context)
+    }
+    return route
+  }
+
+  private func administrator(_ request: HTTPRequest, _ context: HTTPContext) throws(APIError) -> Caller {
+    try request.checkQuery([])
+    try request.requireAccept("application/json")
+    let caller = try context.caller()
+    try caller.requireAdministrator()
+    return caller
+  }
+
+  // MARK: Tokens
+
+  @Sendable private func listTokens(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    _ = try administrator(request, context)
+    let tokens = try await TokenRecord.all(in: gateway.store).filter { $0.usesLeft > 0 }
+    return .json(["items": .array(tokens.map(\.json))])
+  }
+
+  @Sendable private func createToken(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    let caller = try administrator(request, context)
+    var reader = try FieldReader(try await request.document(), path: "")
+    func integer(_ field: String, default value: Int64, max: Int64) throws(APIError) -> Int64 {
+      let value = try reader.optionalInteger(field) ?? value
+      guard (1...max).contains(value) else { throw .invalid(field, "is \(value)", accepted: "1 to \(max)") }
+      return value
+    }
+    let seconds = try integer("lifetimeSeconds", default: 3600, max: 365 * 86_400)
+    let uses = try integer("uses", default: 1, max: 100_000)
+    let (labels, isForControlPlane) = (try reader.stringMap("labels"), try reader.optionalBool("controlPlane") ?? false)
+    try reader.refuseUnknown()
+    try NodeNames.check(labels: labels, field: "labels")
+    guard let node, let authority = node.plane?.authority else {
+      throw APIError(
+        .failedPrecondition,
+        node == nil
+          ? "this daemon is no control plane; start it with --cluster-listen 0.0.0.0:7444, or the section `cluster`"
+          : "this is a worker; tokens are made at a control plane")
+    }
+    guard !isForControlPlane || gateway.configuration.settings["store"]?["etcd"] != nil else {
+      throw APIError(.failedPrecondition, "several control planes need `store.etcd`; see aetherd migrate")
+    }
+    let nodes = try await gateway.store.all(kind: NodeRecord.kind, owner: NodeRecord.owner).filter { !$0.isDeleting }
+    let addresses = (nodes.filter { $0.status["role"] == "leader" } + nodes).flatMap { $0.status["addresses"].words }
+    let token = JoinToken(
+      addresses: Array(addresses.distinct.prefix(NodeNames.addressesMax)),
+      authority: try authority.certificate.publicKey.fingerprint(), isForControlPlane: isForControlPlane)
+    let record = try await TokenRecord.create(
+      token, lifetime: .seconds(seconds), uses: uses, labels: labels, by: caller.account, in: gateway.store)
+    return .json(record.json.with(["token": .string(token.text)]), status: .created)
+  }
+
+  @Sendable private func revokeToken(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    _ = try administrator(request, context)
+    guard let token = try await TokenRecord.find(context.parameter("name"), in: gateway.store) else {
+      throw APIError(.notFound, "there is no such join token; `aether node tokens` lists them")
+    }
+    try await gateway.store.delete(token.resource.key)
+    return .json(token.json)
+  }
+
+  // MARK: This machine
+
+  @Sendable private func join(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    _ = try administrator(request, context)
+    var reader = try FieldReader(try await request.document(), path: "")
+    let wish = Joining.Wish(
+      token: try JoinToken(parsing: try reader.string("token")), name: try reader.optionalString("name"),
+      labels: try reader.stringMap("labels"), through: try reader.stringArray("through"),
+      listen: try reader.optionalString("listen"))
+    try reader.refuseUnknown()
+    // Not cancelled with the request: half a join helps nobody.
+    let name = try await Task { try await joining.join(wish, gateway) }.value
+    return .json(["node": .string(name)], status: .accepted)
+  }
+
+  @Sendable private func leave(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    _ = try administrator(request, context)
+    var reader = try FieldReader(try await request.document(), path: "")
+    let isForced = try reader.optionalBool("force") ?? false
+    try reader.refuseUnknown()
+    let isRemoved = try await Task { try await joining.leave(isForced: isForced, gateway) }.value
+    return .json(["node": .string(node?.name ?? ""), "removed": .bool(isRemoved)], status: .accepted)
+  }
+}

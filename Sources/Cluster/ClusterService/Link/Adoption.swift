@@ -1,0 +1,60 @@
+import ClusterAPI
+import Gateway
+import JSON
+import Model
+import Store
+
+/// A single machine becomes a control plane, or one that is alone becomes a single machine again. Its work keeps running.
+enum Adoption {
+  /// Gives a control plane its Node and, if it is the first, all that is stored.
+  static func register(_ name: String, _ facts: JSONObject, _ kinds: KindRegistry, _ store: ResourceStore) async throws
+  {
+    let nodes = try await joinedNodes(store)
+    // The Node comes last, so that a start that is interrupted here is repeated.
+    if nodes.isEmpty { try await place(on: name, kinds, store) }
+    let role = nodes.first { $0.metadata.name == name }?.status["role"]
+    guard role == nil || role == "leader" || role == "follower" else {
+      throw APIError.invalid("cluster.name", "is \"\(name)\", which is a node of the role \(role.text)")
+    }
+    var facts = facts
+    if role != nil { facts["role"] = nil }
+    if try await store.find(NodeRecord.key(name)) == nil {
+      try await store.create(NodeRecord.new(name, status: .object(facts)))
+    } else {
+      try await store.report(facts, ofNode: name)
+    }
+  }
+
+  /// Without the section `cluster` the control loop takes every resource, also those that run on other machines.
+  static func undo(_ saved: SavedNode?, _ kinds: KindRegistry, _ context: ServiceContext) async throws {
+    let (store, nodes) = (context.store, try await joinedNodes(context.store))
+    let others = nodes.map(\.metadata.name).filter { $0 != saved?.name }
+    guard others.isEmpty else {
+      throw APIError(
+        .invalid,
+        "the store is that of a cluster, with the nodes \(others.prefix(5).joined(separator: ", ")); start with the "
+          + "section `cluster` or with --cluster-listen, and remove them first to be a single machine again")
+    }
+    guard saved != nil else { return }
+    let all = try await store.all(kind: NodeRecord.kind, owner: NodeRecord.owner)
+    try await store.writeEach(all.map { .discard($0.key, uid: $0.metadata.uid) })
+    try await place(on: nil, kinds, store)
+    try await SavedNode.remove(in: context.folders.state)
+  }
+
+  private static func joinedNodes(_ store: ResourceStore) async throws -> [Resource] {
+    try await store.all(kind: NodeRecord.kind, owner: NodeRecord.owner).filter { $0.status["role"] != nil }
+  }
+
+  private static func place(on node: String?, _ kinds: KindRegistry, _ store: ResourceStore) async throws {
+    for kind in kinds.placed {
+      let writes = try await store.all(kind: kind.kind).filter { $0.metadata.node != node }.map {
+        Write.place($0.key, uid: $0.metadata.uid, node: node, status: $0.status)
+      }
+      // One that is left out would be stopped.
+      for (_, error) in try await store.writeEach(writes) {
+        guard case .notFound = error else { throw error }
+      }
+    }
+  }
+}

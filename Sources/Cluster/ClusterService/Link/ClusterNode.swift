@@ -1,0 +1,173 @@
+import Bytes
+import ClusterAPI
+import Crypto
+import Gateway
+import Glibc
+import Identity
+import JSON
+import Linux
+import Logging
+import Model
+import Net
+import NodeProtocol
+import Store
+import System
+import Telemetry
+import Version
+
+/// This daemon as a node: on a control plane the Node API, and on every node but the leader the session with that.
+final class ClusterNode: Sendable {
+  /// Resources of all kinds; `spec.capacity` of a Node sets another number.
+  private static let workloadsMax: Int64 = 100_000
+
+  let name: String
+  let uplink: Uplink
+  /// `nil` on a worker.
+  let plane: (authority: LinkAuthority, roster: Roster)?
+  private let settings: ClusterSettings
+  private let context: ServiceContext
+  private let links: NodeLinks
+  private let content: Content
+  private let hello: Link.Hello
+  private let kinds: KindRegistry
+  private let dialling = Monitor<Task<Void, Never>?>(nil)
+
+  /// Before the control loop starts.
+  ///
+  /// - Returns: `nil` on a single machine.
+  init?(_ settings: ClusterSettings, _ context: ServiceContext, _ links: NodeLinks, _ content: Content) async throws {
+    let (store, state) = (context.store, context.folders.state)
+    kinds = KindRegistry(context.services.flatMap { type(of: $0).kinds.map(\.definition) })
+    guard let name = context.membership.node else {
+      try await Adoption.undo(settings.saved, kinds, context)
+      return nil
+    }
+    (self.name, self.settings, self.context, self.links, self.content) = (name, settings, context, links, content)
+    let saved = settings.saved ?? SavedNode(name: name)
+    hello = try Self.hello(settings, context, kinds)
+    if settings.role == .controlPlane {
+      // The name comes first: what is placed under it must stay this machine's.
+      if settings.saved == nil { try await saved.write(in: state) }
+      try await Adoption.register(name, try hello.facts(role: "follower", addresses: hello.addresses), kinds, store)
+      plane = (try await LinkAuthority(in: state), Roster(of: name, store, links, timeout: settings.timeout))
+    } else {
+      plane = nil
+    }
+    uplink = try await Uplink(saved, settings, context, links, content, authority: plane?.authority)
+    if plane == nil { store.sendDeclarations(to: uplink.declare) }
+  }
+
+  private static func hello(
+    _ settings: ClusterSettings, _ context: ServiceContext, _ kinds: KindRegistry
+  ) throws -> Link.Hello {
+    var hello = Link.Hello(
+      version: Version.current, protocolMin: ProtocolNumbers.spoken.lowerBound,
+      protocolMax: ProtocolNumbers.spoken.upperBound, instance: Hex.encode(SecureRandom.bytes(8)),
+      kinds: kinds.placed.map(\.kind), millicores: Int64(sysconf(Int32(_SC_NPROCESSORS_ONLN))) * 1000,
+      memoryBytes: HostUsage.current()?.memoryTotalBytes ?? 0, workloads: workloadsMax)
+    hello.labels = (settings.saved?.worker?.labels ?? [:]).merging(settings.labels) { $1 }
+    #if arch(arm64)
+      hello.labels["aether/arch"] = "arm64"
+    #else
+      hello.labels["aether/arch"] = "amd64"
+    #endif
+    let features = context.services.filter { type(of: $0).kinds.contains { $0.definition.kind == "Machine" } }
+      .flatMap { type(of: $0).features() }
+    if features.contains(where: { $0.name == "machines" && $0.reason == nil }) {
+      hello.labels[NodeNeeds.machines] = "true"
+    }
+    if settings.role == .controlPlane { hello.addresses = try settings.addresses() }
+    return hello
+  }
+
+  // MARK: Running
+
+  /// - Parameter lead: what else runs on the leader. It starts when the other nodes are marked as not connected.
+  /// - Returns: ends all of it.
+  func serve(
+    _ gateway: Gateway, on group: EventLoopGroup, lead: @escaping @Sendable () async -> Void
+  ) throws -> @Sendable () async -> Void {
+    let server = try plane.map { authority, roster in
+      try NodeServer(
+        settings: settings, context: context, gateway: gateway, content: content, authority: authority, roster: roster,
+        links: links
+      ).bind(on: group)
+    }
+    let own = try hello.facts(role: "leader", addresses: hello.addresses)
+    if !context.membership.isLeader { dial(on: group) }
+    let leading = Task { [self] in
+      guard let roster = plane?.roster, await context.membership.leadership() else { return }
+      await hangUp()
+      async let _: Void = roster.run(own: own)
+      if (try? await roster.addresses.wait { $0 != nil }) != nil { await lead() }
+      try? await untilCancelled()
+    }
+    return { [self] in
+      leading.cancel()
+      await leading.value
+      await hangUp()
+      await server?.shutdown(grace: .zero)
+    }
+  }
+
+  func dial(on group: EventLoopGroup) {
+    uplink.state.update { $0.problem = nil }
+    // It ends only when it is cancelled.
+    dialling.update { $0 = Task { [self] in try? await uplink.run(hello, kinds, on: group) } }
+  }
+
+  func hangUp() async {
+    let task = dialling.update { $0.take() }
+    task?.cancel()
+    await task?.value
+    uplink.state.update { ($0.problem, $0.leader) = ("it does not dial", nil) }
+  }
+
+  /// For `GET /v1/cluster`.
+  var json: JSON {
+    let (isLeader, state) = (context.membership.isLeader, uplink.state.value)
+    return JSON.object([:]).with([
+      "clustered": true, "node": .string(name), "role": isLeader ? "leader" : plane == nil ? "worker" : "follower",
+      "connected": .bool(isLeader || state.session != nil), "leader": (isLeader ? name : state.leader).map(JSON.string),
+      "problem": isLeader ? nil : state.problem.map(JSON.string),
+    ])
+  }
+}
+
+extension Link.Hello {
+  fileprivate func facts(role: String, addresses: [String]) throws(APIError) -> JSONObject {
+    var facts = try facts(role: role, address: addresses.first.flatMap(NodeNames.hostAndPort)?.host ?? "")
+    facts["protocol"] = .integer(Int64(protocolMax))
+    return facts
+  }
+}
+
+extension ClusterSettings {
+  /// Where nodes reach this control plane.
+  func addresses() throws(APIError) -> [String] {
+    guard advertise.isEmpty else { return advertise }
+    let address = try listenAddress()
+    guard ["0.0.0.0", "::"].contains(address.host) else { return [address.description] }
+    // The machine's own interfaces come before those of its cells.
+    let found = ServerNames.ofMachine().compactMap { name -> String? in
+      guard case .ip(let bytes) = name, bytes.count == 4 || address.host == "::", bytes[0] != 127, bytes[0] != 0
+      else { return nil }
+      return SocketAddress(literal: String(name.description.dropFirst("IP:".count)), port: address.port)?.description
+    }
+    return found.isEmpty ? [SocketAddress.loopback(port: address.port).description] : Array(found.prefix(4))
+  }
+}
+
+extension ServiceContext {
+  /// Replaces the daemon's program by itself. Workloads keep running, as after a crash.
+  func restart(_ why: String) -> Never {
+    let logger = Logger("cluster")
+    logger.warning("restarting in place \(why); workloads keep running")
+    audit.flush()
+    LogSystem.shared.flush()
+    let failure = ProcessImage.replace(by: Files.runningExecutable() ?? "", CommandLine.arguments)
+    logger.error("cannot restart", ["error": .init(failure)])
+    LogSystem.shared.flush()
+    _exit(1)
+  }
+}

@@ -1,0 +1,150 @@
+import Gateway
+import JSON
+import Logging
+import Model
+import NodeProtocol
+import Store
+
+/// The leader's side of a worker's mirror: sends what is placed there, and stores what the worker reports.
+final class Feed: Sendable {
+  static let statusBytesMax = 512 << 10
+
+  private let node: String
+  private let gateway: Gateway
+  private let content: Content
+  private let outbox: Channel<Link.Down>
+  /// All changes of the store up to this revision are in the outbox.
+  private let position = Monitor<Int64>(-1)
+  private let logger = Logger("cluster")
+
+  init(node: String, _ gateway: Gateway, _ content: Content, to outbox: Channel<Link.Down>) {
+    (self.node, self.gateway, self.content, self.outbox) = (node, gateway, content, outbox)
+  }
+
+  /// The full list, then changes. A worker that is too slow for the log of changes gets a new session.
+  @Sendable func run() async throws {
+    let store = gateway.store
+    var selection = Selection(node: node, references: gateway.references)
+    var changes = try store.changes(since: store.revision).makeAsyncIterator()
+    func takeChanges() async throws {
+      for change in try await changes.nextBatch() {
+        selection.take(change.resource, isRemoval: change.type == .deleted)
+      }
+      try Task.checkCancellation()
+    }
+    let selector = try LabelSelector("\(Metadata.nodeLabel)=\(node)")
+    for kind in gateway.kinds.placed {
+      var next: String?
+      repeat {
+        let page = try await store.list(kind: kind.kind, selector: selector, limit: 1000, continue: next)
+        for resource in page.items { selection.take(resource) }
+        next = page.continue
+      } while next != nil
+    }
+    // The pages are of different moments. With the changes since the first one they are one state of the store.
+    let listed = store.revision
+    while changes.position < listed { try await takeChanges() }
+    var list = selection.flush()
+    (list.removed, list.released) = ([], [])
+    try await send(list)
+    try await outbox.send(Link.Down(body: .changes(Link.Changes(endsList: true))))
+    while true {
+      position.update { $0 = changes.position }
+      try await takeChanges()
+      try await send(selection.flush())
+    }
+  }
+
+  /// Returns when what is sent next follows everything that is stored now.
+  func catchUp() async throws {
+    let revision = gateway.store.revision
+    try await position.wait { $0 >= revision }
+  }
+
+  private func send(_ batch: Selection.Batch) async throws {
+    var (removed, resources) = (batch.removed, [Resource]())
+    for key in batch.referenced {
+      if let resource = try await gateway.store.find(key) { resources.append(resource) } else { removed.append(key) }
+    }
+    var (page, byteCount) = (Link.Changes(), 0)
+    func flush(above limit: Int) async throws {
+      guard byteCount > limit else { return }
+      try await outbox.send(Link.Down(body: .changes(page)))
+      (page, byteCount) = (Link.Changes(), 0)
+    }
+    func remove(_ keys: [ResourceKey]) async throws {
+      for key in keys {
+        page.removed.append(Link.Key(key))
+        byteCount += key.description.utf8.count
+        try await flush(above: messageBytesUsual)
+      }
+    }
+    try await remove(removed)
+    for resource in resources + batch.placed {
+      let sent = Link.Resource(content.export(resource))
+      page.resources.append(sent)
+      byteCount += sent.byteCount
+      try await flush(above: messageBytesUsual)
+    }
+    try await flush(above: 0)
+    try await remove(batch.released)
+    try await flush(above: 0)
+  }
+
+  // MARK: Reports
+
+  /// Reports about what is not placed on the node are dropped: it may have moved while they were on their way.
+  func store(_ reports: [Link.Report]) async throws {
+    var left = reports
+    while !left.isEmpty {
+      var writes: [Write] = []
+      for report in left { writes += try await self.writes(for: report) }
+      var overtaken: Set<ResourceKey> = []
+      for (write, error) in try await gateway.store.writeEach(writes) {
+        switch error {
+        case .conflict: overtaken.insert(write.key)
+        case .notFound, .replaced: break
+        default: drop(write.key, error.description)
+        }
+      }
+      // The second of two reports about one resource would conflict with the first for ever.
+      left = left.reversed().filter { overtaken.remove(ResourceKey($0.key)) != nil }
+      try Task.checkCancellation()
+    }
+  }
+
+  private func writes(for report: Link.Report) async throws -> [Write] {
+    let key = ResourceKey(report.key)
+    guard let kind = gateway.kinds.named(key.kind), kind.site.isNode, let stored = try await gateway.store.find(key),
+      stored.metadata.node == node, stored.metadata.uid == report.uid
+    else { return [] }
+    if report.isGone {
+      return stored.isDeleting ? kind.finalizers.map { .removeFinalizer(key, $0, uid: report.uid) } : []
+    }
+    guard report.status.count <= Self.statusBytesMax, let status = try? JSON(object: report.status, "status") else {
+      drop(key, "it is not a JSON object of up to \(Self.statusBytesMax) bytes")
+      return []
+    }
+    guard status != stored.status else { return [] }
+    return [.updateStatus(key, uid: report.uid, expected: stored.metadata.revision, status: status)]
+  }
+
+  private func drop(_ key: ResourceKey, _ reason: String) {
+    logger.warning("dropped a status", ["node": .string(node), "resource": .init(key), "error": .string(reason)])
+  }
+}
+
+extension Gateway {
+  /// What a resource uses or must be together with, of any kind.
+  func related(to resource: Resource, previous: Resource? = nil) -> Set<ResourceKey> {
+    let accessed = services.flatMap { type(of: $0).accesses(of: resource, previous: previous) }.map {
+      ResourceKey(owner: resource.metadata.owner, kind: $0.kind, name: $0.name)
+    }
+    return Set(accessed + (kinds[resource.kind]?.needs(of: resource).ties ?? []))
+  }
+
+  /// What is copied to the node of a resource.
+  @Sendable func references(of resource: Resource) -> Set<ResourceKey> {
+    related(to: resource).filter { if case .withUsers = kinds[$0.kind]?.site { true } else { false } }
+  }
+}

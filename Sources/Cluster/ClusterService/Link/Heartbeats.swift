@@ -1,0 +1,34 @@
+import Model
+import Synchronization
+
+/// Notices that the other side of a session has gone silent.
+final class Heartbeats: Sendable {
+  private static let beatsPerTimeout = 5
+
+  private let state: Mutex<(timeout: Duration, isListening: Bool, missed: Int)>
+
+  init(timeout: Duration) { state = Mutex((timeout, false, 0)) }
+
+  func set(timeout: Duration) { state.withLock { $0.timeout = timeout } }
+
+  /// Only the time spent here counts as silence, not that in which this side is busy with a message.
+  func listen<Message>(_ receive: () async throws -> Message) async rethrows -> Message {
+    state.withLock { $0.isListening = true }
+    defer { state.withLock { ($0.isListening, $0.missed) = (false, 0) } }
+    return try await receive()
+  }
+
+  /// Counts beats rather than time, so that a daemon that was suspended does not blame the other side.
+  func run(_ beat: () -> Void) async throws {
+    while true {
+      beat()
+      let timeout = state.withLock { $0.timeout }
+      try await Task.sleep(for: timeout / Self.beatsPerTimeout)
+      let missed = state.withLock { state in
+        if state.isListening { state.missed += 1 }
+        return state.missed
+      }
+      if missed >= Self.beatsPerTimeout { throw APIError(.unavailable, "nothing was received for \(timeout)") }
+    }
+  }
+}

@@ -1,0 +1,257 @@
+import Crypto
+import GRPC
+import Gateway
+import JSON
+import Logging
+import Model
+import Net
+import NodeProtocol
+import Store
+import Synchronization
+import System
+
+/// This machine joins a cluster, or leaves it. Both end with a restart in place.
+final class Joining: Sendable {
+  struct Wish: Sendable {
+    var token: JoinToken
+    var name: String?
+    var labels: [String: String] = [:]
+    /// Addresses that lead to the control planes, in place of those that they advertise.
+    var through: [String] = []
+    /// Of a control plane.
+    var listen: String?
+  }
+
+  static let clusterKey = "cluster/cluster.key"
+  private static let callTimeout = Duration.seconds(30)
+
+  private let settings: ClusterSettings
+  private let context: ServiceContext
+  private let node: ClusterNode?
+  private let isBusy = Atomic(false)
+  private let group = Monitor<EventLoopGroup?>(nil)
+
+  init(_ settings: ClusterSettings, _ context: ServiceContext, _ node: ClusterNode?) {
+    (self.settings, self.context, self.node) = (settings, context, node)
+  }
+
+  static func clusterKeyFile(_ gateway: Gateway, _ context: ServiceContext) -> String {
+    gateway.configuration.settings["cluster"]?["keyFile"]?.stringValue ?? "\(context.folders.state)/\(clusterKey)"
+  }
+
+  /// Joins with the token of `cluster.join`, however long the file or the control plane takes to appear.
+  ///
+  /// - Returns: gives that up.
+  func serve(_ gateway: Gateway, on group: EventLoopGroup) -> @Sendable () -> Void {
+    self.group.update { $0 = group }
+    guard node == nil, let file = settings.join else { return {} }
+    let task = Task {
+      var (said, pause) = ("", Duration.milliseconds(200))
+      while true {
+        do {
+          let token = try JoinToken(parsing: try await onThread { try Files.text(file) })
+          _ = try await join(Wish(token: token, name: settings.name, listen: settings.listen), gateway)
+          return
+        } catch {
+          let problem = (error as? APIError)?.message ?? "\(error)"
+          if problem != said { Logger("cluster").error("cannot join; trying again", ["error": .string(problem)]) }
+          (said, pause) = (problem, min(pause * 2, .seconds(10)))
+        }
+        try await Task.sleep(for: pause * Double.random(in: 0.5...1))
+      }
+    }
+    return { task.cancel() }
+  }
+
+  /// One at a time. A request has the time to get its answer before the restart.
+  private func changing<Value>(_ why: String, _ change: (EventLoopGroup) async throws -> Value) async throws -> Value {
+    guard let group = group.value, !isBusy.exchange(true, ordering: .sequentiallyConsistent) else {
+      throw APIError(.conflict, "this machine is joining or leaving a cluster right now")
+    }
+    do {
+      let value = try await change(group)
+      restartSoon(why)
+      return value
+    } catch {
+      isBusy.store(false, ordering: .sequentiallyConsistent)
+      throw error
+    }
+  }
+
+  private func restartSoon(_ why: String) {
+    Task {
+      try await Task.sleep(for: .milliseconds(100))
+      context.restart(why)
+    }
+  }
+
+  // MARK: Joining
+
+  /// - Returns: the name of this node.
+  func join(_ wish: Wish, _ gateway: Gateway) async throws -> String {
+    try await changing("as a node of the cluster") { group in
+      let (token, state) = (wish.token, context.folders.state)
+      let name = wish.name ?? node?.name ?? settings.name ?? NodeNames.ofMachine()
+      try await check(wish, name: name, gateway)
+      let key = try await SavedNode.key(in: state)
+      let request = Link.JoinRequest(
+        tokenId: token.id, tokenSecret: token.secret.exposed(),
+        signingRequest: try CertificateRequest(subject: DistinguishedName(commonName: name), key: key).der, name: name,
+        protocolMin: ProtocolNumbers.spoken.lowerBound, protocolMax: ProtocolNumbers.spoken.upperBound,
+        version: gateway.configuration.version, isControlPlane: token.isForControlPlane)
+      let reply = try await leader(among: wish.through.isEmpty ? token.addresses : wish.through) { address in
+        let tls = try TLSContext(client: TLSConfiguration(authority: try await authority(at: address, token).pem))
+        return try await Dialler(address: address, group: group).withClient(tls) {
+          try await $0.join(request, options: GRPCCallOptions(timeout: Self.callTimeout))
+        }
+      }
+      var saved = SavedNode(name: name)
+      if !token.isForControlPlane {
+        saved.worker = SavedNode.Worker(
+          certificate: "", authority: "", addresses: [], firstAddresses: token.addresses, through: wish.through,
+          labels: wish.labels.isEmpty ? settings.saved?.worker?.labels ?? [:] : wish.labels)
+      }
+      try saved.take(reply.welcome ?? Link.Welcome())
+      if token.isForControlPlane { try await prepareControlPlane(&saved, wish, reply, gateway) }
+      await node?.hangUp()
+      context.store.sendDeclarations { _ throws(StoreError) in
+        throw .unavailable("this machine is joining a cluster")
+      }
+      do {
+        // Something may have been declared during the call.
+        try await requireEmpty(gateway)
+        try await saved.write(in: state)
+      } catch {
+        restartSoon("after a join that has failed")
+        throw error
+      }
+      return name
+    }
+  }
+
+  private func check(_ wish: Wish, name: String, _ gateway: Gateway) async throws {
+    try NodeNames.check(name, field: "name")
+    try NodeNames.check(labels: wish.labels, field: "labels")
+    try NodeNames.check(addresses: wish.through, field: "through")
+    if let configured = settings.name, configured != name {
+      throw APIError.invalid("name", "contradicts cluster.name of this daemon", accepted: configured)
+    }
+    func refuse(_ reason: String) -> APIError { APIError(.failedPrecondition, reason) }
+    if let node {
+      guard let worker = settings.saved?.worker else {
+        throw refuse("this daemon is a control plane; start it without the section `cluster` and its options to join")
+      }
+      // A worker may join its own cluster again, for a new certificate or address.
+      guard try Certificate(pem: worker.authority).publicKey.fingerprint() == wish.token.authority, name == node.name,
+        !wish.token.isForControlPlane
+      else { throw refuse("this machine is the worker \(node.name) of a cluster; first `aether node leave`") }
+    }
+    if wish.token.isForControlPlane {
+      guard wish.through.isEmpty else { throw APIError.invalid("through", "is only for workers") }
+      _ = try ClusterSettings.listenAddress(wish.listen, field: "listen")
+    } else if wish.listen != nil {
+      throw APIError.invalid("listen", "is only for control planes", accepted: "a token made with --control-plane")
+    } else if gateway.configuration.settings["store"]?["etcd"] != nil {
+      throw refuse("a worker has a store of its own; remove `store.etcd` from its configuration")
+    }
+    try await requireEmpty(gateway)
+  }
+
+  private func requireEmpty(_ gateway: Gateway) async throws {
+    for kind in gateway.kinds.kinds where node == nil {
+      guard let own = try await context.store.list(kind: kind.kind, limit: 1).items.first else { continue }
+      throw APIError(
+        .failedPrecondition,
+        "this machine has resources of its own, such as \(kind.singular) \(own.metadata.name) of \(own.metadata.owner), "
+          + "and a node has only what the cluster places on it; delete them, and apply them to the cluster")
+    }
+  }
+
+  /// The certificate that the token names. Nothing has been sent, and nothing is trusted, before it is found.
+  private func authority(at address: String, _ token: JoinToken) async throws -> Certificate {
+    guard let (host, port) = NodeNames.hostAndPort(address) else { throw APIError.invalid(address, "is no address") }
+    let served: [Certificate]
+    do {
+      served = try await onThread { try ServedCertificates.read(host: host, port: port, timeout: .seconds(5)) }
+    } catch {
+      throw APIError(.unavailable, "\(error)")
+    }
+    guard let found = try served.first(where: { try $0.isAuthority && $0.publicKey.fingerprint() == token.authority })
+    else { throw APIError(.unavailable, "it is not the cluster that the token is for") }
+    return found
+  }
+
+  private func leader<Value>(among addresses: [String], _ call: (String) async throws -> Value) async throws -> Value {
+    var problems: [String] = []
+    for address in addresses {
+      do { return try await call(address) } catch {
+        let failure = APIError(link: error)
+        guard failure.code == .unavailable else { throw failure }
+        problems.append("\(address): \(failure.message)")
+      }
+    }
+    throw APIError(.unavailable, "no control plane that leads was reached; \(problems.joined(separator: "; "))")
+  }
+
+  private func prepareControlPlane(
+    _ saved: inout SavedNode, _ wish: Wish, _ reply: Link.JoinReply, _ gateway: Gateway
+  ) async throws {
+    let etcd = (gateway.configuration.settings["store"] ?? saved.configuration["store"])?["etcd"]
+    for field in ["ca", "certificate", "key"] {
+      guard let path = etcd?[field]?.stringValue, !Files.exists(path) else { continue }
+      throw APIError(
+        .failedPrecondition, "\(path) (store.etcd.\(field)) is missing on this machine; add it, and join again")
+    }
+    guard let key = reply.files[Self.clusterKey] else { throw APIError(.internal, "the leader has no cluster key") }
+    let path = Self.clusterKeyFile(gateway, context)
+    try await onThread { try ProtectedFile.write(key, to: path, mode: 0o600) }
+    let section = JSON.object([:]).with(["listen": wish.listen.map(JSON.string), "labels": JSON(labels: wish.labels)])
+    saved.configuration = saved.configuration.with(["cluster": section])
+  }
+
+  // MARK: Leaving
+
+  /// - Returns: whether the cluster has removed the Node.
+  func leave(isForced: Bool, _ gateway: Gateway) async throws -> Bool {
+    try await changing("as a single machine") { group in
+      guard let node, node.plane == nil else {
+        throw APIError(
+          .failedPrecondition,
+          node == nil
+            ? "this machine is in no cluster"
+            : "this is a control plane; drain it, stop its daemon, and run `aether node remove` on another one")
+      }
+      guard settings.join == nil else {
+        throw APIError(
+          .failedPrecondition, "it would join again; restart the daemon without cluster.join or --join-token-file")
+      }
+      for kind in gateway.kinds.placed where !isForced {
+        guard let placed = try await context.store.list(kind: kind.kind, limit: 1).items.first else { continue }
+        throw APIError(
+          .failedPrecondition,
+          "node \(node.name) has work, such as \(kind.singular) \(placed.metadata.name); move it with `aether node "
+            + "drain \(node.name)`, or end it and delete its data with --force")
+      }
+      await node.hangUp()
+      // A machine can leave a cluster that it does not reach.
+      let isRemoved = try? await leader(among: node.uplink.addresses()) { address in
+        try await Dialler(address: address, group: group).withClient(node.uplink.tls()) { client in
+          do throws(GRPCError) {
+            _ = try await client.leave(Link.Nothing(), options: GRPCCallOptions(timeout: Self.callTimeout))
+          } catch {
+            guard error.code == .notFound else { throw error }
+          }
+          return true
+        }
+      }
+      do {
+        try await Mirror.discard(in: context.store, gateway.kinds) { _ in true }
+        try await SavedNode.remove(in: context.folders.state)
+      } catch {
+        node.dial(on: group)
+        throw error
+      }
+      return isRemoved ?? false
+    }
+  }
+}

@@ -1,0 +1,75 @@
+import Bytes
+import Crypto
+import HTTPServer
+import Identity
+import Model
+import Net
+
+/// Issues the certificates of the Node API. It is not the authority of users and workloads, so neither kind of
+/// certificate opens the other's doors.
+struct LinkAuthority: Sendable {
+  static let trustDomain = "nodes.aether"
+  /// What every control plane presents, so that it may be reached under any address.
+  static let serverID = "spiffe://\(trustDomain)/gateway/control-plane"
+  private static let year = Duration.seconds(365 * 86_400)
+
+  private let authority: CertificateAuthority
+
+  init(in state: String) async throws {
+    authority = try await onThread {
+      try ProtectedFile.makeDirectory(SavedNode.folder(in: state), mode: 0o700)
+      // Valid since 1970, for machines that start without knowing the date.
+      let lifetimes = CertificateAuthority.Lifetimes(
+        authority: Self.year * 100, requestedMax: Self.year * 50, clockSkew: .seconds(UnixTime.now().seconds))
+      return try CertificateAuthority.open(
+        SavedNode.folder(in: state) + "/authority", trustDomain: Self.trustDomain, lifetimes: lifetimes)
+    }
+  }
+
+  var certificate: Certificate { authority.certificate }
+
+  func issue(worker name: String, for key: PublicKey, lifetime: Duration) throws -> Certificate {
+    try authority.issue(.node(name), for: key, lifetime: lifetime)
+  }
+
+  /// For the listener. Clients without a certificate can only join.
+  func server() throws -> TLSContext {
+    var tls = try own(.gateway("control-plane"))
+    tls.clientCertificates = .optional
+    return try TLSContext(server: tls)
+  }
+
+  func follower(_ name: String) throws -> TLSContext { try TLSContext(client: own(.daemon(name))) }
+
+  /// The key exists only in this process, which has that of the authority as well, so a short life would gain nothing.
+  private func own(_ identity: WorkloadIdentity) throws -> TLSConfiguration {
+    let key = try PrivateKey.generate(.p256)
+    let leaf = try authority.issue(identity, for: key.publicKey, lifetime: Self.year * 50)
+    return try TLSConfiguration(authority: certificate.pem, chain: leaf.pem + certificate.pem, key: key)
+  }
+
+  /// Whom a verified certificate was issued for.
+  static func holder(of presented: PeerCertificate?) throws -> (peer: Peer, name: String, key: PublicKey) {
+    guard let presented else { throw APIError(.unauthenticated, "the certificate of a node is needed") }
+    let certificate = try Certificate(der: presented.der)
+    switch try? WorkloadIdentity(SPIFFEID(of: certificate)) {
+    case .node(let name): return (.worker(name), name, certificate.publicKey)
+    case .daemon(let name): return (.follower(name), name, certificate.publicKey)
+    default: throw APIError(.unauthenticated, "the certificate is not that of a node")
+    }
+  }
+}
+
+extension TLSConfiguration {
+  /// For the Node API, with texts in PEM.
+  init(authority: String, chain: String? = nil, key: PrivateKey? = nil) throws {
+    self.init()
+    (alpn, trustRoots) = (["h2"], .text(Array(authority.utf8)))
+    if let chain, let key { identity = Identity(chain: .text(Array(chain.utf8)), key: .text(try key.pem().exposed())) }
+  }
+}
+
+extension PublicKey {
+  /// SHA-256, in hexadecimal digits.
+  func fingerprint() throws -> String { Hex.encode(Digest.sha256(try der())) }
+}

@@ -1,0 +1,71 @@
+import ClusterAPI
+import Crypto
+import GRPC
+import Gateway
+import JSON
+import Model
+import NodeProtocol
+import Store
+
+extension NodeServer {
+  func join(_ request: Link.JoinRequest, _ call: GRPCContext) async throws -> Link.JoinReply {
+    try await leading {
+      var attempts = 0
+      while true {
+        do { return try await enrol(request, call) } catch let error as StoreError where attempts < 100 {
+          switch error {
+          // Another machine has used the token, or the name, in between.
+          case .conflict, .alreadyExists, .notFound: attempts += 1
+          default: throw error
+          }
+        }
+      }
+    }
+  }
+
+  private func enrol(_ request: Link.JoinRequest, _ call: GRPCContext) async throws -> Link.JoinReply {
+    let (store, name) = (context.store, request.name)
+    let refusal = APIError(
+      .forbidden, "the token has expired, been revoked or been used up; `aether node token` makes a new one")
+    guard let token = try await TokenRecord.find(request.tokenId, in: store), token.matches(request.tokenSecret),
+      !token.hasExpired, token.isForControlPlane == request.isControlPlane
+    else { throw refusal }
+    try NodeNames.check(name, field: "name")
+    let number = try negotiate(request.protocolMin, request.protocolMax, version: request.version)
+    guard let key = try? CertificateRequest(der: request.signingRequest).publicKey, key.algorithm == .p256 else {
+      throw APIError.invalid("signing_request", "is not a signed request for a P-256 key")
+    }
+    var reply = Link.JoinReply(welcome: try welcome(name, key: request.isControlPlane ? nil : key, protocol: number))
+    if request.isControlPlane {
+      let path = Joining.clusterKeyFile(gateway, context)
+      reply.files[Joining.clusterKey] = try await onThread { try ProtectedFile.read(path) }?.exposed()
+      reply.welcome?.configuration = gateway.configuration.settings.members("store", "policy", "quotas", "rate").bytes()
+    }
+    let status: JSON = [
+      "role": request.isControlPlane ? "follower" : "worker", "key": .string(try key.fingerprint()), "connected": false,
+    ]
+    let present = try await store.find(NodeRecord.key(name))
+    if present?.isDeleting == true {
+      throw APIError(.alreadyExists, "node \(name) is still being removed; try again when it is gone")
+    }
+    // The same machine again: the answer was lost, or it needs a new certificate or address.
+    if let present, present.status.members("key", "role") == status.members("key", "role") { return reply }
+    guard token.usesLeft > 0 else { throw refusal }
+    var writes = [token.use]
+    if var declared = present {
+      // An administrator may declare a Node, with labels and taints, before its machine joins.
+      guard declared.status["role"] == nil else {
+        throw APIError(
+          .alreadyExists,
+          "the cluster has a node \(name); choose another name with --name, or first `aether node remove \(name)`")
+      }
+      declared.metadata.labels.merge(token.labels) { own, _ in own }
+      writes += [.update(declared, expected: declared.metadata.revision), .updateStatus(declared.key, status: status)]
+    } else {
+      writes.append(.create(NodeRecord.new(name, labels: token.labels, status: status)))
+    }
+    _ = try await store.transaction(writes)
+    record("joined", name, by: token.creator, from: call)
+    return reply
+  }
+}

@@ -1,0 +1,88 @@
+import Crypto
+import Gateway
+import JSON
+import Model
+import NodeProtocol
+import Store
+import Tunnels
+
+/// The leader's side of the session of one node.
+final class NodeSession: StreamOpener {
+  /// Of one node at a time.
+  static let declarationsMax = 64
+
+  let peer: Peer
+  let name: String
+  let hello: Link.Hello
+  /// What the Node's status has of it.
+  let facts: JSONObject
+  let uid: String
+  let outbox: Channel<Link.Down>
+  /// Those that the leader has opened, and those that the node has.
+  let (opened, accepted): (StreamTable, StreamTable)
+  private let timeout: Duration
+  private let ending = Monitor<APIError?>(nil)
+
+  init(
+    _ peer: Peer, of node: Resource, _ hello: Link.Hello, facts: JSONObject, outbox: Channel<Link.Down>,
+    timeout: Duration
+  ) {
+    (self.peer, name, uid, self.hello) = (peer, node.metadata.name, node.metadata.uid, hello)
+    (self.facts, self.outbox, self.timeout) = (facts, outbox, timeout)
+    (opened, accepted) = (StreamTable(to: peer), StreamTable(to: peer))
+  }
+
+  func end(_ reason: APIError) {
+    ending.update { $0 = $0 ?? reason }
+    outbox.finish(throwing: reason)
+    opened.closeAll()
+    accepted.closeAll()
+  }
+
+  @Sendable func untilEnded() async throws { throw try await ending.when { $0 } }
+
+  func open<Value: Sendable>(
+    _ open: Link.Open, _ body: @Sendable (any Tunnel) async throws -> Value
+  ) async throws -> Value {
+    let (id, stream) = try opened.add()
+    defer { opened.close(id) }
+    do { try await outbox.send(Link.Down(body: .dial(Link.Dial(id: id, open: open)))) } catch is APIError {
+      throw peer.notConnected
+    }
+    // The end of the call waits behind data that the handler does not read.
+    defer { if !stream.hasEnded { outbox.post(Link.Down(body: .hangUp(id))) } }
+    try await stream.requireAttached(within: timeout * 3)
+    return try await stream.use(body)
+  }
+
+  /// Takes the messages of a worker until it ends the session.
+  func take(
+    _ receive: @Sendable () async throws -> Link.Up?, _ feed: Feed, _ declarations: Declarations
+  ) async throws {
+    let running = Monitor(0)
+    try await withThrowingDiscardingTaskGroup { group in
+      defer { group.cancelAll() }
+      while let message = try await receive() {
+        switch message.body {
+        case .reports(let reports): try await feed.store(reports.reports)
+        case .declaration(let declaration):
+          try await running.when { count -> Bool? in
+            guard count < Self.declarationsMax else { return nil }
+            count += 1
+            return true
+          }
+          group.addTask { [outbox] in
+            defer { running.update { $0 -= 1 } }
+            var answer = Link.Declared(id: declaration.id)
+            do { answer.outcomes = try await declarations.carryOut(declaration.writes).map(\.action.rawValue) } catch {
+              answer.error = APIError(link: error).json().bytes()
+            }
+            try await feed.catchUp()
+            try await outbox.send(Link.Down(body: .declared(answer)))
+          }
+        default: continue
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,170 @@
+import ClusterAPI
+import JSON
+import Logging
+import Model
+import NodeProtocol
+import Store
+
+/// The sessions that the leader has, and the statuses of the Nodes that follow from them. One loop writes those, so that
+/// the end of a session cannot overtake the start of the next.
+final class Roster: Sendable {
+  private struct State {
+    var sessions: [String: NodeSession] = [:]
+    var refusals: [String: String] = [:]
+    var isStale = true
+  }
+
+  /// Of all control planes, the leader's first; `nil` until the statuses have been written once.
+  let addresses = Monitor<[String]?>(nil)
+  private let state = Monitor(State())
+  private let name: String
+  private let store: ResourceStore
+  private let links: NodeLinks
+  private let timeout: Duration
+  private let logger = Logger("cluster")
+
+  init(of name: String, _ store: ResourceStore, _ links: NodeLinks, timeout: Duration) {
+    (self.name, self.store, self.links, self.timeout) = (name, store, links, timeout)
+  }
+
+  subscript(name: String) -> NodeSession? { state.value.sessions[name] }
+
+  /// Takes the place of an earlier session of the same process. That of another process is either dead, which shows
+  /// within the timeout, or on a machine with a copy of the disk, which keeps its place.
+  func add(_ session: NodeSession) async throws {
+    let name = session.name
+    if let earlier = self[name], earlier.hello.instance == session.hello.instance {
+      earlier.end(APIError(.unavailable, "the node has dialled again"))
+    }
+    try await wait(atMost: timeout * 2) { try await self.untilAbsent(name) }
+    try state.update { state in
+      guard name != self.name, state.sessions[name] == nil else {
+        throw APIError(
+          .alreadyExists,
+          "a second machine, at \(session.facts["address"].text), claims to be node \(name); if it is a copy, run "
+            + "`aether node leave --force` there, and join it under another name")
+      }
+      (state.sessions[name], state.refusals[name], state.isStale) = (session, nil, true)
+      links.set(session, to: session.peer)
+    }
+  }
+
+  func untilAbsent(_ name: String) async throws { try await state.wait { $0.sessions[name] == nil } }
+
+  func remove(_ session: NodeSession) {
+    state.update { state in
+      guard state.sessions[session.name] === session else { return }
+      (state.sessions[session.name], state.isStale) = (nil, true)
+      links.set(nil, to: session.peer)
+    }
+  }
+
+  func note(_ refusal: String, of name: String) { state.update { ($0.refusals[name], $0.isStale) = (refusal, true) } }
+
+  /// - Parameter own: what the leader's own Node has.
+  func run(own: JSONObject) async {
+    while !Task.isCancelled {
+      do {
+        try await race([
+          followNodes,
+          { [self] in
+            while true {
+              state.update { $0.isStale = false }
+              try await reconcile(own)
+              try await wait(atMost: timeout) { [state] in try await state.wait(until: \.isStale) }
+            }
+          },
+        ])
+      } catch {
+        guard (try? await Task.sleep(for: .seconds(1))) != nil else { return }
+        logger.error("cannot write the statuses of nodes", ["error": .init(error)])
+      }
+    }
+  }
+
+  @Sendable private func followNodes() async throws {
+    for try await change in try store.changes(since: store.revision, filter: ChangeFilter(kind: NodeRecord.kind))
+    where change.type != .updated || change.resource.isDeleting {
+      state.update { $0.isStale = true }
+    }
+  }
+
+  private func reconcile(_ own: JSONObject) async throws {
+    let known = state.value
+    var nodes = try await store.all(kind: NodeRecord.kind, owner: NodeRecord.owner)
+    if !nodes.contains(where: { $0.metadata.name == name }) {
+      nodes.append(try await store.create(NodeRecord.new(name, status: [:])))
+    }
+    let present = Set(nodes.filter { !$0.isDeleting }.map(\.metadata.uid))
+    for session in known.sessions.values where !present.contains(session.uid) {
+      session.end(NodeRecord.removed(session.name))
+    }
+    var planes = own["addresses"].words
+    for node in nodes {
+      let (name, role) = (node.metadata.name, node.status["role"].text)
+      var fields: JSONObject = ["connected": false]
+      if name == self.name {
+        fields = own
+        fields["connected"] = true
+      } else if let session = known.sessions[name], present.contains(session.uid) {
+        fields = session.facts
+        fields["connected"] = true
+      } else if role == "leader" {
+        fields["role"] = "follower"
+      } else if role != "worker", role != "follower" {
+        // Somebody else speaks for it.
+        continue
+      }
+      if let refusal = known.refusals[name] {
+        fields["refusal"] = .string(refusal)
+      } else if fields["connected"] == true {
+        fields["refusal"] = .some(.null)
+      }
+      if !node.isDeleting { planes += (fields["addresses"] ?? node.status["addresses"]).words }
+      guard fields.members.contains(where: { node.status[$0.name] ?? .null != $0.value }) else { continue }
+      do { try await store.report(fields, ofNode: name) } catch { guard case .notFound = error else { throw error } }
+    }
+    let names = Set(nodes.map(\.metadata.name))
+    state.update { $0.refusals = $0.refusals.filter { names.contains($0.key) } }
+    addresses.update { $0 = Array(planes.distinct.prefix(NodeNames.addressesMax)) }
+  }
+}
+
+extension NodeRecord {
+  static func new(_ name: String, labels: [String: String] = [:], status: JSON) -> Resource {
+    let metadata = Metadata(name: name, owner: owner, labels: labels, finalizers: NodeKind.definition.finalizers)
+    return Resource(kind: kind, metadata: metadata, status: status)
+  }
+
+  static func removed(_ name: String) -> APIError {
+    APIError(.notFound, "node \(name) has been removed from the cluster; run `aether node leave` on it, or join again")
+  }
+}
+
+extension Array where Element: Hashable {
+  var distinct: [Element] {
+    var seen: Set<Element> = []
+    return filter { seen.insert($0).inserted }
+  }
+}
+
+extension Link.Hello {
+  /// For the status of its Node.
+  func facts(role: String, address: String) throws(APIError) -> JSONObject {
+    let texts = [version, instance] + kinds + labels.keys + labels.values
+    guard kinds.count <= 256, labels.count <= 128,
+      texts.allSatisfy({ Labels.isValid($0.replacing("+", with: "-"), min: 0) })
+    else { throw .invalid("hello", "has too many kinds or labels, or an invalid one") }
+    try NodeNames.check(addresses: addresses, field: "hello.addresses")
+    func bounded(_ amount: Int64) -> Int64 { min(max(amount, 0), 1 << 50) }
+    let capacity = NodeRecord.Amounts(
+      millicores: bounded(millicores), memoryBytes: bounded(memoryBytes), workloads: bounded(workloads))
+    var facts: JSONObject = [
+      "role": .string(role), "version": .string(version), "address": .string(address), "capacity": capacity.json,
+      "kinds": JSON(words: kinds), "labels": JSON(labels: labels.filter { $0.key != Metadata.nodeLabel }),
+    ]
+    // A worker must not be able to lure other nodes.
+    if role != "worker" { facts["addresses"] = JSON(words: addresses) }
+    return facts
+  }
+}

@@ -1,0 +1,84 @@
+import Model
+
+/// Decides what a worker must be told: the resources that are placed on it, and those that they refer to. A value
+/// without I/O.
+struct Selection {
+  /// To be sent in this order.
+  struct Batch: Equatable {
+    /// Inner ones first.
+    var removed: [ResourceKey] = []
+    /// Secrets and the like, whose present state is to be sent.
+    var referenced: [ResourceKey] = []
+    /// Outer ones first.
+    var placed: [Resource] = []
+    /// Secrets and the like that nothing on the node refers to any more.
+    var released: [ResourceKey] = []
+  }
+
+  private let node: String
+  private let references: (Resource) -> Set<ResourceKey>
+  private var placed: [ResourceKey: (declared: Metadata, references: Set<ResourceKey>)] = [:]
+  private var userCounts: [ResourceKey: Int] = [:]
+  /// The last change of each referenced resource, without what only its status changes.
+  private var seen: [ResourceKey: Metadata] = [:]
+
+  private var removed: Set<ResourceKey> = []
+  private var changed: [ResourceKey: Resource] = [:]
+  private var touched: Set<ResourceKey> = []
+
+  init(node: String, references: @escaping (Resource) -> Set<ResourceKey>) {
+    (self.node, self.references) = (node, references)
+  }
+
+  /// Takes a change of any resource of the store.
+  mutating func take(_ resource: Resource, isRemoval: Bool = false) {
+    let key = resource.key
+    var declared = resource.metadata
+    (declared.revision, declared.finalizers) = (0, [])
+    if userCounts[key] != nil {
+      if isRemoval || seen[key] != declared { touched.insert(key) }
+      seen[key] = declared
+    } else if isRemoval || declared.node != node {
+      guard let before = placed.removeValue(forKey: key) else { return }
+      count(before.references, -1)
+      changed[key] = nil
+      removed.insert(key)
+    } else if placed[key]?.declared != declared {
+      let now = references(resource)
+      count(now, 1)
+      count(placed.updateValue((declared, now), forKey: key)?.references ?? [], -1)
+      changed[key] = resource
+    } else if changed[key] != nil || resource.phase == "Unknown" {
+      // The scheduler has taken the node for absent. The node answers with the status that it has.
+      changed[key] = resource
+    }
+  }
+
+  private mutating func count(_ keys: Set<ResourceKey>, _ step: Int) {
+    for key in keys {
+      let count = userCounts[key, default: 0] + step
+      if count == 0 { seen[key] = nil }
+      if count == 0 || userCounts[key] == nil { touched.insert(key) }
+      userCounts[key] = count == 0 ? nil : count
+    }
+  }
+
+  /// What has changed for the node since the last call.
+  mutating func flush() -> Batch {
+    defer { (removed, changed, touched) = ([], [:], []) }
+    return Batch(
+      removed: Self.outerFirst(removed).reversed(), referenced: touched.filter { userCounts[$0] != nil }.sorted(),
+      placed: Self.outerFirst(changed.keys).compactMap { changed[$0] },
+      released: touched.filter { userCounts[$0] == nil }.sorted())
+  }
+
+  /// By depth of the name. Volumes and snapshots come before the cells and machines that need them.
+  static func outerFirst(_ keys: some Sequence<ResourceKey>) -> [ResourceKey] {
+    var levels: [Int: [ResourceKey]] = [:]
+    for key in keys {
+      let isData = key.kind == "Volume" || key.kind == "MachineSnapshot"
+      levels[isData ? -1 : key.name.utf8.count { $0 == UInt8(ascii: "/") }, default: []].append(key)
+    }
+    return levels.sorted { $0.key < $1.key }.flatMap(\.value)
+  }
+}

@@ -1,0 +1,188 @@
+import ClusterAPI
+import Crypto
+import GRPC
+import Gateway
+import JSON
+import Logging
+import Model
+import Net
+import NodeProtocol
+import Store
+
+/// Keeps a session with the leader, for a worker or a follower.
+final class Uplink: Sendable {
+  struct State {
+    var session: LeaderSession?
+    var leader: String?
+    /// Why there is no session; `nil` during the first attempt.
+    var problem: String?
+    var saved: SavedNode
+    var redials = 0
+  }
+
+  let state: Monitor<State>
+  private let settings: ClusterSettings
+  private let context: ServiceContext
+  private let links: NodeLinks
+  private let content: Content
+  /// `nil` on a worker.
+  private let authority: LinkAuthority?
+  private let key: PrivateKey?
+  private let logger = Logger("cluster")
+
+  init(
+    _ saved: SavedNode, _ settings: ClusterSettings, _ context: ServiceContext, _ links: NodeLinks, _ content: Content,
+    authority: LinkAuthority?
+  ) async throws {
+    state = Monitor(State(problem: "the daemon is starting", saved: saved))
+    (self.settings, self.context, self.links, self.content) = (settings, context, links, content)
+    (self.authority, key) = (authority, authority == nil ? try await SavedNode.key(in: context.folders.state) : nil)
+  }
+
+  /// Ends the session, and dials at once.
+  func redial() { state.update { $0.redials += 1 } }
+
+  @Sendable func tls() throws -> TLSContext {
+    let saved = state.value.saved
+    if let authority { return try authority.follower(saved.name) }
+    return try TLSContext(
+      client: TLSConfiguration(authority: saved.worker?.authority ?? "", chain: saved.worker?.certificate, key: key))
+  }
+
+  func addresses() async throws -> [String] {
+    let saved = state.value.saved
+    if let worker = saved.worker {
+      return worker.through.isEmpty ? (worker.addresses + worker.firstAddresses).distinct : worker.through
+    }
+    let nodes = try await context.store.all(kind: NodeRecord.kind, owner: NodeRecord.owner)
+    return nodes.filter { $0.metadata.name != saved.name }.flatMap { $0.status["addresses"].words }.distinct
+  }
+
+  @Sendable func declare(_ writes: [Write]) async throws(StoreError) -> [WriteOutcome] {
+    do {
+      // A daemon that has just started gets the time to dial.
+      try await wait(atMost: settings.timeout) { [state] in
+        try await state.wait { $0.session != nil || $0.problem != nil }
+      }
+      guard let session = state.value.session else {
+        throw APIError(
+          .unavailable, "node \(state.value.saved.name) is cut off from its control plane, where changes are made",
+          retryAfterSeconds: 1)
+      }
+      return try await session.declare(writes, in: context.store)
+    } catch { throw error as? StoreError ?? .unavailable(APIError(link: error).message) }
+  }
+
+  // MARK: Dialling
+
+  /// Until the task is cancelled.
+  func run(_ hello: Link.Hello, _ kinds: KindRegistry, on group: EventLoopGroup) async throws {
+    var (failures, lastUsed) = (0, String?.none)
+    while true {
+      let redials = state.value.redials
+      let redialled: Job = { [state] in try await state.wait { $0.redials != redials } }
+      var (problems, refusal) = ([String](), APIError?.none)
+      // The one that has just failed may be frozen, and would take the longest.
+      let known = (try? await addresses()) ?? []
+      for address in known.filter({ $0 != lastUsed }) + known.filter({ $0 == lastUsed }) {
+        let (session, start) = (LeaderSession(Dialler(address: address, group: group), tls: tls), ContinuousClock.now)
+        var failure = APIError(.unavailable, "the session has ended")
+        do { try await race([redialled, { try await self.hold(session, at: address, hello, kinds, group) }]) } catch {
+          failure = APIError(link: error)
+        }
+        let wasConnected = state.update { $0.session.take() } != nil
+        links.set(nil, to: .leader)
+        session.close()
+        try Task.checkCancellation()
+        problems.append("\(address): \(failure.message)")
+        if failure.code != .unavailable { refusal = failure }
+        if wasConnected { lastUsed = address }
+        if wasConnected, start + .seconds(2) < .now { failures = 0 }
+        if wasConnected || refusal != nil || state.value.redials != redials { break }
+      }
+      note(
+        refusal?.message ?? (problems.isEmpty ? "no other control plane is known" : problems.joined(separator: "; ")))
+      if refusal?.code == .notFound, authority == nil { await endRemovedWork(kinds) }
+      let pause = min(Duration.milliseconds(100) * (1 << min(failures, 10)), .seconds(refusal == nil ? 2 : 10))
+      failures += 1
+      try await wait(atMost: pause * Double.random(in: 0.5...1), for: redialled)
+    }
+  }
+
+  private func note(_ problem: String) {
+    if problem != state.value.problem { logger.warning("not connected to the leader", ["reason": .string(problem)]) }
+    state.update { ($0.problem, $0.leader) = (problem, nil) }
+  }
+
+  /// It has been started on other nodes. Data stays until somebody decides about it.
+  private func endRemovedWork(_ kinds: KindRegistry) async {
+    do {
+      try await Mirror.discard(in: context.store, kinds) { kinds[$0.kind]?.needs(of: $0).keepsData != true }
+    } catch { logger.error("cannot end the work of a removed node", ["error": .init(error)]) }
+  }
+
+  // MARK: One session
+
+  private func hold(
+    _ session: LeaderSession, at address: String, _ hello: Link.Hello, _ kinds: KindRegistry, _ group: EventLoopGroup
+  ) async throws {
+    try await Dialler(address: address, group: group).withClient(tls()) { client in
+      let call = try await client.session()
+      let (heartbeats, outbox) = (Heartbeats(timeout: settings.timeout), session.outbox)
+      let mirror = authority == nil ? Mirror(context.store, kinds, content) : nil
+      outbox.post(Link.Up(body: .hello(hello)))
+      var jobs: [Job] = [
+        {
+          // The reader gets the reason for which sending fails.
+          while let message = try await outbox.receive(), (try? await call.send(message)) != nil {}
+          try await untilCancelled()
+        },
+        { try await heartbeats.run { if outbox.isEmpty { outbox.post(Link.Up(body: .heartbeat(Link.Nothing()))) } } },
+        { [self] in
+          while let message = try await heartbeats.listen({ try await call.replies.next() }) {
+            switch message.body {
+            case .welcome(let welcome):
+              heartbeats.set(timeout: .milliseconds(max(1000, welcome.timeoutMilliseconds)))
+              try await take(welcome, session)
+            case .changes(let changes): try await mirror?.apply(changes)
+            case .declared(let answer): session.take(answer)
+            case .dial(let dial): session.answer(dial, links)
+            case .hangUp(let id): session.hangUp(id)
+            default: continue
+            }
+          }
+        },
+      ]
+      if let mirror { jobs += [mirror.follow, { try await mirror.report(to: outbox) }] }
+      try await race(jobs)
+    }
+  }
+
+  private func take(_ welcome: Link.Welcome, _ session: LeaderSession) async throws {
+    guard ProtocolNumbers.spoken.contains(welcome.protocol) else {
+      throw APIError(.failedPrecondition, "the control plane has chosen the unknown protocol \(welcome.protocol)")
+    }
+    var saved = state.value.saved
+    if saved.worker != nil {
+      let before = saved.configuration
+      try saved.take(welcome)
+      try await saved.write(in: context.folders.state)
+      if saved.configuration != before { context.restart("to use the control plane's policy, quotas and rate") }
+    }
+    links.set(session, to: .leader)
+    if state.value.session == nil { logger.info("connected to the leader", ["leader": .string(welcome.leader)]) }
+    state.update { ($0.session, $0.leader, $0.problem, $0.saved) = (session, welcome.leader, nil, saved) }
+  }
+}
+
+extension SavedNode {
+  mutating func take(_ welcome: Link.Welcome) throws {
+    configuration = try JSON(object: welcome.configuration, "configuration")
+    guard var worker else { return }
+    _ = (try Certificate(pem: welcome.certificate), try Certificate(pem: welcome.authority))
+    (worker.certificate, worker.authority, worker.addresses) = (
+      welcome.certificate, welcome.authority, welcome.addresses
+    )
+    self.worker = worker
+  }
+}
