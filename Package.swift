@@ -600,8 +600,9 @@ let kubernetes: [Module] = [
   library(
     "KubernetesService", in: "Sources/Kubernetes",
     [
-      "Arguments", "Bytes", "ClusterAPI", "Control", "Crypto", "Gateway", "HTTP", "HTTPServer", "Images", "JSON",
-      "KubernetesClient", "Logging", "Model", "Net", "Node", "NodeAPI", "Secrets", "Store", "System", "Telemetry",
+      "Bytes", "ClusterAPI", "Control", "Crypto", "Gateway", "HTTP", "HTTPClient", "HTTPServer", "Images", "JSON",
+      "JSONRPC", "KubernetesClient", "Linux", "Logging", "Model", "Net", "Node", "NodeAPI", "Secrets", "Store",
+      "System",
       "Tunnels", "WebSocket",
     ]),
 ]

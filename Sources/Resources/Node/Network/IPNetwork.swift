@@ -108,7 +108,7 @@ extension IPNetwork {
 
   /// Never outside addresses: this machine, link-local and multicast networks, and the addresses of cloud metadata
   /// services, which return credentials.
-  static let guarded = list(
+  public static let guarded = list(
     "0.0.0.0/8", "127.0.0.0/8", "169.254.0.0/16", "224.0.0.0/4", "240.0.0.0/4", "100.100.100.200", "168.63.129.16",
     "192.0.0.192", "::/127", "fe80::/10", "ff00::/8", "fd00:ec2::254", "fd20:ce::254", "64:ff9b::a9fe:0/112")
   /// Where an address is, seen from this machine.
@@ -129,5 +129,5 @@ extension IPNetwork {
   }
 
   /// Private networks (RFC 1918, 6598, 4193): `all` does not include them.
-  static let `private` = list("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "fc00::/7")
+  public static let `private` = list("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "fc00::/7")
 }

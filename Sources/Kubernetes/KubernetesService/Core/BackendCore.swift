@@ -1,0 +1,168 @@
+import Control
+import JSON
+import KubernetesClient
+import Model
+import Store
+
+/// Decides, from the resources on the node and the objects in the namespace, what to write to Kubernetes and to the store.
+/// Level-triggered, and without I/O, clock or randomness. It keeps nothing that a restart would lose.
+///
+/// A *family* is an outermost resource with all that is inside it. A change plans only the families that it concerns.
+struct BackendCore {
+  /// How each kind of outermost resource is planned.
+  static let planners: [String: @Sendable (inout Family) -> Void] = [
+    "Cell": { $0.planCell() }, "Volume": { $0.planVolume() },
+  ]
+  static var kinds: [String] { planners.keys.sorted() + ["Process"] }
+  private static let resyncInterval = Duration.seconds(120)
+  private static let storeRetry = Duration.milliseconds(500)
+
+  struct Step {
+    var writes: [ObjectWrite] = []
+    /// A transaction for each family.
+    var transactions: [(family: ResourceKey, writes: [Write])] = []
+    var events: [EventRecord] = []
+    var wakeAt: Timestamp
+  }
+
+  let tenancy: Tenancy
+  private(set) var resources: [ResourceKey: Resource] = [:]
+  /// By the cell around them, whether that is on this node or not.
+  private(set) var children: [ResourceKey: Set<ResourceKey>] = [:]
+  /// Who refers to a secret, config, network, registry or volume.
+  private(set) var users: [ResourceKey: Set<ResourceKey>] = [:]
+  private(set) var supplies: [ResourceKey: Supply] = [:]
+  /// What must be given to ``supply(_:_:)`` before the next step.
+  private(set) var unread: Set<ResourceKey> = []
+  private(set) var ledger = Ledger()
+  /// The last warning of Kubernetes about an object.
+  private(set) var warnings: [ObjectKey: JSON] = [:]
+  private var changed: Set<ResourceKey> = []
+  private var retries: [ResourceKey: Timestamp] = [:]
+  private var resyncedAt: Timestamp?
+
+  init(_ tenancy: Tenancy) {
+    self.tenancy = tenancy
+    let denial = Networking.denial(tenancy)
+    let installation = ResourceKey(owner: "", kind: "", name: "")
+    ledger.want([denial.key: .present(denial)], for: installation, rank: Timestamp(milliseconds: 0))
+  }
+
+  // MARK: Events
+
+  /// - Parameter resource: `nil`: it is gone, or on another node.
+  mutating func declare(_ key: ResourceKey, _ resource: Resource?) {
+    let old = resources[key]
+    if let old, let resource, old.metadata.revision >= resource.metadata.revision { return }
+    resources[key] = resource
+    changed.insert(key)
+    if let parent = Self.parent(of: key) {
+      Self.set(key, isMember: resource != nil, of: &children[parent])
+      changed.insert(parent)
+    }
+    if (old == nil) != (resource == nil) { changed.formUnion(children[key] ?? []) }
+    changed.formUnion(users[key] ?? [])
+    guard old?.spec != resource?.spec else { return }
+    let (before, after) = (old?.references ?? [], resource?.references ?? [])
+    for reference in before.symmetricDifference(after) {
+      Self.set(key, isMember: after.contains(reference), of: &users[reference])
+      if reference.kind == "Volume" {
+        changed.insert(reference)
+      } else if users[reference] == nil {
+        supplies[reference] = nil
+        unread.remove(reference)
+      } else if supplies[reference] == nil {
+        unread.insert(reference)
+      }
+    }
+  }
+
+  /// A secret, config or network has changed in the store; `nil`: any may have.
+  mutating func invalidate(_ key: ResourceKey?) {
+    guard let key else { return unread.formUnion(supplies.keys) }
+    if supplies[key] != nil { unread.insert(key) }
+    guard key.kind == "Secret" else { return }
+    unread.formUnion(supplies.keys.filter { $0.kind == Supply.registry && $0.owner == key.owner })
+  }
+
+  mutating func supply(_ key: ResourceKey, _ supply: Supply) {
+    guard unread.remove(key) != nil else { return }
+    supplies[key] = supply
+    changed.formUnion(users[key] ?? [])
+  }
+
+  mutating func observe(_ key: ObjectKey, _ object: JSON?) {
+    ledger.observe(key, object)
+    if object == nil { warnings[key] = nil }
+    changed.formUnion(ledger.users(of: key))
+  }
+
+  /// - Parameter event: of Kubernetes.
+  mutating func warn(_ key: ObjectKey, _ event: JSON) {
+    guard (event["involvedObject"]?["uid"]).text == ledger.objects[key]?.objectUID else { return }
+    warnings[key] = event.members("reason", "message")
+    changed.formUnion(ledger.users(of: key))
+  }
+
+  mutating func finish(_ key: ObjectKey, failure: KubernetesError?, at now: Timestamp) {
+    ledger.finish(key, failure: failure, at: now)
+    changed.formUnion(ledger.users(of: key))
+  }
+
+  /// The store has not taken the transaction of a family.
+  mutating func retry(_ family: ResourceKey, at now: Timestamp) { retries[family] = now + Self.storeRetry }
+
+  // MARK: Decisions
+
+  /// Call it first when all resources and all objects have been given, or those that are missing count as deleted.
+  mutating func step(at now: Timestamp) -> Step {
+    if resyncedAt.map({ now < $0 || now >= $0 + Self.resyncInterval }) ?? true {
+      resyncedAt = now
+      changed.formUnion(resources.keys)
+      ledger.resync(at: now)
+    }
+    for key in ledger.wake(at: now) { changed.formUnion(ledger.users(of: key)) }
+    changed.formUnion(retries.filter { $0.value <= now }.keys)
+    var step = Step(wakeAt: (resyncedAt ?? now) + Self.resyncInterval)
+    let roots = Set(changed.map(root))
+    for key in changed.subtracting(roots) {
+      // It may have been outermost until the cell around it arrived.
+      ledger.want([:], for: key, rank: now)
+      retries[key] = nil
+    }
+    changed = []
+    for root in roots.sorted() {
+      let outcome = plan(root, at: now)
+      retries[root] = nil
+      ledger.want(outcome.wants, for: root, rank: resources[root]?.metadata.createdAt ?? now)
+      if !outcome.writes.isEmpty { step.transactions.append((root, outcome.writes)) }
+      step.events += outcome.events
+    }
+    step.writes = ledger.writes(at: now)
+    step.wakeAt = [step.wakeAt, ledger.wakeAt, retries.values.min()].compactMap { $0 }.min() ?? now
+    return step
+  }
+
+  /// A function of its own, so that the family's copy of this value is gone before the next change.
+  private func plan(_ root: ResourceKey, at now: Timestamp) -> Family.Outcome {
+    var family = Family(key: root, core: self, now: now)
+    Self.planners[root.kind]?(&family)
+    return family.outcome
+  }
+
+  private func root(of key: ResourceKey) -> ResourceKey {
+    guard let parent = Self.parent(of: key), key.kind == "Process" || resources[parent] != nil else { return key }
+    return root(of: parent)
+  }
+
+  private static func parent(of key: ResourceKey) -> ResourceKey? {
+    guard key.kind == "Cell" || key.kind == "Process" else { return nil }
+    return ResourceName.parent(key.name).map { ResourceKey(owner: key.owner, kind: "Cell", name: $0) }
+  }
+
+  private static func set(_ key: ResourceKey, isMember: Bool, of members: inout Set<ResourceKey>?) {
+    var all = members.take() ?? []
+    if isMember { all.insert(key) } else { all.remove(key) }
+    members = all.isEmpty ? nil : all
+  }
+}

@@ -1,0 +1,187 @@
+import Control
+import Crypto
+import JSON
+import KubernetesClient
+import Model
+
+extension Family {
+  /// What a pod needs before it can be created.
+  private struct Needs {
+    var objects: [Manifest] = []
+    var claims: [ResourceKey: String] = [:]
+    var pullSecrets: [String] = []
+    /// Of the values whose change restarts a process.
+    var digests: [JSON] = []
+    var missing: Progress?
+  }
+
+  /// Decides whether a workload has a pod, and reports on its processes.
+  ///
+  /// - Parameter other: a process of the same cell whose turn it is.
+  mutating func run(
+    _ workload: Workload, _ networking: Networking, services: [ObjectKey], after other: Resource?,
+    _ reports: inout Reports
+  ) {
+    let pod = core.ledger.objects[workload.key]
+    for container in workload.containers where container.cell.key != key { reports.cells[container.cell.key] = [:] }
+    func reportAll(_ progress: (Workload.Container) -> Progress) {
+      for container in workload.containers {
+        reports.processes[container.process.key] = ProcessReport(container, progress(container))
+      }
+    }
+    if let stopped = workload.containers.first(where: \.isStopped) {
+      let isGone = core.ledger.isGone(workload.key)
+      return reportAll {
+        $0.isStopped
+          ? Progress(phase: isGone ? "Stopped" : "Stopping", reason: "Stopped", message: "spec.stopped is set")
+          : Progress(pending: "Waiting", "container \(stopped.name) is stopped, and Kubernetes stops only whole pods")
+      }
+    }
+    guard !workload.hasEnded else {
+      // For its logs. After an end that Kubernetes has not seen, it must not go on.
+      if pod?.isFinished == true || pod?.isDisrupted == false { keep(workload.key) }
+      for container in workload.containers {
+        reports.processes[container.process.key] = ProcessReport(ended: container)
+      }
+      return
+    }
+    do throws(Refusal) {
+      for container in workload.containers { try container.process.checkProcess() }
+      if let other {
+        let message =
+          "waits for \(other.key.name) to end: on Kubernetes a cell runs one process at a time, unlike a Pod"
+        return reportAll { _ in Progress(pending: "Waiting", message) }
+      }
+      try run(workload, networking, services: services, &reports)
+    } catch {
+      reportAll { _ in Progress(error) }
+    }
+  }
+
+  private mutating func run(
+    _ workload: Workload, _ networking: Networking, services: [ObjectKey], _ reports: inout Reports
+  ) throws(Refusal) {
+    var needs = needs(of: workload)
+    needs.objects += [Networking.denial(core.tenancy)] + [networking.policy].compactMap { $0 }
+    let (pod, fingerprint) = (core.ledger.objects[workload.key], workload.fingerprint)
+    var run = fingerprint + Names.digest(.array(needs.digests))
+    let present = pod?.annotation(PodManifest.runAnnotation)
+    // What runs goes on without a secret that has been deleted.
+    if needs.missing != nil, let present, present.hasPrefix(fingerprint) { run = present }
+    let manifest = try PodManifest(
+      workload: workload, tenancy: core.tenancy, networking: networking, claims: needs.claims,
+      pullSecrets: needs.pullSecrets
+    ).manifest(run: run, uses: needs.objects.map(\.key) + services)
+    for object in needs.objects { want(object) }
+    let unsettled = needs.objects.filter { core.ledger.objects[$0.key].map($0.patch) != .some(nil) }
+    let current = present == run ? pod : nil
+    let isSpent = current?.isSpent(workload) ?? (pod != nil)
+    let isLost =
+      workload.policy == "never"
+      && workload.main.contains { $0.hasStarted(run: run, unlessIn: current?.isDisrupted == false ? current : nil) }
+    if !isSpent, !isLost {
+      if needs.missing == nil, unsettled.isEmpty { want(manifest) } else { keep(workload.key) }
+    }
+    let obstacle: Progress? =
+      if let pod {
+        isSpent ? nil : pod.schedulingProblem
+      } else {
+        needs.missing
+          ?? (unsettled.map(\.key) + [workload.key]).lazy.compactMap { [self] in refusal(of: $0, phase: "Pending") }
+          .first
+      }
+    if workload.cell.isPod { reports.obstacle = obstacle }
+    let view = PodView(
+      workload: workload, run: run, pod: current, isLost: isLost, warning: core.warnings[workload.key], now: now,
+      obstacle: obstacle, replacement: isSpent ? "its pod is being replaced: " + departure(of: workload.key) : nil)
+    for container in workload.containers { reports.processes[container.process.key] = view.report(on: container) }
+    guard let current, !isSpent, !current.isFinished else { return }
+    describe(workload, in: current, networking, &reports)
+  }
+
+  /// Tells the cells where they run, and their networks where they are.
+  private mutating func describe(_ workload: Workload, in pod: JSON, _ networking: Networking, _ reports: inout Reports)
+  {
+    let working = workload.main.compactMap { container in
+      reports.processes[container.process.key].flatMap { $0.progress.phase == "Completed" ? nil : (container, $0) }
+    }
+    let isServing =
+      !working.isEmpty
+      && working.allSatisfy { container, report in
+        report.progress.phase == "Running"
+          || (report.isRunning && container.process.spec["probes"]?["holdClients"] == false)
+      }
+    for slice in networking.slices(of: pod, isReady: isServing) {
+      want(slice)
+      reports.flaw =
+        reports.flaw ?? refusal(of: slice.key, phase: "Degraded").flatMap { $0.phase == "Degraded" ? $0 : nil }
+    }
+    let record = JSON.object(["pod": .string(workload.key.name)])
+    for container in workload.containers {
+      reports.cells[container.cell.key] = ["kubernetes": record.with(["container": .string(container.name)])]
+    }
+    let addresses = (pod["status"]?["podIPs"]).items.compactMap { $0["ip"] }
+    let own = reports.cells[key]?["kubernetes"] ?? record
+    reports.cells[key] = JSON.object([
+      "kubernetes": own.with(["serving": .bool(isServing), "node": pod["spec"]?["nodeName"]])
+    ]).with(["addresses": .list(addresses)])
+  }
+
+  private func needs(of workload: Workload) -> Needs {
+    var needs = Needs()
+    func add(_ key: ResourceKey) {
+      guard !needs.objects.contains(where: { $0.key == ObjectKey(values: key) }) else { return }
+      needs.objects += [core.supplies[key]?.manifest(key, core.tenancy)].compactMap { $0 }
+    }
+    for container in workload.containers {
+      if let registry = container.cell.registry, case .credentials = core.supplies[registry] {
+        add(registry)
+        let name = ObjectKey(values: registry).name
+        if !needs.pullSecrets.contains(name) { needs.pullSecrets.append(name) }
+      }
+      let variables = container.process.spec["environment"].fields.sorted { $0.name < $1.name }.map(\.value)
+      for (index, use) in (variables + container.cell.spec["mounts"].items).enumerated() {
+        guard let source = container.cell.source(of: use) else { continue }
+        if source.kind == "Volume" {
+          let volume = core.resources[source]
+          needs.claims[source] = volume.map { ObjectKey(claimOf: $0).name } ?? "missing"
+          guard volume.map({ $0.isDeleting || !["Ready", "Degraded"].contains($0.phase) }) ?? true else { continue }
+          needs.missing = Progress(
+            pending: "NoVolume",
+            "waits for volume \(source.name), which does not exist, is not ready or is being deleted")
+          continue
+        }
+        add(source)
+        let (name, noun) = (use["key"]?.stringValue, "\(source.kind.lowercased()) \(source.name)")
+        guard case .values(let all, let salt) = core.supplies[source] else {
+          needs.missing = Progress(pending: "No" + source.kind, "\(noun) does not exist, or cannot be read")
+          continue
+        }
+        let values = all.filter { $0.key == name ?? $0.key }
+        if let name, values.isEmpty {
+          needs.missing = Progress(pending: "No" + source.kind, "\(noun) has no value \(name)")
+        } else if index < variables.count, !values.values.allSatisfy(\.isText) {
+          needs.missing = Progress(pending: "No" + source.kind, "\(name ?? "") of \(noun) is not text; mount it")
+        }
+        guard container.process.spec["onChange"] == "restart" else { continue }
+        let key = Secret(salt.utf8)
+        needs.digests.append(JSON(strings: values.mapValues { "\(hmacSHA256($0.exposed(), key: key))" }))
+      }
+    }
+    return needs
+  }
+}
+
+extension Workload.Container {
+  var isStopped: Bool { process.spec["stopped"] == true }
+
+  /// Whether its status says that it has started, in a pod other than the given one.
+  fileprivate func hasStarted(run: String, unlessIn pod: JSON?) -> Bool {
+    process.record["run"].text == run && process.status["startedAt"] != nil
+      && process.record["uid"].text != pod?.objectUID
+  }
+}
+
+extension Secret {
+  fileprivate var isText: Bool { String(validating: exposed(), as: UTF8.self)?.utf8.contains(0) == false }
+}
