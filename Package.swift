@@ -220,9 +220,9 @@ let resources: [Module] = [
 let fleet: [Module] = [
   library("Model", in: "Sources/Fleet", ["Calendar", "JSON", "System"]), tests("Model", ["JSON"]),
   library("Store", in: "Sources/Fleet", ["Bytes", "JSON", "Model", "RocksDB", "System"]),
-  tests("Store", ["JSON", "Model", "RocksDB", "aether-store-torture"]),
+  tests("Store", ["Etcd", "EtcdStore", "JSON", "Model", "PythonPeer", "RocksDB", "aether-store-torture"]),
   executable("aether-store-torture", in: "Tests/Programs", ["JSON", "Model", "Store"]),
-  library("EtcdStore", in: "Sources/Fleet", ["Bytes", "Etcd", "JSON", "Logging", "Model", "Net", "Store"]),
+  library("EtcdStore", in: "Sources/Fleet", ["Bytes", "Etcd", "JSON", "Logging", "Model", "Net", "Store", "System"]),
   library("Control", in: "Sources/Fleet", ["JSON", "Logging", "Model", "Net", "Store"]),
   tests(
     "Control",

@@ -7,14 +7,14 @@ import Testing
 @Suite struct ChangeTests {
   let scratch = Scratch()
 
-  func open() throws -> ResourceStore { try ResourceStore(path: "\(scratch.path)/db") }
+  func open(_ backend: Backend) async throws -> ResourceStore { try await backend.open("\(scratch.path)/db") }
 
   func text(_ changes: [Change]) -> [String] {
     changes.map { "\($0.revision) \($0.type) \($0.resource.metadata.owner):\($0.resource.metadata.name)" }
   }
 
-  @Test func historyThenLive() async throws {
-    let store = try open()
+  @Test(arguments: Backend.allCases) func historyThenLive(on backend: Backend) async throws {
+    let store = try await open(backend)
     try await store.create(resource("a"))
     try await store.create(resource("b", owner: "bob"))
     let feed = try store.changes(since: 0)
@@ -32,8 +32,8 @@ import Testing
     await expect(.revisionAhead(requested: 6, current: 5)) { _ = try store.changes(since: 6) }
   }
 
-  @Test func filters() async throws {
-    let store = try open()
+  @Test(arguments: Backend.allCases) func filters(on backend: Backend) async throws {
+    let store = try await open(backend)
     try await store.create(resource("a", labels: ["tier": "web"]))
     try await store.create(resource("p", kind: "Process"))
     try await store.update(resource("a", labels: ["tier": "db"]), expected: nil)
@@ -54,13 +54,13 @@ import Testing
       ])
     // The same after a restart, read from disk.
     store.close()
-    let again = try open()
+    let again = try await open(backend)
     #expect(again.revision == 7)
     #expect(try await text(collect(try again.changes(since: 0, filter: web), upTo: 7)).count == 5)
   }
 
-  @Test func everyChangeOnceAcrossReconnects() async throws {
-    let store = try open()
+  @Test(arguments: Backend.allCases) func everyChangeOnceAcrossReconnects(on backend: Backend) async throws {
+    let store = try await open(backend)
     var generator = SeededGenerator(seed: SeededGenerator.seed())
     let total: Int64 = 6000
     let writing = Task {
@@ -89,8 +89,8 @@ import Testing
     #expect(seen == Array(1...total))
   }
 
-  @Test func slowWatchersReadTheLog() async throws {
-    let store = try open()
+  @Test(arguments: Backend.allCases) func slowWatchersReadTheLog(on backend: Backend) async throws {
+    let store = try await open(backend)
     let feed = try store.changes(since: 0)
     var slow = feed.makeAsyncIterator()
     // Many more changes than the ring buffer holds.
@@ -104,8 +104,8 @@ import Testing
     #expect(seen == Array(1...total))
   }
 
-  @Test func manyWatchersSeeTheSame() async throws {
-    let store = try open()
+  @Test(arguments: Backend.allCases) func manyWatchersSeeTheSame(on backend: Backend) async throws {
+    let store = try await open(backend)
     let watchers = 300
     let total: Int64 = 200
     try await withThrowingTaskGroup(of: [Int64].self) { group in
@@ -126,8 +126,8 @@ import Testing
     }
   }
 
-  @Test func cancelAndCloseEndAWait() async throws {
-    let store = try open()
+  @Test(arguments: Backend.allCases) func cancelAndCloseEndAWait(on backend: Backend) async throws {
+    let store = try await open(backend)
     let feed = try store.changes(since: 0)
     let cancelled = Task { try await collect(feed, upTo: 1) }
     cancelled.cancel()
@@ -141,8 +141,8 @@ import Testing
     await expect(.closed) { _ = try store.changes(since: 0) }
   }
 
-  @Test func compactsOnRequest() async throws {
-    let store = try open()
+  @Test(arguments: Backend.allCases) func compactsOnRequest(on backend: Backend) async throws {
+    let store = try await open(backend)
     for index in 1...20 { try await store.create(resource("n\(index)")) }
     try await store.compactChanges(upTo: 12)
     await expect(.compacted(oldest: 12)) { _ = try store.changes(since: 11) }
@@ -153,14 +153,14 @@ import Testing
     try await store.compactChanges(upTo: 1000)
     #expect(try await store.verifyIndexes().changes == 0)
     store.close()
-    let again = try open()
+    let again = try await open(backend)
     #expect(again.revision == 20)
     #expect(try await again.create(resource("later")).metadata.revision == 21)
     await expect(.compacted(oldest: 20)) { _ = try again.changes(since: 19) }
   }
 
-  @Test func compactsBehindAWatcher() async throws {
-    let store = try open()
+  @Test(arguments: Backend.allCases) func compactsBehindAWatcher(on backend: Backend) async throws {
+    let store = try await open(backend)
     let fill = JSON.string(String(repeating: "x", count: 20_000))
     var slow = try store.changes(since: 0).makeAsyncIterator()
     for start in stride(from: 0, to: 1200, by: 100) {
@@ -170,13 +170,13 @@ import Testing
     await expect(.compacted(oldest: 200)) { _ = try await slow.next() }
   }
 
-  @Test func keepsSoManyAndSoLong() async throws {
+  @Test(arguments: Backend.allCases) func keepsSoManyAndSoLong(on backend: Backend) async throws {
     let clock = ManualClock()
     var options = StoreOptions()
     options.clock = { clock.now }
     options.changesMax = 500
     options.changeAge = .seconds(60)
-    let store = try ResourceStore(path: "\(scratch.path)/kept", options: options)
+    let store = try await backend.open("\(scratch.path)/kept", options: options)
     func write(_ count: Int) async throws {
       for _ in 0..<count / 100 {
         _ = try await store.transaction((0..<100).map { .apply(resource("n", spec: ["n": .integer(Int64($0))])) })

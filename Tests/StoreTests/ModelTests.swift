@@ -2,6 +2,7 @@ import JSON
 import Model
 import Testing
 
+@testable import EtcdStore
 @testable import Store
 
 /// A second, minimal in-memory implementation of the write rules.
@@ -19,6 +20,7 @@ private struct Oracle {
       if current != nil { return "alreadyExists" }
       new.metadata.uid = uid
       new.metadata.generation = 1
+      new.metadata.node = nil
       new.metadata.createdAt = Timestamp(milliseconds: 1)
       return put(new, "created")
     case .update(let new, let expected):
@@ -55,12 +57,29 @@ private struct Oracle {
       return finish(next, current)
     case .require(_, let revision):
       return revision == current?.metadata.revision ?? 0 ? "unchanged" : "conflict"
-    case .place, .mirror, .discard: return "not modelled"
+    case .place(_, let uid, let expected, let node, let status):
+      guard var next = current else { return "notFound" }
+      if uid != next.metadata.uid { return "replaced" }
+      if isStale(expected) { return "conflict" }
+      (next.metadata.node, next.status) = (node, status)
+      return next == current ? "unchanged" : put(next, "updated")
+    case .mirror(var new):
+      guard let current else { return put(new, "created") }
+      if new.metadata.uid != current.metadata.uid { return "replaced" }
+      new.status = current.status
+      new.metadata.finalizers = current.metadata.finalizers
+      new.metadata.revision = current.metadata.revision
+      return new == current ? "unchanged" : put(new, "updated")
+    case .discard(_, let uid):
+      guard let current else { return "notFound" }
+      return uid == current.metadata.uid ? remove(current) : "replaced"
     }
   }
 
   private func take(_ new: Resource, into next: inout Resource) {
+    let node = next.metadata.node
     next.metadata.labels = new.metadata.labels
+    next.metadata.node = node
     next.metadata.annotations = new.metadata.annotations
     if next.spec != new.spec { next.metadata.generation += 1 }
     next.spec = new.spec
@@ -91,38 +110,66 @@ private struct Oracle {
 @Suite struct RandomizedTests {
   let scratch = Scratch()
 
-  @Test func behavesAsTheOracle() async throws {
+  @Test(arguments: Backend.allCases) func behavesAsTheOracle(on backend: Backend) async throws {
     var generator = SeededGenerator(seed: SeededGenerator.seed())
-    var options = StoreOptions()
-    options.clock = { Timestamp(milliseconds: 1) }
-    options.makeUID = { "uid" }
-    var store = try ResourceStore(path: "\(scratch.path)/db", options: options)
+    var store = try await backend.open("\(scratch.path)/db", options: options)
     var oracle = Oracle()
     for step in 1...1500 {
-      let isolated = oracle
-      let writes = (0..<(Bool.random(using: &generator) ? 1 : Int.random(in: 2...4, using: &generator))).map { _ in
-        randomWrite(oracle, &generator)
-      }
-      let results = writes.map { oracle.run($0, uid: "uid") }
-      let failure = results.first { !["created", "updated", "removed", "unchanged"].contains($0) }
-      if failure != nil { oracle = isolated }
-      do {
-        let outcomes = try await store.transaction(writes)
-        #expect(failure == nil && outcomes.map(\.action.rawValue) == results, "step \(step): \(writes)")
-      } catch {
-        #expect(
-          String(describing: Mirror(reflecting: error).children.first?.label ?? "\(error)") == failure,
-          "step \(step): \(writes)")
-      }
+      try await self.step(step, store, &oracle, &generator)
       if step % 150 == 0 { try await compare(store, oracle) }
       if step % 400 == 0 {
         store.close()
-        store = try ResourceStore(path: "\(scratch.path)/db", options: options)
+        store = try await backend.open("\(scratch.path)/db", options: options)
       }
     }
     try await compare(store, oracle)
     let changes = try await collect(try store.changes(since: 0), upTo: oracle.revision)
     #expect(changes.map { "\($0.revision) \($0.type) \($0.resource.key)" } == oracle.changes)
+  }
+
+  /// Each store in turn writes without having caught up, while all of them trim the log.
+  @Test func severalStoresBehaveAsOneOracle() async throws {
+    var generator = SeededGenerator(seed: SeededGenerator.seed())
+    var settings = try EtcdServers.shared.get().settings(scratch.path)
+    settings.retention = Retention(changes: 100, interval: .milliseconds(20))
+    var stores: [ResourceStore] = []
+    for index in 0..<3 { stores.append(try await scratch.open("\(index)", settings, options: options)) }
+    var oracle = Oracle()
+    for step in 1...600 {
+      try await self.step(step, try #require(stores.randomElement(using: &generator)), &oracle, &generator)
+    }
+    stores.append(try await scratch.open("new", settings))
+    for store in stores {
+      try await store.catchUp()
+      try await compare(store, oracle)
+    }
+  }
+
+  private var options: StoreOptions {
+    var options = StoreOptions()
+    options.clock = { Timestamp(milliseconds: 1) }
+    options.makeUID = { "uid" }
+    return options
+  }
+
+  private func step(
+    _ step: Int, _ store: ResourceStore, _ oracle: inout Oracle, _ generator: inout SeededGenerator
+  ) async throws {
+    let isolated = oracle
+    let writes = (0..<(Bool.random(using: &generator) ? 1 : Int.random(in: 2...4, using: &generator))).map { _ in
+      randomWrite(oracle, &generator)
+    }
+    let results = writes.map { oracle.run($0, uid: "uid") }
+    let failure = results.first { !["created", "updated", "removed", "unchanged"].contains($0) }
+    if failure != nil { oracle = isolated }
+    do {
+      let outcomes = try await store.transaction(writes)
+      #expect(failure == nil && outcomes.map(\.action.rawValue) == results, "step \(step): \(writes)")
+    } catch {
+      #expect(
+        String(describing: Mirror(reflecting: error).children.first?.label ?? "\(error)") == failure,
+        "step \(step): \(writes)")
+    }
   }
 
   private func randomWrite(_ oracle: Oracle, _ generator: inout SeededGenerator) -> Write {
@@ -134,13 +181,16 @@ private struct Oracle {
     for name in ["x", "y", "z"] where Bool.random(using: &generator) {
       labels[name] = "\(Int.random(in: 0..<2, using: &generator))"
     }
-    let new = resource(
+    let node = [nil, "n1", "n2"].randomElement(using: &generator) ?? nil
+    let uid = Int.random(in: 0..<5, using: &generator) == 0 ? "other" : "uid"
+    var new = resource(
       key.name, owner: key.owner, kind: key.kind, labels: labels,
       finalizers: Int.random(in: 0..<3, using: &generator) == 0 ? ["f", "g"] : [],
       spec: ["n": .integer(Int64.random(in: 0..<3, using: &generator))])
+    new.metadata.node = node
     let revision = oracle.resources[key]?.metadata.revision
     let expected = [nil, nil, revision, 1].randomElement(using: &generator) ?? nil
-    switch Int.random(in: 0..<8, using: &generator) {
+    switch Int.random(in: 0..<11, using: &generator) {
     case 0: return .create(new)
     case 1: return .update(new, expected: expected)
     case 2, 3: return .apply(new, expected: expected)
@@ -148,6 +198,11 @@ private struct Oracle {
       return .updateStatus(key, expected: expected, status: ["s": .integer(Int64.random(in: 0..<2, using: &generator))])
     case 5: return .delete(key, expected: expected)
     case 6: return .removeFinalizer(key, Bool.random(using: &generator) ? "f" : "g")
+    case 7: return .place(key, uid: uid, expected: expected, node: node, status: ["s": 0])
+    case 8:
+      (new.metadata.uid, new.metadata.generation, new.status) = (uid, .random(in: 1...2, using: &generator), ["s": 2])
+      return .mirror(new)
+    case 9: return .discard(key, uid: uid)
     default: return .require(key, revision: Bool.random(using: &generator) ? revision ?? 0 : 3)
     }
   }
@@ -168,7 +223,7 @@ private struct Oracle {
         #expect(
           try await store.list(kind: kind, owner: owner).items
             == sorted { $0.kind == kind && $0.metadata.owner == owner })
-        for text in ["x=1", "x=0,y", "y!=1", "!z"] {
+        for text in ["x=1", "x=0,y", "y!=1", "!z", "aether/node=n1"] {
           let selector = try LabelSelector(text)
           let expected = sorted {
             $0.kind == kind && $0.metadata.owner == owner && selector.matches($0.metadata.labels)

@@ -23,8 +23,8 @@ import Testing
     return StoreQuota(owner: owner, limits: limits)
   }
 
-  @Test func refusesWhatWouldPassIt() async throws {
-    let store = try ResourceStore(path: "\(scratch.path)/db")
+  @Test(arguments: Backend.allCases) func refusesWhatWouldPassIt(on backend: Backend) async throws {
+    let store = try await backend.open("\(scratch.path)/db")
     let three = quota(.resources, 3)
     _ = try await store.transaction([.apply(resource("a")), .apply(resource("b"))], within: three)
     await expect(.quotaExceeded(.resources, owner: "ada", amount: 4, limit: 3)) {
@@ -41,16 +41,16 @@ import Testing
     #expect(try await store.use(of: "nobody") == QuotaAmounts())
   }
 
-  @Test func whatIsAboveGoesOnButDoesNotGrow() async throws {
+  @Test(arguments: Backend.allCases) func whatIsAboveGoesOnButDoesNotGrow(on backend: Backend) async throws {
     let path = "\(scratch.path)/db"
     func cell(_ name: String, _ memory: String) -> Resource {
       resource(name, finalizers: ["node"], spec: ["limits": ["memory": .string(memory)]])
     }
-    var store = try ResourceStore(path: path, options: options)
+    var store = try await backend.open(path, options: options)
     for name in ["a", "b"] { try await store.create(cell(name, "2Gi")) }
     store.close()
     // After a restart the existing resources are counted, with a quota below that.
-    store = try ResourceStore(path: path, options: options)
+    store = try await backend.open(path, options: options)
     let small = quota(.memory, 1 << 30)
     #expect(try await store.use(of: "ada")[.memory] == 4 << 30)
     try await store.updateStatus(key("a"), status: ["phase": "Running", "message": "a longer text than before"])
@@ -70,10 +70,10 @@ import Testing
   }
 
   /// The incrementally updated counts equal a new count.
-  @Test func countsExactly() async throws {
+  @Test(arguments: Backend.allCases) func countsExactly(on backend: Backend) async throws {
     var generator = SeededGenerator(seed: SeededGenerator.seed())
     let path = "\(scratch.path)/db"
-    var store = try ResourceStore(path: path, options: options)
+    var store = try await backend.open(path, options: options)
     let owners = ["ada", "bob", "zo\u{e9}", "zoe\u{301}"]
     for _ in 0..<6 {
       for _ in 0..<60 {
@@ -99,14 +99,14 @@ import Testing
       var counted: [QuotaAmounts] = []
       for owner in owners { counted.append(try await store.use(of: owner)) }
       store.close()
-      store = try ResourceStore(path: path, options: options)
+      store = try await backend.open(path, options: options)
       for (owner, amounts) in zip(owners, counted) { #expect(try await store.use(of: owner) == amounts, "\(owner)") }
     }
     store.close()
   }
 
-  @Test func pagesEndByBytes() async throws {
-    let store = try ResourceStore(path: "\(scratch.path)/db")
+  @Test(arguments: Backend.allCases) func pagesEndByBytes(on backend: Backend) async throws {
+    let store = try await backend.open("\(scratch.path)/db")
     let text = JSON.string(String(repeating: "x", count: 700_000))
     for index in 0..<12 {
       try await store.create(
@@ -131,8 +131,8 @@ import Testing
     #expect(try await store.list(kind: "Cell", owner: "ada").items.count == 12, "without a limit it is one")
   }
 
-  @Test func insideMeansBelow() async throws {
-    let store = try ResourceStore(path: "\(scratch.path)/db")
+  @Test(arguments: Backend.allCases) func insideMeansBelow(on backend: Backend) async throws {
+    let store = try await backend.open("\(scratch.path)/db")
     for name in ["a", "a/b", "a/b/c", "a-b/c", "ab/c", "b/a"] {
       for owner in ["ada", "bob"] { try await store.create(resource(name, owner: owner, kind: "Process")) }
     }
@@ -153,8 +153,8 @@ import Testing
     #expect(rest == ["ada1", "bob0", "ada2", "bob1", "ada3", nil])
   }
 
-  @Test func onlyItsOwnerReadsABackup() async throws {
-    let store = try ResourceStore(path: "\(scratch.path)/db")
+  @Test(arguments: Backend.allCases) func onlyItsOwnerReadsABackup(on backend: Backend) async throws {
+    let store = try await backend.open("\(scratch.path)/db")
     for index in 0..<20 { try await store.create(resource("n\(index)")) }
     let target = "\(scratch.path)/backup"
     try await store.backup(to: target)

@@ -7,8 +7,8 @@ import Testing
 @Suite struct ReadingTests {
   let scratch = Scratch()
 
-  @Test func listsByKindOwnerAndLabel() async throws {
-    let store = try ResourceStore(path: "\(scratch.path)/db")
+  @Test(arguments: Backend.allCases) func listsByKindOwnerAndLabel(on backend: Backend) async throws {
+    let store = try await backend.open("\(scratch.path)/db")
     for (index, owner) in ["ada", "bob", "b\u{0}", "b"].enumerated() {
       for name in ["x", "y/1", "y"] {
         try await store.create(
@@ -51,8 +51,8 @@ import Testing
     #expect(try await list("nobody", nil) == [])
   }
 
-  @Test func pagesBelongToTheirList() async throws {
-    let store = try ResourceStore(path: "\(scratch.path)/db")
+  @Test(arguments: Backend.allCases) func pagesBelongToTheirList(on backend: Backend) async throws {
+    let store = try await backend.open("\(scratch.path)/db")
     for index in 0..<3 { try await store.create(resource("n\(index)")) }
     let page = try await store.list(kind: "Cell", limit: 1)
     let next = try #require(page.continue)

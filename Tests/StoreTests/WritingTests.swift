@@ -7,14 +7,14 @@ import Testing
 @Suite struct WritingTests {
   let scratch = Scratch()
 
-  func open() throws -> ResourceStore {
+  func open(_ backend: Backend) async throws -> ResourceStore {
     var options = StoreOptions()
     options.clock = { Timestamp(milliseconds: 5000) }
-    return try ResourceStore(path: "\(scratch.path)/db", options: options)
+    return try await backend.open("\(scratch.path)/db", options: options)
   }
 
-  @Test func createsOnce() async throws {
-    let store = try open()
+  @Test(arguments: Backend.allCases) func createsOnce(on backend: Backend) async throws {
+    let store = try await open(backend)
     let made = try await store.create(resource("a", labels: ["tier": "web"]))
     #expect(made.metadata.uid.count == 32)
     #expect(made.metadata.generation == 1)
@@ -28,8 +28,8 @@ import Testing
     #expect(store.revision == 1)
   }
 
-  @Test func comparesAndSets() async throws {
-    let store = try open()
+  @Test(arguments: Backend.allCases) func comparesAndSets(on backend: Backend) async throws {
+    let store = try await open(backend)
     var made = try await store.create(resource("a"))
     made.metadata.labels = ["x": "1"]
     let labelled = try await store.update(made, expected: 1)
@@ -47,8 +47,8 @@ import Testing
     }
   }
 
-  @Test func statusLeavesGenerationAlone() async throws {
-    let store = try open()
+  @Test(arguments: Backend.allCases) func statusLeavesGenerationAlone(on backend: Backend) async throws {
+    let store = try await open(backend)
     let made = try await store.create(resource("a"))
     let running = try await store.updateStatus(key("a"), expected: 1, status: ["phase": "Running"])
     #expect(running.phase == "Running")
@@ -66,8 +66,8 @@ import Testing
     #expect(try await store.updateStatus(key("a"), status: ["phase": "Running"]).metadata.revision == 3)
   }
 
-  @Test func appliesWithoutNeedlessWrites() async throws {
-    let store = try open()
+  @Test(arguments: Backend.allCases) func appliesWithoutNeedlessWrites(on backend: Backend) async throws {
+    let store = try await open(backend)
     let first = try await store.apply(resource("a", finalizers: ["node"]))
     #expect(first.action == .created)
     let again = try await store.apply(resource("a"))
@@ -83,8 +83,8 @@ import Testing
     await expect(.conflict(key("b"), expected: 7, current: 0)) { try await store.apply(resource("b"), expected: 7) }
   }
 
-  @Test func deletesWhenFinalizersAreGone() async throws {
-    let store = try open()
+  @Test(arguments: Backend.allCases) func deletesWhenFinalizersAreGone(on backend: Backend) async throws {
+    let store = try await open(backend)
     try await store.create(resource("a", finalizers: ["node", "route"]))
     let marked = try await store.delete(key("a"))
     #expect(marked.action == .updated)
@@ -104,8 +104,8 @@ import Testing
     #expect(try await store.verifyIndexes().isSound)
   }
 
-  @Test func transactionsAreAllOrNothing() async throws {
-    let store = try open()
+  @Test(arguments: Backend.allCases) func transactionsAreAllOrNothing(on backend: Backend) async throws {
+    let store = try await open(backend)
     try await store.create(resource("a"))
     await expect(.notFound(key("z"))) {
       _ = try await store.transaction([.create(resource("b")), .delete(key("a")), .delete(key("z"))])
@@ -128,8 +128,8 @@ import Testing
     #expect(try await store.verifyIndexes().isSound)
   }
 
-  @Test func refusesWhatIsTooLarge() async throws {
-    let store = try open()
+  @Test(arguments: Backend.allCases) func refusesWhatIsTooLarge(on backend: Backend) async throws {
+    let store = try await open(backend)
     do {
       try await store.create(resource("a", spec: ["text": .string(String(repeating: "x", count: 1 << 20))]))
       Issue.record("accepted")
@@ -157,8 +157,8 @@ import Testing
     #expect(store.revision == 0)
   }
 
-  @Test func manyWritersCountExactly() async throws {
-    let store = try open()
+  @Test(arguments: Backend.allCases) func manyWritersCountExactly(on backend: Backend) async throws {
+    let store = try await open(backend)
     try await store.create(resource("counter", spec: ["count": 0]))
     let writers = 64
     let each = 20

@@ -70,6 +70,8 @@ extension ResourceStore {
   /// protect it from a broken disk.
   @discardableResult
   public func backup(to directory: String) async throws(StoreError) -> StoreBackup {
+    // While the shared store is away, a copy of the cache is worth more than none.
+    try? await catchUp()
     let engine = engine
     let now = options.clock()
     var directory = directory[...]
@@ -130,6 +132,7 @@ extension ResourceStore {
       }
       try Directory.sync(partial)
       let engine = try StoreSchema.current.open(partial)
+      try engine.dropPosition()
       let report = try engine.verify()
       engine.database.close()
       if let fault = report.faults.first { throw .corrupted("the backup is damaged: \(fault)") }

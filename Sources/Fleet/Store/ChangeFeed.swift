@@ -54,10 +54,11 @@ public struct ChangeFeed: AsyncSequence, Sendable {
       while !Task.isCancelled {
         let found: [Change]
         switch await source.hub.wait(
-          after: position, filter: filter, max: StoreLimits.logChunkChangesMax)
+          after: position, load: source.load, filter: filter, max: StoreLimits.logChunkChangesMax)
         {
         case .latest: continue
         case .closed: throw .closed
+        case .reloaded: throw .compacted(oldest: try source.engine.compacted())
         case .changes(let changes): found = changes
         case .behind: found = try await source.history(after: position, for: filter.owner)
         }
@@ -76,6 +77,8 @@ struct ChangeSource: Sendable {
   let hub: ChangeHub
   let engine: Engine
   let pool: BlockingPool
+  /// See ``ChangeHub/load``.
+  let load: Int
 
   /// The next chunk of the log.
   func history(after position: Int64, for owner: String?) async throws(StoreError) -> [Change] {

@@ -12,6 +12,8 @@ final class ChangeHub: Sendable {
     case behind
     /// There is nothing after the position.
     case latest
+    /// The position is from before the last full load.
+    case reloaded
     case closed
   }
 
@@ -40,12 +42,14 @@ final class ChangeHub: Sendable {
     var mustWakeAll = false
     var groups: [Group: [UInt64: Waiter]] = [:]
     var lastIdentifier: UInt64 = 0
+    var load = 0
     var isClosed = false
 
     var oldest: Int64 { latest - Int64(ring.count - start) + 1 }
 
-    func poll(after position: Int64, max: Int) -> Poll {
+    func poll(after position: Int64, load: Int, max: Int) -> Poll {
       if isClosed { return .closed }
+      if load != self.load { return .reloaded }
       if position >= latest { return .latest }
       if position + 1 < oldest { return .behind }
       let first = start + Int(position + 1 - oldest)
@@ -70,6 +74,21 @@ final class ChangeHub: Sendable {
   deinit { bell.close() }
 
   var latest: Int64 { state.withLock { $0.latest } }
+
+  /// Counts the full loads of a cache. Revisions from before one may belong to another history.
+  var load: Int { state.withLock { $0.load } }
+
+  /// Starts anew after a full load.
+  func reset(latest: Int64) {
+    let waiting = state.withLock { state in
+      defer {
+        state = State(
+          latest: latest, lastIdentifier: state.lastIdentifier, load: state.load + 1, isClosed: state.isClosed)
+      }
+      return state.groups.values.flatMap(\.values)
+    }
+    for waiter in waiting { waiter.continuation.resume(returning: .reloaded) }
+  }
 
   /// Adds durable changes. Their revisions continue those before without a gap.
   func publish(_ changes: [Change]) {
@@ -102,7 +121,7 @@ final class ChangeHub: Sendable {
 
   /// Returns up to `max` changes after the position; if there are none, waits for one that matches the filter. `latest`
   /// when the task was cancelled; no changes when the caller should call again.
-  func wait(after position: Int64, filter: ChangeFilter, max: Int) async -> Poll {
+  func wait(after position: Int64, load: Int, filter: ChangeFilter, max: Int) async -> Poll {
     let group = Group(kind: filter.kind, owner: filter.owner)
     let identifier = state.withLock { state in
       state.lastIdentifier += 1
@@ -111,7 +130,7 @@ final class ChangeHub: Sendable {
     return await withTaskCancellationHandler {
       await withCheckedContinuation { (continuation: Continuation) in
         let ready: Poll? = state.withLock { state in
-          let poll = state.poll(after: position, max: max)
+          let poll = state.poll(after: position, load: load, max: max)
           guard case .latest = poll, !Task.isCancelled else { return poll }
           state.groups[group, default: [:]][identifier] = Waiter(
             position: position, filter: filter, continuation: continuation)

@@ -87,7 +87,7 @@ struct Engine: Sendable {
   }
 
   /// Adds a write of one resource to the batch, with its index entries and its change.
-  func add(_ write: PlannedWrite, now: Timestamp, to batch: inout WriteBatch) -> Change {
+  func add(_ write: PlannedWrite, to batch: inout WriteBatch) -> Change {
     let resource = write.resource
     let previous = write.previous?.resource
     let key = resource.key
@@ -106,11 +106,7 @@ struct Engine: Sendable {
       batch.put(keys.resources, write.storedKey, write.bytes)
       if previous == nil { batch.put(keys.kinds, StoreKeys.kind(key), []) }
     }
-    let type: Change.Kind = write.isRemoval ? .deleted : previous == nil ? .created : .updated
-    let change = Change(
-      type: type, resource: resource,
-      previousLabels: type == .updated && previousLabels != labels ? previousLabels : nil, committedAt: now,
-      byteCount: write.bytes.count)
+    let change = write.change
     batch.put(keys.changes, StoreKeys.change(change.revision), ChangeCodec.encode(change, resource: write.bytes))
     return change
   }
@@ -131,4 +127,17 @@ struct PlannedWrite {
   var storedKey: [UInt8]
   /// The encoded resource.
   var bytes: [UInt8]
+  var committedAt: Timestamp
+
+  var change: Change {
+    let type: Change.Kind = isRemoval ? .deleted : previous == nil ? .created : .updated
+    let labels = previous?.resource.metadata.labels
+    return Change(
+      type: type, resource: resource,
+      previousLabels: type == .updated && labels != resource.metadata.labels ? labels : nil, committedAt: committedAt,
+      byteCount: bytes.count)
+  }
+
+  /// What is stored afterwards.
+  var result: StoredResource? { isRemoval ? nil : StoredResource(resource: resource, byteCount: bytes.count) }
 }

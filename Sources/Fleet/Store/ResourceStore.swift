@@ -13,6 +13,8 @@ public final class ResourceStore: Sendable {
   public let path: String
   /// See ``Database/repairedLog``.
   public var repairedLog: String? { engine.database.repairedLog }
+  /// What the directory is a cache of; `nil` for a store of its own.
+  public let shared: (any SharedStore)?
   let engine: Engine
   let hub: ChangeHub
   let pool: BlockingPool
@@ -25,20 +27,26 @@ public final class ResourceStore: Sendable {
   /// Opens the store in a directory, which is created if it does not exist; its parent must exist. Blocks.
   ///
   /// - Throws: ``StoreError`` `locked`, `foreignDirectory`, `newerSchema`, `corrupted`, `storageFull`, `unavailable`.
-  public convenience init(path: String, options: StoreOptions = StoreOptions()) throws(StoreError) {
-    try self.init(path: path, options: options, schema: .current)
+  public convenience init(path: String, options: StoreOptions = StoreOptions(), shared: (any SharedStore)? = nil)
+    throws(StoreError)
+  {
+    try self.init(path: path, options: options, schema: .current, shared: shared)
   }
 
-  init(path: String, options: StoreOptions, schema: StoreSchema) throws(StoreError) {
+  init(path: String, options: StoreOptions, schema: StoreSchema, shared: (any SharedStore)? = nil) throws(StoreError) {
     let engine = try schema.open(path, amounts: options.amounts)
     let revision = try engine.revision()
+    let position = try engine.position(asCache: shared != nil)
+    self.shared = shared
     self.path = path
     self.engine = engine
     self.options = options
     hub = ChangeHub(latest: revision)
     pool = BlockingPool(name: "store-reader", threads: options.readerThreads)
     writer = Writer(
-      engine: engine, hub: hub, options: options, revision: revision, compacted: try engine.compacted())
+      WriterState(
+        engine: engine, hub: hub, options: options, revision: revision, compacted: try engine.compacted(),
+        shared: shared, position: position ?? []))
   }
 
   deinit { close() }
@@ -46,6 +54,7 @@ public final class ResourceStore: Sendable {
   /// Finishes pending writes, ends every feed, and closes the directory. Blocks.
   public func close() {
     writer.close()
+    shared?.close()
     hub.close()
     engine.database.close()
   }
@@ -135,11 +144,12 @@ public final class ResourceStore: Sendable {
   ///
   /// - Throws: `compacted` or `revisionAhead`: list again.
   public func changes(since revision: Int64, filter: ChangeFilter = .all) throws(StoreError) -> ChangeFeed {
+    let source = ChangeSource(hub: hub, engine: engine, pool: pool, load: hub.load)
     let latest = hub.latest
     guard revision <= latest else { throw .revisionAhead(requested: revision, current: latest) }
     let compacted = try engine.compacted()
     guard revision >= compacted else { throw .compacted(oldest: compacted) }
-    return ChangeFeed(source: ChangeSource(hub: hub, engine: engine, pool: pool), revision: revision, filter: filter)
+    return ChangeFeed(source: source, revision: revision, filter: filter)
   }
 
   /// Removes the changes up to a revision from the log. Also happens automatically (``StoreOptions/changesMax``).

@@ -8,6 +8,7 @@ import RocksDB
 /// | `default` | `schema` | version, 4 bytes big-endian |
 /// | | `revision` | last revision given, 8 bytes big-endian |
 /// | | `compacted` | last revision whose change is no longer kept, 8 bytes big-endian |
+/// | | `position` | only in the cache of a ``SharedStore``: how far it has come |
 /// | `resources` | owner kind name | the resource (``ResourceCodec``) |
 /// | `kinds` | kind owner name | empty |
 /// | `labels` | kind label-name label-value owner name | empty |
@@ -21,6 +22,7 @@ struct StoreKeys {
   static let schema = Array("schema".utf8)
   static let revision = Array("revision".utf8)
   static let compacted = Array("compacted".utf8)
+  static let position = Array("position".utf8)
 
   let meta: ColumnFamily
   let resources: ColumnFamily

@@ -2,6 +2,8 @@
 public enum StoreLimits {
   /// Maximum encoded size of one resource in bytes.
   public static let resourceBytesMax = 1 << 20
+  /// The same for one that is being deleted, in a shared store: with the time of its deletion, and a last status.
+  public static let deletingBytesMax = resourceBytesMax + (128 << 10)
   /// Encoded bytes after which a page of a list ends, whatever its item limit.
   public static let pageBytesMax = 2 << 20
   /// Maximum encoded bytes read for one page when a selector excludes most resources.

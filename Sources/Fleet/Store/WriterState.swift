@@ -1,0 +1,268 @@
+import Glibc
+import Model
+import RocksDB
+
+/// The state of the writer's thread.
+final class WriterState {
+  private let engine: Engine
+  private let hub: ChangeHub
+  private let options: StoreOptions
+  private let shared: (any SharedStore)?
+  private(set) var position: [UInt8]
+  private var revision: Int64
+  private var compacted: Int64
+  private var nextCompaction: Int64
+  /// Resources as changed by the current group, not yet on disk.
+  /// By stored key: unlike `==` of strings, bytes distinguish canonically equivalent names.
+  private var pending: [[UInt8]: StoredResource?] = [:]
+  private var use = OwnerUse()
+  /// Number of consecutive groups that the database rejected.
+  private var refusalCount = 0
+  private static let refusalsMax = 3
+
+  private typealias Transaction = (writes: [Write], quota: StoreQuota?, reply: Writer.Reply)
+  private typealias Replies = [(Writer.Reply, Result<[WriteOutcome], StoreError>)]
+
+  init(
+    engine: Engine, hub: ChangeHub, options: StoreOptions, revision: Int64, compacted: Int64,
+    shared: (any SharedStore)?, position: [UInt8]
+  ) {
+    self.engine = engine
+    self.hub = hub
+    self.options = options
+    self.revision = revision
+    self.compacted = compacted
+    self.shared = shared
+    self.position = position
+    nextCompaction = revision + 1
+  }
+
+  func commit(_ requests: [Writer.Request]) {
+    var transactions: ArraySlice<Transaction> = []
+    // The others come first, while no write is pending.
+    for request in requests {
+      switch request {
+      case .transaction(let writes, let quota, let reply): transactions.append((writes, quota, reply))
+      case .compact(let upTo, let reply):
+        reply(Result { () throws(StoreError) in try store([], compactingTo: min(upTo, revision)) }.map { [] })
+      case .use(let owner, let reply): reply(Result { () throws(StoreError) in try use.amounts(of: owner) })
+      case .beginCount(let owner, let reply):
+        reply(Result { () throws(StoreError) in try use.begin(owner, engine.database) })
+      case .endCount(let owner, let start, let found): use.end(owner, start, found: found)
+      case .cache(let body, let reply): reply(Result { () throws(StoreError) in try body(self) }.map { [] })
+      }
+    }
+    while !transactions.isEmpty {
+      if let shared { commitGroup(&transactions, to: shared) } else { commitGroup(&transactions) }
+    }
+  }
+
+  /// Commits transactions from the front until the group is full. Every reply waits for the sync, including rejections:
+  /// the state on which they are based may not be durable yet.
+  private func commitGroup(_ transactions: inout ArraySlice<Transaction>) {
+    let isFull = isNearlyFull()
+    let (writes, replies) = planGroup(&transactions, isFull: isFull)
+    var failure: StoreError?
+    do { try store(writes, isFull: isFull) } catch { failure = error }
+    for (reply, result) in replies { reply(failure.map { .failure($0) } ?? result) }
+  }
+
+  private func commitGroup(_ transactions: inout ArraySlice<Transaction>, to shared: any SharedStore) {
+    let all = transactions
+    let isFull = isNearlyFull()
+    var replies: Replies = []
+    do {
+      try shared.commit(self) {
+        // The use changes when the writes reach the cache.
+        let before = use
+        defer { use = before }
+        transactions = all
+        let group = planGroup(&transactions, isFull: isFull)
+        replies = group.replies
+        return group.writes.map(EncodedChange.init)
+      }
+    } catch {
+      (replies, transactions) = (all.map { ($0.reply, .failure(error)) }, [])
+    }
+    for (reply, result) in replies { reply(result) }
+  }
+
+  private func planGroup(
+    _ transactions: inout ArraySlice<Transaction>, isFull: Bool
+  ) -> (writes: [PlannedWrite], replies: Replies) {
+    var group: [PlannedWrite] = []
+    var replies: Replies = []
+    var byteCount = 0
+    pending.removeAll(keepingCapacity: true)
+    let now = options.clock()
+    while byteCount < StoreLimits.groupBytesMax, let (writes, quota, reply) = transactions.popFirst() {
+      let before = group.count
+      do {
+        replies.append((reply, .success(try plan(writes, quota, now: now, isFull: isFull, group: &group))))
+      } catch { replies.append((reply, .failure(error))) }
+      for write in group[before...] { byteCount += write.bytes.count }
+    }
+    return (group, replies)
+  }
+
+  /// Writes to the database, and publishes the changes. A cache is not synced: what it loses is read again.
+  private func store(
+    _ writes: [PlannedWrite], compactingTo upTo: Int64 = 0, isFull: Bool = false, position newPosition: [UInt8]? = nil
+  ) throws(StoreError) {
+    var batch = WriteBatch(engine.database)
+    var changes: [Change] = []
+    changes.reserveCapacity(writes.count)
+    for write in writes { changes.append(engine.add(write, to: &batch)) }
+    let newRevision = revision + Int64(changes.count)
+    var newCompacted = max(compacted, upTo)
+    if newRevision >= nextCompaction, !isFull {
+      newCompacted = max(newCompacted, expired(options.clock()))
+      nextCompaction = newRevision + StoreLimits.compactionInterval
+    }
+    if newCompacted > compacted {
+      batch.delete(engine.keys.changes, from: StoreKeys.change(0), to: StoreKeys.change(newCompacted + 1))
+      batch.put(engine.keys.meta, StoreKeys.compacted, StoreKeys.bigEndian(newCompacted))
+    }
+    if !changes.isEmpty { batch.put(engine.keys.meta, StoreKeys.revision, StoreKeys.bigEndian(newRevision)) }
+    if let newPosition { batch.put(engine.keys.meta, StoreKeys.position, newPosition) }
+    guard !batch.isEmpty else { return }
+    do { try engine.database.write(batch, synced: shared == nil) } catch {
+      let reason = StoreError(error)
+      use.forget()
+      refusalCount += 1
+      if refusalCount >= WriterState.refusalsMax, diskTakesWrites() {
+        refusalCount = 0
+        options.onRefusal(reason)
+      }
+      throw reason
+    }
+    (revision, compacted, position, refusalCount) = (newRevision, newCompacted, newPosition ?? position, 0)
+    hub.publish(changes)
+  }
+
+  private func diskTakesWrites() -> Bool {
+    let file = engine.database.path + "/probe"
+    let descriptor = open(file, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
+    guard descriptor >= 0 else { return false }
+    defer {
+      close(descriptor)
+      unlink(file)
+    }
+    let bytes = [UInt8](repeating: 0, count: 1 << 20)
+    return write(descriptor, bytes, bytes.count) == bytes.count && fsync(descriptor) == 0
+  }
+
+  /// Adds one transaction to the group: all of its writes or none.
+  private func plan(
+    _ writes: [Write], _ quota: StoreQuota?, now: Timestamp, isFull: Bool, group: inout [PlannedWrite]
+  ) throws(StoreError) -> [WriteOutcome] {
+    guard writes.count <= StoreLimits.transactionWritesMax else {
+      throw .tooLarge(what: "the transaction", size: writes.count, max: StoreLimits.transactionWritesMax)
+    }
+    if let quota { _ = try use.amounts(of: quota.owner) }
+    var local: [[UInt8]: StoredResource?] = [:]
+    var outcomes: [WriteOutcome] = []
+    var planned: [PlannedWrite] = []
+    for write in writes {
+      let storedKey = StoreKeys.resource(write.key)
+      let previous: StoredResource?
+      if let known = local[storedKey] ?? pending[storedKey] {
+        previous = known
+      } else {
+        previous = try engine.found(write.key)
+      }
+      let current = previous?.resource
+      var resource: Resource
+      let isRemoval: Bool
+      switch try WriteRules.step(write, current: current, now: now, uid: options.makeUID) {
+      case .unchanged:
+        outcomes.append(WriteOutcome(.unchanged, current))
+        continue
+      case .put(let new): (resource, isRemoval) = (new, false)
+      case .remove(let last): (resource, isRemoval) = (last, true)
+      }
+      if isFull, !isRemoval, !resource.isDeleting { throw .storageFull(options.fullMessage) }
+      resource.metadata.revision = revision + Int64(group.count + planned.count) + 1
+      let bytes = ResourceCodec.encode(resource)
+      // Deleting a resource, or marking it as deleted, is always allowed.
+      let isSpared = resource.isDeleting && (shared == nil || bytes.count <= StoreLimits.deletingBytesMax)
+      guard bytes.count <= StoreLimits.resourceBytesMax || isSpared || isRemoval else {
+        throw .tooLarge(
+          what: "\(resource.kind) \"\(resource.metadata.name)\"", size: bytes.count,
+          max: StoreLimits.resourceBytesMax)
+      }
+      planned.append(
+        PlannedWrite(
+          resource: resource, previous: previous, isRemoval: isRemoval, storedKey: storedKey, bytes: bytes,
+          committedAt: now))
+      local[storedKey] = .some(isRemoval ? nil : StoredResource(resource: resource, byteCount: bytes.count))
+      outcomes.append(WriteOutcome(isRemoval ? .removed : current == nil ? .created : .updated, resource))
+    }
+    try use.take(planned, quota, engine.amounts)
+    group += planned
+    pending.merge(local) { _, new in new }
+    return outcomes
+  }
+
+  /// The last revision that retention removes. The newest change is always kept.
+  private func expired(_ now: Timestamp) -> Int64 {
+    let last = revision
+    guard last > compacted + 1 else { return compacted }
+    var upTo = max(compacted, last - options.changesMax)
+    let limit = now.milliseconds - Int64(options.changeAge.components.seconds) * 1000
+    // Times increase with revisions (as long as the clock does), so a binary search finds the first change to keep.
+    var low = upTo
+    var high = last - 1
+    while low < high {
+      let middle = low + (high - low + 1) / 2
+      guard let time = try? engine.changeTime(middle) else { break }
+      if time.milliseconds < limit { low = middle } else { high = middle - 1 }
+    }
+    upTo = max(upTo, low)
+    return upTo
+  }
+
+  /// Whether less space is free than is reserved for deletions, including what the memtables will need when they are
+  /// flushed: their files are created before the write-ahead log that they replace is removed.
+  private func isNearlyFull() -> Bool {
+    guard options.freeBytesMin > 0 else { return false }
+    var system = statvfs()
+    guard statvfs(engine.database.path, &system) == 0 else { return false }
+    let free = UInt64(system.f_bavail) * UInt64(system.f_frsize)
+    guard free >= options.freeBytesMin else { return true }
+    // Asking the database is only worth it when the answer matters.
+    guard free < options.freeBytesMin + engine.database.writeBufferBytesMax else { return false }
+    return free < options.freeBytesMin + engine.database.unwrittenBytes
+  }
+}
+
+extension WriterState: StoreCache {
+  func apply(_ changes: [EncodedChange], position: [UInt8]) throws(StoreError) {
+    var writes: [PlannedWrite] = []
+    pending.removeAll(keepingCapacity: true)
+    for item in changes {
+      let (change, key) = (item.change, item.key)
+      let previous = if let known = pending[key] { known } else { try engine.found(change.resource.key) }
+      guard change.revision == revision + Int64(writes.count) + 1, (previous == nil) == (change.type == .created) else {
+        throw .corrupted("change \(change.revision) does not continue the cache")
+      }
+      let write = PlannedWrite(
+        resource: change.resource, previous: previous, isRemoval: change.type == .deleted, storedKey: key,
+        bytes: item.resource, committedAt: change.committedAt)
+      writes.append(write)
+      pending[key] = .some(write.result)
+    }
+    try use.take(writes, nil, engine.amounts)
+    try store(writes, position: position)
+  }
+
+  func replace(
+    resources: some Sequence<[UInt8]>, history: [EncodedChange], revision: Int64, position: [UInt8]
+  ) throws(StoreError) {
+    try engine.replace(resources: resources, history: history, revision: revision, position: position)
+    (self.revision, self.position) = (revision, position)
+    (compacted, nextCompaction) = (revision - Int64(history.count), revision + 1)
+    use.forget()
+    hub.reset(latest: revision)
+  }
+}
