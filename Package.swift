@@ -207,10 +207,14 @@ let resources: [Module] = [
     "NodeClient", in: "Sources/Resources",
     ["Arguments", "Bytes", "Client", "Containerfile", "HTTPClient", "JSON", "Model", "System", "WebSocket"]),
   library(
-    "ClusterAPI", in: "Sources/Resources", ["Gateway", "HTTP", "HTTPServer", "JSON", "Model", "Store", "Tunnels"]),
+    "ClusterAPI", in: "Sources/Resources",
+    [
+      "Archive", "Gateway", "HTTP", "HTTPServer", "JSON", "Model", "Store", "System", "Tunnels",
+    ]),
   library("Containerfile", in: "Sources/Resources", ["JSON"]), tests("Containerfile", ["JSON", "PythonPeer"]),
   library("Tunnels", in: "Sources/Resources", ["Net", "WebSocket"]),
   library("Packages", in: "Sources/Resources"),
+  library("TarStreams", in: "Sources/Resources", ["Archive", "System"]),
   library("Records", in: "Sources/Resources", ["Bytes", "Crypto", "JSON", "System"]),
   library("Signing", in: "Sources/Resources", ["Crypto", "Packages", "System"]),
 ]
@@ -311,8 +315,8 @@ let machines: [Module] = [
   library(
     "MachineService", in: "Sources/Machines",
     [
-      "Control", "GRPC", "Gateway", "GuestProtocol", "HTTP", "HTTPServer", "Hypervisors", "Images", "JSON", "Linux",
-      "MachineRuntime", "Model", "Node", "NodeAPI", "Store", "WebSocket",
+      "ClusterAPI", "Control", "GRPC", "Gateway", "GuestProtocol", "HTTP", "HTTPServer", "Hypervisors", "Images",
+      "JSON", "Linux", "MachineRuntime", "Model", "Node", "NodeAPI", "Store", "WebSocket",
     ], resources: [.embedInCode("Contract")]),
   Module(
     name: "MachineScenarioTests", path: "Tests/MachineScenarioTests", kind: .test,
@@ -336,10 +340,9 @@ let agents: [Module] = [
   library(
     "AgentService", in: "Sources/Agents",
     [
-      "Bridge", "Bytes", "CLinux", "Control", "Crypto", "Egress", "Gateway", "HTTP", "HTTPServer", "Identity", "Images",
-      "JSON",
-      "JSONRPC", "Linux", "Logging", "Model", "Net", "Node", "NodeAPI", "Protobuf", "Secrets", "Store", "System",
-      "Version", "WebSocket",
+      "Bridge", "Bytes", "CLinux", "ClusterAPI", "Control", "Crypto", "Egress", "Gateway", "HTTP", "HTTPServer",
+      "Identity", "Images", "JSON", "JSONRPC", "Linux", "Logging", "Model", "Net", "Node", "NodeAPI", "Protobuf",
+      "Secrets", "Store", "System", "Version", "WebSocket",
     ], resources: [.embedInCode("Contract")], plugins: ["ProtobufGenerator"]),
   library(
     "AgentCommands", in: "Sources/Agents",
@@ -412,9 +415,8 @@ let automata: [Module] = [
   library(
     "AutomatonService", in: "Sources/Automata",
     [
-      "Automata", "AutomataHost", "AutomatonFiles", "AutomatonRuns", "Bytes", "Control", "Gateway", "HTTP",
-      "HTTPServer",
-      "JSON", "Model", "Net", "Store", "Telemetry", "WebSocket", "Wiring", "YAML",
+      "Automata", "AutomataHost", "AutomatonFiles", "AutomatonRuns", "Bytes", "ClusterAPI", "Control", "Gateway",
+      "HTTP", "HTTPServer", "JSON", "Model", "Net", "Store", "System", "Telemetry", "WebSocket", "Wiring", "YAML",
     ], resources: [.embedInCode("Contract")]),
   library(
     "AutomatonCommands", in: "Sources/Automata",
@@ -483,9 +485,9 @@ let apps: [Module] = [
   library(
     "AppService", in: "Sources/Apps",
     [
-      "AppDevices", "AppFormat", "AppManager", "AppSigning", "Apps", "Arguments", "Artifacts", "Bytes", "Compression",
-      "Control", "Crypto", "Gateway", "HTTP", "HTTPServer", "JSON", "Logging", "Model", "Mosquitto", "Packages",
-      "Records", "Signing", "Store", "System", "Telemetry", "WebSocket", "Wiring",
+      "AppDevices", "AppFormat", "AppManager", "AppSigning", "Apps", "Arguments", "Artifacts", "Bytes", "ClusterAPI",
+      "Compression", "Control", "Crypto", "Gateway", "HTTP", "HTTPServer", "JSON", "Logging", "Model", "Mosquitto",
+      "Packages", "Records", "Signing", "Store", "System", "Telemetry", "WebSocket", "Wiring",
     ], resources: [.embedInCode("Contract")]),
   library(
     "AppCommands", in: "Sources/Apps",
@@ -545,8 +547,8 @@ let volumes: [Module] = [
   library(
     "VolumeService", in: "Sources/Volumes",
     [
-      "Archive", "Control", "Gateway", "HTTP", "HTTPServer", "JSON", "Linux", "Logging", "Model", "Node", "NodeAPI",
-      "Store", "System", "TarStreams",
+      "Archive", "ClusterAPI", "Control", "Gateway", "HTTP", "HTTPServer", "JSON", "Linux", "Logging", "Model",
+      "Node", "NodeAPI", "Store", "System", "TarStreams",
     ], resources: [.embedInCode("Contract")]),
   library(
     "VolumeCommands", in: "Sources/Volumes",
@@ -554,7 +556,6 @@ let volumes: [Module] = [
       "Archive", "Arguments", "Client", "Compression", "HTTPClient", "JSON", "Model", "NodeClient", "System",
       "TarStreams",
     ]),
-  library("TarStreams", in: "Sources/Volumes", ["Archive", "System"]),
 ]
 
 // MARK: Routes: host names and paths to ports
@@ -581,8 +582,8 @@ let cluster: [Module] = [
     [
       "Archive", "Arguments", "Artifacts", "Bytes", "ClusterAPI", "Control", "Crypto", "Etcd", "EtcdStore", "GRPC",
       "Gateway", "HTTP", "HTTPClient", "HTTPServer", "Identity", "Images", "JSON", "Linux", "Logging", "Model", "Net",
-      "Node", "NodeAPI", "NodeProtocol", "Protobuf", "Scheduler", "Secrets", "Store", "System", "Telemetry", "Tunnels",
-      "Version", "WebSocket",
+      "Node", "NodeAPI", "NodeProtocol", "Protobuf", "Scheduler", "Secrets", "Store", "System", "TarStreams",
+      "Telemetry", "Tunnels", "Version", "WebSocket",
     ], resources: [.embedInCode("Contract")]),
   library("ClusterCommands", in: "Sources/Cluster", ["Arguments", "Client", "HTTPClient", "JSON", "Model", "System"]),
 ]

@@ -13,7 +13,7 @@ public struct AgentService: Service {
   public static let kinds = AgentFleet.kinds
   public static var contract: [UInt8] { PackageResources.agents_yaml }
 
-  private let fleet: AgentFleet
+  let fleet: AgentFleet
 
   public init(_ settings: AgentSettings, _ context: ServiceContext) async throws {
     fleet = try await AgentFleet(settings, context)
@@ -59,7 +59,7 @@ public struct AgentService: Service {
     if let from = spec["from"] {
       let earlier =
         if let previous { previous.spec } else {
-          try await fleet.source(from, owner: resource.metadata.owner).resource.spec.with([
+          try await fleet.origin(from, owner: resource.metadata.owner).spec.with([
             "from": from, "displayName": spec["displayName"],
           ])
         }

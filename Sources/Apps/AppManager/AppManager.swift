@@ -41,6 +41,8 @@ public actor AppManager {
   let log = Logger("apps")
   var entries: [AppName: AppEntry] = [:]
   var isClosed = false
+  /// Apps that must not start, since their data is being copied.
+  private var halted: Set<String> = []
   /// Number of entries so far; distinguishes successive apps with the same name.
   var entryCount: UInt64 = 0
   /// Damage found while opening the registry.
@@ -126,13 +128,44 @@ public actor AppManager {
   }
 
   private func boot(_ name: AppName) async {
-    guard !isClosed, let entry = entries[name], entry.core.state.isSettled else { return }
+    guard !isClosed, !halted.contains(name.text), let entry = entries[name], entry.core.state.isSettled else { return }
     do throws(AppError) {
       try checkRoom(for: entry)
     } catch {
       return log.error("app could not be started at boot", ["app": LogValue(name), "why": LogValue(error)])
     }
     _ = await settled(entry, behind: .start(.boot))
+  }
+
+  /// Stops an app as the end of the daemon does. Nothing starts it until ``resume(_:starts:)``.
+  public func halt(_ name: String) async {
+    halted.insert(name)
+    guard let entry = try? entry(name) else { return }
+    // A version that is being put in place would start afterwards.
+    _ = await settled(entry)
+    _ = await settled(entry, behind: .suspend)
+  }
+
+  /// - Parameter starts: whether to start the app if the start of a daemon would.
+  public func resume(_ name: String, starts: Bool) async {
+    guard halted.remove(name) != nil, starts, let entry = try? entry(name), entry.core.record.startsAtBoot else {
+      return
+    }
+    await boot(entry.name)
+  }
+
+  /// Gives a halted app the state that its user wanted on another node.
+  public func setDesire(of name: String, _ desired: AppDesire) throws(AppError) {
+    let entry = try entry(name)
+    var record = entry.core.record
+    record.desired = desired
+    entry.core = AppCore(record: record, timing: options.timing)
+    if let error = write(entry) { throw .storage(error) }
+  }
+
+  /// Where an app has its record, and its own files.
+  public nonisolated func paths(of name: AppName) -> (record: String, data: String) {
+    (registry.recordPath(name), registry.dataFolder(name))
   }
 
   /// Stops all running apps; they are started again at the next boot.
@@ -196,6 +229,7 @@ public actor AppManager {
   /// Throws if the app cannot accept an event now.
   func check(_ event: AppEvent, _ entry: AppEntry) throws(AppError) {
     let name = entry.core.record.name.text
+    if halted.contains(name), ![.stop, .uninstall].contains(event) { throw .busy(name) }
     switch entry.core.refusal(of: event) {
     case nil: return
     case .busy: throw .busy(name)

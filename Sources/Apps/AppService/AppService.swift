@@ -13,18 +13,20 @@ import Model
 import Wiring
 
 /// Runs WebAssembly apps in the daemon.
-public struct AppService: Service {
+public struct AppService: Service, ArtifactKeeper {
   public static let kinds = AppDriver.kinds
   public static var contract: [UInt8] { PackageResources.apps_yaml }
 
-  private let apps: NodeApps
+  let apps: NodeApps
   let installed: InstalledApps
-  private let artifacts: ArtifactStore
+  public let artifacts: ArtifactStore
+  public let staging: String
   private let placements: (any Placements)?
 
   public init(_ settings: AppServiceSettings, _ context: ServiceContext) async throws {
     let folder = context.folders.state + "/apps"
     artifacts = try ArtifactStore(root: folder + "/artifacts")
+    staging = folder + "/arriving"
     let audit = context.audit
     let updater = context.services.lazy.compactMap { $0 as? any HostUpdater }.first
     let runtimes = try AppRuntimes(broker: settings.mqtt, folder: folder, updater: updater) { owner, entry in

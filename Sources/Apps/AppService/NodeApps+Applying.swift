@@ -13,9 +13,10 @@ extension NodeApps {
   /// Applies the specification of an app: installs or updates it, sets capabilities and settings, and starts it if it
   /// should run and no user has stopped it.
   ///
+  /// - Parameter isHalted: a new app is only installed.
   /// - Returns: the resulting state, also after a failure or a rollback.
   public func apply(
-    _ spec: AppSpec, _ id: WorkloadID, _ key: ResourceKey
+    _ spec: AppSpec, _ id: WorkloadID, _ key: ResourceKey, isHalted: Bool = false
   ) async -> Result<AppObservation?, NodeFailure> {
     do {
       let tenant = try await tenant(key.owner)
@@ -24,7 +25,7 @@ extension NodeApps {
       }) {
         throw NodeFailure(.node, code: "NameTaken", message: "the previous app \(other.name) is still being removed")
       }
-      var record = records[id] ?? Record(workload: id, owner: key.owner, name: key.name)
+      var record = records[id] ?? Record(workload: id, owner: key.owner, name: key.name, isHalted: isHalted)
       if records[id] == nil { try write(record, tenant) }
       records[id] = record
       do {
@@ -59,6 +60,7 @@ extension NodeApps {
       }
       if let name = AppName(record.name) { tenant.runner.forget(name) }
       forget(record, tenant)
+      await tenant.manager.resume(record.name, starts: false)
       return .success(nil)
     } catch {
       return .failure(NodeFailure(apps: error))
@@ -80,9 +82,7 @@ extension NodeApps {
     // A version that did not start may do so now, since the change may have fixed the cause.
     let isReplaced = installed.map { !record.version.isEmpty && $0.versionID.hex != record.version } ?? false
     if isNew || record.source != source || isReplaced {
-      let bytes = try await bytes(of: spec, tenant)
-      let image = try await Self.image(bytes, name, spec.manifest, options.manager.rules)
-      if !spec.allowsUnsigned, image.signers.isEmpty { throw AppError.signing(.unsigned) }
+      let (bytes, image) = try await checked(spec, name, owner: tenant.owner)
       if installed != nil {
         // Sets the new version's capabilities before it starts, within the specified list.
         try await setCapabilities(of: record, ceiling: spec.ceiling(registry), given: given, tenant, image)
@@ -116,7 +116,7 @@ extension NodeApps {
     try await setCapabilities(of: record, ceiling: spec.ceiling(registry), given: given, tenant)
     let info = try await manager.info(name)
     let isIdle = info.startCount == 0 && info.desired == .unset
-    guard spec.isAutostarted, info.desired != .stopped, isNew || isChanged || isIdle,
+    guard spec.isAutostarted, !record.isHalted, info.desired != .stopped, isNew || isChanged || isIdle,
       info.versionID.hex == record.version
     else { return record }
     try await Self.tolerating { () async throws(AppError) in try await manager.start(name) }
@@ -140,10 +140,20 @@ extension NodeApps {
     try AppImage(bytes, name: name, sidecar: manifest, rules: rules)
   }
 
-  private func bytes(of spec: AppSpec, _ tenant: Tenant) async throws(ArtifactError) -> [UInt8] {
+  /// The bytes of an app, if this node accepts them.
+  func checked(_ spec: AppSpec, _ name: String, owner: String) async throws -> (bytes: [UInt8], image: AppImage) {
+    let bytes = try await bytes(of: spec, owner: owner)
+    let image = try await Self.image(bytes, name, spec.manifest, options.manager.rules)
+    if !spec.allowsUnsigned, image.signers.isEmpty { throw AppError.signing(.unsigned) }
+    return (bytes, image)
+  }
+
+  private func bytes(of spec: AppSpec, owner: String) async throws -> [UInt8] {
     switch spec.source {
-    case .data(let bytes): bytes
-    case .artifact(let digest): try await artifacts.bytes(of: digest, owner: tenant.owner)
+    case .data(let bytes): return bytes
+    case .artifact(let digest):
+      try await artifacts.obtain(digest, owner: owner)
+      return try await artifacts.bytes(of: digest, owner: owner)
     }
   }
 
@@ -194,7 +204,7 @@ extension NodeApps.Record {
     [
       "uid": .string(workload), "name": .string(name), "fingerprint": .string(fingerprint), "source": .string(source),
       "version": .string(version), "rollback": .string(rollback), "allowsLocalAddresses": .bool(allowsLocalAddresses),
-      "ceiling": ceiling.map { .string(String($0.mask, radix: 16)) } ?? .null,
+      "ceiling": ceiling.map { .string(String($0.mask, radix: 16)) } ?? .null, "halted": .bool(isHalted),
     ]
   }
 
@@ -206,6 +216,7 @@ extension NodeApps.Record {
     version = json["version"]?.stringValue ?? ""
     rollback = json["rollback"]?.stringValue ?? ""
     allowsLocalAddresses = json["allowsLocalAddresses"]?.boolValue ?? false
+    isHalted = json["halted"] == true
     ceiling = UInt64(json["ceiling"].text, radix: 16).map(CapabilitySet.init(mask:))
   }
 }
@@ -240,6 +251,7 @@ extension NodeFailure {
     case let error as ArtifactError: self.init(.node, code: error.code, message: error.description)
     case let error as AppError: self.init(.node, code: error.code, message: error.description)
     case let error as SystemError: self.init(.node, code: "Storage", message: error.description)
+    case let error as APIError: self.init(.node, code: "Unavailable", message: error.message)
     default: self.init(.node, code: "Unavailable", message: "\(error)")
     }
   }

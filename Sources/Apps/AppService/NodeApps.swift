@@ -75,6 +75,8 @@ public actor NodeApps {
     var allowsLocalAddresses = false
     /// What its specification allows, which the previous version needs after a rollback. Older records lack it.
     var ceiling: CapabilitySet?
+    /// It moves between nodes, and does not start, not with the next daemon either.
+    var isHalted = false
     /// The last start, if it happened since the daemon started.
     var startedAt: Timestamp?
   }
@@ -182,6 +184,7 @@ public actor NodeApps {
           continue
         }
         records[record.workload] = record
+        if record.isHalted { await tenant.manager.halt(record.name) }
         tenant.rules.setLocalAddresses(record.allowsLocalAddresses, for: record.name)
         names.insert(record.name)
       } catch {

@@ -56,6 +56,9 @@ public actor AutomatonHost {
   private var readers: [Qualified: Set<String>] = [:]
   /// Automata that run on devices.
   private var elsewhere: Set<Qualified> = []
+  /// The last states of suspended automata whose snapshots could not be written.
+  private var unsaved: [String: [UInt8]] = [:]
+  private var isInRound = false
   private var rounds: Task<Void, Never>?
   private var halting: Task<Void, Never>?
   private var forwarding: (queue: AsyncStream<[HostedAutomaton.Delivery]>.Continuation, task: Task<Void, Never>)?
@@ -159,7 +162,8 @@ public actor AutomatonHost {
     let before = previous?.spec
     specs[spec.id] = SharedSpec(spec)
     names[own] = spec.id
-    let record = isNew ? await files?.read(spec.id) : nil
+    var record = unsaved.removeValue(forKey: spec.id).flatMap(SnapshotRecord.init)
+    if isNew, record == nil { record = await files?.read(spec.id) }
     let lastRun = isNew ? await traces?.lastRun(spec.id) ?? 0 : 0
     let status: AutomatonStatus
     do throws(HostError) {
@@ -200,7 +204,39 @@ public actor AutomatonHost {
     for listener in listeners.values { listener.yield(.removed(id)) }
   }
 
+  /// Takes automata off the host, all at the same moment, and keeps their files, from which ``apply(_:)`` continues.
+  public func suspend(_ ids: [String]) async throws {
+    // From here on nothing is delivered to them, not the safe values of each other either.
+    let leaving = ids.compactMap { specs.removeValue(forKey: $0)?.spec }
+    for spec in leaving {
+      names[Qualified(owner: spec.owner, name: spec.name)] = nil
+      for link in spec.links { readers[Qualified(owner: spec.owner, name: link.source)]?.remove(spec.id) }
+    }
+    var lost: [String] = []
+    for shard in shards {
+      for (id, bytes) in await shard.suspend(leaving.map(\.id)) {
+        if let bytes { unsaved[id] = bytes } else { lost.append(id) }
+      }
+    }
+    // It may be about to write earlier snapshots.
+    while isInRound { try await Task.sleep(for: .milliseconds(2)) }
+    let records = ids.compactMap { id in unsaved[id].map { (id: id, bytes: $0) } }
+    guard await files?.write(records) ?? true else { throw HostError.refused("a snapshot cannot be written") }
+    for id in ids { unsaved[id] = nil }
+    await traces?.close(ids)
+    if let spec = leaving.first(where: { lost.contains($0.id) }) {
+      throw HostError.refused("the state of automaton \(spec.name) cannot be saved")
+    }
+  }
+
+  /// Where an automaton has its snapshot, and the folder of its traces.
+  public nonisolated func paths(of id: String) -> (snapshot: String, traces: String)? {
+    guard let files, let traces else { return nil }
+    return (files.path(id), traces.folder(id))
+  }
+
   private func forgetFiles(of id: String) async {
+    unsaved[id] = nil
     await files?.remove(id)
     await traces?.remove(id)
   }
@@ -396,6 +432,8 @@ public actor AutomatonHost {
     for shard in shards {
       await shard.writeTraces(age: min(age, options.traceAge))
       if let files {
+        isInRound = true
+        defer { isInRound = false }
         let records = await shard.takeRecords(max: AutomatonHost.recordsPerRound, age: age)
         // Automata removed in the meantime must not reappear.
         let present = records.filter { specs[$0.id] != nil }

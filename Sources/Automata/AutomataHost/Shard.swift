@@ -105,6 +105,27 @@ actor Shard {
     }
   }
 
+  /// Removes those of the automata that it has.
+  ///
+  /// - Returns: their last records; `nil` for a state that cannot be saved.
+  func suspend(_ ids: [String]) -> [(id: String, bytes: [UInt8]?)] {
+    turn { core, now in
+      // Records come first, so that the automata continue as if the safe values had never been sent.
+      let records = ids.compactMap { id in
+        core[id].map { automaton in
+          automaton.endSteps()
+          return (id: id, bytes: try? automaton.record().bytes)
+        }
+      }
+      for (id, _) in records {
+        core.secure(id, at: now)
+        core.writeTrace(of: id)
+        core.remove(id)
+      }
+      return records
+    }
+  }
+
   /// - Parameter offset: how far the wall clock is ahead of the host's clock.
   func followWallClock(_ offset: Int64) {
     guard !isStopped, abs(offset - core.wallOffset) > Shard.wallTolerance else { return }

@@ -14,7 +14,7 @@ final class SnapshotFiles: Sendable {
     try Files.makeDirectories(directory, mode: 0o700)
   }
 
-  private func path(_ id: String) -> String { "\(directory)/\(id).snapshot" }
+  func path(_ id: String) -> String { "\(directory)/\(id).snapshot" }
 
   /// `nil` if there is no readable snapshot.
   func read(_ id: String) async -> SnapshotRecord? {
@@ -30,17 +30,22 @@ final class SnapshotFiles: Sendable {
     }
   }
 
-  func write(_ records: [(id: String, bytes: [UInt8])]) async {
-    guard !records.isEmpty else { return }
-    await queue.writing { [self] in
+  /// - Returns: whether all were written.
+  @discardableResult
+  func write(_ records: [(id: String, bytes: [UInt8])]) async -> Bool {
+    guard !records.isEmpty else { return true }
+    return await queue.writing { [self] in
+      var isComplete = true
       for (id, bytes) in records {
         do throws(SystemError) {
           // After a power failure, the snapshot before is as good.
           try Files.replace(path(id), with: bytes, mode: 0o600, durable: true, syncsDirectory: false)
         } catch {
           logger.error("snapshot cannot be written", ["automaton": .string(id), "error": .init(error)])
+          isComplete = false
         }
       }
+      return isComplete
     }
   }
 

@@ -21,7 +21,7 @@ final class TraceFiles: Sendable {
     try Files.makeDirectories(directory, mode: 0o700)
   }
 
-  private func folder(_ id: String) -> String { "\(directory)/\(id)" }
+  func folder(_ id: String) -> String { "\(directory)/\(id)" }
   private func path(_ id: String, _ place: TracePlace) -> String { "\(folder(id))/\(place.run)-\(place.part).jsonl" }
 
   /// Files of an automaton, oldest first.
@@ -87,6 +87,11 @@ final class TraceFiles: Sendable {
 
   /// Waits until all scheduled writes are done.
   func flush() async { await queue.writing {} }
+
+  /// The same, and no file of these automata stays open.
+  func close(_ ids: [String]) async {
+    await queue.writing { [self] in open.withLock { open in for id in ids { open.close(id) } } }
+  }
 
   func remove(_ id: String) async {
     await queue.removing(id) { [self] in

@@ -33,6 +33,7 @@ public struct AutomatonService: Service {
 
   let host: AutomatonHost
   let store: ResourceStore
+  public let staging: String
   private let placements: (any Placements)?
 
   public init(_ settings: Settings, _ context: ServiceContext) async throws {
@@ -40,6 +41,7 @@ public struct AutomatonService: Service {
     if let count = settings.tickInstructions { options.tickInstructions = count }
     host = try AutomatonHost(options)
     store = context.store
+    staging = context.folders.state + "/automata/arriving"
     placements = context.service((any Placements).self)
     await host.start()
     context.metrics.addAutomata(host)

@@ -21,7 +21,7 @@ public struct ClusterService: Service {
   public init(_ settings: ClusterSettings, _ context: ServiceContext) async throws {
     if let failure = settings.failure { throw failure }
     (self.settings, self.context) = (settings, context)
-    content = Content(context, links)
+    content = try Content(context, links)
     node = try await ClusterNode(settings, context, links, content)
     joining = Joining(settings, context, node)
 
@@ -46,11 +46,14 @@ public struct ClusterService: Service {
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
     let endJoining = joining.serve(gateway, on: group)
     guard let node else { return endJoining }
+    let contentWork = await content.serve(gateway, isControlPlane: settings.role == .controlPlane)
 
     // Handlers of streams are registered above this line.
     let endNode = try node.serve(gateway, on: group) { await lead(gateway) }
     return {
+      contentWork.cancel()
       await endNode()
+      await contentWork.value
     }
   }
 

@@ -9,7 +9,7 @@ import Net
 import Store
 
 /// Firmware, its rollouts, and hawkBit's device API.
-public struct RolloutService: Service {
+public struct RolloutService: Service, ArtifactKeeper {
   public struct Settings: ServiceSettings {
     public static let section = "rollouts"
 
@@ -51,7 +51,7 @@ public struct RolloutService: Service {
   }
 
   private let store: ResourceStore
-  private let artifacts: ArtifactStore
+  public let artifacts: ArtifactStore
   private let targets: Targets
   private let runner: RolloutRunner
 

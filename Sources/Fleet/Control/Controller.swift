@@ -60,6 +60,7 @@ public actor Controller {
 
   /// Reads the declared and observed state, and reconciles from then on.
   public func start() async throws(StoreError) {
+    hold(membership.initialHolds.withLock { $0 })
     // Subscribed before the first listing, so that nothing in between is missed.
     let reports = drivers.map { $0.reports() }
     follow(reports, and: try await listResources())
@@ -167,6 +168,15 @@ public actor Controller {
 
   /// Restarts a workload, if its kind can do that.
   public func restart(_ workload: WorkloadID) { step(.restartRequested(workload)) }
+
+  /// Keeps resources from running, also those that arrive later, until ``release(_:)``.
+  public func hold(_ holds: [WorkloadID: Hold]) { step(.held(holds)) }
+  public func release(_ workloads: [WorkloadID]) { step(.released(workloads)) }
+
+  /// Whether the loop knows of a held resource, and has nothing left to do for it.
+  public func isAtRest(_ workload: WorkloadID) -> Bool {
+    core.entries[workload].map { $0.resource != nil && $0.isAtRest } ?? false
+  }
 
   // MARK: Effects
 

@@ -17,6 +17,8 @@ public final class Membership: Sendable {
   /// The name of this node.
   public let node: String?
   private let state: Mutex<State>
+  /// Of moves that an earlier daemon has not finished. Set before the control loop starts.
+  public let initialHolds = Mutex<[WorkloadID: Hold]>([:])
 
   public init(node: String? = nil, isLeader: Bool = true) {
     self.node = node

@@ -20,6 +20,7 @@ public struct ImageService: Service {
   private final class Arriving: Sendable {
     struct Name: Hashable { var owner, image: String }
     let progress = Mutex<[Name: ImageProgress]>([:])
+    let origin = Mutex<(any ImageOrigin)?>(nil)
   }
 
   public init(_ settings: ImageSettings, _ context: ServiceContext) async throws {
@@ -58,7 +59,9 @@ public struct ImageService: Service {
   }
 }
 
-extension ImageService: ImageLibrary {
+extension ImageService: ImageKeeper {
+  public func setOrigin(_ origin: any ImageOrigin) { arriving.origin.withLock { $0 = origin } }
+
   public func pull(_ reference: ImageReference, owner: String, credentials: PullOptions.Credentials?)
     async throws(ImageError) -> StoredImage
   {
@@ -68,13 +71,17 @@ extension ImageService: ImageLibrary {
 
 extension ImageService: ImageProvider {
   public func image(_ name: String, owner: String, pull policy: PullPolicy) async throws(ImageError) -> StoredImage {
+    let found = try await arriving.origin.withLock { $0 }?.find(name, owner: owner, pull: policy)
+    if let image = found?.image { return image }
     switch policy {
     case .never: return try store.image(name, owner: owner)
-    case .always: return try await pull(ImageReference(name), owner: owner)
+    case .always:
+      return try await pull(ImageReference(name), owner: owner, isAdministrator: false, credentials: found?.credentials)
     case .missing:
       do throws(ImageError) { return try store.image(name, owner: owner) } catch {
         guard error.kind == .notFound else { throw error }
-        return try await pull(ImageReference(name), owner: owner)
+        return try await pull(
+          ImageReference(name), owner: owner, isAdministrator: false, credentials: found?.credentials)
       }
     }
   }

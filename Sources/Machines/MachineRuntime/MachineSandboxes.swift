@@ -73,6 +73,12 @@ public struct MachineSandboxes: MachineSandboxHost {
     try await machine(id).makeTemplate()
   }
 
+  public func accept(_ folder: String, as id: String, owner: String) async throws {
+    try await fleet.accept(folder, as: id, owner: owner, name: Self.name(id))
+  }
+
+  public func adopt(_ folder: String, as id: String) async throws { try await fleet.adopt(folder, as: id) }
+
   public func remove(_ id: String) async throws {
     try await fleet.remove(id)
     // Also one whose record cannot be read.

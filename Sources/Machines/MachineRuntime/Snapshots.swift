@@ -49,6 +49,17 @@ public actor Snapshots {
     keepSpares(id, machine.fleet, after: .zero)
   }
 
+  func folder(of id: String) -> String? { entries[id]?.snapshot.folder.path }
+
+  /// Takes an accepted folder of another node. Does nothing once that is gone.
+  public func adopt(_ path: String, as id: String) async throws {
+    guard let record = try Folder(path: path).read() else { return }
+    let (folder, driver) = (Folder(path: "\(directory)/\(id)"), try MachineOptions.hypervisor(record.driver))
+    try await remove(id)
+    try await Folder(path: path).move(over: folder)
+    entries[id] = Entry(snapshot: Snapshot(folder: folder, record: record, driver: driver))
+  }
+
   /// Its clones go on: they have links to its files.
   public func remove(_ id: String) async throws {
     await dismiss(entries.removeValue(forKey: id))

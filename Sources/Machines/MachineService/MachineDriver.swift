@@ -71,6 +71,13 @@ struct MachineDriver: Driver {
     do { return try await store.get(key) } catch { throw error.apiError }
   }
 
+  /// What clones inherit from a snapshot, on whichever node that is.
+  func legacy(ofSnapshot name: String, owner: String) async throws(APIError) -> JSON {
+    let resource = try await find(ResourceKey(owner: owner, kind: SnapshotCore.definition.kind, name: name))
+    if let reported = resource.status["clones"] { return reported }
+    return try await snapshot(name, owner: owner).legacy
+  }
+
   /// The snapshot of that name, if it is ready.
   func snapshot(_ name: String, owner: String) async throws(APIError) -> Wire.Record {
     let resource = try await find(ResourceKey(owner: owner, kind: SnapshotCore.definition.kind, name: name))

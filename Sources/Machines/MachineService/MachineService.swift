@@ -63,7 +63,8 @@ public struct MachineService: Service {
     ]
   }
 
-  private let machines: MachineDriver
+  let machines: MachineDriver
+  public let staging: String
 
   public init(_ settings: Settings, _ context: ServiceContext) async throws {
     guard let node = context.service((any NodeProvider).self)?.node,
@@ -71,6 +72,7 @@ public struct MachineService: Service {
     else { throw APIError(.internal, "machines need a node, images and certificates") }
     let fleet = try await MachineFleet(
       settings.options, directory: context.folders.state + "/machines", node: node, certificates: certificates)
+    staging = context.folders.state + "/machines/arriving"
     machines = MachineDriver(fleet: fleet, store: context.store, images: images)
   }
 
@@ -83,21 +85,20 @@ public struct MachineService: Service {
     guard var spec = resource.spec.objectValue, let name = spec["from"]?.stringValue else { return resource }
     var inherited = previous?.spec.objectValue ?? [:]
     if previous == nil {
-      let record = try await machines.snapshot(name, owner: resource.metadata.owner)
-      let (wanted, booted) = (try MachineSpec(resource.spec), record.boot ?? .init())
+      let legacy = try await machines.legacy(ofSnapshot: name, owner: resource.metadata.owner)
+      let (wanted, booted) = (try MachineSpec(resource.spec), legacy["booted"])
       let rebooting = [
-        ("memory", wanted.boot.memoryBytes > booted.memoryBytes), ("cpus", wanted.boot.cpuCount > booted.cpuCount),
+        ("memory", wanted.boot.memoryBytes > (booted?["memory"]).whole),
+        ("cpus", wanted.boot.cpuCount > (booted?["cpus"]).whole),
         ("disks", !wanted.boot.volumes.isEmpty),
-        ("mounts", wanted.labels[MachineSpec.Label.devices] != record.labels[MachineSpec.Label.devices]),
+        ("mounts", wanted.labels[MachineSpec.Label.devices] != booted?["devices"]?.stringValue),
       ]
       if let (field, _) = rebooting.first(where: { $1 && spec[$0] != nil }) {
         throw .invalid(
           "spec.\(field)", "needs a reboot, which would lose the memory of the snapshot",
           accepted: "what its machine booted with; change the clone afterwards")
       }
-      inherited = ["memory": .string("\(record.memoryBytes >> 20)Mi"), "cpus": .integer(Int64(record.cpuCount))]
-      inherited["process"] = record.processSpec.flatMap { try? JSON.parse($0) }
-      inherited["mounts"] = record.labels[MachineSpec.Label.mounts].flatMap { try? JSON.parse($0) }
+      inherited = legacy.objectValue ?? [:]
     }
     for field in ["memory", "cpus", "process"] where spec[field] == nil { spec[field] = inherited[field] }
     // Only those in memory: mounts of the node need rights.
@@ -105,6 +106,8 @@ public struct MachineService: Service {
     if spec["mounts"] == nil, !mounts.isEmpty { spec["mounts"] = .array(mounts) }
     var resource = resource
     resource.spec = .object(spec)
+    // Another node may have reported what it inherits.
+    if previous == nil { _ = try MachineSpec(resource.spec) }
     return resource
   }
 

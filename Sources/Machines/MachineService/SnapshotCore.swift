@@ -59,6 +59,8 @@ struct SnapshotCore: WorkloadCore {
         "bytes": .integer(record.savedBytes),
         "memory": .integer(record.memoryBytes), "cpus": .integer(Int64(record.cpuCount)),
       ]
+      // The gateway that admits a clone may be on another node.
+      if view.resource.metadata.node != nil { members["clones"] = record.legacy }
     } else if wasTaken {
       // A new one would be of another moment.
       progress = Progress(
@@ -76,5 +78,20 @@ struct SnapshotCore: WorkloadCore {
     }
     plan.status = declared.status(progress, isReady: progress.phase == "Ready", view, members: members)
     return plan
+  }
+}
+
+extension Wire.Record {
+  /// The fields that the clones of a snapshot inherit, and what its machine has booted with.
+  var legacy: JSON {
+    let booted = JSON.null.with([
+      "memory": .integer(boot?.memoryBytes ?? 0), "cpus": .integer(Int64(boot?.cpuCount ?? 0)),
+      "devices": labels[MachineSpec.Label.devices].map(JSON.string),
+    ])
+    return JSON.null.with([
+      "memory": .string("\(memoryBytes >> 20)Mi"), "cpus": .integer(Int64(cpuCount)), "booted": booted,
+      "process": processSpec.flatMap { try? JSON.parse($0) },
+      "mounts": labels[MachineSpec.Label.mounts].flatMap { try? JSON.parse($0) },
+    ])
   }
 }

@@ -6,13 +6,17 @@ import System
 public final class Extraction {
   private let tree: FileTree
   private let isExact: Bool
+  private let overlayMarks: [String]
   /// The folders around the current entry, which get their attributes when the archive leaves them.
   private var unfinished: [(path: TreePath, attributes: FileAttributes)] = []
 
-  /// - Parameter isExact: with owners, set-id bits and extended attributes, also for folders that exist.
-  public init(into folder: String, isExact: Bool) throws(SystemError) {
+  /// - Parameters:
+  ///   - isExact: with owners, set-id bits and extended attributes, also for folders that exist.
+  ///   - overlayMarks: for a layer of overlayfs, which then gets its whiteouts: the attributes to keep, such as `opaque`.
+  public init(into folder: String, isExact: Bool, overlayMarks: [String] = []) throws(SystemError) {
     tree = try FileTree(folder)
     self.isExact = isExact
+    self.overlayMarks = overlayMarks.flatMap { ["trusted.overlay.\($0)", "user.overlay.\($0)"] }
   }
 
   /// Unpacks all entries. Files replace files; a folder and something else never replace each other.
@@ -39,6 +43,8 @@ public final class Extraction {
       case .hardLink(let name):
         guard let target = try placed(name), target != path else { continue }
         try create(path) { () throws(SystemError) in try tree.makeHardLink(path, to: target) }
+      case .device("character", 0, 0) where !overlayMarks.isEmpty:
+        try create(path) { () throws(SystemError) in try tree.makeWhiteout(path) }
       case .device: continue
       }
     }
@@ -54,7 +60,7 @@ public final class Extraction {
     }
     var attributes = attributes
     attributes.extended = attributes.extended.filter {
-      $0.name == "security.capability" || $0.name.hasPrefix("system.posix_acl_")
+      $0.name == "security.capability" || $0.name.hasPrefix("system.posix_acl_") || overlayMarks.contains($0.name)
         || ($0.name.hasPrefix("user.") && !$0.name.hasPrefix("user.overlay."))
     }
     return attributes
@@ -62,7 +68,12 @@ public final class Extraction {
 
   private func finishFolders(while isLeft: (TreePath) -> Bool) throws(SystemError) {
     while let (path, attributes) = unfinished.last, isLeft(path) {
-      try tree.apply(attributes, to: try tree.open(path), path, createdMode: .max)
+      let folder = try tree.open(path)
+      // Which of the two attributes counts depends on the privileges of this daemon.
+      if attributes.extended.contains(where: { overlayMarks.contains($0.name) && $0.name.hasSuffix(".opaque") }) {
+        try tree.hideLower(folder, path)
+      }
+      try tree.apply(attributes, to: folder, path, createdMode: .max)
       unfinished.removeLast()
     }
   }

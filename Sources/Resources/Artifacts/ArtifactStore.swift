@@ -4,6 +4,7 @@ import Bytes
 import Crypto
 import Glibc
 import JSON
+import Synchronization
 
 /// Bytes stored under their SHA-256.
 public struct StoredArtifact: Sendable, Equatable {
@@ -51,7 +52,9 @@ public actor ArtifactStore {
   }
 
   public nonisolated let limits: Limits
-  private let root: String
+  /// In a cluster: brings an artifact that this store lacks.
+  public nonisolated let source = Mutex<(@Sendable (_ digest: String, _ owner: String) async throws -> Void)?>(nil)
+  let root: String
   private var uploads: [Key: OpenUpload] = [:]
   /// Fires when the next upload may have been idle for too long; `nil`: there is none.
   private var idleTimer: Task<Void, Never>?
@@ -75,15 +78,14 @@ public actor ArtifactStore {
   }
 
   /// Owner names come from tokens, so that folders are named by a digest of them.
-  private nonisolated func folder(_ owner: String) -> String {
-    "\(root)/\(Hex.encode(Digest.sha256(owner.utf8).prefix(16)))"
-  }
+  static func folderName(_ owner: String) -> String { Hex.encode(Digest.sha256(owner.utf8).prefix(16)) }
+  private nonisolated func folder(_ owner: String) -> String { "\(root)/\(Self.folderName(owner))" }
   private func uploadPath(_ key: Key) -> String { "\(key.folder)/uploads/\(key.id)" }
   private nonisolated func artifactPath(_ owner: String, _ digest: String) -> String { "\(folder(owner))/\(digest)" }
 
   public static func isDigest(_ text: String) -> Bool { isHex(text, 64) }
 
-  private static func isHex(_ text: String, _ count: Int) -> Bool {
+  static func isHex(_ text: String, _ count: Int) -> Bool {
     text.utf8.count == count && text.utf8.allSatisfy { (0x30...0x39).contains($0) || (0x61...0x66).contains($0) }
   }
 
@@ -191,7 +193,7 @@ public actor ArtifactStore {
       throw error.call == "compare" ? .digestMismatch(error.subject) : .storage(error)
     }
     if limits.evicts {
-      evict(owner, keeping: artifact.digest)
+      evict(in: folder(owner), keeping: artifact.digest)
     } else if isNew, stored(owner).reduce(0, { $0 + $1.size }) > limits.ownerBytesMax {
       remove(artifact.digest, owner: owner)
       throw .full(bytesMax: limits.ownerBytesMax)
@@ -257,12 +259,12 @@ public actor ArtifactStore {
     }
   }
 
-  private func evict(_ owner: String, keeping digest: String) {
-    let all = stored(owner)
+  func evict(in folder: String, keeping digest: String) {
+    let all = stored(in: folder)
     var total = all.reduce(0) { $0 + $1.size }
     for artifact in all.sorted(by: { $0.usedAt < $1.usedAt }) where artifact.digest != digest {
       guard total > limits.ownerBytesMax else { return }
-      unlink(artifactPath(owner, artifact.digest))
+      unlink("\(folder)/\(artifact.digest)")
       total -= artifact.size
     }
   }

@@ -110,4 +110,8 @@ public protocol MachineSandboxHost: SandboxHost {
   func edition() throws -> String
   /// Hibernates it so that its copies share its memory and disk, and take space only for what they change.
   func makeTemplate(_ id: String) async throws
+  /// Checks the folder of a stopped or hibernated sandbox of another node, and makes it fit for this one.
+  func accept(_ folder: String, as id: String, owner: String) async throws
+  /// Takes an accepted folder in place of the sandbox with that id.
+  func adopt(_ folder: String, as id: String) async throws
 }

@@ -11,6 +11,8 @@ extension Storage {
   /// The complete copy, until all of it has been moved to `data`.
   private var copy: String { files + "/copy" }
 
+  var isFilled: Bool { Files.exists(filledMark) }
+
   func markFilled() throws(SystemError) { try Files.replace(filledMark, with: [], durable: true) }
 
   /// - Parameter layers: of the image, topmost first.

@@ -1,4 +1,5 @@
 import Archive
+import ClusterAPI
 import Control
 import Glibc
 import Model
@@ -14,6 +15,8 @@ actor Volume {
     var sizeBytes: Int64?
     var isReady = false
     var isClosed = false
+    /// It is being copied to another node.
+    var isHalted = false
     /// The names of the cells that have it mounted, by id.
     var users: [WorkloadID: String] = [:]
     /// Those of them that can write to it.
@@ -95,8 +98,7 @@ actor Volume {
   private func open(sizeBytes: Int64?) throws(SystemError) {
     try folder.recover()
     if !folder.live.exists {
-      try Files.makeDirectory(folder.path, mode: 0o700)
-      try Files.replace(folder.path + "/name", with: Array("\(key.owner) \(key.name)\n".utf8))
+      try makeFolder()
       try folder.new.create(sizeBytes: sizeBytes)
       try folder.commit()
       try Files.sync(directory: folder.path + "/..")
@@ -105,6 +107,11 @@ actor Volume {
     try folder.live.finishFilling()
     let size = try folder.live.size()
     change { ($0.sizeBytes, $0.isReady) = (size, true) }
+  }
+
+  private func makeFolder() throws(SystemError) {
+    try Files.makeDirectory(folder.path, mode: 0o700)
+    try Files.replace(folder.path + "/name", with: Array("\(key.owner) \(key.name)\n".utf8))
   }
 
   private func grow() throws(SystemError) {
@@ -138,7 +145,9 @@ actor Volume {
     func failure(_ code: String, _ message: String) -> NodeFailure {
       NodeFailure(.node, code: code, message: "volume \(key.name): \(message)")
     }
-    guard VolumeAccess(state.values) == .open else { throw failure("NoVolume", "it is not available at present") }
+    guard VolumeAccess(state.values) == .open, !state.isHalted else {
+      throw failure("NoVolume", "it is not available at present")
+    }
     // The only moment without users when its one cell is created anew. A failure is in the volume's status.
     if state.use == nil { try? grow() }
     let storage = folder.live
@@ -167,12 +176,37 @@ actor Volume {
     }
   }
 
+  // MARK: Moves
+
+  /// - Returns: its contents; `nil` if it has none yet.
+  func halt() throws -> Storage? {
+    if let use = state.use { throw APIError(.failedPrecondition, "volume \(key.name): \(use)") }
+    change { $0.isHalted = true }
+    guard folder.live.exists || folder.old.exists else { return nil }
+    if !state.isReady { try open(sizeBytes: nil) }
+    return folder.live
+  }
+
+  nonisolated func resume() { change { $0.isHalted = false } }
+
+  /// Takes contents that have come from another node.
+  func adopt(_ arrived: Storage) throws {
+    guard arrived.exists else { return }
+    if let use = state.use { throw APIError(.failedPrecondition, "an earlier copy is \(use)") }
+    change { ($0.isReady, $0.isClosed, $0.sizeBytes) = (false, false, nil) }
+    try folder.unmount()
+    try Storage.remove(folder.path)
+    try makeFolder()
+    try Files.move(arrived.folder, over: folder.live.folder)
+  }
+
   // MARK: Backup and restore
 
   /// Why no backup or restore can begin.
   nonisolated func checkTransfer(_ access: VolumeAccess) throws(APIError) {
     let state = state
     guard state.isReady else { throw APIError(.failedPrecondition, "volume \(key.name) is not ready") }
+    if state.isHalted { throw APIError(.unavailable, "volume \(key.name) is moving to another node") }
     if state.transfer != nil { throw APIError(.conflict, "a backup or restore of volume \(key.name) is running") }
     if state.isClosed, state.users.isEmpty {
       throw APIError(.failedPrecondition, "volume \(key.name) is being deleted")

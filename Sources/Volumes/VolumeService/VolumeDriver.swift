@@ -10,6 +10,7 @@ import System
 /// The volumes of the node.
 final class VolumeDriver: Driver {
   static let kinds = [ControlledKind(VolumeKind.definition) { VolumeCore(resource: $0) }]
+  static let stagingName = "arriving"
 
   private struct Index {
     var byID: [WorkloadID: Volume] = [:]
@@ -33,13 +34,13 @@ final class VolumeDriver: Driver {
     for resource in declared where found.remove(resource.metadata.uid) != nil {
       _ = volume(resource.metadata.uid, resource.key)
     }
-    for name in found.sorted() where name != "lost+found" {
+    for name in found.sorted() where !["lost+found", Self.stagingName].contains(name) {
       Logger("volumes").warning(
         "no volume is declared for this data; it is kept", ["path": .init("\(directory)/\(name)")])
     }
   }
 
-  private func volume(_ id: WorkloadID, _ key: ResourceKey) -> Volume {
+  func volume(_ id: WorkloadID, _ key: ResourceKey) -> Volume {
     index.withLock { index in
       if let known = index.byID[id] { return known }
       let folder = VolumeFolder(path: "\(directory)/\(id)")

@@ -25,8 +25,8 @@ public struct VolumeService: Service {
     [ServiceFeature(name: "sizes of volumes", reason: SizedDirectory.obstacle)]
   }
 
-  private let volumes: VolumeDriver
-  private let folders: ServiceFolders
+  let volumes: VolumeDriver
+  let folders: ServiceFolders
 
   public init(_ settings: Settings, _ context: ServiceContext) async throws {
     folders = context.folders
@@ -34,7 +34,7 @@ public struct VolumeService: Service {
       directory: Self.directory(folders), declared: try await context.store.all(kind: VolumeMount.kind))
   }
 
-  private static func directory(_ folders: ServiceFolders) -> String { folders.state + "/volumes" }
+  static func directory(_ folders: ServiceFolders) -> String { folders.state + "/volumes" }
 
   public var driver: (any Driver)? { volumes }
   public var bodyBytesMax: Int { Int(VolumeKind.sizeMax) }

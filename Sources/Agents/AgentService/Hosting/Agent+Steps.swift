@@ -54,6 +54,9 @@ extension Agent {
   {
     try await until { facts.step == nil }
     if isLeaving, step != .erase { throw gone }
+    if isHalted, ![.stop, .look, .erase].contains(step) {
+      throw APIError(.unavailable, "agent \(key.name) is moving to another node")
+    }
     let (host, id) = (host, link.sandbox)
     let task = Task {
       try await within(step.bound) {

@@ -28,6 +28,8 @@ actor Agent {
   /// Why the record cannot be read; it is not overwritten then.
   private(set) var damage: String?
   var isErased = false
+  /// Its files are being copied to another node.
+  var isHalted = false
   var facts = Facts()
   var sessions: [String: Session] = [:]
   var leases: [Int: (purpose: Lease.Purpose, end: AsyncStream<StreamEnd>.Continuation)] = [:]

@@ -42,6 +42,7 @@ final class AgentFleet: Driver {
   let loop: EventLoop
   /// Has a folder for each agent.
   let directory: String
+  let staging: String
   let index = Mutex(Index())
   let observations = AsyncStream.makeStream(of: NodeReport.self)
   /// Known once the daemon serves.
@@ -62,6 +63,7 @@ final class AgentFleet: Driver {
     )
     (store, membership, audit, directory) = (context.store, context.membership, context.audit, root + "/agents")
     remote = context.service((any RemoteSandboxProvider).self)?.sandboxes
+    staging = root + "/arriving"
     cells = CellSandboxes(directory: root + "/cells", node: node, images: images)
     templates = Templates(machines, directory: root + "/templates", sparesMax: settings.spares) {
       RuntimeLink(sandbox: $0, node: node, loop: loop)
@@ -85,6 +87,8 @@ final class AgentFleet: Driver {
   private func adopt() async throws {
     var (used, isCertain) = (Set(templates.ids), true)
     for resource in try await store.all(kind: AgentKind.name) {
+      // One that has left while this daemon was away is adopted, so that the control loop erases it.
+      guard membership.hosts(resource) || Files.exists("\(directory)/\(resource.metadata.uid)") else { continue }
       if let agent = try? await agent(resource), let ids = await agent.adopt() {
         used.formUnion(ids)
       } else {
@@ -163,6 +167,11 @@ final class AgentFleet: Driver {
 
   /// The agent that `spec.from` names.
   func source(_ from: JSON, owner: String) async throws(APIError) -> Agent {
+    try await agent(origin(from, owner: owner))
+  }
+
+  /// Its resource. The checkpoint is looked for only where the agent is.
+  func origin(_ from: JSON, owner: String) async throws(APIError) -> Resource {
     guard
       let resource = try? await store.get(ResourceKey(owner: owner, kind: AgentKind.name, name: from["agent"].text)),
       !resource.isDeleting
@@ -176,9 +185,10 @@ final class AgentFleet: Driver {
         "spec.from.agent: agent \(resource.metadata.name) is on Kubernetes, where a pod cannot be copied; only agents on other nodes have forks",
         field: "spec.from.agent")
     }
-    let source = try await agent(resource)
-    if let name = from["checkpoint"]?.stringValue { _ = try await source.checkpoint(named: name) }
-    return source
+    if let name = from["checkpoint"]?.stringValue, membership.hosts(resource) {
+      _ = try await agent(resource).checkpoint(named: name)
+    }
+    return resource
   }
 
   func gateway() throws -> (gateway: Gateway, router: Router) {
@@ -248,7 +258,11 @@ final class AgentFleet: Driver {
       } else if let agent = agent(uid: command.workload) {
         // The control loop may have heard of a new agent before it has of its resource.
         let stored = try await store.find(agent.key)
-        if stored?.metadata.uid != agent.uid || stored?.isDeleting == true { try await agent.erase() }
+        if let stored, stored.metadata.uid == agent.uid, !membership.hosts(stored) {
+          if Files.exists(agent.folder) { try await agent.erase() } else { await agent.retire() }
+        } else if stored?.metadata.uid != agent.uid || stored?.isDeleting == true {
+          try await agent.erase()
+        }
       }
     } catch { return .failure(NodeFailure(.node, code: "Failed", message: error.reason)) }
     return .success(await agent(uid: command.workload)?.observation)

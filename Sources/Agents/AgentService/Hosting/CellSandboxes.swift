@@ -44,14 +44,18 @@ struct CellSandboxes: SandboxHost {
   }
 
   func create(_ id: String, owner: String, image: StoredImage?, diskBytes: Int64) async throws {
-    // The folder above keeps the node's accounts out.
-    for name in ["state", "root"] { try Files.makeDirectories("\(folder(id))/\(name)", mode: 0o755) }
     if let image { try images.hold(image, by: id) }
+    try lay(out: folder(id), owner: owner, image: image, diskBytes: diskBytes)
+    try Files.sync(directory: directory)
+  }
+
+  func lay(out folder: String, owner: String, image: StoredImage?, diskBytes: Int64) throws {
+    // The folder above keeps the node's accounts out.
+    for name in ["state", "root"] { try Files.makeDirectories("\(folder)/\(name)", mode: 0o755) }
     let origin = JSON.null.with([
       "owner": .string(owner), "image": image.map { .string($0.digest) }, "disk": .integer(diskBytes),
     ])
-    try Files.replace(folder(id) + "/origin.json", with: origin.bytes(), durable: true)
-    try Files.sync(directory: directory)
+    try Files.replace(folder + "/origin.json", with: origin.bytes(), durable: true)
   }
 
   /// Lets a sandbox without an image write over the node's root, and gives it home directories of its own.

@@ -46,6 +46,10 @@ actor Templates {
 
   static func newID() -> String { Sandbox.prefix + Hex.encode(SecureRandom.bytes(12)) }
 
+  static func isID(_ text: String) -> Bool {
+    text.hasPrefix(Sandbox.prefix) && (try? Hex.decode(text.dropFirst(Sandbox.prefix.count).utf8))?.count == 12
+  }
+
   nonisolated var ids: [String] { (try? Files.names(in: directory)) ?? [] }
 
   /// - Returns: a new sandbox whose runtime runs.

@@ -1,3 +1,4 @@
+import ClusterAPI
 import Gateway
 import JSON
 import Logging
@@ -146,5 +147,6 @@ extension Gateway {
   /// What is copied to the node of a resource.
   @Sendable func references(of resource: Resource) -> Set<ResourceKey> {
     related(to: resource).filter { if case .withUsers = kinds[$0.kind]?.site { true } else { false } }
+      .union(services.flatMap { ($0 as? any ImplicitSecrets)?.implicitSecrets(of: resource) ?? [] })
   }
 }

@@ -23,6 +23,9 @@ public struct ControlCore: Sendable {
     /// The values of a resource that workloads may refer to; `nil`: it is gone.
     case values(ResourceKey, ValueDigests?)
     case restartRequested(WorkloadID)
+    /// Also for resources that are not known yet.
+    case held([WorkloadID: Hold])
+    case released([WorkloadID])
     /// Reports of the node may have been missed.
     case nodeStale
     /// Further drivers take part from now on: nothing is decided until they have been asked.
@@ -72,6 +75,9 @@ public struct ControlCore: Sendable {
   private var values: [ResourceKey: ValueDigests] = [:]
   /// Workloads by the resources that they refer to.
   private var referrers: [ResourceKey: Set<WorkloadID>] = [:]
+  private var holds: [WorkloadID: Hold] = [:]
+  /// Released resources whose data may have changed, with the listing that will tell.
+  private var unlisted: [WorkloadID: Int] = [:]
   private var queue = DirtyQueue()
   private var areResourcesKnown = false
   private var isNodeKnown = false
@@ -121,6 +127,14 @@ public struct ControlCore: Sendable {
     case .restartRequested(let uid):
       entries[uid]?.core?.restart()
       queue.push(uid)
+    case .held(let new):
+      for (uid, hold) in new.sorted(by: { $0.key < $1.key }) {
+        holds[uid] = hold
+        entries[uid]?.isAtRest = false
+        entries[uid]?.clearFailure()
+        queue.push(uid)
+      }
+    case .released(let uids): release(uids, &effects)
     case .nodeStale: requestListing(&effects)
     case .driversAdded:
       (isNodeKnown, firstCompleteListing) = (false, listing.number + 1)
@@ -198,6 +212,21 @@ public struct ControlCore: Sendable {
     refer(to: [], uid)
     entries[uid]?.forgetResource()
     queue.push(uid)
+  }
+
+  /// They continue from their statuses, as after a restart of the daemon.
+  private mutating func release(_ released: [WorkloadID], _ effects: inout [Effect]) {
+    for uid in released {
+      guard let hold = holds.removeValue(forKey: uid), let entry = entries[uid], var resource = entry.resource else {
+        continue
+      }
+      resource.status = entry.writing ?? entry.storedStatus
+      entries[uid]?.core = kinds[resource.kind]?.makeCore(resource)
+      entries[uid]?.isAtRest = false
+      if !hold.removesWork { unlisted[uid] = listing.number + 1 }
+      queue.push(uid)
+    }
+    if !unlisted.isEmpty { requestListing(&effects) }
   }
 
   private mutating func refer(to keys: [ResourceKey], _ uid: WorkloadID) {
@@ -310,6 +339,10 @@ public struct ControlCore: Sendable {
         guard let entry = entries[uid], entry.touchedBy < number, entry.inFlight == nil else { continue }
         observe(uid, listed[uid])
       }
+      for uid in unlisted.filter({ $0.value <= number }).keys.sorted() {
+        unlisted[uid] = nil
+        queue.push(uid)
+      }
       if isAgain { requestListing(&effects) }
     }
   }
@@ -321,6 +354,7 @@ public struct ControlCore: Sendable {
     guard let resource = entry.resource, var core = entry.core else {
       return planOrphan(uid, entry, now, &effects)
     }
+    guard unlisted[uid] == nil else { return }
     let before = entry.summary
     let view = WorkloadView(
       resource: resource, now: now, observation: entry.observation, inFlight: entry.inFlight,
@@ -330,9 +364,14 @@ public struct ControlCore: Sendable {
       portHolder: ports.holder(before: uid).map { holder in
         PortHolder(port: holder.port, key: entries[holder.workload]?.resource?.key)
       }, values: entry.references.reduce(into: [:]) { $0[$1] = values[$1] })
-    let plan = core.plan(view)
-    entry.core = core
-    entry.summary = core.summary
+    let plan: Plan
+    if let hold = holds[uid] {
+      plan = entry.plan(view, under: hold)
+    } else {
+      plan = core.plan(view)
+      entry.core = core
+      entry.summary = core.summary
+    }
     var wakes = [plan.wakeAt]
     if let command = plan.command {
       wakes.append(entry.issue(command, listing.number, now, &effects))

@@ -33,6 +33,8 @@ struct Entry: Sendable {
   private var publishAt: Timestamp?
   private var recordedPhase: String?
 
+  /// It is held, and the loop has nothing left to do for it.
+  var isAtRest = false
   var isDeletionMarked = false
   var isFinalizing = false
   var isFinalized = false

@@ -1,0 +1,67 @@
+import Images
+import JSON
+import Model
+import Store
+import Synchronization
+
+/// Decides which images and artifacts a worker gets: those that an owner's work on it names.
+final class Entitlements: Sendable {
+  private static let kinds = ["Cell", "App", "Agent", "Machine"]
+  private static let witnessesMax = 10_000
+
+  private let store: ResourceStore
+  private let moves: LeaderMoves
+  /// By node, owner and name: the resource that has last justified a request, so that the next one needs no listing.
+  private let witnesses = Mutex<[[ExactString]: ResourceKey]>([:])
+
+  init(store: ResourceStore, moves: LeaderMoves) { (self.store, self.moves) = (store, moves) }
+
+  /// - Parameter field: the name of the fields in specifications that have such names.
+  func require(_ name: String, field: String, owner: String, for peer: Peer) async throws {
+    guard case .worker(let node) = peer else { return }
+    func justifies(_ resource: Resource) -> Bool {
+      resource.metadata.owner.isExactly(owner)
+        && Self.values(of: field, in: resource.spec).contains {
+          Self.allows(name, $0, ofAgent: resource.kind == "Agent")
+        }
+    }
+    let key = [node, owner, name].map(ExactString.init)
+    if let known = witnesses.withLock({ $0[key] }), let resource = try await store.find(known),
+      resource.metadata.node == node, justifies(resource)
+    {
+      return
+    }
+    // Before the listing, in which it appears when its move ends.
+    if await moves.resources(movingTo: node).contains(where: justifies) { return }
+    let selector = try LabelSelector("\(Metadata.nodeLabel)=\(node)")
+    for kind in Self.kinds where !owner.isEmpty {
+      var next: String?
+      repeat {
+        let page = try await store.list(kind: kind, owner: owner, selector: selector, limit: 200, continue: next)
+        if let witness = page.items.first(where: justifies) {
+          return witnesses.withLock { witnesses in
+            if witnesses.count >= Self.witnessesMax { witnesses = [:] }
+            witnesses[key] = witness.key
+          }
+        }
+        next = page.continue
+      } while next != nil
+    }
+    throw APIError(.forbidden, "no work of its owner on node \(node) names the \(field) \(name.prefix(300))")
+  }
+
+  /// An agent keeps the image that it was made from, when its tag has gone to another one.
+  static func allows(_ name: String, _ named: String, ofAgent: Bool) -> Bool {
+    if name == named { return true }
+    guard ofAgent, let asked = try? ImageReference(name), let own = try? ImageReference(named) else { return false }
+    return asked.digest != nil && asked.tag == nil
+      && (asked.registry, asked.repository) == (own.registry, own.repository)
+  }
+
+  private static func values(of field: String, in json: JSON) -> [String] {
+    (json.arrayValue ?? []).flatMap { values(of: field, in: $0) }
+      + (json.objectValue?.members ?? []).flatMap { member in
+        member.name == field ? [member.value.stringValue ?? ""] : values(of: field, in: member.value)
+      }
+  }
+}
