@@ -4,6 +4,7 @@ import HTTPServer
 import JSON
 import Model
 import Net
+import Scheduler
 
 /// Makes several daemons one cluster.
 public struct ClusterService: Service {
@@ -59,6 +60,10 @@ public struct ClusterService: Service {
 
   /// What runs once in a cluster, until the task is cancelled.
   private func lead(_ gateway: Gateway) async {
+    let scheduler = Scheduler(
+      store: gateway.store, controller: gateway.controller, kinds: gateway.kinds,
+      leader: context.membership.node ?? "", mover: content.mover)
+    await scheduler.run()
   }
 
   public func stop(endsWork: Bool) async {}
