@@ -208,9 +208,7 @@ let resources: [Module] = [
     ["Arguments", "Bytes", "Client", "Containerfile", "HTTPClient", "JSON", "Model", "System", "WebSocket"]),
   library(
     "ClusterAPI", in: "Sources/Resources",
-    [
-      "Archive", "Gateway", "HTTP", "HTTPServer", "JSON", "Model", "Store", "System", "Tunnels",
-    ]),
+    ["Archive", "Control", "Gateway", "HTTP", "HTTPServer", "JSON", "Model", "Net", "Node", "NodeAPI", "Store", "System", "Tunnels"]),
   library("Containerfile", in: "Sources/Resources", ["JSON"]), tests("Containerfile", ["JSON", "PythonPeer"]),
   library("Tunnels", in: "Sources/Resources", ["Net", "WebSocket"]),
   library("Packages", in: "Sources/Resources"),
@@ -273,7 +271,8 @@ let cells: [Module] = [
   library(
     "CellService", in: "Sources/Cells",
     [
-      "Bytes", "Control", "Crypto", "Gateway", "HTTP", "HTTPServer", "Identity", "Images", "JSON", "KernelEvents",
+      "Bytes", "ClusterAPI", "Control", "Crypto", "Gateway", "HTTP", "HTTPServer", "Identity", "Images", "JSON",
+      "KernelEvents",
       "Linux", "Logging", "Model",
       "GRPC", "Net", "Node", "NodeAPI", "Secrets", "Store", "System", "Telemetry", "Tunnels", "WebSocket",
     ], resources: [.embedInCode("Contract")]),
@@ -284,7 +283,8 @@ let cells: [Module] = [
   library(
     "AuraeAPI", in: "Sources/Cells",
     [
-      "Arguments", "CellService", "Control", "GRPC", "Gateway", "HTTPServer", "Identity", "JSON", "KernelEvents",
+      "Arguments", "CellService", "ClusterAPI", "Control", "GRPC", "Gateway", "HTTPServer", "Identity", "JSON",
+      "KernelEvents",
       "Linux", "Logging", "Model", "Net", "Node", "NodeAPI", "Protobuf", "Store", "System",
     ], plugins: ["ProtobufGenerator"]),
   library(
@@ -564,7 +564,8 @@ let routes: [Module] = [
   library(
     "RouteService", in: "Sources/Routes",
     [
-      "Bytes", "Control", "Crypto", "Gateway", "HTTP", "HTTPClient", "HTTPServer", "Identity", "JSON", "Logging",
+      "Bytes", "ClusterAPI", "Control", "Crypto", "Gateway", "HTTP", "HTTPClient", "HTTPServer", "Identity", "JSON",
+      "Logging",
       "Model", "Net", "Node", "Secrets", "Store", "System", "Telemetry",
     ], resources: [.embedInCode("Contract")]),
   tests("RouteService", ["HTTP", "JSON", "Model"]),

@@ -1,4 +1,14 @@
 paths:
+  /v1/nodes/{name}/metrics:
+    get:
+      operationId: nodeMetrics
+      tags: [service]
+      summary: "What a node has at /metrics, for administrators"
+      parameters:
+        - {$ref: "#/components/parameters/Name"}
+      responses:
+        "200": {description: "Text exposition format 0.0.4", content: {text/plain: {schema: {type: string}}}}
+        "422": {$ref: "#/components/responses/FailedPrecondition"}
   /v1/cluster:
     get:
       operationId: getCluster

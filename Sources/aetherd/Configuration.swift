@@ -33,6 +33,7 @@ struct Configuration: Sendable {
   var quotas = Quotas()
   /// The rights of users who are not administrators, to resources and to the node.
   var policy = NodePolicy()
+  var declaredPolicy: JSON = [:]
   /// Number of changes kept, so that watchers can resume.
   var changesKept = 100_000
   /// What the settings were read from.
@@ -235,7 +236,7 @@ extension Configuration {
     }
     if let value = try reader.optionalObject("quotas") { quotas = try Quotas(value, path: "quotas") }
     if let value = try reader.optionalObject("policy") {
-      policy = try NodePolicy(value, path: "policy")
+      (policy, declaredPolicy) = (try NodePolicy(value, path: "policy"), value)
       let kinds = KindRegistry(services.flatMap(\.kinds).map(\.definition))
       try policy.access.resolveKinds(kinds)
       try policy.approvals.resolveKinds(kinds)

@@ -170,7 +170,7 @@ enum Daemon {
     gateway.requestsPerSecond = configuration.rate.requestsPerSecond
     gateway.burst = configuration.rate.burst
     gateway.quotas = configuration.quotas
-    gateway.policy = configuration.policy
+    (gateway.policy, gateway.declaredPolicy) = (configuration.policy, configuration.declaredPolicy)
     gateway.settings = configuration.json
     return gateway
   }

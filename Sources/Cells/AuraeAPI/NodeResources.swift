@@ -1,4 +1,5 @@
 import GRPC
+import ClusterAPI
 import Gateway
 import Glibc
 import JSON
@@ -46,8 +47,12 @@ struct NodeResources: Sendable {
   func create(_ kind: String, _ name: String, _ spec: JSON, annotations: [String: String] = [:]) async throws
     -> Resource
   {
-    let resource = Resource(
+    var resource = Resource(
       kind: kind, metadata: Metadata(name: name, owner: caller.user, annotations: annotations), spec: spec)
+    // The other calls reach only this node. What is inside of a cell follows it.
+    if let node = gateway.membership.node, ResourceName.parent(name) == nil {
+      resource.metadata.declaredPlacement = ["node": .string(node)]
+    }
     // Calls for one name take turns.
     if let leaving = try await gateway.present(resource.key), leaving.isDeleting {
       try await gateway.store.wait(for: leaving)
@@ -62,7 +67,7 @@ struct NodeResources: Sendable {
     let now = try await gateway.store.wait(for: created) { now in
       let isWaiting =
         now.status["reason"] == "CellNotReady" && now.status["message"]?.stringValue?.contains(":") == false
-      return !now.isDeleting && !isWaiting && ![nil, "Creating", "Starting"].contains(now.phase)
+      return !now.isDeleting && now.isDecided && !isWaiting && ![nil, "Creating", "Starting"].contains(now.phase)
     }
     guard let now else { throw GRPCError(.notFound, "'\(name)' was removed while it started") }
     guard now.status["readyAt"] == nil, now.status["startedAt"] == nil, now.phase != "Stopped" else { return now }

@@ -78,7 +78,10 @@ enum RunCommand {
     try await Waiting.poll(.now + .seconds(300)) {
       let status = try await client.call("GET", path)["status"] ?? [:]
       let message = status["message"]?.stringValue ?? "it has not started"
-      if status[field] == nil, ["Failed", "BackOff", "Pending"].contains(status["phase"]?.stringValue) {
+      // In a cluster it is also pending, without a reason, on the way to its node.
+      if status[field] == nil, status["observedGeneration"] ?? status["reason"] != nil,
+        ["Failed", "BackOff", "Pending"].contains(status["phase"]?.stringValue)
+      {
         throw APIError(.failedPrecondition, message)
       }
       return (status[field] != nil, message)

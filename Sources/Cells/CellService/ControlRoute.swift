@@ -1,3 +1,4 @@
+import ClusterAPI
 import Gateway
 import HTTP
 import HTTPServer
@@ -32,13 +33,26 @@ extension CellRoutes {
     }
     let wasStopped = resource.spec["stopped"] == true
     if action == .reload {
-      try await reload(resource)
+      try await reload(resource, context)
     } else if wasStopped != (action == .stop) {
       return .resource(try await setStopped(action == .stop, resource))
     } else if action == .restart || (action == .start && ["Completed", "Failed", "BackOff"].contains(resource.phase)) {
+      if kind == "Process", try await relay(.restart, of: resource, context) { return .resource(resource) }
       await gateway.controller.restart(resource.metadata.uid)
     }
     return .resource(resource)
+  }
+
+  /// - Returns: false if the process is on this node.
+  private func relay(_ action: Action, of process: Resource, _ context: HTTPContext) async throws -> Bool {
+    let head = HTTPRequestHead(
+      method: .post, path: "/v1/processes/\(PercentCoding.encode(process.metadata.name))/control",
+      headers: ["content-type": "application/json"])
+    let content: JSON = ["action": .string(action.rawValue)]
+    // Its answer is of no use: it has the revision of that node's store.
+    return try await gateway.relay?.respond(
+      to: HTTPRequest(head: head, body: HTTPRequestBody(content: content.bytes())), context,
+      route: "/v1/processes/{name}/control", about: process) != nil
   }
 
   /// Changes of the status in between are no conflict.
@@ -57,7 +71,7 @@ extension CellRoutes {
     return resource
   }
 
-  private func reload(_ resource: Resource) async throws {
+  private func reload(_ resource: Resource, _ context: HTTPContext) async throws {
     var processes = [resource]
     if resource.kind != "Process" {
       let replicas = try await DeploymentDriver(gateway.store).observe(resource.key)?.replicas ?? []
@@ -67,7 +81,7 @@ extension CellRoutes {
     guard !processes.isEmpty else {
       throw APIError(.failedPrecondition, "\(resource.kind.lowercased()) \(resource.metadata.name) is not running")
     }
-    for process in processes {
+    for process in processes where try await !relay(.reload, of: process, context) {
       let (uid, signal) = (process.metadata.uid, PosixSignal(rawValue: try ProcessSpec(process.spec).reloadSignal))
       guard let cell = await gateway.controller.host(of: uid) else { continue }
       do { try await node.host(of: cell).signal(cell: cell, process: uid, signal) } catch {

@@ -1,4 +1,5 @@
 import NodeAPI
+import ClusterAPI
 import Control
 import Gateway
 import HTTPServer
@@ -27,21 +28,30 @@ extension CellRoutes {
         }
         // The caller was authenticated when the connection was opened.
         guard .now - opened < .seconds(30) else { throw APIError(.requestTimeout, "the first message came too late") }
-        var (cell, command) = try await declare(json, by: caller)
-        command.terminal = terminal
-        command.keepsDescendants = false
+        if caller.isRelayed {
+          exit = try await run(relayed: json, for: caller, terminal: terminal, hasInput: hasInput, socket)
+          return try await socket.send([ExecChannel.exit.rawValue] + exit.bytes())
+        }
+        let (cell, process, command) = try await declare(json, by: caller)
+        var hasFailed: Bool?
         do {
-          try await untilCreated(cell, socket)
-          try await socket.send([ExecChannel.ready.rawValue])
-          exit = await ExecConnection.run(
-            command, hasInput: hasInput, in: cell.metadata.uid, of: node.host(of: cell.metadata.uid), socket)
+          let placed = try await gateway.relay?.placed(cell) ?? cell
+          if let backend = gateway.backend(of: placed) {
+            try await untilReady(placed, socket)
+            exit = try await backend.run(process, terminal: terminal, hasInput: hasInput, socket, gateway)
+          } else if let relay = gateway.relay, !gateway.membership.hosts(placed) {
+            (exit, hasFailed) = try await run(
+              process, with: command.secrets, in: placed, over: relay, request, context, socket)
+          } else {
+            exit = try await run(command, in: cell, terminal: terminal, hasInput: hasInput, socket)
+          }
         } catch { exit = APIError(wrapping: error).json() }
         // In a task of its own, which the end of the connection does not cancel.
-        try await Task { [cell, exit] in
-          guard let changed = try await finishRun(in: cell, hasFailed: exit["error"] != nil) else { return }
+        try await Task { [hasFailed = hasFailed ?? (exit["error"] != nil)] in
+          guard let changed = try await finishRun(in: cell, hasFailed: hasFailed) else { return }
           // Name and ports are free when the client learns of the end.
           try await gateway.store.wait(for: changed) {
-            !$0.isDeleting && $0.observedGeneration >= changed.metadata.generation
+            $0.phase == "Unknown" || (!$0.isDeleting && $0.observedGeneration >= changed.metadata.generation)
           }
         }.value
       } catch { exit = APIError(wrapping: error).json() }
@@ -49,8 +59,27 @@ extension CellRoutes {
     }
   }
 
+  /// - Returns: the last message.
+  func run(
+    _ command: ProcessConfiguration, in cell: Resource, terminal: ProcessConfiguration.Terminal?, hasInput: Bool,
+    _ socket: WebSocket
+  ) async throws -> JSON {
+    var command = command
+    (command.terminal, command.keepsDescendants) = (terminal, false)
+    try await untilReady(cell, socket)
+    return await ExecConnection.run(
+      command, hasInput: hasInput, in: cell.metadata.uid, of: node.host(of: cell.metadata.uid), socket)
+  }
+
+  private func untilReady(_ cell: Resource, _ socket: WebSocket) async throws {
+    try await untilCreated(cell, socket)
+    try await socket.send([ExecChannel.ready.rawValue])
+  }
+
   /// Checks the command as a process is checked, then stores the cell.
-  private func declare(_ json: JSON, by caller: Caller) async throws -> (Resource, ProcessConfiguration) {
+  private func declare(_ json: JSON, by caller: Caller) async throws -> (
+    cell: Resource, process: Resource, ProcessConfiguration
+  ) {
     var reader = try FieldReader(json, path: "")
     let name = try reader.string("name")
     let cell = Resource(
@@ -72,7 +101,7 @@ extension CellRoutes {
     do { command.secrets = try await driver.supplies.variables(spec.secrets, owner: caller.user) } catch {
       throw APIError(.failedPrecondition, error.message)
     }
-    return (try await gateway.create(cell, by: caller), command)
+    return (try await gateway.create(cell, by: caller), process, command)
   }
 
   /// - Throws: with the reason when the cell cannot be created at present, and when the client leaves.
@@ -83,7 +112,7 @@ extension CellRoutes {
       // The node knows it before the status is on the disk.
       group.addTask { for await event in events where event == .cellCreated(uid) { return } }
       group.addTask { [self] in
-        let now = try await gateway.store.wait(for: cell) { $0.phase != nil && $0.phase != "Creating" }
+        let now = try await gateway.store.wait(for: cell) { $0.isDecided && $0.phase != "Creating" }
         if now?.phase == "Running" || now?.phase == "Degraded" { return }
         throw APIError(.failedPrecondition, now?.status["message"]?.stringValue ?? "the cell was deleted")
       }

@@ -1,3 +1,4 @@
+import ClusterAPI
 import Control
 import Gateway
 import HTTPServer
@@ -7,7 +8,7 @@ import Net
 import Scheduler
 
 /// Makes several daemons one cluster.
-public struct ClusterService: Service {
+public struct ClusterService: Service, RelayProvider {
   public static let kinds = [ControlledKind(NodeKind.definition) { preconditionFailure("\($0.kind) has no driver") }]
   public static var contract: [UInt8] { PackageResources.cluster_yaml }
 
@@ -18,6 +19,7 @@ public struct ClusterService: Service {
   /// `nil` on a single machine.
   let node: ClusterNode?
   private let joining: Joining
+  private let forwarding: Forwarding
 
   public init(_ settings: ClusterSettings, _ context: ServiceContext) async throws {
     if let failure = settings.failure { throw failure }
@@ -25,9 +27,14 @@ public struct ClusterService: Service {
     content = try Content(context, links)
     node = try await ClusterNode(settings, context, links, content)
     joining = Joining(settings, context, node)
+    forwarding = Forwarding(context, links)
 
     if settings.role == .controlPlane { context.membership.lead() }
   }
+
+  public var relay: (any Relay)? { settings.role == .single ? nil : forwarding }
+  public var front: HTTPMiddleware? { settings.role == .controlPlane ? forwarding.front : nil }
+  public var adapter: HTTPMiddleware? { settings.role == .controlPlane ? forwarding.adapt : nil }
 
   public func admit(_ resource: Resource, previous: Resource?) throws(APIError) -> Resource {
     guard node != nil else {
@@ -37,11 +44,12 @@ public struct ClusterService: Service {
   }
 
   public func routes(_ gateway: Gateway) -> [Route] {
-    ClusterRoutes(gateway: gateway, node: node, joining: joining).all
+    ClusterRoutes(gateway: gateway, node: node, joining: joining).all + [forwarding.metricsRoute(gateway)]
   }
 
   public func intercept(_ route: Route, _ gateway: Gateway) -> Route {
-    ClusterRoutes(gateway: gateway, node: node, joining: joining).guarding(route)
+    let route = ClusterRoutes(gateway: gateway, node: node, joining: joining).guarding(route)
+    return settings.role == .controlPlane ? forwarding.intercept(route, gateway) : route
   }
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
@@ -49,12 +57,14 @@ public struct ClusterService: Service {
     guard let node else { return endJoining }
     let contentWork = await content.serve(gateway, isControlPlane: settings.role == .controlPlane)
 
+    let endForwarding = forwarding.serve(gateway, on: group, isControlPlane: settings.role == .controlPlane)
     // Handlers of streams are registered above this line.
     let endNode = try node.serve(gateway, on: group) { await lead(gateway) }
     return {
       contentWork.cancel()
       await endNode()
       await contentWork.value
+      endForwarding()
     }
   }
 

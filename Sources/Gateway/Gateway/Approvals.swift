@@ -53,7 +53,8 @@ extension Gateway {
   }
 
   public func requireApproval(toAccess key: ResourceKey, by caller: Caller) async throws {
-    guard hasApprovals(key.owner), let approval = try await approval(around: try await root(of: key)),
+    guard !caller.isRelayed, hasApprovals(key.owner),
+      let approval = try await approval(around: try await root(of: key)),
       try await present(key) != nil
     else { return }
     try await require(.access(key), approval, owner: key.owner, by: caller)
@@ -144,7 +145,8 @@ extension Gateway {
     try await service.require(change, from: resource, by: caller)
   }
 
-  private func hasApprovals(_ owner: String) -> Bool {
+  /// `false`: nothing of this owner needs approval.
+  public func hasApprovals(_ owner: String) -> Bool {
     configuration.policy.approvals.concerns(owner) || approvers.contains { $0.hasApprovers(of: owner) }
   }
 

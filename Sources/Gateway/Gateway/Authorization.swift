@@ -62,7 +62,8 @@ extension Gateway {
   /// Who acts for another owner has their own rights to the node, not those of that owner.
   public func authorize(_ request: NodeRight.Request, by caller: Caller) throws(APIError) {
     guard !caller.isAdministrator else { return }
-    try configuration.policy.check(request, user: caller.account, roles: caller.roles, look: HostPath.init(at:))
+    let policy = caller.grant?.policy ?? configuration.policy
+    try policy.check(request, user: caller.account, roles: caller.roles, look: HostPath.init(at:))
   }
 }
 

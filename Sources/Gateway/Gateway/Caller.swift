@@ -17,6 +17,8 @@ public struct Caller: Sendable, Equatable {
   public var expiresAt: Timestamp
   /// The `roles` claim, or the roles of the user in the daemon's list.
   public var roles: Set<String>
+  /// Set if the gateway of another daemon has admitted the caller.
+  var grant: Grant?
 
   public init(user: String, expiresAt: Timestamp, roles: Set<String> = [], spiffeID: String? = nil) {
     self.user = user
@@ -29,6 +31,9 @@ public struct Caller: Sendable, Equatable {
   /// The role with access to everything on the machine.
   public static let administrator = "admin"
   public var isAdministrator: Bool { roles.contains(Caller.administrator) }
+
+  /// Whether the gateway of another daemon has admitted the caller.
+  public var isRelayed: Bool { grant != nil }
 
   public func requireAdministrator() throws(APIError) {
     guard isAdministrator else { throw APIError(.forbidden, "the role \(Caller.administrator) is needed") }

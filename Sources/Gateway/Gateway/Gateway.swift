@@ -25,6 +25,8 @@ public final class Gateway: Sendable {
     public var quotas = Quotas()
     /// The rights of users who are not administrators, to resources and to the node.
     public var policy = NodePolicy()
+    /// The section of the configuration that `policy` was read from.
+    public var declaredPolicy: JSON = [:]
     /// The daemon's configuration, for `GET /v1/settings`.
     public var settings: JSON = [:]
 
@@ -92,7 +94,9 @@ public final class Gateway: Sendable {
     }
     return Router(
       routes.map(intercepted).map(guarded).map(limited) + aliases,
-      middleware: [Subprotocols.adapt] + services.compactMap(\.adapter) + [observe, authenticate, share])
+      middleware: [Subprotocols.adapt] + services.compactMap(\.front) + services.compactMap(\.adapter) + [
+        observe, authenticate, share,
+      ])
   }
 
   private func intercepted(_ route: Route) -> Route { services.reduce(route) { $1.intercept($0, self) } }

@@ -178,7 +178,7 @@ extension Gateway {
   }
 
   /// A token or certificate is used on a Unix socket as well: the caller then has its rights, not those of the account.
-  private func caller(of request: HTTPRequest, _ context: HTTPContext) async throws(APIError) -> Caller {
+  func caller(of request: HTTPRequest, _ context: HTTPContext) async throws(APIError) -> Caller {
     if case .workload(let owner) = context[Admission.self] {
       return Caller(user: owner, expiresAt: .now() + .seconds(3600))
     }

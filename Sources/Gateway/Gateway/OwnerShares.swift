@@ -87,7 +87,7 @@ final class Share: Sendable {
   private let owner: ExactString
   private let limits: QuotaAmounts
   private let bytes = Atomic<Int64>(0)
-  private let isAdmitted: @Sendable () async -> Bool
+  let isAdmitted: @Sendable () async -> Bool
 
   init(
     _ shares: OwnerShares, owner: String, limits: QuotaAmounts, isAdmitted: @escaping @Sendable () async -> Bool

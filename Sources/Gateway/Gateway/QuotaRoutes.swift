@@ -106,6 +106,13 @@ extension Gateway {
     let share = try Share(shares, owner: caller.user, limits: limits) { [self] in
       await isAdmitted(head, context, as: admitted)
     }
+    return try await respond(to: request, context, with: next, within: share, until: caller.expiresAt)
+  }
+
+  func respond(
+    to request: HTTPRequest, _ context: HTTPContext, with next: HTTPHandler, within share: Share,
+    until expiry: Timestamp
+  ) async throws -> HTTPResponse {
     var response = try await Share.$current.withValue(share) { try await next(request, context) }
     switch response.body {
     case .stream(let length, let produce):
@@ -115,7 +122,7 @@ extension Gateway {
           try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { try await produce(writer) }
             group.addTask {
-              try await Share.untilRefused(share, expiresAt: caller.expiresAt)
+              try await Share.untilRefused(share, expiresAt: expiry)
               throw APIError(.unauthenticated, "the token is no longer valid")
             }
             defer { group.cancelAll() }

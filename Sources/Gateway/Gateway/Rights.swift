@@ -81,19 +81,27 @@ extension AccessPolicy {
 extension Gateway {
   /// Looked up by name for each decision, so that a change applies at once, also to work that was proposed earlier.
   func rights(of caller: Caller) -> Rights {
-    let user = access.users.user(named: caller.account)
-    var rights = Rights(requester: caller.requester, configured: configuration.policy.access, team: user?.team)
-    rights.isViewer = isViewer(caller.roles) || isViewer(user?.roles ?? [])
-    // The account may have become an administrator after the user joined.
-    if let team = user?.team, team.isExactly(caller.user), access.accounts.isAdministrator(named: team) {
-      rights.isViewer = true
-    }
-    if let rules = user?.access, !rules.isEmpty {
+    let grant = grant(of: caller)
+    var rights = Rights(
+      requester: caller.requester, configured: grant.policy.access, team: grant.team, isViewer: grant.isViewer)
+    if case let rules = grant.rules, !rules.isEmpty {
       // A rule that this version cannot read allows nothing.
       let readable = rules.map { (try? AccessPolicy(stored: [$0])) == nil ? ["actions": []] : $0 }
       rights.stored = (try? AccessPolicy(stored: readable)) ?? rights.stored
     }
     return rights
+  }
+
+  func grant(of caller: Caller) -> Grant {
+    if let grant = caller.grant { return grant }
+    let user = access.users.user(named: caller.account)
+    var grant = Grant(policy: configuration.policy, team: user?.team, rules: user?.access ?? [])
+    grant.isViewer = isViewer(caller.roles) || isViewer(user?.roles ?? [])
+    // The account may have become an administrator after the user joined.
+    if let team = user?.team, team.isExactly(caller.user), access.accounts.isAdministrator(named: team) {
+      grant.isViewer = true
+    }
+    return grant
   }
 
   /// A configuration that defines a role of that name keeps its own meaning.

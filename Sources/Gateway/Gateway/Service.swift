@@ -42,6 +42,8 @@ public protocol Service: Sendable {
   func routes(_ gateway: Gateway) -> [Route]
   /// Sees every request before the gateway does, and its response afterwards: for the conventions of another system's API.
   var adapter: HTTPMiddleware? { get }
+  /// Like ``adapter``, but before those of all services.
+  var front: HTTPMiddleware? { get }
   /// Changes how a route of any service is answered, after the caller has been identified and authorized.
   func intercept(_ route: Route, _ gateway: Gateway) -> Route
   /// Starts what needs the gateway, such as listeners for other protocols.
@@ -63,6 +65,7 @@ extension Service {
   public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] { [] }
   public var bodyBytesMax: Int { 0 }
   public var adapter: HTTPMiddleware? { nil }
+  public var front: HTTPMiddleware? { nil }
   public func intercept(_ route: Route, _ gateway: Gateway) -> Route { route }
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void { {} }
   public func ready() {}

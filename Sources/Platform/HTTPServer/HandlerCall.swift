@@ -245,34 +245,39 @@ public struct HTTPBodyWriter: Sendable {
 
 /// A request's content as a stream of chunks. Unread content applies back-pressure to the peer.
 public struct HTTPRequestBody: AsyncSequence, Sendable {
-  let call: HandlerCall?
+  public typealias Source = @Sendable () async throws -> [UInt8]?
+
+  let source: Source?
   let content: [UInt8]
 
   public static let empty = HTTPRequestBody(content: [])
 
-  init(call: HandlerCall) {
-    self.call = call
+  init(call: HandlerCall) { self.init { try await call.next() } }
+
+  /// - Parameter source: gives the next chunk, and `nil` at the end.
+  public init(source: @escaping Source) {
+    self.source = source
     content = []
   }
 
   /// Content that is already complete.
   public init(content: [UInt8]) {
-    call = nil
+    source = nil
     self.content = content
   }
 
   public struct AsyncIterator: AsyncIteratorProtocol {
-    let call: HandlerCall?
+    let source: Source?
     var content: [UInt8]
 
     public mutating func next() async throws -> [UInt8]? {
-      if let call { return try await call.next() }
+      if let source { return try await source() }
       defer { content = [] }
       return content.isEmpty ? nil : content
     }
   }
 
-  public func makeAsyncIterator() -> AsyncIterator { AsyncIterator(call: call, content: content) }
+  public func makeAsyncIterator() -> AsyncIterator { AsyncIterator(source: source, content: content) }
 
   /// Reads all of the content.
   /// - Throws: `HTTPFailure` 413 if it is larger than `limit` bytes; `HTTPStreamError` if the peer has disconnected.

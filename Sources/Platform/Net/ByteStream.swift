@@ -1,3 +1,4 @@
+import CNet
 import Glibc
 
 /// A connection for async code, with back-pressure both ways. One task at a time reads, and one writes; cancelling

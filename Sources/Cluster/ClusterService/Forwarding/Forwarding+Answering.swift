@@ -1,0 +1,138 @@
+import Gateway
+import Glibc
+import HTTP
+import HTTPServer
+import JSON
+import Logging
+import Model
+import Net
+import Store
+import Synchronization
+import Tunnels
+
+/// Marks a request that another daemon has sent, which is not sent on to the leader.
+enum RelayMark: HTTPContextKey { typealias Value = Bool }
+
+/// The side of the node that has the work, and of the leader towards followers.
+extension Forwarding {
+  /// As often as the gateway checks the callers of long responses.
+  private static let admissionInterval = Duration.seconds(15)
+
+  func answer(_ request: RelayedRequest, of peer: Peer, on stream: any Tunnel) async throws {
+    try requireControlPlane(peer)
+    let loop = try serving().group.next()
+    let isAdmitted: Check = { [links] in
+      let ticket: JSON = ["ticket": .string(request.ticket)]
+      // Without the link, the request ends anyway.
+      return (try? await links.open(Self.admissionPurpose, ticket, to: peer) { try await $0.read() }) != [0]
+    }
+    // Handlers expect to run on the loop of their connection.
+    try await withTaskExecutorPreference(loop) {
+      let session = RelayedSession()
+      let checks = Task {
+        guard request.identified != nil else { return }
+        repeat { try await Task.sleep(for: Self.admissionInterval) } while await isAdmitted()
+        session.hasEnded.store(true, ordering: .relaxed)
+      }
+      defer { checks.cancel() }
+      let response: HTTPResponse
+      do { response = try await respond(to: request, on: stream, loop, session, isAdmitted) } catch {
+        if APIError(wrapping: error).code == .internal, !(error is HTTPFailure), !Task.isCancelled {
+          Logger("cluster").error("relayed request failed", ["path": .string(request.head.path), "error": "\(error)"])
+        }
+        return try await stream.write(RelayedHead.line(for: error))
+      }
+      try await write(response, to: stream, loop)
+    }
+  }
+
+  private func respond(
+    to relayed: RelayedRequest, on stream: any Tunnel, _ loop: EventLoop, _ session: RelayedSession,
+    _ isAdmitted: @escaping Check
+  ) async throws -> HTTPResponse {
+    let serving = try serving()
+    if let resource = relayed.resource { try await untilStored(resource) }
+    let request = HTTPRequest(
+      head: relayed.head, body: relayed.asksForUpgrade ? .empty : HTTPRequestBody { try await stream.read() })
+    let client = HTTPPeer(loop: loop, address: relayed.address, isSecure: relayed.isSecure)
+    if let caller = try relayed.authorized.map(serving.gateway.caller(described:)) {
+      return try await serving.relayed.respond(to: request, from: client, as: caller, isAdmitted: isAdmitted)
+    }
+    let (handler, parameters) = serving.router.match(request.head)
+    var context = HTTPContext(peer: client, parameters: parameters)
+    context[RelayMark.self] = true
+    if let caller = relayed.identified.map(Caller.init(identified:)) {
+      context[Admission.self] = .session { () throws(APIError) in
+        guard session.hasEnded.load(ordering: .relaxed) else { return caller }
+        throw APIError(.unauthenticated, "the certificate or session is no longer valid")
+      }
+    }
+    return try await handler(request, context)
+  }
+
+  /// Resources and requests come on different streams.
+  private func untilStored(_ wanted: ResourceVersion) async throws {
+    let deadline = ContinuousClock.now + Self.patience
+    while true {
+      let found = try await store.find(wanted.key)
+      if let found, found.metadata.uid == wanted.uid, found.metadata.generation >= wanted.generation,
+        membership.hosts(found)
+      {
+        return
+      }
+      guard .now < deadline else {
+        throw APIError(
+          .unavailable,
+          "\(wanted.key.kind.lowercased()) \(wanted.key.name) has not arrived on node \(membership.node ?? "")",
+          retryAfterSeconds: 1)
+      }
+      try await Task.sleep(for: .milliseconds(20))
+    }
+  }
+
+  private func write(_ response: HTTPResponse, to stream: any Tunnel, _ loop: EventLoop) async throws {
+    let line = RelayedHead(response).line
+    switch response.body {
+    case .none: try await stream.write(line)
+    case .bytes(let bytes): try await stream.write(line + bytes)
+    case .stream(_, let produce):
+      try await stream.write(line)
+      try await produce(HTTPBodyWriter { if !$0.isEmpty { try await stream.write($0) } })
+    case .file(let file, let offset, let length):
+      try await stream.write(line)
+      for start in stride(from: offset, to: offset + length, by: 64 << 10) {
+        var piece = [UInt8](repeating: 0, count: Int(min(64 << 10, offset + length - start)))
+        guard pread(file.descriptor, &piece, piece.count, off_t(start)) == piece.count else {
+          throw APIError(.internal, "the file was truncated while it was sent")
+        }
+        try await stream.write(piece)
+      }
+    case .upgrade(let makeHandler):
+      try await stream.write(line)
+      let near = ByteStream(on: loop)
+      _ = try await loop.run {
+        try Connection.pair(on: loop, options: TCPStream.options, near: near.handler(of:), far: makeHandler)
+      }
+      return await near.carry(over: stream, isClient: false)
+    }
+    await stream.endOutput()
+  }
+}
+
+private final class RelayedSession: Sendable { let hasEnded = Atomic(false) }
+
+extension Caller {
+  /// As a follower has identified them, before the leader chooses the owner and looks up their rights.
+  var identified: JSON {
+    JSON.null.with([
+      "account": .string(account), "roles": .array(roles.map(JSON.string)), "spiffeID": spiffeID.map(JSON.string),
+      "expiresAt": .integer(expiresAt.milliseconds),
+    ])
+  }
+
+  fileprivate init(identified json: JSON) {
+    self.init(
+      user: json["account"].text, expiresAt: Timestamp(milliseconds: json["expiresAt"].whole),
+      roles: Set(json["roles"].words), spiffeID: json["spiffeID"]?.stringValue)
+  }
+}

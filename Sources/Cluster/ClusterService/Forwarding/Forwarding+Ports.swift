@@ -1,0 +1,60 @@
+import ClusterAPI
+import JSON
+import Model
+import Net
+import Node
+import Tunnels
+
+/// Connections of routes to the cells of other nodes.
+extension Forwarding {
+  static let portPurpose = "port"
+
+  private static let connectTimeout = Duration.seconds(5)
+
+  func serving(among cells: [Resource]) async -> Set<String> {
+    let byNode = Dictionary(grouping: cells) { $0.metadata.node ?? "" }.mapValues { $0.map(\.metadata.uid) }
+    let answers = await gather(from: peers().filter { byNode[$0.nodeName ?? ""] != nil }) { [self] peer in
+      let asked = byNode[peer.nodeName ?? ""] ?? []
+      return Set(try await Optional(ask(peer, .serving, .array(asked.map(JSON.string)))).words).intersection(asked)
+    }
+    let represented = cells.filter {
+      backend(of: $0.metadata.node) != nil && $0.status["kubernetes"]?["serving"] == true
+    }
+    return Set(answers.flatMap(\.1) + represented.map(\.metadata.uid))
+  }
+
+  func connect(
+    toPort port: UInt16, of cell: Resource, on loop: EventLoop,
+    makeHandler: @escaping @Sendable (Connection) -> any ConnectionHandler
+  ) async throws {
+    guard let stream = try await atMost(Self.connectTimeout, { try await self.stream(toPort: port, of: cell) }) else {
+      throw NetError.connectTimeout
+    }
+    let far = ByteStream(on: loop)
+    _ = try await loop.run { try Connection.pair(on: loop, near: makeHandler, far: far.handler(of:)) }
+    Task(executorPreference: loop) { await far.carry(over: stream, isClient: true) }
+  }
+
+  private func stream(toPort port: UInt16, of cell: Resource) async throws -> any Tunnel {
+    if let backend = backend(of: cell.metadata.node) { return try await backend.connect(toPort: port, of: cell) }
+    let request: JSON = ["cell": .string(cell.metadata.uid), "port": .integer(Int64(port))]
+    let stream = try await HeldStream(Self.portPurpose, request, to: peer(cell.metadata.node ?? ""), over: links)
+    // Until this empty line nothing has been sent, so that the request can still go to another replica.
+    guard try await stream.readLine(bytesMax: 0) != nil else { throw NetError.connectTimeout }
+    return stream
+  }
+
+  func answer(port request: JSON, of peer: Peer, on stream: any Tunnel) async throws {
+    try requireControlPlane(peer)
+    guard let runtime, let port = UInt16(exactly: request["port"].whole),
+      let client = runtime.clients.admit(to: request["cell"].text)
+    else { throw APIError(.unavailable, "the cell takes no clients") }
+    defer { withExtendedLifetime(client) {} }
+    let target = try await TCPStream(toLoopbackPort: port, on: serving().group.next()) {
+      try await runtime.openSocket(cell: client.cell, family: $0)
+    }
+    defer { target.bytes.close() }
+    try await stream.write([10])
+    await target.bytes.carry(over: stream, isClient: false)
+  }
+}

@@ -1,0 +1,150 @@
+import Bytes
+import ClusterAPI
+import Crypto
+import Gateway
+import HTTP
+import HTTPServer
+import JSON
+import Model
+import Net
+import Tunnels
+
+/// The side of the client's gateway.
+extension Forwarding: Relay {
+  static let admissionPurpose = "admission"
+
+  /// With which a node could act as the caller.
+  private static let credentials = ["authorization", "cookie", "aether-proof", "aether-owner", "x-api-key"]
+  /// A WebSocket's pings come from its node. This only ends one whose client has stopped reading for good.
+  private static let idleTimeMax = Duration.seconds(600)
+
+  func respond(to request: HTTPRequest, _ context: HTTPContext, route pattern: String, about resource: Resource)
+    async throws -> HTTPResponse?
+  {
+    let resource = try await settled(resource)
+    if let backend = backend(of: resource.metadata.node),
+      let response = try await backend.respond(to: request, context, route: pattern, about: resource, serving().gateway)
+    {
+      return response
+    }
+    guard !membership.hosts(resource), let node = resource.metadata.node else { return nil }
+    guard backend(of: node) == nil else {
+      throw APIError(.unimplemented, "\(request.method) \(pattern) is not possible for work on node \(node)")
+    }
+    return try await respond(to: request, context, on: peer(node), about: resource)
+  }
+
+  /// Has a node answer for the caller of a request, which has been authorized.
+  func respond(to request: HTTPRequest, _ context: HTTPContext, on peer: Peer, about resource: Resource? = nil)
+    async throws -> HTTPResponse
+  {
+    let gateway = try serving().gateway
+    var relayed = RelayedRequest(request.head, from: context.peer)
+    (relayed.authorized, relayed.resource) = (
+      gateway.describe(try context.caller()), resource.map(ResourceVersion.init)
+    )
+    for name in Self.credentials { relayed.head.headers.remove(name) }
+    // Browsers send tokens as subprotocols, too.
+    let protocols = request.headers.values(of: "sec-websocket-protocol").flatMap { $0.split { $0 == "," || $0 == " " } }
+    relayed.head.headers.set(
+      "sec-websocket-protocol", protocols.filter { !$0.hasPrefix("bearer.") }.joined(separator: ", "))
+    if !relayed.isSecure {
+      // URLs that the node makes must lead to this gateway.
+      (relayed.isSecure, relayed.head.authority) = (
+        true, String(gateway.configuration.origin.trimmingPrefix("https://"))
+      )
+    }
+    var response = try await send(relayed, request.body, to: peer, admission: Gateway.admission)
+    response.makeInert()
+    return response
+  }
+
+  func pass(_ request: HTTPRequest, from client: HTTPPeer, to resource: Resource) async throws -> HTTPResponse {
+    var relayed = RelayedRequest(request.head, from: client)
+    if isFollower { return try await send(relayed, request.body, to: .leader) }
+    relayed.resource = ResourceVersion(resource)
+    return try await send(relayed, request.body, to: peer(placed(resource).metadata.node ?? ""))
+  }
+
+  func send(_ request: RelayedRequest, _ content: HTTPRequestBody, to peer: Peer, admission: Check? = nil)
+    async throws -> HTTPResponse
+  {
+    var request = request
+    let ticket = admission.map { Ticket(self, peer, $0) }
+    request.ticket = ticket?.id ?? ""
+    let upgrades = request.asksForUpgrade
+    let (stream, line) = try await reaching(peer) {
+      let stream = try await HeldStream(RelayedRequest.purpose, request.json, to: peer, over: links) { stream in
+        guard !upgrades else { return }
+        for try await piece in content {
+          // The node may answer without reading all.
+          do { try await stream.write(piece) } catch { return }
+        }
+        await stream.endOutput()
+      }
+      return (stream, try await stream.readLine(bytesMax: RelayedHead.bytesMax))
+    }
+    let invalid = APIError(.unavailable, "the answer of \(peer.title) is not complete, or not valid")
+    guard let line, let head = try RelayedHead(line: line), upgrades || head.content != .upgrade else { throw invalid }
+    var response = HTTPResponse(status: head.status, headers: head.headers)
+    switch head.content {
+    case .none: break
+    case .whole:
+      let bytes = try await reaching(peer) { try await stream.readAll(bytesMax: head.length ?? 0) }
+      guard bytes.count == head.length else { throw invalid }
+      response.body = .bytes(bytes)
+    case .stream:
+      response.body = .stream(length: head.length) { writer in
+        defer { withExtendedLifetime(ticket) { stream.close() } }
+        var count = 0
+        while let piece = try await stream.read() {
+          count += piece.count
+          guard count <= head.length ?? .max else { throw invalid }
+          try await writer.write(piece)
+        }
+        guard count == head.length ?? count else { throw invalid }
+      }
+    case .upgrade:
+      response.body = .upgrade { connection in
+        let client = ByteStream(on: connection.loop)
+        connection.idleTimeout = Self.idleTimeMax
+        Task(executorPreference: connection.loop) {
+          await client.carry(over: stream, isClient: true)
+          withExtendedLifetime(ticket) { stream.close() }
+        }
+        return client.handler(of: connection)
+      }
+    }
+    return response
+  }
+
+  /// Gives failures of the link the name of the node.
+  func reaching<Value>(_ peer: Peer, _ work: () async throws -> Value) async throws -> Value {
+    do { return try await work() } catch {
+      try Task.checkCancellation()
+      let reason = (error as? APIError)?.message ?? "the connection has ended"
+      throw APIError(.unavailable, "\(peer.title) does not answer: \(reason.prefix(500))", retryAfterSeconds: 1)
+    }
+  }
+
+  /// Only the client's gateway can tell whether a token is still valid.
+  func tellAdmission(of ticket: String, to peer: Peer, on stream: any Tunnel) async throws {
+    guard let found = admissions.withLock({ $0[ticket] }), found.peer == peer, await found.check() else {
+      return try await stream.write([0])
+    }
+    try await stream.write([1])
+  }
+}
+
+/// Lets a node ask about the caller of one request, until that has ended.
+private final class Ticket: Sendable {
+  let id = Hex.encode(SecureRandom.bytes(16))
+  private let forwarding: Forwarding
+
+  init(_ forwarding: Forwarding, _ peer: Peer, _ check: @escaping Forwarding.Check) {
+    self.forwarding = forwarding
+    forwarding.admissions.withLock { $0[id] = (peer, check) }
+  }
+
+  deinit { _ = forwarding.admissions.withLock { $0.removeValue(forKey: id) } }
+}

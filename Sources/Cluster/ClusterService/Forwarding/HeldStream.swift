@@ -1,0 +1,111 @@
+import JSON
+import Model
+import Net
+import Synchronization
+import Tunnels
+
+/// A stream to another node that stays open for as long as something refers to it, such as the body of a response.
+final class HeldStream: Tunnel {
+  private let stream: any Tunnel
+  private let task: Task<Void, Never>
+  private let unread = Mutex<[UInt8]>([])
+
+  /// - Parameter send: runs beside those who read; the stream is closed if it fails.
+  init(
+    _ purpose: String, _ request: JSON, to peer: Peer, over links: any Links,
+    send: @escaping @Sendable (any Tunnel) async throws -> Void = { _ in }
+  ) async throws {
+    let (opened, opening) = AsyncThrowingStream.makeStream(of: (any Tunnel).self)
+    let task = Task {
+      do {
+        try await links.open(purpose, request, to: peer) { stream in
+          opening.yield(stream)
+          try await send(stream)
+          while true { try await Task.sleep(for: .seconds(86_400)) }
+        }
+      } catch { opening.finish(throwing: error) }
+    }
+    var streams = opened.makeAsyncIterator()
+    guard let stream = try await streams.next() else {
+      task.cancel()
+      throw CancellationError()
+    }
+    (self.stream, self.task) = (stream, task)
+  }
+
+  deinit { close() }
+
+  func close() { task.cancel() }
+
+  func read() async throws -> [UInt8]? {
+    let rest = unread.withLock { exchange(&$0, with: []) }
+    return rest.isEmpty ? try await stream.read() : rest
+  }
+
+  /// - Returns: without its line feed; `nil` if it is longer, or the stream ends first.
+  func readLine(bytesMax: Int) async throws -> [UInt8]? {
+    var line: [UInt8] = []
+    while line.count <= bytesMax, let piece = try await read() {
+      guard let end = piece.firstIndex(of: 10) else {
+        line += piece
+        continue
+      }
+      unread.withLock { $0 = Array(piece[(end + 1)...]) }
+      return line.count + end <= bytesMax ? line + piece[..<end] : nil
+    }
+    return nil
+  }
+
+  func write(_ bytes: [UInt8]) async throws { try await stream.write(bytes) }
+  func endOutput() async { await stream.endOutput() }
+  func requirePresence() async throws { try await stream.requirePresence() }
+}
+
+extension Tunnel {
+  /// All up to its end.
+  func readAll(bytesMax: Int) async throws -> [UInt8] {
+    var all: [UInt8] = []
+    while let piece = try await read() {
+      guard all.count + piece.count <= bytesMax else { throw APIError(.tooLarge, "more than \(bytesMax) bytes") }
+      all += piece
+    }
+    return all
+  }
+}
+
+extension ByteStream {
+  /// Copies both ways between a connection and a stream of a link. The end of either closes the other, after what it has
+  /// sent.
+  ///
+  /// - Parameter isClient: the connection leads to the client, whose last bytes no longer matter when it is gone.
+  nonisolated func carry(over stream: some Tunnel, isClient: Bool) async {
+    await withTaskGroup(of: Void.self) { group in
+      group.addTask {
+        // A failure of either side ends this direction, and the other one learns of it by itself.
+        while let piece = try? await self.read(), (try? await stream.write(piece)) != nil {}
+        await stream.endOutput()
+      }
+      while let piece = try? await stream.read() {
+        guard (try? await write(piece)) == nil else { continue }
+        if isClient { group.cancelAll() }
+        break
+      }
+      close()
+    }
+  }
+}
+
+/// - Returns: `nil` if it takes longer; `work` is cancelled then.
+func atMost<Value: Sendable>(_ time: Duration, _ work: @escaping @Sendable () async throws -> Value) async throws
+  -> Value?
+{
+  try await withThrowingTaskGroup(of: Value?.self) { group in
+    group.addTask { try await work() }
+    group.addTask {
+      try await Task.sleep(for: time)
+      return nil
+    }
+    defer { group.cancelAll() }
+    return try await group.next() ?? nil
+  }
+}
