@@ -115,7 +115,7 @@ final class Joining: Sendable {
       if token.isForControlPlane { try await prepareControlPlane(&saved, wish, reply, gateway) }
       await node?.hangUp()
       context.store.sendDeclarations { _ throws(StoreError) in
-        throw .unavailable("this machine is joining a cluster")
+        throw .refused(APIError(.unavailable, "this machine is joining a cluster", retryAfterSeconds: 1))
       }
       do {
         // Something may have been declared during the call.

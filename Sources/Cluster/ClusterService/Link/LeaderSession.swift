@@ -19,7 +19,7 @@ struct Dialler: Sendable {
     var configuration = GRPCClientConfiguration()
     (configuration.connect.tls, configuration.connect.peerName) = (tls, .spiffeID(LinkAuthority.serverID))
     (configuration.connect.timeout, configuration.backoffMax) = (Self.connectTimeout, .milliseconds(1))
-    configuration.authority = "control-plane"
+    configuration.authority = LinkAuthority.serverName
     return GRPCClient(.host(host, port: port), on: group.next(), configuration: configuration)
   }
 

@@ -11,6 +11,8 @@ struct LinkAuthority: Sendable {
   static let trustDomain = "nodes.aether"
   /// What every control plane presents, so that it may be reached under any address.
   static let serverID = "spiffe://\(trustDomain)/gateway/control-plane"
+  /// For clients that cannot verify a URI.
+  static let serverName = "control-plane"
   private static let year = Duration.seconds(365 * 86_400)
 
   private let authority: CertificateAuthority
@@ -44,7 +46,8 @@ struct LinkAuthority: Sendable {
   /// The key exists only in this process, which has that of the authority as well, so a short life would gain nothing.
   private func own(_ identity: WorkloadIdentity) throws -> TLSConfiguration {
     let key = try PrivateKey.generate(.p256)
-    let leaf = try authority.issue(identity, for: key.publicKey, lifetime: Self.year * 50)
+    let leaf = try authority.issue(
+      identity, for: key.publicKey, names: [.dns(Self.serverName)], lifetime: Self.year * 50)
     return try TLSConfiguration(authority: certificate.pem, chain: leaf.pem + certificate.pem, key: key)
   }
 

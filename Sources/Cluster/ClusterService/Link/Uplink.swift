@@ -45,6 +45,10 @@ final class Uplink: Sendable {
   @Sendable func tls() throws -> TLSContext {
     let saved = state.value.saved
     if let authority { return try authority.follower(saved.name) }
+    // The control plane would only close the connection.
+    if let end = try? Certificate(pem: saved.worker?.certificate ?? "").notAfter, end < .now() {
+      throw APIError(.unauthenticated, "its certificate has expired at \(end); run `aether node join` with a new token")
+    }
     return try TLSContext(
       client: TLSConfiguration(authority: saved.worker?.authority ?? "", chain: saved.worker?.certificate, key: key))
   }
@@ -70,7 +74,7 @@ final class Uplink: Sendable {
           retryAfterSeconds: 1)
       }
       return try await session.declare(writes, in: context.store)
-    } catch { throw error as? StoreError ?? .unavailable(APIError(link: error).message) }
+    } catch { throw error as? StoreError ?? .refused(APIError(link: error)) }
   }
 
   // MARK: Dialling
