@@ -77,7 +77,8 @@ extension CellRoutes {
       let replicas = try await DeploymentDriver(gateway.store).observe(resource.key)?.replicas ?? []
       processes = replicas.filter { !$0.isDeleting }.flatMap(\.containers).filter { !$0.isInit }.compactMap(\.process)
     }
-    processes.removeAll { $0.status["pid"] == nil }
+    // A node without a daemon reports no pid.
+    processes.removeAll { $0.status["pid"] == nil && ($0.phase != "Running" || gateway.backend(of: $0) == nil) }
     guard !processes.isEmpty else {
       throw APIError(.failedPrecondition, "\(resource.kind.lowercased()) \(resource.metadata.name) is not running")
     }

@@ -74,7 +74,8 @@ extension Forwarding {
   /// What is about the daemon itself, or needs only the store.
   private static let ownPaths: Set<String> = [
     "/", "/healthz", "/readyz", "/metrics", "/backup", "/console", "/.well-known/jwks.json", "/v1/version", "/v1/kinds",
-    "/v1/openapi.yaml", "/v1/dev/token", "/v1/settings", "/v1/caller", "/v1/caller/rights", "/v1/cluster", "/v1/apply",
+    "/v1/openapi.yaml", "/v1/dev/token", "/v1/settings", "/v1/caller", "/v1/caller/rights", "/v1/cluster",
+    "/v1/cluster/join", "/v1/cluster/leave", "/v1/apply",
     "/v1/watch", "/v1/live",
   ]
   private static let ownPrefixes = ["/console/", "/v1/console/", "/v1/host/"]

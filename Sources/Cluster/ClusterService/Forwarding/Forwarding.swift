@@ -146,14 +146,6 @@ extension Peer {
     }
   }
 
-  /// For messages.
-  var title: String {
-    switch self {
-    case .leader: "the leader"
-    case .worker(let name), .follower(let name): "node \(name)"
-    }
-  }
-
   var nodeName: String? {
     switch self {
     case .leader: nil
