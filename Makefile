@@ -20,7 +20,7 @@ export AETHER_PYTHON := $(CURDIR)/.build/venv/bin/python3
 export AETHER_INIT := $(CURDIR)/$(HELPER)
 
 .DEFAULT_GOAL := help
-.PHONY: help setup setup-test build run test soak simulate simulate-defects test-wasm test-e2b test-server test-server-machines check test-sanitize bench fmt clean helper console screenshots guest-image firmware sdk package install uninstall
+.PHONY: help setup setup-test build run test soak simulate simulate-defects test-wasm test-e2b test-kubernetes test-server test-server-machines check test-sanitize bench fmt clean helper console screenshots guest-image firmware sdk package install uninstall
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -113,6 +113,13 @@ test-wasm: setup-test ## Run the official WebAssembly tests on MicroWasm: SUITE=
 
 test-e2b: setup-test guest-image ## Run the official tests of E2B's Python SDK, and openai-agents: SUITE=FOLDER
 	@AETHER_PROGRAMS=$(BIN) scripts/test-e2b "$(SUITE)"
+
+test-kubernetes: setup-test helper console ## Test with a real Kubernetes: [KUBERNETES_PROGRAMS=FOLDER | KUBECONFIG=FILE]
+	$(SWIFT) build --product aetherd
+	$(SWIFT) build --product aether
+	$(SWIFT) build --product aether-agent
+	[ -n "$$KUBECONFIG" ] || scripts/guest-image
+	scripts/test-kubernetes
 
 test-server: setup-test helper console ## Install the package on an emulated Debian server and test it there
 	$(SWIFT) build --product aetherd

@@ -102,6 +102,12 @@ private func evaluate(_ text: String, _ given: [String: String] = [:]) throws(Co
   }
 
   /// Any text ends in an image or in an error with one of its lines.
+  @Test func readsTheFileOfOurOwnImage() throws {
+    let path = #filePath.split(separator: "/").dropLast(3).map { "/" + $0 }.joined() + "/deploy/Containerfile"
+    let (config, steps) = try evaluate(try PythonPeer.run("import sys; print(open(sys.argv[1]).read())", [path]))
+    #expect(steps.count == 1 && config["User"] == "10001:10001" && config["Entrypoint"].words.first == "aetherd")
+  }
+
   @Test func fuzz() throws {
     var random = SeededNumbers.forTest("ContainerfileTests.fuzz")
     let sample = Array(

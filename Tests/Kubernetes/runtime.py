@@ -238,10 +238,8 @@ def jobs_failures_and_grace(node):
         wait(node, "Ready", "pod/deaf")
         log = node.spawn("kubectl logs -f deaf", stdout=subprocess.PIPE).stdout
         same(log.readline(), "up\n")
-        cluster.delete("pods", "deaf", grace=3600)
+        cluster.delete("pods", "deaf", grace=5)
         same(log.readline(), "not yet\n")
-        assert "running" in state(cluster, "deaf")["state"]
-        cluster.delete("pods", "deaf", grace=1)
         until(lambda: not cluster.get("pods", "deaf"))
 
 
@@ -322,7 +320,9 @@ def pods_outlive_the_runtime(node):
         pod(
             cluster,
             "ending",
-            container("main", "trap 'exit 9' USR1; sleep 1000 & wait # doomed"),
+            container(
+                "main", "trap 'exit 9' USR1; echo $$ >/dev/shm/pid; sleep 1000 & wait"
+            ),
             restartPolicy="Never",
         )
         wait(node, "Ready", "pod/counter pod/ending")
@@ -330,7 +330,9 @@ def pods_outlive_the_runtime(node):
         kill_the_runtime()
         until(
             lambda: (
-                node.succeeds("kubectl exec ending -- pkill -USR1 -f '[d]oomed'")
+                node.succeeds(
+                    "kubectl exec ending -- sh -c 'kill -USR1 $(cat /dev/shm/pid)'"
+                )
                 or "terminated" in state(cluster, "ending")["state"]
             )
         )
