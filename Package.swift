@@ -208,7 +208,10 @@ let resources: [Module] = [
     ["Arguments", "Bytes", "Client", "Containerfile", "HTTPClient", "JSON", "Model", "System", "WebSocket"]),
   library(
     "ClusterAPI", in: "Sources/Resources",
-    ["Archive", "Control", "Gateway", "HTTP", "HTTPServer", "JSON", "Model", "Net", "Node", "NodeAPI", "Store", "System", "Tunnels"]),
+    [
+      "Archive", "Control", "Gateway", "HTTP", "HTTPServer", "JSON", "Model", "Net", "Node", "NodeAPI", "Store",
+      "System", "Tunnels",
+    ]),
   library("Containerfile", in: "Sources/Resources", ["JSON"]), tests("Containerfile", ["JSON", "PythonPeer"]),
   library("Tunnels", in: "Sources/Resources", ["Net", "WebSocket"]),
   library("Packages", in: "Sources/Resources"),
@@ -278,7 +281,7 @@ let cells: [Module] = [
     ], resources: [.embedInCode("Contract")]),
   library(
     "Discovery", in: "Sources/Cells",
-    ["CellService", "Gateway", "HTTP", "HTTPServer", "JSON", "Logging", "Model", "Net", "Node", "Store"],
+    ["CellService", "Control", "Gateway", "HTTP", "HTTPServer", "JSON", "Logging", "Model", "Net", "Node", "Store"],
     resources: [.embedInCode("Contract")]),
   library(
     "AuraeAPI", in: "Sources/Cells",
@@ -757,8 +760,9 @@ let console: [Module] = [
   library(
     "ConsoleService", in: "Sources/Console",
     [
-      "Bytes", "CConsoleSite", "Compression", "Crypto", "Gateway", "HTTP", "HTTPClient", "HTTPServer", "Identity",
-      "JSON", "Logging", "Model", "Net", "System",
+      "Bytes", "CConsoleSite", "Compression", "Control", "Crypto", "Gateway", "HTTP", "HTTPClient", "HTTPServer",
+      "Identity",
+      "JSON", "Logging", "Model", "Net", "Store", "System",
     ], resources: [.embedInCode("Contract")]),
   tests("ConsoleService", ["Gateway", "JSON", "Model"]),
   library("ConsoleCommands", in: "Sources/Console", ["Arguments", "Client", "JSON", "Model"]),

@@ -66,6 +66,7 @@ enum Daemon {
       audit: try AuditLog(directory: configuration.paths.audit), metrics: metrics)
     context.certificates = certificates
     context.membership = configuration.services.compactMap(\.membership).first ?? Membership()
+    access.share(by: context.membership.files)
     for service in configuration.services { context.services.append(try await service.start(context)) }
     let controller = Controller(
       store: store, drivers: context.services.compactMap(\.driver), membership: context.membership)

@@ -9,13 +9,17 @@ import Testing
 /// A kind that no other code knows: a resource `Note` is a file with its text. It needs a schema, a specification, a
 /// core, an observation, commands and a driver, and nothing outside this file.
 private enum NoteKind {
-  static let definition = KindDefinition.embedded(
-    "Note", plural: "notes", singular: "note", shortNames: ["n"], summary: "A file with a text.",
-    schema: Array(
-      #"{"type":"object","required":["text"],"additionalProperties":false,"properties":{"text":{"type":"string"}}}"#
-        .utf8),
-    columns: [PrinterColumn("NAME", "metadata.name")],
-    validate: { (resource, _) throws(APIError) in _ = try NoteSpec(resource.spec) })
+  static let definition = definition(named: "Note")
+
+  static func definition(named kind: String) -> KindDefinition {
+    KindDefinition.embedded(
+      kind, plural: "notes", singular: "note", shortNames: ["n"], summary: "A file with a text.",
+      schema: Array(
+        #"{"type":"object","required":["text"],"additionalProperties":false,"properties":{"text":{"type":"string"}}}"#
+          .utf8),
+      columns: [PrinterColumn("NAME", "metadata.name")],
+      validate: { (resource, _) throws(APIError) in _ = try NoteSpec(resource.spec) })
+  }
 }
 
 private struct NoteSpec: WorkloadSpec {
@@ -27,16 +31,17 @@ private struct NoteSpec: WorkloadSpec {
   }
 }
 
-private struct NoteObservation: WorkloadObservation {
+/// `Place` tells the types of two drivers apart.
+private struct NoteObservation<Place>: WorkloadObservation {
   var workload: WorkloadID
   var text: String
 
   var isRunning: Bool { false }
   func isOlder(than other: NoteObservation) -> Bool { false }
-  var removal: any NodeCommand { NoteCommand.delete(workload) }
+  var removal: any NodeCommand { NoteCommand<Place>.delete(workload) }
 }
 
-private enum NoteCommand: NodeCommand {
+private enum NoteCommand<Place>: NodeCommand {
   case write(WorkloadID, String)
   case delete(WorkloadID)
 
@@ -50,7 +55,7 @@ private enum NoteCommand: NodeCommand {
   var starter: String? { nil }
 }
 
-private struct NoteCore: WorkloadCore {
+private struct NoteCore<Place>: WorkloadCore {
   private var declared: Declared<NoteSpec>
 
   init(resource: Resource) { declared = Declared(resource) }
@@ -60,13 +65,13 @@ private struct NoteCore: WorkloadCore {
   }
 
   mutating func plan(_ view: WorkloadView) -> Plan {
-    let note = view.observation as? NoteObservation
+    let note = view.observation as? NoteObservation<Place>
     var plan = Plan()
     if declared.isDeleting {
-      if note != nil { plan.command = NoteCommand.delete(declared.workload) }
+      if note != nil { plan.command = NoteCommand<Place>.delete(declared.workload) }
       plan.isReleased = note == nil && view.inFlight == nil
     } else if let spec = declared.spec, note?.text != spec.text {
-      plan.command = NoteCommand.write(declared.workload, spec.text)
+      plan.command = NoteCommand<Place>.write(declared.workload, spec.text)
     }
     let isWritten = note != nil && note?.text == declared.spec?.text
     plan.status = declared.status(
@@ -77,20 +82,20 @@ private struct NoteCore: WorkloadCore {
 
 /// Keeps notes in a folder and reports changes by others when told to look.
 private final class NoteDriver: Driver {
-  static let kinds = [ControlledKind(NoteKind.definition) { NoteCore(resource: $0) }]
+  static let kinds = [ControlledKind(NoteKind.definition) { NoteCore<NoteDriver>(resource: $0) }]
 
   let folder: URL
   private let (stream, reporter) = AsyncStream.makeStream(of: NodeReport.self)
 
   init(folder: URL) { self.folder = folder }
 
-  func perform(_ command: NoteCommand) async -> Result<(any WorkloadObservation)?, NodeFailure> {
+  func perform(_ command: NoteCommand<NoteDriver>) async -> Result<(any WorkloadObservation)?, NodeFailure> {
     let file = folder.appendingPathComponent(command.workload)
     do {
       switch command {
       case .write(let id, let text):
         try Data(text.utf8).write(to: file)
-        return .success(NoteObservation(workload: id, text: text))
+        return .success(NoteObservation<NoteDriver>(workload: id, text: text))
       case .delete:
         try FileManager.default.removeItem(at: file)
         return .success(nil)
@@ -105,12 +110,38 @@ private final class NoteDriver: Driver {
     return .success(
       names.map { name in
         let text = try? String(contentsOf: folder.appendingPathComponent(name), encoding: .utf8)
-        return NoteObservation(workload: name, text: text ?? "")
+        return NoteObservation<NoteDriver>(workload: name, text: text ?? "")
       })
   }
 
   func reports() -> AsyncStream<NodeReport> { stream }
   func look() { reporter.yield(.stale) }
+}
+
+/// Notes again, of a kind that runs on nodes.
+private final class PlacedNoteDriver: Driver {
+  static let kinds = [
+    ControlledKind(NoteKind.definition(named: "Memo").at(.node { _ in NodeNeeds() })) {
+      NoteCore<PlacedNoteDriver>(resource: $0)
+    }
+  ]
+
+  let texts = Mutex<[WorkloadID: String]>([:])
+
+  func perform(_ command: NoteCommand<PlacedNoteDriver>) async -> Result<(any WorkloadObservation)?, NodeFailure> {
+    guard case .write(let id, let text) = command else {
+      texts.withLock { $0[command.workload] = nil }
+      return .success(nil)
+    }
+    texts.withLock { $0[id] = text }
+    return .success(NoteObservation<PlacedNoteDriver>(workload: id, text: text))
+  }
+
+  func list() async -> Result<[any WorkloadObservation], NodeFailure> {
+    .success(texts.withLock { $0.map { NoteObservation<PlacedNoteDriver>(workload: $0.key, text: $0.value) } })
+  }
+
+  func reports() -> AsyncStream<NodeReport> { AsyncStream { _ in } }
 }
 
 /// A new kind needs no change to the control loop.
@@ -153,5 +184,55 @@ private final class NoteDriver: Driver {
     try await store.delete(note.key)
     try await expect([])
     await controller.stop()
+  }
+
+  @Test func aFollowerKeepsToItsNodeUntilItLeads() async throws {
+    let folder = FileManager.default.temporaryDirectory.appendingPathComponent("aether-notes-\(UUID().uuidString)")
+    let notes = folder.appendingPathComponent("notes")
+    try FileManager.default.createDirectory(at: notes, withIntermediateDirectories: true)
+    defer { try? FileManager.default.removeItem(at: folder) }
+    let store = try ResourceStore(path: folder.appendingPathComponent("store").path)
+    defer { store.close() }
+    func declare(_ kind: String, _ name: String) async throws -> Resource {
+      try await store.create(
+        Resource(kind: kind, metadata: Metadata(name: name, owner: "o"), spec: ["text": .string(name)]))
+    }
+    func place(_ resource: Resource, on node: String) async throws {
+      _ = try await store.transaction([.place(resource.key, uid: resource.metadata.uid, node: node, status: [:])])
+    }
+    func until(_ location: SourceLocation = #_sourceLocation, _ holds: () async throws -> Bool) async throws {
+      for _ in 0..<3000 {
+        if try await holds() { return }
+        try await Task.sleep(for: .milliseconds(20))
+      }
+      Issue.record("never held", sourceLocation: location)
+    }
+    // What an earlier leader has done for a note must be taken over, not removed or done again.
+    let note = try await declare("Note", "leader's")
+    let file = notes.appendingPathComponent(note.metadata.uid)
+    try Data("leader's".utf8).write(to: file)
+    try FileManager.default.setAttributes([.modificationDate: Date(timeIntervalSince1970: 1)], ofItemAtPath: file.path)
+    let (own, other) = (try await declare("Memo", "own"), try await declare("Memo", "other"))
+    try await place(own, on: "here")
+    try await place(other, on: "there")
+
+    let (membership, memos) = (Membership(node: "here", isLeader: false), PlacedNoteDriver())
+    let controller = Controller(store: store, drivers: [memos, NoteDriver(folder: notes)], membership: membership)
+    try await controller.start()
+    try await until { try await store.get(own.key).phase == "Written" }
+    #expect(try await store.get(note.key).phase == nil)
+
+    membership.lead()
+    try await until { try await store.get(note.key).phase == "Written" }
+    let changedAt = try FileManager.default.attributesOfItem(atPath: file.path)[.modificationDate] as? Date
+    #expect(changedAt == Date(timeIntervalSince1970: 1))
+    #expect(memos.texts.withLock { Array($0.values) } == ["own"])
+    #expect(try await store.get(other.key).phase == nil)
+
+    try await place(own, on: "there")
+    try await place(other, on: "here")
+    try await until { memos.texts.withLock { Array($0.values) } == ["other"] }
+    await controller.stop()
+    #expect(try await store.get(own.key).phase == nil)
   }
 }

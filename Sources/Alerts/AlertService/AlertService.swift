@@ -86,7 +86,7 @@ public final class AlertService: Service {
     let kinds = gateway.kinds.kinds.map(\.kind)
     let courier = Courier(secrets: secrets, loop: group.next(), url: gateway.configuration.origin)
     served.withLock { $0 = (kinds, courier) }
-    let task = Task { await supervise(kinds, courier) }
+    let task = Task { if await gateway.membership.leadership() { await supervise(kinds, courier) } }
     return {
       task.cancel()
       await task.value

@@ -86,8 +86,9 @@ public struct CellService: Service, NodeProvider {
 
   public func stop(endsWork: Bool) async {
     if endsWork {
+      let cells = await node.list()
       await node.endWork()
-      do throws(StoreError) { try await ProcessHistory.noteOrderlyEnd(in: store) } catch {
+      do throws(StoreError) { try await ProcessHistory.noteOrderlyEnd(of: cells, in: store) } catch {
         Logger("aetherd").error("processes will be shown as lost after the next start", ["error": .init(error)])
       }
     }
@@ -96,13 +97,14 @@ public struct CellService: Service, NodeProvider {
 
   public static func endWork(_ settings: Settings, _ folders: ServiceFolders) async throws {
     let node = try await NodeRuntime.start(options(settings, folders))
+    let cells = await node.list()
     await node.endWork()
     await node.shutdown()
     let path = folders.state + "/store"
     guard Files.isDirectory(path) else { return }
     let store = try ResourceStore(path: path)
     defer { store.close() }
-    try await ProcessHistory.noteOrderlyEnd(in: store)
+    try await ProcessHistory.noteOrderlyEnd(of: cells, in: store)
   }
 
   private static func options(_ settings: Settings, _ folders: ServiceFolders) -> NodeRuntime.Options {

@@ -1,6 +1,7 @@
 import Control
 import JSON
 import Model
+import Node
 import Store
 
 /// What the restart rule depends on: the runs so far, and how they ended. Every run and every end counts once, however
@@ -134,11 +135,15 @@ extension ProcessHistory {
 extension ProcessHistory {
   /// Notes that the running processes were stopped together with the node, and did not fail: the next daemon starts them
   /// again, whatever their restart policy.
-  static func noteOrderlyEnd(in store: ResourceStore) async throws(StoreError) {
+  ///
+  /// - Parameter cells: those of this node; the store of a control plane also has the processes of others.
+  static func noteOrderlyEnd(of cells: [CellStatus], in store: ResourceStore) async throws(StoreError) {
+    let own = Set(cells.flatMap(\.processes).map(\.configuration.id))
     var next: String?
     repeat {
       let page = try await store.list(kind: "Process", limit: StoreLimits.transactionWritesMax, continue: next)
       let writes = page.items.compactMap { resource -> Write? in
+        guard resource.metadata.node == nil || own.contains(resource.metadata.uid) else { return nil }
         var history = ProcessHistory(status: resource.status)
         guard history.current != nil, case .object(var status) = resource.status else { return nil }
         history.isStopping = true

@@ -162,7 +162,7 @@ extension CellRoutes {
   /// Their commands have ended with the last daemon.
   func finishInterruptedRuns() async throws {
     for cell in try await gateway.store.all(kind: "Cell")
-    where cell.metadata.annotations[CellRoutes.runAnnotation] != nil {
+    where cell.metadata.annotations[CellRoutes.runAnnotation] != nil && gateway.membership.hosts(cell) {
       // A full disk must not keep the daemon from starting; the mark then stays for the next start.
       _ = try? await finishRun(in: cell, hasFailed: false)
     }

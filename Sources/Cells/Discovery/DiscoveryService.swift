@@ -25,7 +25,7 @@ public struct DiscoveryService: Service {
   }
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
-    let task = Task { await registry.follow(gateway.store, on: group.next()) }
+    let task = Task { await registry.follow(gateway.store, gateway.membership, on: group.next()) }
     return {
       task.cancel()
       await task.value

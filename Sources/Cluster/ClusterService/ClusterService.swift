@@ -20,20 +20,27 @@ public struct ClusterService: Service, RelayProvider {
   let node: ClusterNode?
   private let joining: Joining
   private let forwarding: Forwarding
+  /// `nil` unless the store is etcd.
+  private let planes: Planes?
 
   public init(_ settings: ClusterSettings, _ context: ServiceContext) async throws {
     if let failure = settings.failure { throw failure }
     (self.settings, self.context) = (settings, context)
     content = try Content(context, links)
+    planes = try await Planes(settings.planes, context)
     node = try await ClusterNode(settings, context, links, content)
     joining = Joining(settings, context, node)
     forwarding = Forwarding(context, links)
 
-    if settings.role == .controlPlane { context.membership.lead() }
+    guard settings.role == .controlPlane, planes == nil else { return }
+    try await context.membership.prepareToLead()
+    context.membership.lead()
   }
 
   public var relay: (any Relay)? { settings.role == .single ? nil : forwarding }
-  public var front: HTTPMiddleware? { settings.role == .controlPlane ? forwarding.front : nil }
+  public var front: HTTPMiddleware? {
+    settings.role == .controlPlane ? planes?.catchingUp(before: forwarding.front) ?? forwarding.front : nil
+  }
   public var adapter: HTTPMiddleware? { settings.role == .controlPlane ? forwarding.adapt : nil }
 
   public func admit(_ resource: Resource, previous: Resource?) throws(APIError) -> Resource {
@@ -48,7 +55,8 @@ public struct ClusterService: Service, RelayProvider {
   }
 
   public func intercept(_ route: Route, _ gateway: Gateway) -> Route {
-    let route = ClusterRoutes(gateway: gateway, node: node, joining: joining).guarding(route)
+    let route = ClusterRoutes(gateway: gateway, node: node, joining: joining).guarding(
+      planes?.publishing(route) ?? route)
     return settings.role == .controlPlane ? forwarding.intercept(route, gateway) : route
   }
 
@@ -60,8 +68,10 @@ public struct ClusterService: Service, RelayProvider {
     let endForwarding = forwarding.serve(gateway, on: group, isControlPlane: settings.role == .controlPlane)
     // Handlers of streams are registered above this line.
     let endNode = try node.serve(gateway, on: group) { await lead(gateway) }
+    let endElection = await planes?.serve(redial: node.uplink.redial)
     return {
       contentWork.cancel()
+      await endElection?()
       await endNode()
       await contentWork.value
       endForwarding()
@@ -76,5 +86,5 @@ public struct ClusterService: Service, RelayProvider {
     await scheduler.run()
   }
 
-  public func stop(endsWork: Bool) async {}
+  public func stop(endsWork: Bool) async { await planes?.stop() }
 }

@@ -26,6 +26,7 @@ public struct ClusterSettings: ServiceSettings {
   /// After this much silence a session ends.
   private(set) var timeout = Duration.seconds(10)
   private(set) var certificateLifetime = Duration.seconds(365 * 86_400)
+  private(set) var planes = PlaneSettings()
 
   // Known after `enter`.
   private(set) var role = Role.single
@@ -51,6 +52,7 @@ public struct ClusterSettings: ServiceSettings {
     join = try reader.optionalString("join")
     timeout = try duration("timeout", 1...600, "1s to 10m") ?? timeout
     certificateLifetime = try duration("certificateLifetime", 3...31_536_000, "3s to 365d") ?? certificateLifetime
+    try planes.read(&reader)
     try reader.refuseUnknown()
     if join?.hasPrefix("/") == false {
       throw .invalid("cluster.join", "is not an absolute path", accepted: "the path of a file with the token")

@@ -28,10 +28,13 @@ struct Admitter: Sendable {
 
     let browser = BrowserRequest(request, context)
     for name in [BrowserRequest.proofHeader, "cookie", "authorization"] { request.head.headers.remove(name) }
+    // Without the store no session is certain, and the gateway refuses the request as unavailable.
+    let isKnown = (try? await service.store.refresh(for: browser)) != nil
     let id = service.store.table.withLock { $0.session(of: browser, now: .now())?.id }
     // The gateway asks, so that it limits and audits a refusal like any other.
     let identify: @Sendable () throws(APIError) -> Caller = { () throws(APIError) in
       try browser.requireOwnOrigin()
+      guard isKnown else { throw APIError(.unavailable, "the store of the cluster cannot be reached") }
       return try caller(of: id)
     }
     context[Admission.self] = .session(identify)
@@ -44,7 +47,7 @@ struct Admitter: Sendable {
         try await withThrowingTaskGroup(of: Void.self) { group in
           group.addTask { try await produce(writer) }
           group.addTask {
-            repeat { try await Task.sleep(for: Self.checkInterval) } while lasts(id, with: roles)
+            repeat { try await Task.sleep(for: Self.checkInterval) } while await lasts(id, with: roles)
             throw APIError(.unauthenticated, "the session has ended")
           }
           defer { group.cancelAll() }
@@ -59,7 +62,7 @@ struct Admitter: Sendable {
           repeat {
             try await Task.sleep(for: Self.checkInterval)
             guard await connection.loop.run({ connection.isOpen }) else { return }
-          } while lasts(id, with: roles)
+          } while await lasts(id, with: roles)
           await connection.loop.run { connection.abort() }
         }
         return makeHandler(connection)
@@ -79,8 +82,9 @@ struct Admitter: Sendable {
   }
 
   /// With other roles the page has to ask anew.
-  private func lasts(_ id: String?, with roles: Set<String>?) -> Bool {
-    roles != nil && (try? caller(of: id))?.roles == roles
+  private func lasts(_ id: String?, with roles: Set<String>?) async -> Bool {
+    guard let id, (try? await service.store.refresh([id])) != nil else { return false }
+    return roles != nil && (try? caller(of: id))?.roles == roles
   }
 
   /// What workloads have written is never a page of the console's origin, nor kept on the browser's disk.

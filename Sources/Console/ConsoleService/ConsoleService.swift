@@ -1,9 +1,12 @@
+import Control
+import Crypto
 import Gateway
 import HTTP
 import HTTPServer
 import Logging
 import Model
 import Net
+import Store
 import Synchronization
 
 /// Serves the console, and signs browsers in. Described in `docs/reference/console.md`.
@@ -19,9 +22,21 @@ public final class ConsoleService: Service {
 
   public init(_ settings: ConsoleSettings, _ context: ServiceContext) throws {
     self.settings = settings
-    store = SessionStore(folder: context.folders.state + "/console", settings)
-    provider = settings.isEnabled ? try settings.provider.map { try Provider($0) } : nil
+    let shared = context.store.isShared ? SharedSessions(store: context.store) : nil
+    store = SessionStore(folder: context.folders.state + "/console", settings, shared: shared)
+    provider = settings.isEnabled ? try settings.provider.map { try Provider($0, key: Self.providerKey(context)) } : nil
     site = Site(folder: settings.folder)
+  }
+
+  /// A browser may come back from the provider to another control plane than it has left.
+  private static func providerKey(_ context: ServiceContext) throws -> Crypto.Secret {
+    let (key, name) = (Crypto.Secret.random(32), "console/provider.key")
+    guard context.store.isShared else { return key }
+    context.membership.files.share(name, reload: nil)
+    if let stored = try ProtectedFile.read("\(context.folders.state)/\(name)") { return stored }
+    try ProtectedFile.makeDirectory(context.folders.state + "/console", mode: 0o700)
+    try ProtectedFile.write(key, to: "\(context.folders.state)/\(name)")
+    return key
   }
 
   public var adapter: HTTPMiddleware? {

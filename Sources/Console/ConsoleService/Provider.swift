@@ -10,7 +10,7 @@ import Synchronization
 /// Signs in with an OpenID Connect provider: the authorization code flow with PKCE (RFC 7636).
 ///
 /// Nothing is stored for a sign-in under way, so that nobody can push out those of others. The page keeps an
-/// `attempt`, from which state, nonce and code verifier are derived with a key of this process.
+/// `attempt`, from which state, nonce and code verifier are derived with a key of this process, or of the cluster.
 final class Provider: Sendable {
   private static let attemptLifetime = Duration.seconds(600)
   private static let discoveryLifetime = Duration.seconds(600)
@@ -25,13 +25,13 @@ final class Provider: Sendable {
   }
 
   let settings: ProviderSettings
-  private let key = Secret.random(32)
+  private let key: Secret
   /// One request at a time, whose result all share.
   private let discovery = Mutex<Task<Result<Endpoints, APIError>, Never>?>(nil)
 
   /// - Throws: if the file with the client secret cannot be read.
-  init(_ settings: ProviderSettings) throws(APIError) {
-    self.settings = settings
+  init(_ settings: ProviderSettings, key: Secret) throws(APIError) {
+    (self.settings, self.key) = (settings, key)
     _ = try clientSecret()
   }
 

@@ -65,7 +65,7 @@ extension Session {
 }
 
 extension Session.Basis {
-  fileprivate var stored: JSON {
+  var stored: JSON {
     func list(_ roles: Set<String>) -> JSON { .array(roles.sorted().map { .string($0) }) }
     switch self {
     case .credential(.account(let uid)): return ["type": "account", "uid": .integer(Int64(uid))]
@@ -81,7 +81,7 @@ extension Session.Basis {
     }
   }
 
-  fileprivate init?(stored json: JSON) {
+  init?(stored json: JSON) {
     let (issuer, user, roles) = (json["issuer"].text, json["user"].text, Set(json["roles"].words))
     let until = Timestamp(milliseconds: json["until"].whole)
     switch json["type"].text {

@@ -6,6 +6,7 @@ import HTTPServer
 import JSON
 import Model
 import Net
+import Store
 
 /// Routes that begin, list and end sessions. Described in `schemas/console.yaml`.
 struct SessionRoutes: Sendable {
@@ -44,7 +45,7 @@ struct SessionRoutes: Sendable {
     let ticket = SessionTable.Ticket(
       user: try gateway.access.authenticate(credential).account, credential: credential,
       expiresAt: now + SessionTable.ticketLifetime)
-    service.store.table.withLock { $0.add(ticket, key: SessionSecret.hash(secret), now: now) }
+    try await service.store.change { $0.add(ticket, key: SessionSecret.hash(secret), now: now) }
     let answer: JSON = [
       "url": .string("\(origin)\(Site.prefix)#ticket=\(secret)"), "expiresAt": .string(ticket.expiresAt.description),
     ]
@@ -78,6 +79,7 @@ struct SessionRoutes: Sendable {
 
     // The browser is about to lose the cookie that it had. For the same user, its other tabs keep their streams.
     let now = Timestamp.now()
+    try await service.store.refresh(for: browser)
     let earlier = service.store.table.withLock { $0.session(of: browser, now: now) }
     let id = earlier.flatMap { $0.user.isExactly(caller.account) ? $0.id : nil } ?? Hex.encode(SecureRandom.bytes(8))
     let (cookie, proof) = ("\(id).\(SessionSecret.make())", SessionSecret.make())
@@ -86,7 +88,7 @@ struct SessionRoutes: Sendable {
       basis: basis, origin: browser.origin, remote: context.peer.address.host,
       browser: String(decoding: (request.headers["user-agent"] ?? "").utf8.prefix(200), as: UTF8.self),
       createdAt: now, usedAt: now, expiresAt: min(caller.expiresAt, now + service.settings.lifetime))
-    service.store.table.withLock { table in
+    try await service.store.change { table in
       table.end { $0.id == earlier?.id }
       table.add(session, now: now)
     }
@@ -106,7 +108,11 @@ struct SessionRoutes: Sendable {
     let credential: Credential
     if let secret = try reader.optionalString("ticket") {
       try reader.refuseUnknown()
-      guard let found = service.store.table.withLock({ $0.redeem(SessionSecret.hash(secret), now: .now()) }) else {
+      let found: Credential?
+      do { found = try await service.store.change { $0.redeem(SessionSecret.hash(secret), now: .now()) } } catch {
+        throw error.apiError
+      }
+      guard let found else {
         throw APIError(.unauthenticated, "this address has been used, or is older than a minute", field: "ticket")
       }
       (method, credential) = (.ticket, found)
@@ -128,7 +134,7 @@ struct SessionRoutes: Sendable {
   @Sendable private func list(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     try check(request)
     let caller = try context.caller()
-    let sessions = service.store.table.withLock { $0.live(now: .now()) }.values
+    let sessions = try await service.store.change { $0.live(now: .now()) }.values
       .filter { reaches($0, caller) && (try? service.caller(named: $0.user, $0.basis, gateway.access)) != nil }
       .sorted { ($0.createdAt, $0.id) > ($1.createdAt, $1.id) }
     let current = context[CurrentSession.self]
@@ -139,7 +145,7 @@ struct SessionRoutes: Sendable {
     try check(request)
     let (caller, current, given) = (try context.caller(), context[CurrentSession.self], context.parameter("id"))
     let id = given == "current" ? current ?? given : given
-    guard service.store.table.withLock({ $0.end { $0.id == id && reaches($0, caller) } }) > 0 else {
+    guard try await service.store.change({ $0.end { $0.id == id && reaches($0, caller) } }) > 0 else {
       throw APIError(.notFound, "there is no session \"\(id.prefix(80))\"")
     }
     guard await service.store.save() else {

@@ -4,9 +4,11 @@ import Glibc
 import JSON
 import Logging
 import Model
+import Store
 import Synchronization
 
-/// The sessions, in memory and in the file `sessions.json`, from which they are read after a restart.
+/// The sessions, in memory and in the file `sessions.json`, from which they are read after a restart. Several
+/// control planes keep them in their store instead.
 final class SessionStore: Sendable {
   private static let format: Int64 = 1
   /// After a crash, the last use of a session is known this exactly.
@@ -16,13 +18,14 @@ final class SessionStore: Sendable {
   /// The port that the listener without TLS had last: browsers keep drafts and proofs by origin.
   let port = Mutex<UInt16?>(nil)
   private let folder: String
+  private let shared: SharedSessions?
   private let savedAt = Mutex(Timestamp.now())
   private let writing = DispatchQueue(label: "aether.console")
   private let logger = Logger("console")
 
   /// A file that cannot be read only means that everybody signs in again.
-  init(folder: String, _ settings: ConsoleSettings) {
-    self.folder = folder
+  init(folder: String, _ settings: ConsoleSettings, shared: SharedSessions? = nil) {
+    (self.folder, self.shared) = (folder, shared)
     table = Mutex(SessionTable(idleTimeout: settings.idleTimeout, lifetime: settings.lifetime))
     do {
       let json = try JSON.parse(Files.read(path, limit: 16 << 20))
@@ -38,6 +41,36 @@ final class SessionStore: Sendable {
   }
 
   private var path: String { folder + "/sessions.json" }
+
+  /// Learns what other control planes have done to these sessions, and tells them of uses.
+  func refresh(_ ids: [String]) async throws(StoreError) {
+    guard let shared else { return }
+    for id in ids {
+      let stored = try await shared.session(id)
+      table.withLock { $0.take(stored, id: id) }
+      guard let stored, let usedAt = table.withLock({ $0.sessions[id]?.usedAt }),
+        usedAt - stored.usedAt > min(Self.savingInterval, table.withLock { $0.idleTimeout } / 4)
+      else { continue }
+      // The next request tries again.
+      try? await shared.noteUse(of: id, at: usedAt)
+    }
+  }
+
+  /// Before a request is admitted: the session may have begun or ended elsewhere a moment ago.
+  func refresh(for browser: BrowserRequest) async throws(StoreError) {
+    try await shared?.store.catchUp()
+    try await refresh(browser.claims.map(\.0))
+  }
+
+  /// Changes sessions and tickets, as all control planes know them.
+  @discardableResult func change<Value: Sendable>(_ body: (inout SessionTable) -> Value) async throws(StoreError)
+    -> Value
+  {
+    guard let shared else { return table.withLock { body(&$0) } }
+    let (value, changed) = try await shared.change(table.withLock { $0 }, body)
+    table.withLock { $0 = changed }
+    return value
+  }
 
   /// Notes a use.
   ///
@@ -60,7 +93,7 @@ final class SessionStore: Sendable {
   }
 
   private func write() -> Bool {
-    let sessions = table.withLock { $0.live(now: .now()) }.values.map(\.stored)
+    let sessions = shared == nil ? table.withLock { $0.live(now: .now()) }.values.map(\.stored) : []
     let port = port.withLock { $0 }
     guard !sessions.isEmpty || port != nil || Files.exists(path) else { return true }
     let json: JSON = [

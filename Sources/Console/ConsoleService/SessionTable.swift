@@ -1,4 +1,5 @@
 import Gateway
+import JSON
 import Model
 
 /// Sessions by their ids, and tickets by their hashes. A value without I/O: the time is a parameter.
@@ -77,6 +78,46 @@ struct SessionTable: Sendable {
   /// Succeeds once for each ticket.
   mutating func redeem(_ key: String, now: Timestamp) -> Credential? {
     tickets.removeValue(forKey: key).flatMap { now < $0.expiresAt ? $0.credential : nil }
+  }
+
+  // MARK: Records of a shared store
+
+  /// By the id of a session, or the key of a ticket.
+  var records: [String: JSON] {
+    sessions.mapValues(\.stored).merging(
+      tickets.mapValues { ticket in
+        [
+          "user": .string(ticket.user), "ticket": Session.Basis.credential(ticket.credential).stored,
+          "expiresAt": .integer(ticket.expiresAt.milliseconds),
+        ]
+      }
+    ) { session, _ in session }
+  }
+
+  func replacing(with records: [(name: String, json: JSON)]) -> SessionTable {
+    var table = self
+    (table.sessions, table.tickets) = (
+      sessions.filter { [names = Set(records.map(\.name))] in names.contains($0.key) }, [:]
+    )
+    for (name, json) in records {
+      if case .credential(let credential) = json["ticket"].flatMap(Session.Basis.init(stored:)) {
+        table.tickets[name] = Ticket(
+          user: json["user"].text, credential: credential, expiresAt: Timestamp(milliseconds: json["expiresAt"].whole))
+      } else {
+        table.take(Session(stored: json), id: name)
+      }
+    }
+    return table
+  }
+
+  /// Keeps a later use that is known only here.
+  ///
+  /// - Parameter stored: `nil`: it has ended.
+  mutating func take(_ stored: Session?, id: String) {
+    let usedAt = sessions.removeValue(forKey: id)?.usedAt
+    guard var session = stored else { return }
+    session.usedAt = max(session.usedAt, usedAt ?? session.usedAt)
+    restore(session)
   }
 
   private static func makeRoom<Entry>(

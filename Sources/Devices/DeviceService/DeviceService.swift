@@ -21,7 +21,10 @@ public struct DeviceService: Service {
     group = try EventLoopGroup(count: 1, name: "aether-devices")
     hub = try Hub(try settings.resolved(), context, loop: group.next())
     transports = Transports(hub, group: group, state: context.folders.state, runtime: context.folders.runtime)
-    try await hub.load()
+    context.membership.files.share("devices.key", reload: nil)
+    // Read when the listeners open.
+    context.membership.files.share("device-ports.json") {}
+    try await context.membership.beforeLeading { [hub] in try await hub.load() }
   }
 
   public var driver: (any Driver)? { hub }
@@ -32,7 +35,7 @@ public struct DeviceService: Service {
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
     await hub.prepare(gateway)
-    try await transports.start()
+    try await gateway.membership.beforeLeading { try await transports.start() }
     return {
       await hub.stop()
       await transports.stop()

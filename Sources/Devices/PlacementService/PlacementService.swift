@@ -27,7 +27,8 @@ public struct PlacementService: Service {
     guard let links = context.service((any DeviceLinks).self), let history = context.service((any DeviceHistory).self)
     else { throw APIError(.unavailable, "placements need the services of devices and of their telemetry") }
     placers = Placers(Surroundings(links: links, history: history, folder: folder), store: context.store)
-    try await placers.open()
+    context.membership.files.share("placements") {}
+    try await context.membership.beforeLeading { [placers] in try await placers.open() }
   }
 
   public var driver: (any Driver)? { placers }
@@ -35,7 +36,7 @@ public struct PlacementService: Service {
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
     placers.surroundings.approvals.withLock { $0 = gateway.configuration.policy.approvals }
-    let following = Task { [placers] in await placers.run() }
+    let following = Task { [placers] in if await gateway.membership.leadership() { await placers.run() } }
     return { [placers] in
       following.cancel()
       await following.value

@@ -67,7 +67,7 @@ public struct RolloutService: Service, ArtifactKeeper {
     store = context.store
     artifacts = try ArtifactStore(root: "\(context.folders.state)/\(Self.folder)", limits: limits)
     let inbox = Inbox()
-    targets = try await Targets(
+    targets = Targets(
       Records(store: store), pollInterval: settings.pollInterval, statuses: context.service((any PolledDevices).self),
       changed: inbox.touch)
     runner = RolloutRunner(
@@ -76,6 +76,7 @@ public struct RolloutService: Service, ArtifactKeeper {
       if case .received = event { return }
       inbox.touch(device)
     }
+    try await context.membership.beforeLeading { [targets] in try await targets.load() }
   }
 
   public var bodyBytesMax: Int { artifacts.limits.artifactBytesMax }
@@ -117,8 +118,12 @@ public struct RolloutService: Service, ArtifactKeeper {
   }
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
-    try await runner.load(gateway.configuration.policy.approvals)
-    let tasks = [Task { await runner.run() }, Task { await targets.watchSilence() }]
+    let membership = gateway.membership
+    try await membership.beforeLeading { try await runner.load(gateway.configuration.policy.approvals) }
+    let tasks = [
+      Task { if await membership.leadership() { await runner.run() } },
+      Task { if await membership.leadership() { await targets.watchSilence() } },
+    ]
     return {
       for task in tasks { task.cancel() }
       for task in tasks { await task.value }

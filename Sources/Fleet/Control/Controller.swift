@@ -16,6 +16,8 @@ public actor Controller {
   /// Those that take part: drivers of the control plane only once this daemon leads.
   private var drivers: [any Driver]
   private var waitingDrivers: [any Driver]
+  /// Follows ``Membership/isLeader`` in the step in which the leader's resources are listed.
+  private var isLeading: Bool
   private let sites: [String: Site]
   private var following: Task<Void, Never>?
   /// The driver of each kind.
@@ -48,12 +50,12 @@ public actor Controller {
       let kinds = type(of: driver).kinds
       return !isLeader && !kinds.isEmpty && !kinds.contains { $0.definition.site.isNode }
     }
-    (self.drivers, waitingDrivers) = (drivers.filter { !waits($0) }, drivers.filter(waits))
+    (self.drivers, waitingDrivers, isLeading) = (drivers.filter { !waits($0) }, drivers.filter(waits), isLeader)
     sites = drivers.flatMap { type(of: $0).kinds }.reduce(into: [:]) { $0[$1.definition.kind] = $1.definition.site }
     var byKind: [String: any Driver] = [:]
     for driver in drivers { for kind in type(of: driver).kinds { byKind[kind.definition.kind] = driver } }
     self.byKind = byKind
-    core = ControlCore(kinds: drivers.flatMap { type(of: $0).kinds })
+    core = ControlCore(kinds: drivers.flatMap { type(of: $0).kinds }, isInCluster: membership.node != nil)
   }
 
   // MARK: Lifecycle
@@ -65,7 +67,7 @@ public actor Controller {
     let reports = drivers.map { $0.reports() }
     follow(reports, and: try await listResources())
     work.append(Task { [weak self] in await self?.sampleUsage() })
-    guard !waitingDrivers.isEmpty else { return }
+    guard !isLeading else { return }
     work.append(Task { [weak self, membership] in if await membership.leadership() { await self?.lead() } })
   }
 
@@ -86,7 +88,7 @@ public actor Controller {
     let reports = waitingDrivers.map { $0.reports() }
     repeat {
       guard let (all, revision) = try? await stored() else { continue }
-      (drivers, waitingDrivers) = (drivers + waitingDrivers, [])
+      (drivers, waitingDrivers, isLeading) = (drivers + waitingDrivers, [], true)
       step(.driversAdded)
       step(.resourcesListed(all.filter(isResponsible)))
       return follow(reports, and: revision)
@@ -94,7 +96,10 @@ public actor Controller {
   }
 
   private func isResponsible(for resource: Resource) -> Bool {
-    sites[resource.kind]?.isNode == true ? membership.hosts(resource) : waitingDrivers.isEmpty
+    guard case .node(let needs) = sites[resource.kind] else { return isLeading }
+    // Work on devices passes to a new leader at once. Until its label has followed, it would be taken for undeclared work.
+    if membership.node != nil, resource.spec["device"] != nil, needs(resource).needsLeader { return isLeading }
+    return membership.hosts(resource)
   }
 
   /// Stops making decisions, and waits for the commands in progress, so that nothing is created while workloads are
@@ -252,12 +257,14 @@ public actor Controller {
     _ status: JSON, _ key: ResourceKey, _ uid: WorkloadID
   ) async -> ControlCore.StatusWrite {
     do throws(StoreError) {
-      // It may have been placed elsewhere in the meantime.
-      if membership.node != nil, let stored = try await store.find(key), !isResponsible(for: stored) { return .gone }
-      let resource = try await store.updateStatus(key, uid: uid, expected: nil, status: status)
+      // It may have been placed elsewhere in the meantime, or be so before the write arrives.
+      let stored = membership.node == nil ? nil : try await store.find(key)
+      if let stored, !isResponsible(for: stored) { return .gone }
+      let resource = try await store.updateStatus(key, uid: uid, expected: stored?.metadata.revision, status: status)
       return .written(revision: resource.metadata.revision)
     } catch {
       if error.meansGone { return .gone }
+      if case .conflict = error { return .overtaken }
       logger.error("cannot write status", ["resource": .init(key), "error": .init(error)])
       return .failed(error.description)
     }

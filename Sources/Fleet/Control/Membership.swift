@@ -12,10 +12,12 @@ public final class Membership: Sendable {
     var waitCount = 0
     var represented: [String: Set<String>] = [:]
     var others: (any OtherNodes)?
+    var preparations: [@Sendable () async throws -> Void] = []
   }
 
   /// The name of this node.
   public let node: String?
+  public let files = SharedFiles()
   private let state: Mutex<State>
   /// Of moves that an earlier daemon has not finished. Set before the control loop starts.
   public let initialHolds = Mutex<[WorkloadID: Hold]>([:])
@@ -26,6 +28,18 @@ public final class Membership: Sendable {
   }
 
   public var isLeader: Bool { state.withLock { $0.isLeader } }
+
+  /// For what only the leader holds, such as listeners and what it has read from the store: done at once if this daemon
+  /// leads, else just before it does, in the order of the calls. While the daemon starts its services.
+  public func beforeLeading(_ prepare: @escaping @Sendable () async throws -> Void) async throws {
+    if isLeader { return try await prepare() }
+    state.withLock { $0.preparations.append(prepare) }
+  }
+
+  /// After an election, and before ``lead()``.
+  public func prepareToLead() async throws {
+    for prepare in state.withLock({ exchange(&$0.preparations, with: []) }) { try await prepare() }
+  }
 
   public func lead() {
     let waiting = state.withLock { state in
@@ -62,7 +76,12 @@ public final class Membership: Sendable {
   public func hosts(_ resource: Resource) -> Bool {
     guard let node else { return true }
     guard let placed = resource.metadata.node else { return false }
-    return placed == node || state.withLock { $0.isLeader && $0.represented[placed]?.contains(resource.kind) == true }
+    return placed == node || isLeader && wouldRepresent(resource)
+  }
+
+  /// Whether it is on a node without a daemon, and so the leader's.
+  public func wouldRepresent(_ resource: Resource) -> Bool {
+    state.withLock { $0.represented[resource.metadata.node ?? ""]?.contains(resource.kind) == true }
   }
 
   public var others: (any OtherNodes)? {

@@ -161,6 +161,17 @@ public final class CertificateIssuer: Sendable {
     }
   }
 
+  /// Reads the list of issued certificates again, after another control plane has changed it.
+  public func reloadIssued() async throws(IdentityError) {
+    try await serially { [self] () throws(IdentityError) in
+      let issued = try CertificateIssuer.list(root)
+      state.withLock { state in
+        state.trust.issued = issued
+        state.revision += 1
+      }
+    }
+  }
+
   private func serially<Value: Sendable>(
     _ body: @escaping @Sendable () throws(IdentityError) -> Value
   ) async throws(IdentityError) -> Value {

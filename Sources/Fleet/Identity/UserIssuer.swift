@@ -34,6 +34,10 @@ public final class UserIssuer: Sendable {
       return key
     }
     let path = "\(directory)/users.json"
+    return try UserIssuer(key: key, path: path, authority: authority, list: read(path))
+  }
+
+  private static func read(_ path: String) throws(IdentityError) -> UserList {
     var list = UserList()
     if let stored = try wrapping({ () throws(CryptoError) in try ProtectedFile.read(path, sizeMax: 64 << 20) }) {
       do {
@@ -43,7 +47,7 @@ public final class UserIssuer: Sendable {
         throw .malformedUsers("\(path): \(reason)")
       } catch { throw .malformedUsers("\(path): \(error)") }
     }
-    return try UserIssuer(key: key, path: path, authority: authority, list: list)
+    return list
   }
 
   private init(key: PrivateKey, path: String, authority: Certificate, list: UserList) throws(IdentityError) {
@@ -109,6 +113,12 @@ public final class UserIssuer: Sendable {
       }
     }
     return try result.get()
+  }
+
+  /// Reads the list again, after another control plane has changed it. Blocks.
+  public func reload() throws(IdentityError) {
+    let stored = try Self.read(path)
+    list.withLock { $0 = stored }
   }
 
   /// Issues a new token. It has no `iat`, so that it stays valid when a clock is set back.

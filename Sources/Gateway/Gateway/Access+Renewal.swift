@@ -1,3 +1,4 @@
+import Control
 import Crypto
 import Identity
 import Model
@@ -22,6 +23,14 @@ extension Access {
       throw APIError(.unavailable, "the new certificates cannot be used: \(error)")
     }
     return renewed
+  }
+
+  /// Has all control planes know the same callers. Each issues the certificates of its own listeners.
+  public func share(by files: SharedFiles) {
+    files.share("pki/ca-earlier.pem", "pki/ca.key", "pki/ca.pem") { try await renewCertificates() }
+    files.share("pki/issued.json") { try await certificates.reloadIssued() }
+    files.share("issuer/users.json") { try users.reload() }
+    files.share("issuer/users.key", "issuer/development-issuer.key", reload: nil)
   }
 
   /// Renews certificates in time, until the task is cancelled.

@@ -32,7 +32,7 @@ struct JobCore: Sendable {
   private var completed, failed, skipped: Int64
   private var lastSuccessAt: Timestamp?
   private var conditions: ConditionSet
-  /// Why the process of the present run has not started.
+  /// Why the process of the present run has not started, or is out of reach.
   private var obstacle: (reason: String, message: String)?
 
   init(_ job: Resource, _ spec: JobSpec) {
@@ -104,7 +104,9 @@ struct JobCore: Sendable {
       let (reason, message) = own.0 == "Stopped" ? stopping ?? ("Cancelled", "its process was stopped") : own
       return end(reason, message, at: (exit?["finishedAt"]).time ?? now)
     }
-    if process.phase == "Pending" { obstacle = (status["reason"].text, status["message"].text) }
+    if process.phase == "Pending" || process.phase == "Unknown" {
+      obstacle = (status["reason"].text, status["message"].text)
+    }
     guard stopping == nil, !process.isDeleting else { return }
     if let limit = limit(of: runs[index]), limit.at <= now {
       (runs[index].reason, runs[index].message) = (limit.reason, limit.message)

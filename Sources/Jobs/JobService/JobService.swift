@@ -69,7 +69,7 @@ public final class JobService<Processes: Service>: Service {
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
     approvals.withLock { $0 = gateway.configuration.policy.approvals }
     let scheduler = Scheduler(gateway: gateway, figures: figures)
-    let task = Task { await scheduler.run() }
+    let task = Task { if await gateway.membership.leadership() { await scheduler.run() } }
     return {
       task.cancel()
       await task.value

@@ -47,6 +47,29 @@ public final class SecretKeys: Sendable {
     }
   }
 
+  /// The same, but the key seals only after `keep` has put the new file where it outlives this machine.
+  public func rotate(keeping keep: () async throws(APIError) -> Void) async throws(APIError) {
+    let more = try keys.withLock { (keys) throws(APIError) in
+      // The file may have the key of another rotation that waits.
+      let more = try (stored() ?? keys) + [SealingKey(.random(SealingKey.byteCount))]
+      try SecretKeys.write(more, to: path)
+      return more
+    }
+    try await keep()
+    keys.withLock { if more.count > $0.count { $0 = more } }
+  }
+
+  /// Reads the file again, after another control plane has changed it.
+  public func reload() throws(APIError) {
+    try keys.withLock { (keys) throws(APIError) in keys = try stored() ?? keys }
+  }
+
+  private func stored() throws(APIError) -> [SealingKey]? {
+    let text: Secret?
+    do { text = try ProtectedFile.read(path, ownerOnly: true) } catch { throw SecretKeys.unusable(error) }
+    return try text.map { (text) throws(APIError) in try SecretKeys.parse(text, path) }
+  }
+
   // MARK: Values
 
   public static func isSealed(_ text: String) -> Bool { text.utf8.starts(with: mark.utf8) }

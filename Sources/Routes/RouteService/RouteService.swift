@@ -24,6 +24,8 @@ public struct RouteService: Service {
     }
     self.settings = settings
     store = context.store
+    // Read when they are needed.
+    context.membership.files.share("routes") {}
     let proxy = ReverseProxy(node: node, settings: settings, metrics: context.metrics)
     keeper = RouteKeeper(
       store: store, proxy: proxy, listeners: Listeners(proxy, settings),
@@ -63,7 +65,7 @@ public struct RouteService: Service {
   public func routes(_ gateway: Gateway) -> [Route] { [] }
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) -> @Sendable () async -> Void {
-    let task = Task { await keeper.run() }
+    let task = Task { if await gateway.membership.leadership() { await keeper.run() } }
     return {
       task.cancel()
       await task.value

@@ -9,7 +9,7 @@ extension SecretService: SecretSource {
     do { resource = try await store.get(ResourceKey(owner: owner, kind: SecretKind.name, name: name)) } catch {
       throw error.apiError
     }
-    return try values(of: resource)
+    return try await values(of: resource)
   }
 
   public func config(_ name: String, owner: String) async throws(APIError) -> [String: Secret] {
@@ -29,7 +29,7 @@ extension SecretService: SecretSource {
         throw error.apiError
       }
       if let resource = page.items.first(where: { SecretSpec.isFor(registry, $0.spec) }) {
-        let values = try values(of: resource)
+        let values = try await values(of: resource)
         guard let username = values["username"], let password = values["password"] else { return nil }
         return (String(decoding: username.exposed(), as: UTF8.self), password)
       }
@@ -38,7 +38,10 @@ extension SecretService: SecretSource {
     return nil
   }
 
-  private func values(of resource: Resource) throws(APIError) -> [String: Secret] {
+  private func values(of resource: Resource) async throws(APIError) -> [String: Secret] {
+    if let values = try? SecretSpec.opened(resource.spec, of: resource.key, by: keys) { return values }
+    // The leader may just have sealed it with a new key.
+    try await files.synchronize()
     do { return try SecretSpec.opened(resource.spec, of: resource.key, by: keys) } catch {
       throw APIError(.failedPrecondition, "secret \"\(resource.metadata.name)\" cannot be read: \(error.message)")
     }

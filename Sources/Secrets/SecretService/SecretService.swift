@@ -14,13 +14,15 @@ public struct SecretService: Service, SecretKeeper {
 
   public let keys: SecretKeys
   let store: ResourceStore
+  let files: SharedFiles
   private let logger = Logger("secrets")
 
   public init(_ settings: SecretSettings, _ context: ServiceContext) async throws {
     let path = context.folders.state + "/secrets.key"
     keys = try SecretKeys(path: path)
-    store = context.store
-    if keys.isNew, try await !store.list(kind: SecretKind.name, limit: 1).items.isEmpty {
+    (store, files) = (context.store, context.membership.files)
+    files.share("secrets.key") { [keys] in try keys.reload() }
+    if context.membership.isLeader, keys.isNew, try await !store.list(kind: SecretKind.name, limit: 1).items.isEmpty {
       logger.warning(
         "the stored secrets need the keys of an earlier file: add its lines to this one and restart the daemon",
         ["file": .string(path)])
@@ -43,7 +45,7 @@ public struct SecretService: Service, SecretKeeper {
   ///
   /// - Returns: the number of secrets, and of those that no key opens.
   func rotate() async throws -> (sealed: Int, unreadable: Int) {
-    try keys.rotate()
+    try await keys.rotate(keeping: files.synchronize)
     var sealed = 0
     var unreadable = 0
     var next: String?

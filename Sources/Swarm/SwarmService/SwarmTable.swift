@@ -1,18 +1,28 @@
+import Control
 import Logging
 import Model
 import Store
 import Synchronization
+import System
 
 /// One ``LocalSwarm`` for each Swarm in the store.
+///
+/// In a cluster, its members run on the control plane that has founded or joined it, whoever leads: their logs are there,
+/// and a second copy of a member would vote twice.
 actor SwarmTable {
   private let folder: String
   private let store: ResourceStore
+  private let membership: Membership
   private nonisolated let table = Mutex<[String: LocalSwarm]>([:])
   private var revision: Int64 = -1
+  /// The uids of those whose members are here.
+  private var hosted: Set<String> = []
   private var node: Node?
   private var follower: Task<Void, Never>?
 
-  init(folder: String, store: ResourceStore) { (self.folder, self.store) = (folder, store) }
+  init(folder: String, store: ResourceStore, membership: Membership) {
+    (self.folder, self.store, self.membership) = (folder, store, membership)
+  }
 
   /// - Parameter owner: `nil`: of all owners.
   nonisolated func all(of owner: String? = nil) -> [LocalSwarm] {
@@ -20,7 +30,15 @@ actor SwarmTable {
   }
 
   func running(_ resource: Resource) async throws -> LocalSwarm {
-    if table.withLock({ $0[resource.metadata.uid] }) == nil { try await reconcile() }
+    if !hosted.contains(resource.metadata.uid) {
+      let placed = try await claim(resource)
+      guard membership.hosts(placed) else {
+        throw APIError(
+          .unavailable,
+          "the members of swarm \(resource.metadata.name) run on control plane \(placed.metadata.node ?? ""); ask that")
+      }
+      try await reconcile()
+    }
     guard let swarm = table.withLock({ $0[resource.metadata.uid] }) else { throw StoreError.notFound(resource.key) }
     if let node { await swarm.start(node) }
     return swarm
@@ -28,8 +46,9 @@ actor SwarmTable {
 
   func start(_ node: Node) async {
     self.node = node
-    for swarm in all() { await swarm.start(node) }
+    await startHosted()
     follower = Task {
+      async let claiming: Void = claimWhenLeading()
       while !Task.isCancelled {
         do {
           try await reconcile()
@@ -39,7 +58,32 @@ actor SwarmTable {
           try? await Task.sleep(for: .seconds(1))
         }
       }
+      await claiming
     }
+  }
+
+  private func startHosted() async {
+    for (uid, swarm) in table.withLock({ $0 }) where hosted.contains(uid) { if let node { await swarm.start(node) } }
+  }
+
+  /// Makes a swarm this control plane's, unless it is another's.
+  private func claim(_ swarm: Resource) async throws -> Resource {
+    guard let name = membership.node else { return swarm }
+    while true {
+      let now = try await store.get(swarm.key)
+      guard now.metadata.node == nil else { return now }
+      let write = Write.place(
+        now.key, uid: swarm.metadata.uid, expected: now.metadata.revision, node: name, status: now.status)
+      do { _ = try await store.transaction([write]) } catch {
+        guard case .conflict = error else { throw error }
+      }
+    }
+  }
+
+  /// Those that were declared while nobody led. A request for one claims it as well.
+  private func claimWhenLeading() async {
+    guard !membership.isLeader, await membership.leadership() else { return }
+    for swarm in (try? await store.all(kind: SwarmKind.name)) ?? [] { _ = try? await claim(swarm) }
   }
 
   func stop() async {
@@ -51,7 +95,14 @@ actor SwarmTable {
 
   /// Folders of swarms that the store does not know are left alone: it may have been restored from an older backup.
   func reconcile() async throws {
-    let page = try await store.list(kind: SwarmKind.name)
+    var page = try await store.list(kind: SwarmKind.name)
+    // One that this daemon had before it became a control plane is its own, too.
+    let free = page.items.filter {
+      membership.node != nil && $0.metadata.node == nil
+        && (membership.isLeader && $0.spec["joined"] == nil || Files.exists("\(folder)/\($0.metadata.uid)"))
+    }
+    for swarm in free { _ = try await claim(swarm) }
+    if !free.isEmpty { page = try await store.list(kind: SwarmKind.name) }
     guard page.revision > revision else { return }
     revision = page.revision
     let before = table.withLock { $0 }
@@ -61,7 +112,8 @@ actor SwarmTable {
       now[uid] = before[uid] ?? LocalSwarm(resource, folder: SwarmFolder(path: "\(folder)/\(uid)"))
     }
     table.withLock { [now] in $0 = now }
+    hosted = Set(page.items.filter(membership.hosts).map(\.metadata.uid))
     for (uid, swarm) in before where now[uid] == nil { await swarm.stop(erases: true) }
-    for swarm in now.values { if let node { await swarm.start(node) } }
+    await startHosted()
   }
 }

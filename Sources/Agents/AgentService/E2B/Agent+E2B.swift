@@ -30,7 +30,7 @@ extension Agent {
 
   /// Follows the specification, which has the end of the timeout, so that it outlasts the daemon.
   func watchTimeout() {
-    let sandbox = sandbox
+    let sandbox = fleet.agent(uid: uid) === self ? sandbox : nil
     fleet.index.withLock { index in
       if sandbox != nil || index.byE2BID[key.name] === self { index.byE2BID[key.name] = sandbox.map { _ in self } }
     }

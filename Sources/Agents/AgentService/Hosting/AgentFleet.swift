@@ -73,6 +73,7 @@ final class AgentFleet: Driver {
       store.revision, [machines.changes, cells.changes] + [remote?.changes].compactMap(\.self)
     )
     try await adopt()
+    if !membership.isLeader { try await membership.beforeLeading { [self] in try await adoptRepresented() } }
     let watchers = changes.map { ids in
       Task {
         for await id in ids {
@@ -88,8 +89,9 @@ final class AgentFleet: Driver {
     var (used, isCertain) = (Set(templates.ids), true)
     for resource in try await store.all(kind: AgentKind.name) {
       // One that has left while this daemon was away is adopted, so that the control loop erases it.
-      guard membership.hosts(resource) || Files.exists("\(directory)/\(resource.metadata.uid)") else { continue }
-      if let agent = try? await agent(resource), let ids = await agent.adopt() {
+      let hasLeft = !membership.wouldRepresent(resource) && Files.exists("\(directory)/\(resource.metadata.uid)")
+      guard membership.hosts(resource) || hasLeft else { continue }
+      if let agent = try? await agent(resource, isHere: true), let ids = await agent.adopt() {
         used.formUnion(ids)
       } else {
         isCertain = false
@@ -111,6 +113,14 @@ final class AgentFleet: Driver {
     }
     for holder in images.holders where holder.hasPrefix(Sandbox.prefix) && !used.contains(holder) {
       images.release(holder)
+    }
+  }
+
+  /// Those on nodes without a daemon, which pass to a new leader.
+  private func adoptRepresented() async throws {
+    for resource in try await store.all(kind: AgentKind.name) where membership.wouldRepresent(resource) {
+      // As at the start, one that cannot be read does not hold up the others.
+      _ = try? await agent(resource, isHere: true).adopt()
     }
   }
 
@@ -150,11 +160,18 @@ final class AgentFleet: Driver {
   func agent(uid: String) -> Agent? { index.withLock { $0.byUID[uid] } }
 
   /// The agent, which knows of this version of its resource or a later one.
+  ///
+  /// One on another node is only a view of its resource: nothing here knows of it, or acts for it.
   func agent(_ resource: Resource) async throws(APIError) -> Agent {
+    let resource = try await placed(resource)
+    return try await agent(resource, isHere: membership.hosts(resource))
+  }
+
+  private func agent(_ resource: Resource, isHere: Bool) async throws(APIError) -> Agent {
     let found = index.withLock { index in
       if let known = index.byUID[resource.metadata.uid] { return Optional(known) }
       guard let agent = try? Agent(resource, self) else { return nil }
-      (index.byUID[agent.uid], index.byID[agent.id]) = (agent, agent)
+      if isHere { (index.byUID[agent.uid], index.byID[agent.id]) = (agent, agent) }
       return agent
     }
     guard let found else {
@@ -163,6 +180,14 @@ final class AgentFleet: Driver {
     }
     await found.take(resource)
     return found
+  }
+
+  /// In a cluster, the scheduler decides a moment after the creation whose agent it is.
+  private func placed(_ resource: Resource) async throws(APIError) -> Resource {
+    guard membership.node != nil, resource.metadata.node == nil else { return resource }
+    do {
+      return try await store.wait(for: resource) { $0.metadata.node != nil || $0.phase != nil } ?? resource
+    } catch { throw APIError(.unavailable, "agent \(resource.metadata.name) has not been placed on a node") }
   }
 
   /// The agent that `spec.from` names.

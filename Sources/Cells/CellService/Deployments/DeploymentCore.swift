@@ -232,14 +232,16 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     let unready = new.filter { $0.readySince == nil && $0.end != .completed }
     let ready = new.count - unready.count
     var message = "\(ready) of \(wanted) replicas of revision \(target.number) are ready"
-    if let waiting = unready.first, !waiting.problem.isEmpty {
+    let waiting = unready.first { $0.nodeProblem != nil } ?? unready.first
+    if let waiting, !waiting.problem.isEmpty {
       message += "; \(waiting.key.name): \(waiting.problem)"
     }
     if latest.outcome == .rollingOut || replicas.count != wanted || new.count != wanted {
-      return Progress(phase: "Progressing", reason: "RollingOut", message: message, isUpdated: false)
+      return Progress(
+        phase: "Progressing", reason: waiting?.nodeProblem ?? "RollingOut", message: message, isUpdated: false)
     }
     return ready < wanted
-      ? Progress(phase: "Degraded", reason: "NotReady", message: message)
+      ? Progress(phase: "Degraded", reason: waiting?.nodeProblem ?? "NotReady", message: message)
       : Progress(phase: "Running", reason: "Running")
   }
 }

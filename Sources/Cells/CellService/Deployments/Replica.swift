@@ -51,6 +51,8 @@ struct Replica: Sendable {
   var hasFailed: Bool
   /// Why it is not ready.
   var problem: String
+  /// The scheduler's reason, if no node takes it or its node is out of reach.
+  var nodeProblem: String?
 
   /// - Parameters:
   ///   - cells: by name; those inside `cell` are among them.
@@ -59,6 +61,8 @@ struct Replica: Sendable {
     (key, uid, createdAt, isDeleting) = (cell.key, cell.metadata.uid, cell.metadata.createdAt, cell.isDeleting)
     version = cell.metadata.labels[Replica.versionLabel]
     addresses = cell.status["addresses"].items
+    let reason = cell.status["reason"]?.stringValue
+    nodeProblem = reason == "Unschedulable" || cell.phase == "Unknown" ? reason : nil
     guard let order = ContainerOrder(cell.spec) else {
       let only = Container("", cell: cell, process: processes["\(cell.metadata.name)/\(Replica.processName)"])
       (containers, readySince, hasFailed, problem) = ([only], only.readySince, only.hasEnded, only.problem)

@@ -6,7 +6,7 @@ import Node
 import Store
 import Synchronization
 
-/// Brings the node's networks to what the store declares, and writes their status.
+/// Brings the node's networks to what the store declares, and, on the leader, writes their status.
 actor NetworkReconciler: NetworkSource {
   /// Changes of members within this time share a write of the status.
   private static let debounceTime = Duration.milliseconds(100)
@@ -16,6 +16,7 @@ actor NetworkReconciler: NetworkSource {
   nonisolated let networks: DeclaredNetworks
   nonisolated let pool: IPNetwork
   private let store: ResourceStore
+  private let membership: Membership
   private let changed = Mutex<Set<NetworkKey>>([])
   private let wakes = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
   /// The last declaration in line: an older specification must not overtake a newer one.
@@ -23,8 +24,8 @@ actor NetworkReconciler: NetworkSource {
   private var retried: Set<NetworkKey> = []
   private let logger = Logger("networks")
 
-  init(store: ResourceStore, networks: DeclaredNetworks, pool: IPNetwork) {
-    (self.store, self.networks, self.pool) = (store, networks, pool)
+  init(store: ResourceStore, membership: Membership, networks: DeclaredNetworks, pool: IPNetwork) {
+    (self.store, self.membership, self.networks, self.pool) = (store, membership, networks, pool)
   }
 
   func prepare(_ keys: [NetworkKey]) async {
@@ -61,7 +62,17 @@ actor NetworkReconciler: NetworkSource {
     }
   }
 
+  /// A new leader lists all networks again, since their statuses and finalizers are its own now.
   private func follow() async {
+    await withTaskGroup(of: Void.self) { group in
+      if !membership.isLeader { group.addTask { await self.followChanges() } }
+      _ = await membership.leadership()
+      group.cancelAll()
+    }
+    await followChanges()
+  }
+
+  private func followChanges() async {
     while !Task.isCancelled {
       do throws(StoreError) {
         let feed = try store.changes(since: store.revision, filter: ChangeFilter(kind: NetworkKind.name))
@@ -70,7 +81,9 @@ actor NetworkReconciler: NetworkSource {
         for try await change in feed {
           let network = change.resource
           // The rest are writes of the status.
-          if network.isDeleting || network.observedGeneration != network.metadata.generation {
+          if change.type == .deleted || !membership.isLeader || network.isDeleting
+            || network.observedGeneration != network.metadata.generation
+          {
             membersChanged(NetworkKey(network.key))
           }
         }
@@ -106,6 +119,7 @@ actor NetworkReconciler: NetworkSource {
   /// - Returns: whether nothing is left to do.
   private func reconcile(_ key: NetworkKey) async throws -> Bool {
     guard let (resource, problem) = try await declare(key) else { return try networks.remove(key) }
+    guard membership.isLeader else { return problem == nil }
     var (phase, message) = (problem == nil ? "Ready" : "Failed", problem ?? "")
     if resource.isDeleting {
       let users = try await users(of: key)
@@ -118,7 +132,9 @@ actor NetworkReconciler: NetworkSource {
     }
     var conditions = ConditionSet(status: resource.status)
     conditions.set("Ready", phase == "Ready", reason: phase, message: message, at: .now())
-    let status = (networks.status(of: key)?.json ?? [:]).with([
+    // Each node chooses its own ranges, and only those of the node with the members mean something.
+    let local = networks.status(of: key).flatMap { membership.node == nil || !$0.members.isEmpty ? $0 : nil }
+    let status = (local?.json ?? [:]).with([
       "phase": .string(phase), "message": message.isEmpty ? nil : .string(message), "conditions": conditions.json,
       "observedGeneration": .integer(resource.metadata.generation),
     ])

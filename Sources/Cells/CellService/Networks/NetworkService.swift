@@ -36,7 +36,8 @@ public struct NetworkService: Service {
     guard let node = context.service((any NodeProvider).self)?.node else {
       throw APIError(.unavailable, "networks need the service of cells")
     }
-    reconciler = NetworkReconciler(store: context.store, networks: node.networks, pool: settings.pool)
+    reconciler = NetworkReconciler(
+      store: context.store, membership: context.membership, networks: node.networks, pool: settings.pool)
     node.networks.setSource(reconciler)
   }
 

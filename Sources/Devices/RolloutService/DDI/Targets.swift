@@ -22,13 +22,16 @@ final class Targets: Sendable {
   private let records: Records
   private let statuses: (any PolledDevices)?
   private let changed: @Sendable (ResourceKey) -> Void
-  private let state: Mutex<State>
+  private let state = Mutex(State())
 
   init(
     _ records: Records, pollInterval: Duration, statuses: (any PolledDevices)?,
     changed: @escaping @Sendable (ResourceKey) -> Void
-  ) async throws(StoreError) {
+  ) {
     (self.records, self.pollInterval, self.statuses, self.changed) = (records, pollInterval, statuses, changed)
+  }
+
+  func load() async throws(StoreError) {
     var state = State()
     for (uid, json) in try await records.all(.target) {
       let target = Target(uid: uid, json: json)
@@ -51,7 +54,7 @@ final class Targets: Sendable {
       }
       state.grants[digest] = grant
     }
-    self.state = Mutex(state)
+    self.state.withLock { [state] in $0 = state }
   }
 
   // MARK: Targets

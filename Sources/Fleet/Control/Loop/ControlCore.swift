@@ -44,6 +44,8 @@ public struct ControlCore: Sendable {
     case written(revision: Int64)
     /// No resource with that uid is stored any more.
     case gone
+    /// Another write came first; the status is planned again.
+    case overtaken
     case failed(String)
   }
 
@@ -86,8 +88,10 @@ public struct ControlCore: Sendable {
   private let kinds: [String: ControlledKind]
   /// Workloads by the workload that contains them.
   private var guests: [WorkloadID: Set<WorkloadID>] = [:]
+  private let isInCluster: Bool
 
-  public init(kinds: [ControlledKind]) {
+  public init(kinds: [ControlledKind], isInCluster: Bool = false) {
+    self.isInCluster = isInCluster
     self.kinds = Dictionary(uniqueKeysWithValues: kinds.map { ($0.definition.kind, $0) })
   }
 
@@ -177,7 +181,10 @@ public struct ControlCore: Sendable {
     guard resource.metadata.revision >= entry.resource?.metadata.revision ?? 0 else { return }
     let isChanged = entry.resource?.metadata.generation != resource.metadata.generation
     defer {
-      if isChanged, let claims = entries[uid]?.core?.portClaims(at: now) { claimPorts(claims, uid) }
+      // The ports of a pod are those of the nodes of its replicas, which need not be this one.
+      if isChanged, let claims = entries[uid]?.core?.portClaims(at: now), !isInCluster || kind.definition.site.isNode {
+        claimPorts(claims, uid)
+      }
       if isChanged { refer(to: entries[uid]?.core?.references ?? [], uid) }
     }
     if entry.core == nil {
@@ -308,7 +315,7 @@ public struct ControlCore: Sendable {
       entries[uid]?.storedStatus = status
       entries[uid]?.storedRevision = revision
       entries[uid]?.writeRetryAt = nil
-    case .gone: break
+    case .gone, .overtaken: break
     case .failed: entries[uid]?.writeRetryAt = now + Entry.writeRetryDelay
     }
     queue.push(uid)
