@@ -22,7 +22,7 @@ final class Backend: Sendable {
   private static let failuresMax = 3
 
   /// What the node reports that it runs.
-  static var kinds: [String] { BackendCore.kinds }
+  static var kinds: [String] { BackendCore.kinds + [PodSandboxes.kind] }
 
   let settings: KubernetesSettings
   let usage = PodUsage()
@@ -47,7 +47,10 @@ final class Backend: Sendable {
   }
 
   /// Until the task is cancelled.
-  func run(_ client: KubernetesClient, _ gateway: Gateway) async {
+  ///
+  /// - Parameter companion: runs for as long as each session lasts.
+  func run(_ client: KubernetesClient, _ gateway: Gateway, companion: @escaping @Sendable (Session) async -> Void) async
+  {
     guard await gateway.membership.leadership() else { return }
     let store = gateway.store
     repeat {
@@ -61,7 +64,9 @@ final class Backend: Sendable {
           case .failure(let error): await report(away: error.message, store)
           }
         } lead: { [self] in
-          do { try await hold(installation, client, gateway) } catch { await report(away: "\(error)", store) }
+          do { try await hold(installation, client, gateway, companion) } catch {
+            await report(away: "\(error)", store)
+          }
         }
       } catch {
         await report(away: (error as? APIError)?.message ?? "\(error)", store)
@@ -100,7 +105,10 @@ final class Backend: Sendable {
   }
 
   /// Returns when the node is away, or it or the ConfigMap has been deleted.
-  private func hold(_ installation: String, _ client: KubernetesClient, _ gateway: Gateway) async throws {
+  private func hold(
+    _ installation: String, _ client: KubernetesClient, _ gateway: Gateway,
+    _ companion: @escaping @Sendable (Session) async -> Void
+  ) async throws {
     let tenancy = Tenancy(
       settings: settings, namespace: client.namespace, installation: installation,
       anchor: try await anchor(of: installation, client))
@@ -111,6 +119,7 @@ final class Backend: Sendable {
     logger.info("holding the namespace", ["namespace": .string(client.namespace)])
     await withTaskGroup(of: Void.self) { group in
       group.addTask { await reconciler.run() }
+      group.addTask { await companion(session) }
       group.addTask { await self.usage.follow(session, reconciler) }
       await keepReporting(session, reconciler, gateway)
       group.cancelAll()

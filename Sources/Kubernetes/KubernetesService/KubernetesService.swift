@@ -14,13 +14,14 @@ import System
 import Tunnels
 
 /// A Kubernetes cluster as a node.
-public struct KubernetesService: Service, NodeBackend {
+public struct KubernetesService: Service, NodeBackend, RemoteSandboxProvider {
   public typealias Settings = KubernetesSettings
 
   public static var contract: [UInt8] { [] }
 
   /// `nil` without the section `kubernetes`.
   private let configured: (backend: Backend, cluster: ClusterConfiguration)?
+  private var pods: PodSandboxes?
 
   public init(_ settings: Settings, _ context: ServiceContext) throws {
     guard settings.isOn else {
@@ -39,15 +40,20 @@ public struct KubernetesService: Service, NodeBackend {
     cluster.namespace = settings.namespace ?? cluster.namespace
     // A copy of this daemon, as from a backup, has its name but another machine or directory.
     let machine = String(decoding: (try? Files.read("/proc/sys/kernel/hostname")) ?? [], as: UTF8.self)
-    configured = (Backend(settings, identity: Names.object(daemon, machine, context.folders.state)), cluster)
+    let backend = Backend(settings, identity: Names.object(daemon, machine, context.folders.state))
+    configured = (backend, cluster)
+    pods = PodSandboxes(backend, context)
+    context.membership.represent(settings.node, kinds: [PodSandboxes.kind])
   }
+
+  public var sandboxes: (any RemoteSandboxHost)? { pods }
 
   public func routes(_ gateway: Gateway) -> [Route] { [] }
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
     guard let (backend, cluster) = configured else { return {} }
     let client = try KubernetesClient(cluster, loops: group)
-    let task = Task { await backend.run(client, gateway) }
+    let task = Task { await backend.run(client, gateway) { [pods] in await pods?.follow($0) } }
     return {
       task.cancel()
       await task.value
@@ -76,7 +82,11 @@ public struct KubernetesService: Service, NodeBackend {
   }
 
   public func connect(toPort port: UInt16, of resource: Resource) async throws -> any Tunnel {
-    try await ContainerAddress(resource, client()).connect(toPort: port)
+    let address = try await ContainerAddress(resource, client())
+    // Port-forward does not enter the guest of a Kata pod.
+    return resource.kind == "Machine"
+      ? try await address.exec([Sandbox.runtime, "forward", "\(port)"], hasInput: true)
+      : try await address.connect(toPort: port)
   }
 
   public func usage(owner: String) -> [Controller.Usage] { configured?.backend.usage.of(owner) ?? [] }

@@ -1,4 +1,5 @@
 import Gateway
+import Images
 import JSON
 import Model
 
@@ -19,6 +20,8 @@ public struct KubernetesSettings: ServiceSettings {
   var node = "kubernetes"
   /// For `isolation: machine`.
   var runtimeClass = "kata-fc"
+  /// Aether's own, from which the pods of agents and machines get `aether-agent`.
+  var image: String?
   /// `nil`: the cluster's default.
   var storageClass: String?
   var accessMode = "ReadWriteOnce"
@@ -52,6 +55,7 @@ public struct KubernetesSettings: ServiceSettings {
     namespace = try text("namespace", label, Names.isLabel)
     node = try text("node", label, Names.isLabel) ?? node
     runtimeClass = try text("runtimeClass", domain, Names.isDomain) ?? runtimeClass
+    image = try text("image", "the name of an image in a registry") { (try? ImageReference($0)) != nil }
     storageClass = try text("storageClass", domain, Names.isDomain)
     clusterDomain = try text("clusterDomain", domain, Names.isDomain) ?? clusterDomain
     accessMode = try choice("accessMode", "ReadWriteOnce", "ReadWriteMany") ?? accessMode

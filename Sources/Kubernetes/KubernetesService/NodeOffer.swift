@@ -28,7 +28,8 @@ struct NodeOffer {
     let quotas = try await Self.unlessForbidden([]) { () throws(KubernetesError) in
       try await client.list(.resourceQuota).items
     }
-    let hasMachines = try await Self.unlessForbidden(false) { () throws(KubernetesError) in
+    // Where the class may not be read, the refusal of a pod tells that it is missing.
+    let hasMachines = try await Self.unlessForbidden(true) { () throws(KubernetesError) in
       try await client.get(.runtimeClass, session.tenancy.settings.runtimeClass) != nil
     }
     return [

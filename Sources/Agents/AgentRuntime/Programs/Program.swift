@@ -1,5 +1,6 @@
 import Glibc
 import JSON
+import System
 
 /// Somebody else's agent, spoken to through its standard input and output.
 final class Program {
@@ -82,8 +83,12 @@ final class Program {
   func start(_ prompt: JSON) throws -> Child {
     let configuration = agent.configuration
     let workspace = try Workspace(prompt["workspace"]?.stringValue, of: agent).root
+    // In a pod, the runtime has been started in the image's directory, or in / if that has none.
+    let directory = configuration.json["directory"]?.stringValue.flatMap {
+      $0 == "." && Files.resolved($0) == "/" ? nil : $0
+    }
     return try Child(
-      configuration.json["command"].words, in: configuration.json["directory"]?.stringValue ?? workspace,
+      configuration.json["command"].words, in: directory ?? workspace,
       environment: configuration.environment.merging(["WORKSPACE": workspace]) { $1 })
   }
 

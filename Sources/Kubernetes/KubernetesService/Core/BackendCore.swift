@@ -11,7 +11,7 @@ import Store
 struct BackendCore {
   /// How each kind of outermost resource is planned.
   static let planners: [String: @Sendable (inout Family) -> Void] = [
-    "Cell": { $0.planCell() }, "Volume": { $0.planVolume() },
+    "Cell": { $0.planCell() }, "Volume": { $0.planVolume() }, "Machine": { $0.planMachine() },
   ]
   static var kinds: [String] { planners.keys.sorted() + ["Process"] }
   private static let resyncInterval = Duration.seconds(120)

@@ -47,7 +47,7 @@ extension Family {
       members: members)
   }
 
-  private func manifest(of volume: Resource) -> Manifest {
+  func manifest(of volume: Resource) -> Manifest {
     let settings = core.tenancy.settings
     let bytes = volume.spec.quantity("size", .bytes) ?? settings.volumeSize
     let spec: JSON = [

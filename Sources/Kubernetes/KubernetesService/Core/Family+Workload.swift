@@ -142,6 +142,10 @@ extension Family {
       let variables = container.process.spec["environment"].fields.sorted { $0.name < $1.name }.map(\.value)
       for (index, use) in (variables + container.cell.spec["mounts"].items).enumerated() {
         guard let source = container.cell.source(of: use) else { continue }
+        if source.kind == "Volume", let claim = workload.ownClaim {
+          needs.claims[source] = claim
+          continue
+        }
         if source.kind == "Volume" {
           let volume = core.resources[source]
           needs.claims[source] = volume.map { ObjectKey(claimOf: $0).name } ?? "missing"

@@ -26,6 +26,10 @@ struct ContainerAddress: Sendable {
     (self.client, self.pod, container) = (client, pod, resource.record["container"]?.stringValue)
   }
 
+  init(pod: String, container: String, _ client: KubernetesClient) {
+    (self.client, self.pod, self.container) = (client, pod, container)
+  }
+
   func exec(_ command: [String], hasInput: Bool, hasTerminal: Bool = false) async throws(APIError) -> PodCommand {
     guard container != nil else {
       throw APIError(.failedPrecondition, "a replica runs nothing itself; name a container")
@@ -72,7 +76,7 @@ struct ContainerRequests: Sendable {
         .failedPrecondition,
         "volume \(resource.metadata.name) is on Kubernetes; use `aether cp` with a cell that mounts it, or a VolumeSnapshot"
       )
-    default: return nil
+    default: return try await machineResponse(route: pattern)
     }
   }
 

@@ -70,7 +70,8 @@ struct PodManifest {
       // With 0, Kubernetes forgets a pod before its containers have ended.
       "terminationGracePeriodSeconds": .integer(max(1, grace)),
       "runtimeClassName": cell.spec["isolation"] == "machine" ? .string(settings.runtimeClass) : .none,
-      "imagePullSecrets": .list(pullSecrets.map { ["name": .string($0)] }), "tolerations": tolerations,
+      "imagePullSecrets": .list(pullSecrets.map { ["name": .string($0)] }),
+      "tolerations": Self.tolerations(patience: patience),
       "affinity": affinity, "dnsConfig": networking.resolver, "hostAliases": .list(networking.hosts),
     ])
   }
@@ -141,7 +142,7 @@ struct PodManifest {
   }
 
   /// Kubernetes evicts the pods of a lost node when these end.
-  private var tolerations: JSON {
+  static func tolerations(patience: Int64?) -> JSON {
     .array(
       ["not-ready", "unreachable"].map {
         JSON.object(["key": .string("node.kubernetes.io/" + $0), "operator": "Exists", "effect": "NoExecute"])

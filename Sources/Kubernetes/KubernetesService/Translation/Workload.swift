@@ -36,6 +36,8 @@ struct Workload {
   let cell: Resource
   /// In the order of their start.
   let containers: [Container]
+  /// The claim of a machine, for which no resource of the kind Volume stands.
+  var ownClaim: String?
 
   var main: [Container] { containers.filter { !$0.isInit } }
   /// Kubernetes has one for the whole pod.
@@ -94,7 +96,7 @@ extension Resource {
 
   var registry: ResourceKey? {
     // An image without a valid name is refused elsewhere.
-    (spec["root"]?["image"]?.stringValue).flatMap { try? ImageReference($0) }.map {
+    ((spec["root"]?["image"] ?? spec["image"])?.stringValue).flatMap { try? ImageReference($0) }.map {
       sibling(Supply.registry, $0.registry)
     }
   }

@@ -1,0 +1,221 @@
+import Gateway
+import Images
+import JSON
+import JSONRPC
+import KubernetesClient
+import Logging
+import Model
+import Node
+import NodeAPI
+import Secrets
+import Store
+import Synchronization
+
+/// Sandboxes as pods. What lasts is a claim, so hibernating is stopping, and waking is a cold start.
+///
+/// The lifecycle of an agent does one thing at a time and repeats what fails, so these calls need no queue or ledger.
+final class PodSandboxes: RemoteSandboxHost {
+  static let kind = "Agent"
+  /// Less than the lifecycle's bounds, at which it would kill a pod that is only slow to start.
+  private static let startTime = Duration.seconds(240)
+  private static let stopTime = Duration.seconds(80)
+
+  private let backend: Backend
+  private let store: ResourceStore
+  private let secrets: (any SecretSource)?
+  /// As last seen, for when the API server is away.
+  private let pods = Mutex<[String: SandboxPod]>([:])
+  private let news = AsyncStream.makeStream(of: String.self)
+
+  init(_ backend: Backend, _ context: ServiceContext) {
+    (self.backend, store, secrets) = (backend, context.store, context.service((any SecretSource).self))
+  }
+
+  var node: String { backend.settings.node }
+  var changes: AsyncStream<String> { news.stream }
+
+  /// Until the task is cancelled.
+  func follow(_ session: Session) async {
+    let informer = Informer(
+      session.client, .pod, Selector(labels: session.tenancy.selector(part: SandboxManifest.part)))
+    await informer.run { event in
+      switch event {
+      case .changed(let json): note(SandboxPod(json), of: SandboxPod(json).id)
+      case .deleted(let json): note(nil, of: SandboxPod(json).id)
+      case .synced:
+        let present = informer.objects.values.map(SandboxPod.init)
+        for id in Set(pods.withLock { $0.keys }).subtracting(present.map(\.id)) { note(nil, of: id) }
+        do { try await deleteStrays(present, session.client) } catch {
+          Logger("kubernetes").warning("cannot delete the pods of agents that are gone", ["error": .init(error)])
+        }
+      case .failed, .resumed: break
+      }
+    }
+  }
+
+  private func note(_ pod: SandboxPod?, of id: String) {
+    pods.withLock { $0[id] = pod }
+    news.continuation.yield(id)
+  }
+
+  /// Their claims stay: the store may be from an older backup.
+  private func deleteStrays(_ present: [SandboxPod], _ client: KubernetesClient) async throws {
+    let agents = try await store.all(kind: Self.kind).filter { $0.metadata.node == node }
+    let known = Set(agents.map { Sandbox.prefix + $0.metadata.uid })
+    for pod in present where !known.contains(pod.id) {
+      try await client.delete(.pod, pod.json.objectName, uid: pod.json.objectUID)
+    }
+  }
+
+  /// From the API server, since the watch may not yet show what has just been written.
+  private func pod(_ id: String, _ client: KubernetesClient) async throws -> SandboxPod? {
+    let pod = try await client.get(.pod, SandboxManifest.name(id)).map(SandboxPod.init)
+    pods.withLock { $0[id] = pod }
+    return pod
+  }
+
+  func state(_ id: String) async -> Sandbox.State? {
+    // If that fails, it is as it was.
+    if let client = backend.session?.client { _ = try? await pod(id, client) }
+    return pods.withLock { $0[id]?.state } ?? .stopped(loss: nil)
+  }
+
+  func progress(of id: String) -> String? { pods.withLock { $0[id].flatMap { $0.isRunning ? nil : $0.progress } } }
+
+  func lackOfMachines() async throws -> String? {
+    let name = backend.settings.runtimeClass
+    do {
+      guard try await backend.held().client.get(.runtimeClass, name) == nil else { return nil }
+    } catch let error as KubernetesError where error.code == 403 {
+      // Not being allowed to look is no reason for weaker isolation. If it is missing, the pod is refused.
+      return nil
+    }
+    return "Kubernetes has no RuntimeClass \(name); install Kata Containers, or set kubernetes.runtimeClass"
+  }
+
+  // MARK: Starting
+
+  func start(_ id: String, _ plan: Sandbox.Plan) async throws {
+    let session = try await backend.held()
+    let (client, boot) = (session.client, Names.digest(plan.boot))
+    var found = try await pod(id, client)
+    if let old = found, old.json.isDisrupted || old.hasEnded || old.json.annotation(PodManifest.runAnnotation) != boot {
+      try await delete(id, client)
+      found = nil
+    }
+    if found == nil { try await create(id, plan, session) }
+    try await poll(id, client, for: Self.startTime) { pod in
+      guard let pod, !pod.json.isDisrupted else { throw APIError.unavailable("its pod has been deleted") }
+      if let failure = pod.failure { throw APIError.unavailable(failure) }
+      return pod.isRunning
+    }
+  }
+
+  private func create(_ id: String, _ plan: Sandbox.Plan, _ session: Session) async throws {
+    let (client, agent) = (session.client, try await store.get(plan.resource))
+    // A cut-off agent reaches nothing, and its claim is attached to one node at a time, so it need not wait by default.
+    let placement = try agent.metadata.placement() ?? Placement()
+    let patience = placement.onNodeLoss == .wait ? nil : placement.moveAfter.components.seconds
+    let manifest = SandboxManifest(id: id, plan: plan, tenancy: session.tenancy, patience: patience)
+    let secret = try await pullSecret(plan, session.tenancy)?.with(["metadata": manifest.metadata()])
+    let pod = try manifest.pod(hasPullSecret: secret != nil)
+    guard try await client.get(.networkPolicy, Networking.denial(session.tenancy).key.name) != nil else {
+      throw APIError.unavailable("the network policy that confines its pod does not exist yet")
+    }
+    if try await client.get(.persistentVolumeClaim, SandboxManifest.name(id)) == nil {
+      try await client.create(.persistentVolumeClaim, manifest.claim)
+    }
+    if let secret { try await client.apply(.secret, secret) }
+    try await client.create(.pod, pod)
+  }
+
+  private func pullSecret(_ plan: Sandbox.Plan, _ tenancy: Tenancy) async throws -> JSON? {
+    let owner = plan.resource.owner
+    guard let registry = try plan.image.map(ImageReference.init)?.registry,
+      let found = try await secrets?.credentials(registry: registry, owner: owner)
+    else { return nil }
+    return Supply.credentials(username: found.username, password: found.password)
+      .manifest(ResourceKey(owner: owner, kind: Supply.registry, name: registry), tenancy)?.whole
+  }
+
+  private func poll(
+    _ id: String, _ client: KubernetesClient, for time: Duration, _ isDone: (SandboxPod?) async throws -> Bool
+  ) async throws {
+    let deadline = ContinuousClock.now + time
+    while case let seen = try await pod(id, client), try await !isDone(seen) {
+      guard .now < deadline else { throw APIError.unavailable(seen?.progress ?? "its pod is missing") }
+      // The watch tells when there is something to ask for; without it, a look every few seconds does.
+      for _ in 0..<100 where pods.withLock({ $0[id]?.json.resourceVersion }) == seen?.json.resourceVersion {
+        try await Task.sleep(for: .milliseconds(50))
+      }
+    }
+  }
+
+  // MARK: Ending
+
+  /// Returns when the pod is gone.
+  private func delete(_ id: String, _ client: KubernetesClient, isErasing: Bool = false) async throws {
+    try await poll(id, client, for: Self.stopTime) { pod in
+      guard let pod else { return true }
+      let isAbandoned = pod.isAbandoned(at: .now(), isErasing: isErasing)
+      if isAbandoned || pod.json.deletionDeadline == nil {
+        try await client.delete(.pod, pod.json.objectName, uid: pod.json.objectUID, graceSeconds: isAbandoned ? 0 : nil)
+      }
+      return false
+    }
+  }
+
+  func stop(_ id: String) async throws { try await delete(id, backend.held().client) }
+  func hibernate(_ id: String) async throws { try await stop(id) }
+
+  func kill(_ id: String) async {
+    // With no grace period at all, the next pod could start beside it. The next step meets a failure again.
+    _ = try? await backend.session?.client.delete(.pod, SandboxManifest.name(id), graceSeconds: 1)
+  }
+
+  func remove(_ id: String) async throws {
+    let client = try await backend.held().client
+    try await delete(id, client, isErasing: true)
+    for type in [ResourceType.secret, .persistentVolumeClaim] {
+      try await client.delete(type, SandboxManifest.name(id))
+    }
+  }
+
+  func copy(_ id: String, to target: String) throws {
+    throw APIError(
+      .failedPrecondition, "a pod of Kubernetes cannot be copied; only agents on other nodes have checkpoints and forks"
+    )
+  }
+
+  // MARK: Commands and output
+
+  func exec(_ id: String, _ command: ProcessConfiguration) async throws -> any CommandSession {
+    let client = try await backend.held().client
+    return try await ToolboxCommand(
+      command, in: ContainerAddress(pod: SandboxManifest.name(id), container: SandboxManifest.container, client))
+  }
+
+  func readLog(_ id: String, _ query: LogQuery) async throws -> any LogSource {
+    let client = try await backend.held().client
+    let body = try await client.logs(
+      pod: SandboxManifest.name(id), container: SandboxManifest.container, follow: query.follow, tailLines: query.tail,
+      timestamps: true)
+    return Lines(BodyReader(body))
+  }
+
+  private actor Lines: LogSource {
+    private let body: BodyReader
+    private var lines = LineSplitter(bytesMax: 64 << 10)
+
+    init(_ body: BodyReader) { self.body = body }
+
+    func next() async throws -> [LogEntry]? {
+      try await body.next().map { lines.add($0).compactMap(ContainerLog.entry) }
+    }
+    func finish() {}
+  }
+}
+
+extension APIError {
+  fileprivate static func unavailable(_ message: String) -> APIError { APIError(.unavailable, message) }
+}
