@@ -792,7 +792,7 @@ let programs: [Module] = [
       "Telemetry", "Version", "YAML", "AlertService", "JobService", "WireService", "ConsoleService",
       "AetheriumAPI", "DeviceService", "DeviceTelemetry", "PlacementService", "RolloutService", "Artifacts",
       "MCPService", "BuildService", "CRIService", "RouteService", "VolumeService", "ClusterService",
-      "KubernetesService", "EtcdStore",
+      "KubernetesService", "Etcd", "EtcdStore",
     ]),
   executable(
     "aether", in: "Sources",

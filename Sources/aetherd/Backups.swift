@@ -1,7 +1,35 @@
 import Artifacts
+import EtcdStore
+import Gateway
 import Glibc
 import Model
 import RolloutService
+import Store
+
+extension Configuration {
+  var storeName: String { etcd == nil ? store.own : "the store in etcd" }
+}
+
+/// While no daemon runs.
+func backUpStore(of configuration: Configuration, to directory: String) async throws {
+  let location = configuration.store
+  // Opening the store would create a missing one.
+  guard configuration.etcd != nil || access(location.own, F_OK) == 0 else {
+    throw APIError(
+      .notFound,
+      "cannot open the store \(location.own): \(String(cString: strerror(errno))); "
+        + "use --root DIR for the state of another daemon")
+  }
+  let store: ResourceStore
+  do { store = try await location.open(name: nil) } catch {
+    guard configuration.etcd != nil, access(location.cache, F_OK) == 0 else { throw error }
+    report("\(error)")
+    printOut("copying the store as its cache has it, which may lack the last writes")
+    store = try ResourceStore(cache: location.cache)
+  }
+  defer { store.close() }
+  printOut("\(configuration.storeName) copied: \(try await store.backup(to: directory).summary)")
+}
 
 /// The folders of the state with artifacts that belong to a backup, since nobody may have another copy of them.
 private let backedUp = [RolloutService.folder]

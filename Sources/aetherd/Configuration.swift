@@ -1,6 +1,7 @@
 import System
 import Arguments
 import ClusterService
+import EtcdStore
 import Gateway
 import Glibc
 import Identity
@@ -36,6 +37,8 @@ struct Configuration: Sendable {
   var declaredPolicy: JSON = [:]
   /// Number of changes kept, so that watchers can resume.
   var changesKept = 100_000
+  /// Where the resources are, if not in the state directory.
+  var etcd: EtcdSettings?
   /// What the settings were read from.
   let arguments: ParsedArguments
   private(set) var file: JSON = [:]
@@ -75,7 +78,6 @@ struct Configuration: Sendable {
       return Paths(state: state, runtime: state + "/run", configuration: home + "/.config/aether/aetherd.yaml")
     }
 
-    var store: String { state + "/store" }
     var pki: String { state + "/pki" }
     var issuer: String { state + "/issuer" }
     var audit: String { state + "/audit" }
@@ -134,6 +136,8 @@ extension Configuration {
     if let level = arguments.value("log-level") { log.level = level }
     if let format = arguments.value("log-format") { log.format = format }
   }
+
+  var store: StoreLocation { StoreLocation(state: paths.state, etcd: etcd) }
 
   func listenAddress() throws(APIError) -> SocketAddress {
     do { return try SocketAddress(parsing: listen) } catch {
@@ -210,6 +214,11 @@ extension Configuration {
         throw .invalid("changesKept", "is \(kept)", accepted: "1000 to 10000000")
       }
       changesKept = Int(kept)
+    }
+    if let value = try reader.optionalObject("store") {
+      var inner = try FieldReader(value, path: "store")
+      if let value = try inner.optionalObject("etcd") { etcd = try EtcdSettings(value, path: "store.etcd") }
+      try inner.refuseUnknown()
     }
     if let value = try reader.optionalObject("tokens") { tokens = try Access.Settings(value, path: "tokens") }
     for (index, item) in try reader.array("authorities").enumerated() {

@@ -2,6 +2,7 @@ import System
 import CLinux
 import Control
 @preconcurrency import Dispatch
+import Etcd
 import Gateway
 import Glibc
 import HTTPServer
@@ -11,6 +12,7 @@ import Logging
 import Model
 import Net
 import Store
+import Synchronization
 import Telemetry
 import Version
 
@@ -53,7 +55,7 @@ enum Daemon {
       let failure = ProcessImage.replace(by: Files.runningExecutable() ?? "", CommandLine.arguments)
       logger.error("cannot restart; aetherd must be restarted manually", ["error": .init(failure)])
     }
-    let store = try ResourceStore(path: configuration.paths.store, options: options)
+    guard let store = try await openStore(configuration, options, signals, logger) else { return }
     defer { store.close() }
     if let log = store.repairedLog {
       logger.warning(
@@ -120,6 +122,22 @@ enum Daemon {
 
   // MARK: Components
 
+  /// Waits for etcd, which may start later than this daemon.
+  ///
+  /// - Returns: `nil` if the daemon was told to stop meanwhile.
+  private static func openStore(
+    _ configuration: Configuration, _ options: StoreOptions, _ signals: Signals, _ logger: Logger
+  ) async throws -> ResourceStore? {
+    let name = configuration.services.compactMap(\.membership).first?.node ?? configuration.paths.state
+    repeat {
+      do { return try await configuration.store.open(name: name, options: options) } catch let error as EtcdError {
+        guard case .unavailable = error else { throw error }
+        logger.warning("waiting for etcd", ["error": .init(error)])
+      }
+    } while !signals.isStopAsked
+    return nil
+  }
+
   private static func configureLogging(_ log: Configuration.Log) throws {
     let (levels, format) = try log.parsed()
     LogSystem.shared.configure(levels: levels, format: format, output: .standardError)
@@ -181,14 +199,24 @@ enum Daemon {
 final class Signals: Sendable {
   private let received: AsyncStream<Int32>
   private let sources: [any DispatchSourceSignal]
+  private let stop: Flag
+
+  private final class Flag: Sendable { let isSet = Atomic(false) }
+
+  /// Whether another signal than SIGHUP has come.
+  var isStopAsked: Bool { stop.isSet.load(ordering: .relaxed) }
 
   init(_ numbers: [Int32]) {
     let (stream, continuation) = AsyncStream.makeStream(of: Int32.self)
-    received = stream
+    let stop = Flag()
+    (received, self.stop) = (stream, stop)
     sources = numbers.map { number in
       signal(number, SIG_IGN)
       let source = DispatchSource.makeSignalSource(signal: number)
-      source.setEventHandler { continuation.yield(number) }
+      source.setEventHandler {
+        if number != SIGHUP { stop.isSet.store(true, ordering: .relaxed) }
+        continuation.yield(number)
+      }
       source.resume()
       return source
     }

@@ -1,5 +1,6 @@
 import Arguments
 import AuraeAPI
+import EtcdStore
 import Gateway
 import Glibc
 import JSON
@@ -52,20 +53,11 @@ enum Program {
         let configuration = try Configuration(arguments)
         let directory = try Configuration.absolute(arguments.operand("DIR") ?? "")
         if let summary = try await ControlSocket.backup(to: directory, in: configuration.paths.runtime) {
-          printOut("\(configuration.paths.store) copied by its daemon: \(summary)")
+          printOut("\(configuration.storeName) copied by its daemon: \(summary)")
           try copyArtifacts(from: configuration.paths.state, to: directory)
           return 0
         }
-        // Opening the store would create a missing one.
-        guard access(configuration.paths.store, F_OK) == 0 else {
-          throw APIError(
-            .notFound,
-            "cannot open the store \(configuration.paths.store): \(String(cString: strerror(errno))); "
-              + "use --root DIR for the state of another daemon")
-        }
-        let store = try ResourceStore(path: configuration.paths.store)
-        defer { store.close() }
-        printOut("\(configuration.paths.store) copied: \(try await store.backup(to: directory).summary)")
+        try await backUpStore(of: configuration, to: directory)
         try copyArtifacts(from: configuration.paths.state, to: directory)
         return 0
       },
@@ -76,9 +68,26 @@ enum Program {
         operands: [Operand("DIR", "the backup", completion: .directories)]
       ) { arguments in
         let configuration = try Configuration(arguments)
-        let result = try ResourceStore.restore(from: arguments.operand("DIR") ?? "", to: configuration.paths.store)
+        let result = try ResourceStore.restore(from: arguments.operand("DIR") ?? "", to: configuration.store.own)
         try copyArtifacts(from: arguments.operand("DIR") ?? "", to: configuration.paths.state)
-        printOut("\(result.resources) resources restored to \(configuration.paths.store)")
+        printOut("\(result.resources) resources restored to \(configuration.store.own)")
+        if configuration.etcd != nil { printOut("to bring them into etcd, run `aetherd migrate --to etcd`") }
+        return 0
+      },
+      Command(
+        "migrate", "Move all resources to etcd, or back to RocksDB",
+        discussion: """
+          store.etcd in the configuration names the etcd. No daemon may be running, and the target must be empty. The
+          source is kept. If the command is interrupted, run it again.
+          """,
+        options: [.value("to", nil, "STORE", "The store to move to", choices: ["etcd", "rocksdb"])]
+      ) { arguments in
+        let store = try Configuration(arguments).store
+        switch arguments.value("to") {
+        case "etcd": try await store.migrateToEtcd(progress: printOut)
+        case "rocksdb": try await store.migrateToRocksDB(progress: printOut)
+        default: throw UsageError("--to is missing; accepted: etcd, rocksdb", path: arguments.path)
+        }
         return 0
       },
       Command(

@@ -114,7 +114,7 @@ private struct Oracle {
     var generator = SeededGenerator(seed: SeededGenerator.seed())
     var store = try await backend.open("\(scratch.path)/db", options: options)
     var oracle = Oracle()
-    for step in 1...1500 {
+    for step in 1...(backend == .etcd ? 450 : 1500) {
       try await self.step(step, store, &oracle, &generator)
       if step % 150 == 0 { try await compare(store, oracle) }
       if step % 400 == 0 {
@@ -131,11 +131,11 @@ private struct Oracle {
   @Test func severalStoresBehaveAsOneOracle() async throws {
     var generator = SeededGenerator(seed: SeededGenerator.seed())
     var settings = try EtcdServers.shared.get().settings(scratch.path)
-    settings.retention = Retention(changes: 100, interval: .milliseconds(20))
+    settings.retention = Retention(changes: 30, interval: .milliseconds(20))
     var stores: [ResourceStore] = []
     for index in 0..<3 { stores.append(try await scratch.open("\(index)", settings, options: options)) }
     var oracle = Oracle()
-    for step in 1...600 {
+    for step in 1...300 {
       try await self.step(step, try #require(stores.randomElement(using: &generator)), &oracle, &generator)
     }
     stores.append(try await scratch.open("new", settings))

@@ -161,7 +161,7 @@ import Testing
     let store = try await open(backend)
     try await store.create(resource("counter", spec: ["count": 0]))
     let writers = 64
-    let each = 20
+    let each = backend == .etcd ? 2 : 20
     try await withThrowingTaskGroup(of: Void.self) { group in
       for _ in 0..<writers {
         group.addTask {

@@ -45,7 +45,7 @@ struct Commit {
       } else {
         // A rejection, too, must rest on everything that was acknowledged before.
         if isCurrent { return }
-        _ = try store.follow(cache)
+        try store.follow(cache)
         if cache.logPosition == position { return }
       }
       isCurrent = true
@@ -58,14 +58,17 @@ struct Commit {
   ) throws(StoreError) -> Bool {
     guard MonotonicInstant.now < deadline else { throw .overloaded }
     let entry = LogEntry(changes, after: position)
+    var isInDoubt = false
     repeat {
       var refusal: StoreError?
       var isSent = false
+      let failovers = log.client.failoverCount
       do { isSent = try send(entry, refusal: &refusal) } catch {
         // etcd makes the write that reaches its quota, and reports an error for it.
         guard case .storageFull = error else { throw Self.unknown(error) }
-        refusal = error
+        (refusal, isInDoubt) = (error, true)
       }
+      if log.client.failoverCount != failovers { isInDoubt = true }
       do {
         if isSent {
           try store.apply(changes, upTo: entry.position, to: cache)
@@ -73,9 +76,9 @@ struct Commit {
         }
         if refusal == nil { try awaitTurn(by: deadline) }
         switch try store.follow(cache, lookingFor: entry.position) {
-        case .found: return true
-        case .loaded: throw StoreError.unavailable("etcd was restored, or this daemon was far behind")
-        case .applied: break
+        case .made: return true
+        case .unknown where isInDoubt: throw StoreError.unavailable("this daemon was far behind")
+        case .unknown, .absent: break
         }
       } catch { throw Self.unknown(StoreError(etcd: error)) }
       if let refusal { throw refusal }

@@ -102,7 +102,7 @@ public final class EtcdStore: SharedStore {
       return before == head || (before.revision < head.revision && now.revision >= head.revision)
     }
     guard !isReached() else { return }
-    try await withCache { [self] (cache) throws(StoreError) in if !isReached() { _ = try follow(cache) } }
+    try await withCache { [self] (cache) throws(StoreError) in if !isReached() { try follow(cache) } }
   }
 
   func withCache(_ body: @escaping @Sendable (any StoreCache) throws(StoreError) -> Void) async throws(StoreError) {
@@ -112,32 +112,35 @@ public final class EtcdStore: SharedStore {
 
   // MARK: The cache; on the writer's thread
 
-  enum Following {
-    case applied
-    /// The commit that was looked for is among those applied.
-    case found
-    case loaded
+  /// What the log says about a commit.
+  enum Finding {
+    case made, absent
+    /// That part of the log has been trimmed.
+    case unknown
   }
 
   /// Brings the cache up to date.
-  func follow(_ cache: any StoreCache, lookingFor sought: LogPosition? = nil) throws(StoreError) -> Following {
+  @discardableResult
+  func follow(_ cache: any StoreCache, lookingFor sought: LogPosition? = nil) throws(StoreError) -> Finding {
     guard let head = try blocking({ [log] in try await log.position(log.head) }) else { throw log.missing }
-    var outcome = Following.applied
+    var isMade = false
     var position = cache.logPosition
     state.withLock { $0.position = position }
-    while position != head {
-      guard let start = position, start.revision < head.revision else { return try load(cache, outcome) }
+    while let start = position, start.revision < head.revision {
       let entries = try blocking { [log] in try await log.entries(after: start, bytesMax: Self.readBytesMax) }
-      guard let last = entries.last else { return try load(cache, outcome) }
-      if entries.contains(where: { $0.position == sought }) { outcome = .found }
+      guard let last = entries.last else { break }
+      isMade = isMade || entries.contains { $0.position == sought }
       do { try apply(try entries.changes(), upTo: last.position, to: cache) } catch {
         guard case .corrupted = error else { throw error }
-        return try load(cache, outcome)
+        break
       }
-      if last.position.revision >= head.revision { break }
+      if last.position.revision >= head.revision { return isMade ? .made : .absent }
       position = last.position
     }
-    return outcome
+    guard position != head else { return .absent }
+    let snapshot = try load(cache)
+    if isMade || snapshot.base == sought || snapshot.entries.contains(where: { $0.position == sought }) { return .made }
+    return snapshot.base.revision <= sought?.revision ?? 0 ? .absent : .unknown
   }
 
   func apply(_ changes: [EncodedChange], upTo position: LogPosition, to cache: any StoreCache) throws(StoreError) {
@@ -145,7 +148,7 @@ public final class EtcdStore: SharedStore {
     state.withLock { $0.position = position }
   }
 
-  private func load(_ cache: any StoreCache, _ outcome: Following) throws(StoreError) -> Following {
+  private func load(_ cache: any StoreCache) throws(StoreError) -> EtcdLog.Snapshot {
     let snapshot = try blocking { [log] in try await log.snapshot() }
     let (contents, history) = try snapshot.resolved()
     let old = cache.logPosition
@@ -160,7 +163,7 @@ public final class EtcdStore: SharedStore {
         "loaded all resources again: the log in etcd does not continue the cache",
         ["cache": .string("\(old.revision)"), "etcd": .string("\(contents.revision)")])
     }
-    return outcome == .found ? .found : .loaded
+    return snapshot
   }
 
   /// Waits for calls of etcd. They run on the client's thread, so that they never wait for one of Swift's.

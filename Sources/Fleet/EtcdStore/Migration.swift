@@ -41,6 +41,7 @@ extension StoreLocation {
 
   public func migrateToRocksDB(progress: Progress) async throws {
     let settings = try settings()
+    try Files.makeDirectories(state, mode: 0o711)
     let source: ResourceStore
     do { source = try await ResourceStore.open(etcd: settings, cache: cache, name: nil) } catch StoreError.locked {
       throw Self.running

@@ -92,6 +92,7 @@ public struct StoreLocation: Sendable {
           "store.etcd is set, but \(own) holds resources: run `aetherd migrate --to etcd`, remove the setting, "
             + "or move that directory away to give them up")
       }
+      try Files.makeDirectories(state, mode: 0o711)
       return try await ResourceStore.open(etcd: etcd, cache: cache, name: name, options: options)
     }
     if Files.isDirectory(cache), try await !ownHasResources(), try await holdsResources(ResourceStore(cache: cache)) {

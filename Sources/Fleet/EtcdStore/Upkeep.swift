@@ -51,7 +51,7 @@ extension EtcdStore {
           return try apply(try new.changes(), upTo: last, to: cache)
         }
       }
-      _ = try follow(cache)
+      try follow(cache)
     }
   }
 

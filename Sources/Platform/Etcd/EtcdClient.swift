@@ -32,6 +32,9 @@ public final class EtcdClient: Sendable {
 
   public var isClosed: Bool { loop.isShutDown }
 
+  /// Grows whenever a member is given up. A call during which it stays the same was sent only once.
+  public var failoverCount: Int { state.withLock { $0.number } }
+
   // MARK: Keys
 
   /// - Parameters:

@@ -79,8 +79,8 @@ public struct EtcdLeadership: Sendable {
   /// By the local monotonic clock. Once false, it stays so.
   public var isHeld: Bool { lease.isHeld }
 
-  /// Returns when leadership can no longer be guaranteed, which is before etcd lets another one lead; when somebody has
-  /// deleted the key; after `resign`; or when the task is cancelled.
+  /// Returns when the lease can no longer be guaranteed, when the key is gone, after `resign`, or when the task is
+  /// cancelled. A stalled etcd can end a lease early, so only ``condition`` is sure to keep out a former leader.
   public func lost() async {
     await withTaskGroup { group in
       group.addTask { await lease.lost() }

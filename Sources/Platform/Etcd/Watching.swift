@@ -36,7 +36,9 @@ extension EtcdClient {
     for try await response in call.replies {
       if response.compactRevision > 0 { throw EtcdError.compacted }
       if response.canceled { throw EtcdError.refused(response.cancelReason) }
-      if response.created || !response.events.isEmpty, await !body(response.events) { return }
+      // A member that lags may send what is older than was asked for (github.com/etcd-io/etcd/issues/20221).
+      let events = response.events.filter { $0.kv?.modRevision ?? 0 >= request.startRevision }
+      if response.created || !events.isEmpty, await !body(events) { return }
     }
     throw EtcdError.unavailable("the member ended the watch")
   }

@@ -1,11 +1,14 @@
 """A real etcd on loopback, for scenarios and for the tests of the store. AETHER_ETCD names another program than `etcd`."""
 
+import contextlib
 import os
 import shutil
 import signal
+import socket
 import subprocess
 import sys
 import tempfile
+import threading
 
 from node import free_port, read, until
 
@@ -41,7 +44,7 @@ class Etcd:
 
     def close(self):
         self.kill()
-        shutil.rmtree(self.folder)
+        shutil.rmtree(self.folder, ignore_errors=True)
 
     def store(self, prefix="/aether/", **settings):
         """The section `store` of a daemon's configuration."""
@@ -131,6 +134,56 @@ class Etcd:
             )[4:5] == ["true"]
 
         return until(lambda: [member for member in self.processes if leads(member)])[0]
+
+    def relay(self):
+        """Another endpoint of the first member, with the faults of `lose_answer` and `hold_request`."""
+        listener, self.fault, self.held = (
+            socket.create_server(("127.0.0.1", free_port())),
+            None,
+            None,
+        )
+
+        def copy(source, sink, is_cut, is_request):
+            with contextlib.suppress(OSError):
+                while data := source.recv(1 << 20):
+                    if is_request and self.fault and self.fault[0] in data:
+                        is_cut.set()
+                        holds, self.fault, self.held = self.fault[1], None, (sink, data)
+                        if not holds:
+                            self.release_request()
+                        source.shutdown(socket.SHUT_RDWR)
+                        return
+                    if not is_cut.is_set():
+                        sink.sendall(data)
+
+        def accept():
+            while True:
+                near, far = (
+                    listener.accept()[0],
+                    socket.create_connection(("127.0.0.1", self.ports[0])),
+                )
+                is_cut = threading.Event()
+                for ends in [(near, far), (far, near)]:
+                    ends[0].setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+                    threading.Thread(
+                        target=copy, args=[*ends, is_cut, ends[0] is near], daemon=True
+                    ).start()
+
+        threading.Thread(target=accept, daemon=True).start()
+        return listener.getsockname()[1]
+
+    def lose_answer(self, marker):
+        """The next request with these bytes reaches etcd, and then its connection breaks."""
+        self.fault = (marker, False)
+
+    def hold_request(self, marker):
+        """The connection breaks first, and etcd gets the request with `release_request`."""
+        self.fault = (marker, True)
+
+    def release_request(self):
+        sink, data = self.held
+        sink.sendall(data)
+        self.ctl("put", "/released", "", members=[0])
 
     def save(self):
         self.ctl(
