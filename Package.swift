@@ -606,10 +606,11 @@ let kubernetes: [Module] = [
     "KubernetesService", in: "Sources/Kubernetes",
     [
       "Bytes", "ClusterAPI", "Control", "Crypto", "Gateway", "HTTP", "HTTPClient", "HTTPServer", "Images", "JSON",
-      "JSONRPC", "KubernetesClient", "Linux", "Logging", "Model", "Net", "Node", "NodeAPI", "Secrets", "Store",
+      "KubernetesClient", "Linux", "Logging", "Model", "Net", "Node", "NodeAPI", "Secrets", "Store",
       "System",
       "Tunnels", "WebSocket",
     ]),
+  tests("KubernetesService", ["Crypto", "JSON", "KubernetesClient", "Model", "Store"]),
 ]
 
 // MARK: Compose: applications in the files of Docker Compose

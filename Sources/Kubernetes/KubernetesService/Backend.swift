@@ -111,7 +111,8 @@ final class Backend: Sendable {
   ) async throws {
     let tenancy = Tenancy(
       settings: settings, namespace: client.namespace, installation: installation,
-      anchor: try await anchor(of: installation, client))
+      anchor: try await anchor(of: installation, client),
+      minorVersion: try await client.serverVersion().split(separator: ".").dropFirst().first.flatMap { Int($0) } ?? 0)
     let session = Session(tenancy: tenancy, client: client)
     let reconciler = Reconciler(session, gateway)
     current.withLock { $0 = session }

@@ -214,7 +214,7 @@ final class Reconciler: Sendable {
 
   private func follow(_ kind: ObjectKind) async {
     let selector = Selector(labels: session.tenancy.selector(part: Manifest.part))
-    await Informer(session.client, kind.type, selector).run { event in
+    await Informer(session.client, kind.type(in: session.tenancy), selector).run { event in
       switch event {
       case .changed(let object): post { $0.objects[ObjectKey(kind, object.objectName)] = .some(object) }
       case .deleted(let object): post { $0.objects[ObjectKey(kind, object.objectName)] = .some(nil) }
@@ -239,20 +239,20 @@ final class Reconciler: Sendable {
   }
 
   private func perform(_ write: ObjectWrite) async {
-    let (client, key) = (session.client, write.key)
+    let (client, key, type) = (session.client, write.key, write.key.kind.type(in: session.tenancy))
     var failure: KubernetesError?
     do throws(KubernetesError) {
       switch write {
       case .create(let manifest):
-        do throws(KubernetesError) { try await client.create(key.kind.type, manifest.whole) } catch {
+        do throws(KubernetesError) { try await client.create(type, manifest.whole) } catch {
           guard error.isAlreadyExists else { throw error }
           // Without its labels the watch would never show it.
           let patch: JSON = ["metadata": manifest.json["metadata"]?.members("labels") ?? [:]]
-          try await client.patch(key.kind.type, key.name, .merge(patch))
+          try await client.patch(type, key.name, .merge(patch))
         }
-      case .patch(_, let patch): try await client.patch(key.kind.type, key.name, .merge(patch))
+      case .patch(_, let patch): try await client.patch(type, key.name, .merge(patch))
       case .delete(_, let uid, let isForced):
-        try await client.delete(key.kind.type, key.name, uid: uid, graceSeconds: isForced ? 0 : nil)
+        try await client.delete(type, key.name, uid: uid, graceSeconds: isForced ? 0 : nil)
       }
     } catch {
       failure = error

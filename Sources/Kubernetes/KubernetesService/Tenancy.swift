@@ -17,6 +17,8 @@ struct Tenancy: Sendable {
   var installation: String
   /// The uid of the ConfigMap.
   var anchor: String
+  /// Of Kubernetes: 34 for 1.34.
+  var minorVersion = 34
 
   func selector(part: String) -> String { "\(Self.installationLabel)=\(installation),\(Self.partLabel)=\(part)" }
 

@@ -92,15 +92,15 @@ struct BackendCore {
   }
 
   mutating func observe(_ key: ObjectKey, _ object: JSON?) {
+    if object?.objectUID != ledger.objects[key]?.objectUID { warnings[key] = nil }
     ledger.observe(key, object)
-    if object == nil { warnings[key] = nil }
     changed.formUnion(ledger.users(of: key))
   }
 
   /// - Parameter event: of Kubernetes.
   mutating func warn(_ key: ObjectKey, _ event: JSON) {
     guard (event["involvedObject"]?["uid"]).text == ledger.objects[key]?.objectUID else { return }
-    warnings[key] = event.members("reason", "message")
+    if warnings[key]?["reason"] != "Evicted" { warnings[key] = event.members("reason", "message") }
     changed.formUnion(ledger.users(of: key))
   }
 

@@ -63,7 +63,12 @@ extension Family {
   ) throws(Refusal) {
     var needs = needs(of: workload)
     needs.objects += [Networking.denial(core.tenancy)] + [networking.policy].compactMap { $0 }
-    let (pod, fingerprint) = (core.ledger.objects[workload.key], workload.fingerprint)
+    var pod = core.ledger.objects[workload.key]
+    // One that is evicted for its use of the disk, and exits with 0, looks like a success but for this warning.
+    if let warning = core.warnings[workload.key], warning["reason"] == "Evicted" {
+      pod = pod.map { $0.with(["status": $0["status"]?.with(["reason": "Evicted", "message": warning["message"]])]) }
+    }
+    let fingerprint = workload.fingerprint
     var run = fingerprint + Names.digest(.array(needs.digests))
     let present = pod?.annotation(PodManifest.runAnnotation)
     // What runs goes on without a secret that has been deleted.

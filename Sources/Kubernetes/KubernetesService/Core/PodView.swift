@@ -104,6 +104,12 @@ struct PodView {
     } else if let exit, state?["terminated"] != nil || state?["waiting"]?["reason"] == "CrashLoopBackOff" {
       let isSuccess = exit["reason"] == "Completed"
       let repeats = container.policy == "always" || (container.policy == "onFailure" && !isSuccess)
+      let states = (pod["status"]?["containerStatuses"]).items
+      if !repeats, !container.isInit, !pod.isFinished, states.allSatisfy({ $0["state"]?["terminated"] != nil }) {
+        // Whether it was evicted is told only with the end of the pod.
+        report.members = report.members.with(["startedAt": exit["startedAt"]])
+        return report.progress = Progress(phase: "Unready", reason: "Ending", message: exit["message"].text)
+      }
       end(&report, repeats ? "BackOff" : isSuccess ? "Completed" : "Failed", exit)
     } else if obstacle == nil {
       report.progress = waiting(state?["waiting"], of: container)
@@ -141,7 +147,8 @@ struct PodView {
         .with(["startedAt": Self.time(state["startedAt"]), "finishedAt": finishedAt])
     }
     switch state["reason"].text {
-    case "OOMKilled":
+    // With 0 only a child was killed, and for Kubernetes the container has succeeded.
+    case "OOMKilled" where code != 0:
       // Limits that cannot be divided have been refused before there was a pod.
       guard let bytes = (try? workload.limits(of: container))?.memoryBytes else {
         return record("OOMKilled", "killed because its node ran out of memory").with(["signal": "SIGKILL"])

@@ -16,7 +16,7 @@ actor AttachedRun: CommandSession {
   private let store: ResourceStore
   private let terminal: ProcessConfiguration.Terminal?
   private let hasInput: Bool
-  private var start: Task<(command: PodCommand?, log: BodyReader?), any Error>?
+  private var start: Task<(command: PodCommand?, log: ContainerLog?), any Error>?
   private var ending = Ending()
 
   init(
@@ -32,13 +32,13 @@ actor AttachedRun: CommandSession {
     (self.terminal, self.hasInput, self.client, store) = (terminal, hasInput, client, gateway.store)
   }
 
-  private func streams() async throws -> (command: PodCommand?, log: BodyReader?) {
+  private func streams() async throws -> (command: PodCommand?, log: ContainerLog?) {
     let task = start ?? Task { try await open() }
     start = task
     return try await task.value
   }
 
-  private func open() async throws -> (command: PodCommand?, log: BodyReader?) {
+  private func open() async throws -> (command: PodCommand?, log: ContainerLog?) {
     let started = try await store.wait(for: process) {
       $0.status["startedAt"] != nil || $0.phase == "Failed"
         || ($0.phase == "Pending" && !["", "Unschedulable", "Unavailable"].contains($0.status["reason"].text))
@@ -63,17 +63,29 @@ actor AttachedRun: CommandSession {
     }
     // Unread output would stop the container.
     if let command { Task { while try await command.read() != nil {} } }
-    return (command, BodyReader(try await client.logs(pod: address.pod, container: address.container, follow: true)))
+    let log = ContainerLog(of: started, LogQuery(follow: true), client, store)
+    Task {
+      // If that fails, so does the next request for the log.
+      _ = try? await untilEnded()
+      await log.finish()
+    }
+    return (command, log)
+  }
+
+  private func untilEnded() async throws -> Resource? {
+    try await store.wait(for: process) { $0.phase == "Completed" || $0.phase == "Failed" }
   }
 
   func read() async -> ExecSession.Output? {
     guard ending.reason == nil else { return nil }
     do {
       let (command, log) = try await streams()
+      if let lines = try await log?.next() {
+        return .output(lines.flatMap { $0.isPartial ? $0.bytes : $0.bytes + [0x0A] })
+      }
       // The status tells how it has ended, also if the attachment breaks with that.
-      let piece = if let log { try await log.next() } else { try? await command?.read() }
-      if let piece { return .output(piece) }
-      let ended = try await store.wait(for: process) { $0.phase == "Completed" || $0.phase == "Failed" }
+      if log == nil, let piece = try? await command?.read() { return .output(piece) }
+      let ended = try await untilEnded()
       command?.close()
       guard let code = ended?.status["exitCode"]?.integerValue else {
         ending.set(ended?.status["reason"] == "OOMKilled" ? .signal(9) : .code(125))

@@ -1,6 +1,6 @@
 import HTTPClient
 import JSON
-import JSONRPC
+
 import KubernetesClient
 import Model
 import Node
@@ -9,13 +9,16 @@ import Store
 /// The log of a process: that of its container's last run but one, the present one, and when it is followed all later ones.
 actor ContainerLog: LogSource {
   private static let lineBytesMax = 1 << 20
+  /// Many kubelets fall silent when they rotate a log, so it is requested anew after this long.
+  private static let silenceMax = Duration.seconds(30)
 
   private let process: Resource
   private let query: LogQuery
   private let client: KubernetesClient
   private let store: ResourceStore
-  private var body: BodyReader?
-  private var lines = LineSplitter(bytesMax: lineBytesMax)
+  private var body: HTTPClient.ResponseBody?
+  /// The beginning of a line.
+  private var rest: [UInt8] = []
   private var wantsPrevious: Bool
   private var isFirst = true
   /// The process has ended, so one more request gets everything.
@@ -39,34 +42,67 @@ actor ContainerLog: LogSource {
         try await open()
         continue
       }
-      let piece = try await body.next()
-      if piece == nil { self.body = nil }
-      var entries = (piece.map { lines.add($0) } ?? lines.add([10])).compactMap(Self.entry)
+      var entries: [LogEntry]
+      switch try await Self.read(body) {
+      case .some(let piece?): entries = take(piece)
+      case .some(nil): (entries, self.body) = (rest.isEmpty ? [] : [entry(isPartial: true)], nil)
+      case nil: (entries, self.body, rest, isLastRequest) = ([], nil, [], false)
+      }
       entries.removeAll { $0.time <= time.known || $0.time < query.since }
-      guard let last = entries.last else { continue }
-      time.last = max(time.last, last.time)
-      if piece == nil { entries[entries.count - 1].isPartial = true }
-      return entries
+      if !entries.isEmpty { return entries }
     }
     return nil
+  }
+
+  /// - Returns: `nil` after a long silence; a piece that is `nil` at the end.
+  private static func read(_ body: HTTPClient.ResponseBody) async throws -> [UInt8]?? {
+    try await withThrowingTaskGroup(of: [UInt8]??.self) { group in
+      group.addTask {
+        // The position is kept by the response, not by its iterator.
+        var iterator = body.makeAsyncIterator()
+        return .some(try await iterator.next())
+      }
+      group.addTask {
+        try await Task.sleep(for: silenceMax)
+        return .none
+      }
+      defer { group.cancelAll() }
+      return try await group.next() ?? .none
+    }
+  }
+
+  private func take(_ piece: [UInt8]) -> [LogEntry] {
+    var entries: [LogEntry] = []
+    for (index, part) in piece.split(separator: 0x0A, omittingEmptySubsequences: false).enumerated() {
+      if index > 0 { entries.append(entry(isPartial: false)) }
+      rest += part
+    }
+    return rest.count < Self.lineBytesMax ? entries : entries + [entry(isPartial: true)]
+  }
+
+  /// The later parts of a long line have no time of their own.
+  private func entry(isPartial: Bool) -> LogEntry {
+    let line = exchange(&rest, with: [])
+    var entry = Self.entry(line) ?? LogEntry(time: time.last, stream: .output, isPartial: false, bytes: line)
+    (entry.isPartial, time.last) = (isPartial, max(time.last, entry.time))
+    return entry
   }
 
   private func open() async throws {
     let isPrevious = exchange(&wantsPrevious, with: false)
     let isFirst = !isPrevious && exchange(&self.isFirst, with: false)
-    if !isPrevious, !isFirst, !isFinishing { try await Task.sleep(for: .milliseconds(500)) }
+    if !isPrevious, !isFirst, !isFinishing { try await Task.sleep(for: .milliseconds(300)) }
     isLastRequest = isFinishing && !isPrevious
     time.known = time.last
     let record = try await store.find(process.key).flatMap { $0.metadata.uid == process.metadata.uid ? $0.record : nil }
     guard let pod = record?["pod"]?.stringValue else { return }
     let since = max(query.since, time.known)
     do {
-      body = BodyReader(
-        try await client.logs(
-          pod: pod, container: record?["container"]?.stringValue, follow: !isFinishing && !isPrevious,
-          tailLines: time.known == 0 ? query.tail : nil,
-          since: since == 0 ? nil : Timestamp(milliseconds: Int64(min(since / 1_000_000, 1 << 44))), timestamps: true,
-          previous: isPrevious))
+      body = try await client.logs(
+        pod: pod, container: record?["container"]?.stringValue, follow: !isFinishing && !isPrevious,
+        tailLines: time.known == 0 ? query.tail : nil,
+        since: since == 0 ? nil : Timestamp(milliseconds: Int64(min(since / 1_000_000, 1 << 44))), timestamps: true,
+        previous: isPrevious)
     } catch {
       // It has not started yet, or its pod is gone.
       guard error.code == 400 || error.code == 404 else { throw APIError(error) }
@@ -82,17 +118,5 @@ actor ContainerLog: LogSource {
     return LogEntry(
       time: UInt64(time.milliseconds / 1000) * 1_000_000_000 + nanoseconds, stream: .output, isPartial: false,
       bytes: Array(line.dropFirst(stamp.utf8.count + 1)))
-  }
-}
-
-/// The pieces of a response. Its position is kept by the response itself, so each call may make an iterator.
-struct BodyReader: Sendable {
-  private let body: HTTPClient.ResponseBody
-
-  init(_ body: HTTPClient.ResponseBody) { self.body = body }
-
-  func next() async throws -> [UInt8]? {
-    var iterator = body.makeAsyncIterator()
-    return try await iterator.next()
   }
 }

@@ -62,6 +62,9 @@ extension ContainerRequests {
     }
     let run = try await start(Self.unpack, [try path(), name ?? ""], hasInput: true)
     defer { run.command.close() }
+    guard run.command.canEndInput else {
+      throw APIError(.failedPrecondition, "copying into a container needs Kubernetes 1.30, which can end an input")
+    }
     // Read meanwhile: its errors could fill the connection and stop it.
     async let ending: Void = run.finish()
     pieces: for try await piece in request.body {

@@ -18,6 +18,12 @@ enum ObjectKind: Comparable, CaseIterable {
     case .pod: .pod
     }
   }
+
+  /// Where a cluster has it.
+  func type(in tenancy: Tenancy) -> ResourceType {
+    self == .slice && tenancy.minorVersion < 21
+      ? ResourceType("discovery.k8s.io/v1beta1", type.kind, type.plural) : type
+  }
 }
 
 struct ObjectKey: Hashable, Comparable, CustomStringConvertible {
@@ -52,9 +58,7 @@ struct Manifest: Equatable {
 
   init(_ kind: ObjectKind, metadata: JSON, _ body: JSONObject) {
     key = ObjectKey(kind, metadata["name"].text)
-    json = JSON.object(body).with([
-      "apiVersion": .string(kind.type.apiVersion), "kind": .string(kind.type.kind), "metadata": metadata,
-    ])
+    json = JSON.object(body).with(["metadata": metadata])
   }
 
   /// For `create`.

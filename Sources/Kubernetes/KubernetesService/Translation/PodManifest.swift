@@ -18,6 +18,7 @@ struct PodManifest {
   var pullSecrets: [String] = []
 
   private var cell: Resource { workload.cell }
+  private var hasSidecars: Bool { workload.policy == "always" && tenancy.minorVersion >= 29 }
   private var settings: KubernetesSettings { tenancy.settings }
 
   /// `nil`: it waits for its node, since two that write to one volume would damage it.
@@ -43,7 +44,9 @@ struct PodManifest {
     try checkPolicies()
     var volumes = JSONObject()
     var (initial, main): ([JSON], [JSON]) = ([], [])
-    let drain = networking.hasClients ? workload.containers.last?.stop.seconds("drainPeriod", or: 5) ?? 0 : 0
+    let drain =
+      networking.hasClients && tenancy.minorVersion >= 30
+      ? workload.containers.last?.stop.seconds("drainPeriod", or: 5) ?? 0 : 0
     for (index, container) in workload.containers.enumerated() {
       let json = try container.manifest(settings).with([
         "resources": try workload.limits(of: container).json, "volumeMounts": .list(mounts(of: container, &volumes)),
@@ -54,7 +57,7 @@ struct PodManifest {
         // Services go on sending clients for a moment after a pod has been deleted.
         let hook: JSON = ["preStop": ["sleep": ["seconds": .integer(drain)]]]
         main.append(drain > 0 ? json.with(["lifecycle": hook]) : json)
-      } else if workload.policy == "always" {
+      } else if hasSidecars {
         // As sidecars they start in order, each after the startup probe of the one before, and end in reverse.
         initial.append(json.with(["restartPolicy": "Always"]))
       } else {
@@ -85,9 +88,9 @@ struct PodManifest {
         throw fields["restart"]["policy"].refusal(
           "differs from that of the last container, and Kubernetes has one for a pod", "use \(workload.policy)")
       }
-      if workload.policy != "always", fields["probes"]["startup"].json != nil {
+      if !hasSidecars, fields["probes"]["startup"].json != nil {
         throw fields["probes"]["startup"].refusal(
-          "cannot delay later containers on Kubernetes", "use restart.policy: always, or an init container")
+          "cannot delay later containers on Kubernetes", "that needs version 1.29 and restart.policy: always")
       }
     }
   }
