@@ -606,7 +606,7 @@ let kubernetes: [Module] = [
     "KubernetesService", in: "Sources/Kubernetes",
     [
       "Bytes", "ClusterAPI", "Control", "Crypto", "Gateway", "HTTP", "HTTPClient", "HTTPServer", "Images", "JSON",
-      "KubernetesClient", "Linux", "Logging", "Model", "Net", "Node", "NodeAPI", "Secrets", "Store",
+      "JSONRPC", "KubernetesClient", "Linux", "Logging", "Model", "Net", "Node", "NodeAPI", "Secrets", "Store",
       "System",
       "Tunnels", "WebSocket",
     ]),

@@ -40,7 +40,7 @@ struct Configuration: Sendable {
   /// Where the resources are, if not in the state directory.
   var etcd: EtcdSettings?
   /// What the settings were read from.
-  let arguments: ParsedArguments
+  private(set) var arguments: ParsedArguments
   private(set) var file: JSON = [:]
 
   struct Rate: Sendable {

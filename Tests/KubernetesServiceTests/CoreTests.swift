@@ -79,6 +79,14 @@ import Testing
     #expect(world[Self.main]["phase"] == "Completed")
   }
 
+  @Test mutating func aProcessThatIsRefusedHoldsNoOtherUp() {
+    world.run("web", ["user": 0])
+    for name in ["second", "third"] { world.apply("Process/web/\(name)") }
+    world.settle()
+    #expect(
+      ["main", "second", "third"].map { world["Process/web/\($0)"].at("phase") } == ["Failed", "Starting", "Pending"])
+  }
+
   /// A kubelet without room fails every pod at once.
   @Test mutating func podsThatAreRejectedAreCreatedMoreAndMoreSlowly() {
     let pod = start()

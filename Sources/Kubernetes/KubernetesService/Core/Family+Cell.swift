@@ -55,12 +55,12 @@ extension Family {
     }
     reports.flaw?.phase = "Degraded"
     // They would share neither files nor a loopback address, and each would have the whole limits of the cell.
-    let active =
-      workloads.first { core.ledger.objects[$0.key].map { !$0.isFinished } ?? !core.ledger.isGone($0.key) }
-      ?? workloads.first { !$0.hasEnded && !$0.containers.contains(where: \.isStopped) && !$0.isDeleting }
+    var active = workloads.first { core.ledger.objects[$0.key].map { !$0.isFinished } ?? !core.ledger.isGone($0.key) }
     for workload in workloads where !workload.isDeleting {
       let other = active.flatMap { $0.key == workload.key ? nil : $0.containers.first?.process }
       run(workload, networking, services: services.map(\.key) + networking.zones.map(\.key), after: other, &reports)
+      let phase = workload.containers.first.flatMap { reports.processes[$0.process.key]?.progress.phase }
+      if !["Completed", "Failed", "Stopped"].contains(phase) { active = active ?? workload }
     }
     let names = services.map { JSON.string("\($0.key.name).\(core.tenancy.namespace)") }
     let members = reports.cells[key] ?? [:]

@@ -39,7 +39,8 @@ extension Family {
     }
     guard !workload.hasEnded else {
       // For its logs. After an end that Kubernetes has not seen, it must not go on.
-      if pod?.isFinished == true || pod?.isDisrupted == false { keep(workload.key) }
+      let isKnown = workload.containers.contains { $0.process.record["uid"].text == pod?.objectUID }
+      if isKnown || pod?.isFinished == true { keep(workload.key) }
       for container in workload.containers {
         reports.processes[container.process.key] = ProcessReport(ended: container)
       }
@@ -47,20 +48,20 @@ extension Family {
     }
     do throws(Refusal) {
       for container in workload.containers { try container.process.checkProcess() }
-      if let other {
-        let message =
-          "waits for \(other.key.name) to end: on Kubernetes a cell runs one process at a time, unlike a Pod"
-        return reportAll { _ in Progress(pending: "Waiting", message) }
+      guard try !run(workload, networking, services: services, mayStart: other == nil, &reports), let other else {
+        return
       }
-      try run(workload, networking, services: services, &reports)
+      let message = "waits for \(other.key.name) to end: on Kubernetes a cell runs one process at a time, unlike a Pod"
+      reportAll { _ in Progress(pending: "Waiting", message) }
     } catch {
       reportAll { _ in Progress(error) }
     }
   }
 
+  /// - Returns: false if it could run, but may not start.
   private mutating func run(
-    _ workload: Workload, _ networking: Networking, services: [ObjectKey], _ reports: inout Reports
-  ) throws(Refusal) {
+    _ workload: Workload, _ networking: Networking, services: [ObjectKey], mayStart: Bool, _ reports: inout Reports
+  ) throws(Refusal) -> Bool {
     var needs = needs(of: workload)
     needs.objects += [Networking.denial(core.tenancy)] + [networking.policy].compactMap { $0 }
     var pod = core.ledger.objects[workload.key]
@@ -83,7 +84,8 @@ extension Family {
     let isSpent = current?.isSpent(workload) ?? (pod != nil)
     let isLost =
       workload.policy == "never"
-      && workload.main.contains { $0.hasStarted(run: run, unlessIn: current?.isDisrupted == false ? current : nil) }
+      && workload.main.contains { $0.isLost(run: run, in: current) }
+    guard mayStart || isLost else { return false }
     if !isSpent, !isLost {
       if needs.missing == nil, unsettled.isEmpty { want(manifest) } else { keep(workload.key) }
     }
@@ -100,8 +102,8 @@ extension Family {
       workload: workload, run: run, pod: current, isLost: isLost, warning: core.warnings[workload.key], now: now,
       obstacle: obstacle, replacement: isSpent ? "its pod is being replaced: " + departure(of: workload.key) : nil)
     for container in workload.containers { reports.processes[container.process.key] = view.report(on: container) }
-    guard let current, !isSpent, !current.isFinished else { return }
-    describe(workload, in: current, networking, &reports)
+    if let current, !isSpent, !current.isFinished { describe(workload, in: current, networking, &reports) }
+    return true
   }
 
   /// Tells the cells where they run, and their networks where they are.
@@ -184,10 +186,13 @@ extension Family {
 extension Workload.Container {
   var isStopped: Bool { process.spec["stopped"] == true }
 
-  /// Whether its status says that it has started, in a pod other than the given one.
-  fileprivate func hasStarted(run: String, unlessIn pod: JSON?) -> Bool {
-    process.record["run"].text == run && process.status["startedAt"] != nil
-      && process.record["uid"].text != pod?.objectUID
+  /// Whether it has started in a pod that is gone or going.
+  fileprivate func isLost(run: String, in pod: JSON?) -> Bool {
+    let isRecorded = process.record["run"].text == run && process.status["startedAt"] != nil
+    guard let pod, pod.isDisrupted else { return isRecorded && process.record["uid"].text != pod?.objectUID }
+    // The daemon may have been away for all of its life.
+    let state = (pod["status"]?["containerStatuses"]).items.first { $0["name"].text == name }?["state"]
+    return isRecorded || state?["running"] != nil || state?["terminated"]?["startedAt"]?.stringValue != nil
   }
 }
 

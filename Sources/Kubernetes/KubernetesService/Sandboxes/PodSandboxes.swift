@@ -1,5 +1,6 @@
 import Gateway
 import Images
+import HTTPClient
 import JSON
 import JSONRPC
 import KubernetesClient
@@ -200,17 +201,18 @@ final class PodSandboxes: RemoteSandboxHost {
     let body = try await client.logs(
       pod: SandboxManifest.name(id), container: SandboxManifest.container, follow: query.follow, tailLines: query.tail,
       timestamps: true)
-    return Lines(BodyReader(body))
+    return Lines(body)
   }
 
   private actor Lines: LogSource {
-    private let body: BodyReader
+    private let body: HTTPClient.ResponseBody
     private var lines = LineSplitter(bytesMax: 64 << 10)
 
-    init(_ body: BodyReader) { self.body = body }
+    init(_ body: HTTPClient.ResponseBody) { self.body = body }
 
     func next() async throws -> [LogEntry]? {
-      try await body.next().map { lines.add($0).compactMap(ContainerLog.entry) }
+      var iterator = body.makeAsyncIterator()
+      return try await iterator.next().map { lines.add($0).compactMap(ContainerLog.entry) }
     }
     func finish() {}
   }
