@@ -23,6 +23,8 @@ public struct ClusterSettings: ServiceSettings {
   /// The file with a join token.
   private(set) var join: String?
   private(set) var labels: [String: String] = [:]
+  /// Those that may be placed on this node; `nil`: all.
+  private(set) var kinds: [String]?
   /// After this much silence a session ends.
   private(set) var timeout = Duration.seconds(10)
   private(set) var certificateLifetime = Duration.seconds(365 * 86_400)
@@ -50,6 +52,7 @@ public struct ClusterSettings: ServiceSettings {
     (name, listen) = (try reader.optionalString("name"), try reader.optionalString("listen"))
     (advertise, labels) = (try reader.stringArray("advertise"), try reader.stringMap("labels"))
     join = try reader.optionalString("join")
+    if reader.optional("kinds") != nil { kinds = try reader.stringArray("kinds") }
     timeout = try duration("timeout", 1...600, "1s to 10m") ?? timeout
     certificateLifetime = try duration("certificateLifetime", 3...31_536_000, "3s to 365d") ?? certificateLifetime
     try planes.read(&reader)

@@ -60,10 +60,14 @@ final class ClusterNode: Sendable {
   private static func hello(
     _ settings: ClusterSettings, _ context: ServiceContext, _ kinds: KindRegistry
   ) throws -> Link.Hello {
+    let placed = kinds.placed.map(\.kind)
+    for kind in settings.kinds ?? [] where !placed.contains(kind) {
+      throw APIError.invalid("cluster.kinds", "has \"\(kind.prefix(80))\"", accepted: placed.joined(separator: ", "))
+    }
     var hello = Link.Hello(
       version: Version.current, protocolMin: ProtocolNumbers.spoken.lowerBound,
       protocolMax: ProtocolNumbers.spoken.upperBound, instance: Hex.encode(SecureRandom.bytes(8)),
-      kinds: kinds.placed.map(\.kind), millicores: Int64(sysconf(Int32(_SC_NPROCESSORS_ONLN))) * 1000,
+      kinds: settings.kinds ?? placed, millicores: Int64(sysconf(Int32(_SC_NPROCESSORS_ONLN))) * 1000,
       memoryBytes: HostUsage.current()?.memoryTotalBytes ?? 0, workloads: workloadsMax)
     hello.labels = (settings.saved?.worker?.labels ?? [:]).merging(settings.labels) { $1 }
     #if arch(arm64)
