@@ -10,11 +10,14 @@ final class Entitlements: Sendable {
   private static let witnessesMax = 10_000
 
   private let store: ResourceStore
-  private let moves: LeaderMoves
+  private let arriving: @Sendable (_ node: String) async -> [Resource]
   /// By node, owner and name: the resource that has last justified a request, so that the next one needs no listing.
   private let witnesses = Mutex<[[ExactString]: ResourceKey]>([:])
 
-  init(store: ResourceStore, moves: LeaderMoves) { (self.store, self.moves) = (store, moves) }
+  /// - Parameter arriving: what is being moved to a node.
+  init(store: ResourceStore, arriving: @escaping @Sendable (_ node: String) async -> [Resource]) {
+    (self.store, self.arriving) = (store, arriving)
+  }
 
   /// - Parameter field: the name of the fields in specifications that have such names.
   func require(_ name: String, field: String, owner: String, for peer: Peer) async throws {
@@ -32,7 +35,7 @@ final class Entitlements: Sendable {
       return
     }
     // Before the listing, in which it appears when its move ends.
-    if await moves.resources(movingTo: node).contains(where: justifies) { return }
+    if await arriving(node).contains(where: justifies) { return }
     let selector = try LabelSelector("\(Metadata.nodeLabel)=\(node)")
     for kind in Self.kinds where !owner.isEmpty {
       var next: String?
@@ -51,7 +54,7 @@ final class Entitlements: Sendable {
   }
 
   /// An agent keeps the image that it was made from, when its tag has gone to another one.
-  static func allows(_ name: String, _ named: String, ofAgent: Bool) -> Bool {
+  private static func allows(_ name: String, _ named: String, ofAgent: Bool) -> Bool {
     if name == named { return true }
     guard ofAgent, let asked = try? ImageReference(name), let own = try? ImageReference(named) else { return false }
     return asked.digest != nil && asked.tag == nil

@@ -39,7 +39,7 @@ final class Library: ImageOrigin {
     (store, membership, self.links) = (context.store, context.membership, links)
     (images, secrets) = (context.service((any ImageKeeper).self)?.store, context.service((any SecretSource).self))
     artifacts = context.services.reduce(into: [:]) { $0["\(type(of: $1))"] = ($1 as? any ArtifactKeeper)?.artifacts }
-    entitlements = Entitlements(store: store, moves: moves)
+    entitlements = Entitlements(store: store) { await moves.resources(movingTo: $0) }
   }
 
   /// So that many pods with the same image cause one transfer, and a name never goes back to an earlier image.

@@ -91,15 +91,11 @@ actor LeaderMoves: Mover {
     if let failure = failures[attempt], failure.retryAt > .now { throw failure.error }
     let progress = Progress()
     do {
-      try await withThrowingTaskGroup(of: Void.self) { tasks in
-        tasks.addTask { try await self.relay(resources, from: source, to: target, progress) }
-        tasks.addTask {
-          while progress.last.withLock({ $0 }) + Self.silenceMax > .now { try await Task.sleep(for: .seconds(10)) }
-          throw APIError(.unavailable, "\(source) or \(target) has stopped answering")
-        }
-        defer { tasks.cancelAll() }
-        try await tasks.next()
+      let watch: Job = {
+        while progress.last.withLock({ $0 }) + Self.silenceMax > .now { try await Task.sleep(for: .seconds(10)) }
+        throw APIError(.unavailable, "\(source) or \(target) has stopped answering")
       }
+      try await race([watch, { try await self.relay(resources, from: source, to: target, progress) }])
       failures[attempt] = nil
     } catch {
       // Each attempt interrupts the work, so one that keeps failing is made less and less often.

@@ -66,17 +66,13 @@ actor NodeMoves {
   }
 
   func discard(_ folder: String, of keeper: any DataKeeper) async throws {
-    if Files.exists(folder) { try await blocking { try keeper.discard(folder) } }
-  }
-
-  func blocking(_ work: @escaping @Sendable () throws -> Void) async throws {
-    try await Thread.run(name: "aether-move") { Result(catching: work) }.get()
+    if Files.exists(folder) { try await onThread { try keeper.discard(folder) } }
   }
 
   /// Waits until all that the services have written for these kinds is on the disk.
   func sync(_ entries: [HeldResource]) async throws {
     for folder in Set(entries.compactMap { kinds.keepers[$0.key.kind]?.staging }) {
-      try await blocking { try FileTree.syncFileSystem(of: folder) }
+      try await onThread { try FileTree.syncFileSystem(of: folder) }
     }
   }
 
@@ -106,7 +102,7 @@ actor NodeMoves {
     let folders = entries.filter(\.isArriving).compactMap { entry in
       kinds.keepers[entry.key.kind].map { (keeper: $0, path: "\($0.staging)/\(entry.uid)") }
     }
-    try await blocking { for (keeper, path) in folders { try keeper.discard(path) } }
+    try await onThread { for (keeper, path) in folders { try keeper.discard(path) } }
   }
 
   private func write(_ new: [String: HeldResource]) throws {
