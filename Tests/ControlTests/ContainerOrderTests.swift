@@ -154,6 +154,23 @@ import Testing
     #expect(world.node.isEmpty && world.store.resources.isEmpty, "seed \(seed)")
   }
 
+  @Test(arguments: SimulationTests.seeds)
+  func aHeldPodEndsInReverseAndIsNotDeleted(seed: UInt64) {
+    var world = World(seed: seed)
+    world.run(restarts: false)
+    let uids = world.store.sorted.map(\.metadata.uid)
+    world.log = []
+    world.send(.held(Dictionary(uniqueKeysWithValues: uids.map { ($0, Hold(removesWork: true, message: "")) })))
+    world.run(restarts: false)
+    #expect(world.log == ["-c", "-b", "-a"] && world.node.isEmpty, "seed \(seed)")
+    #expect(world.store.sorted.count { !$0.isDeleting && Hold.isFinal($0.status) } == uids.count, "seed \(seed)")
+
+    world.log = []
+    world.send(.released(uids))
+    world.run(restarts: false)
+    #expect(world.log.filter { $0 != "off" } == ["+i", "+j", "+a", "+b", "+c", "on"], "seed \(seed)")
+  }
+
   /// Replicas of an earlier version would otherwise be replaced by an upgrade.
   @Test func deploymentsKeepTheirVersions() throws {
     let spec: JSON = [

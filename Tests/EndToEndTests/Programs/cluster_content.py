@@ -67,21 +67,39 @@ def inside(member, cell, script):
 def arrived(cluster, what, node, phase="Running"):
     def is_there():
         result = cluster[node].result(f"aether get {what} -o json")
-        found = json.loads(result.stdout) if result.returncode == 0 else {"metadata": {}}
-        return found["metadata"].get("labels", {}).get("aether/node") == node and found["status"].get("phase") == phase
+        found = (
+            json.loads(result.stdout) if result.returncode == 0 else {"metadata": {}}
+        )
+        return (
+            found["metadata"].get("labels", {}).get("aether/node") == node
+            and found["status"].get("phase") == phase
+        )
 
     until(is_there)
     return cluster[node]
 
 
 def data_of(member):
-    folders = ["volumes", "automata/snapshots", "automata/traces", "agents/agents", "agents/cells", "apps/owners/*/apps/apps"]
-    paths = [path for folder in folders + ["*/arriving"] for path in glob.glob(f"{member.root}/{folder}/*")]
+    folders = [
+        "volumes",
+        "automata/snapshots",
+        "automata/traces",
+        "agents/agents",
+        "agents/cells",
+        "apps/owners/*/apps/apps",
+    ]
+    paths = [
+        path
+        for folder in folders + ["*/arriving"]
+        for path in glob.glob(f"{member.root}/{folder}/*")
+    ]
     return [path for path in paths if not path.endswith("/arriving")]
 
 
 def total(member, name):
-    return json.loads(member.sh(f"aether automaton state {name} -o json"))["outputs"]["sum"]
+    return json.loads(member.sh(f"aether automaton state {name} -o json"))["outputs"][
+        "sum"
+    ]
 
 
 def add(member, name, amount):
@@ -95,48 +113,106 @@ def secrets_and_images_reach_their_node(_):
     host = f"127.0.0.1:{free_port()}"
     with Cluster() as cluster:
         leader = cluster.control_plane()
-        worker = cluster.worker("w1", relayed=True, images={"registries": {host: {"plainHTTP": True}}})
+        worker = cluster.worker(
+            "w1", relayed=True, images={"registries": {host: {"plainHTTP": True}}}
+        )
         load(leader, "first")
-        leader.sh("aether image import --name unused oci; aether secret create other a=b")
+        leader.sh(
+            "aether image import --name unused oci; aether secret create other a=b"
+        )
         leader.sh("aether secret create db password=-", "hunter2-value")
         mounts = [{"secret": "db", "target": "/run/db"}]
-        declare(leader, [document("Cell", name, "w1", root=BOX, mounts=mounts) for name in "abc"])
-        leader.apply("Process", "a/main", args=["sleep", "999"], environment={"P": {"secret": "db", "key": "password"}})
+        declare(
+            leader,
+            [document("Cell", name, "w1", root=BOX, mounts=mounts) for name in "abc"],
+        )
+        leader.apply(
+            "Process",
+            "a/main",
+            args=["sleep", "999"],
+            environment={"P": {"secret": "db", "key": "password"}},
+        )
         script = "cat /run/db/password; echo; cat /www/page; ls /www/old; stat -c %u:%g /www; test ! -e /gone"
-        same(inside(arrived(cluster, "cell c", "w1"), "c", script), "hunter2-value\nfirst\nnew\n33:34")
-        same([each["names"] for each in json.loads(worker.sh("aether image list -o json"))["items"]], [["box:latest"]])
+        same(
+            inside(arrived(cluster, "cell c", "w1"), "c", script),
+            "hunter2-value\nfirst\nnew\n33:34",
+        )
+        same(
+            [
+                each["names"]
+                for each in json.loads(worker.sh("aether image list -o json"))["items"]
+            ],
+            [["box:latest"]],
+        )
         same(worker.sh("aether get secrets -o name"), "secret/db")
         assert worker.get("secret db")["spec"] != leader.get("secret db")["spec"]
 
         # Neither new keys nor a new link are a change.
-        before = worker.get("process a/main")["status"]["pid"], worker.get("secret db")["spec"]
+        before = (
+            worker.get("process a/main")["status"]["pid"],
+            worker.get("secret db")["spec"],
+        )
         worker.relay.cut()
         leader.sh("aether secret rotate")
         worker.relay.heal()
         generation = leader.get("secret db")["metadata"]["generation"]
         until(lambda: worker.get("secret db")["metadata"]["generation"] == generation)
-        same((worker.get("process a/main")["status"]["pid"], worker.get("secret db")["spec"]), before)
+        same(
+            (
+                worker.get("process a/main")["status"]["pid"],
+                worker.get("secret db")["spec"],
+            ),
+            before,
+        )
 
         # As in moby/moby#36401.
         load(leader, "second")
         leader.apply("Cell", "d", placement={"node": "w1"}, root=BOX)
-        same([inside(worker, name, "cat /www/page") for name in "ad"], ["first", "second"])
+        same(
+            [inside(worker, name, "cat /www/page") for name in "ad"],
+            ["first", "second"],
+        )
 
         # As in moby/moby#36045: the node has joined before there was a login, and gets it when it pulls.
-        leader.sh("""perl -e 'print "ada:", crypt("sesame", q($2b$04$abcdefghijklmnopqrstuu)), "\\n"' >users""")
-        storage, auth = {"filesystem": {"rootdirectory": "blobs"}}, {"htpasswd": {"realm": "test", "path": "users"}}
-        write(leader.folder + "/registry.yml", json.dumps({"version": 0.1, "storage": storage, "http": {"addr": host}, "auth": auth}))
+        leader.sh(
+            """perl -e 'print "ada:", crypt("sesame", q($2b$04$abcdefghijklmnopqrstuu)), "\\n"' >users"""
+        )
+        storage, auth = (
+            {"filesystem": {"rootdirectory": "blobs"}},
+            {"htpasswd": {"realm": "test", "path": "users"}},
+        )
+        write(
+            leader.folder + "/registry.yml",
+            json.dumps(
+                {
+                    "version": 0.1,
+                    "storage": storage,
+                    "http": {"addr": host},
+                    "auth": auth,
+                }
+            ),
+        )
         leader.spawn("docker-registry serve registry.yml >/dev/null 2>&1")
-        until(lambda: leader.succeeds(f"skopeo copy --dest-tls-verify=false --dest-creds ada:sesame oci:oci:1 docker://{host}/far:1"))
-        leader.sh(f"aether secret create login --registry {host} --username ada", "sesame")
-        leader.apply("Cell", "e", placement={"node": "w1"}, root={"image": f"{host}/far:1"})
+        until(
+            lambda: leader.succeeds(
+                f"skopeo copy --dest-tls-verify=false --dest-creds ada:sesame oci:oci:1 docker://{host}/far:1"
+            )
+        )
+        leader.sh(
+            f"aether secret create login --registry {host} --username ada", "sesame"
+        )
+        leader.apply(
+            "Cell", "e", placement={"node": "w1"}, root={"image": f"{host}/far:1"}
+        )
         assert "far" not in leader.sh("aether image list")
         worker.sh("grep -rl -D skip -e hunter2-value -e sesame state log", status=1)
 
         # Another owner's work does not get the image.
         leader.sh("aether user add ada")
         ada = f"AETHER_TOKEN={leader.sh('aether user token ada')} aether"
-        leader.sh(f"{ada} apply -f -", json.dumps(document("Cell", "a", "w1", root=BOX)))
+        leader.sh(
+            f"{ada} apply -f -", json.dumps(document("Cell", "a", "w1", root=BOX))
+        )
         until(lambda: "there is no image box" in leader.sh(f"{ada} get cell a -o json"))
 
 
@@ -152,23 +228,46 @@ def volumes_move_with_their_cell(cluster):
     """As in hashicorp/nomad#2053 and #2685, with owners, modes and links."""
     leader = cluster.leader
     load(leader, "first")
-    mounts = [{"volume": "data", "target": "/data"}, {"volume": "sized", "target": "/sized"}]
+    mounts = [
+        {"volume": "data", "target": "/data"},
+        {"volume": "sized", "target": "/sized"},
+    ]
     program = "trap 'echo stopped >>/data/log; exit' TERM; echo started >>/data/log; while :; do sleep 0.05; done"
     volumes = [document("Volume", "data"), document("Volume", "sized", size="16Mi")]
     processes = [
-        document("Process", "db/main", args=["sh", "-c", program], restart={"policy": "never"}),
-        document("Process", "db/once", args=["sh", "-c", "echo once >>/data/once"], restart={"policy": "never"}),
+        document(
+            "Process",
+            "db/main",
+            args=["sh", "-c", program],
+            restart={"policy": "never"},
+        ),
+        document(
+            "Process",
+            "db/once",
+            args=["sh", "-c", "echo once >>/data/once"],
+            restart={"policy": "never"},
+        ),
     ]
-    declare(leader, volumes + [document("Cell", "db", "w1", root=BOX, mounts=mounts)] + processes)
+    declare(
+        leader,
+        volumes + [document("Cell", "db", "w1", root=BOX, mounts=mounts)] + processes,
+    )
     arrived(cluster, "process db/once", "w1", "Completed")
     inside(cluster["w1"], "db", FILL)
-    file = f"volumes/{leader.get('volume data')['metadata']['uid']}/live/files/data/same"
+    file = (
+        f"volumes/{leader.get('volume data')['metadata']['uid']}/live/files/data/same"
+    )
     os.setxattr(f"{cluster['w1'].root}/{file}", "user.note", b"kept")
     listing, log = inside(cluster["w1"], "db", LIST), "started"
     for node in ["w2", "c1", "w1"]:
         declare(leader, [document("Cell", "db", node, root=BOX, mounts=mounts)])
-        member, log = arrived(cluster, "process db/main", node), log + "\nstopped\nstarted"
-        until(lambda: inside(member, "db", "cat /data/once /data/log") == "once\n" + log)  # noqa: B023
+        member, log = (
+            arrived(cluster, "process db/main", node),
+            log + "\nstopped\nstarted",
+        )
+        until(
+            lambda: inside(member, "db", "cat /data/once /data/log") == "once\n" + log
+        )  # noqa: B023
         same(inside(member, "db", LIST), listing)
         same(os.getxattr(f"{member.root}/{file}", "user.note"), b"kept")
     same(leader.get("process db/main")["status"]["restarts"], 0)
@@ -176,7 +275,11 @@ def volumes_move_with_their_cell(cluster):
 
 
 def starts(member):
-    return "".join(map(read, glob.glob(member.root + "/apps/owners/*/apps/apps/starts/data/starts")))
+    return "".join(
+        map(
+            read, glob.glob(member.root + "/apps/owners/*/apps/apps/starts/data/starts")
+        )
+    )
 
 
 @scenario
@@ -191,16 +294,35 @@ def a_drain_takes_automata_apps_and_agents(_):
         leader.sh("aether app install starts.wasm --name starts")
         source = leader.get("app starts")["spec"]["source"]
         assert "artifact" in source
-        leader.apply("App", "starts", source=source, capabilities=["storage.write"], autostart=True)
+        leader.apply(
+            "App",
+            "starts",
+            source=source,
+            capabilities=["storage.write"],
+            autostart=True,
+        )
         idle = {"data": base64.b64encode(wasmtime.wat2wasm(STARTS)).decode()}
         leader.apply("App", "idle", source=idle, autostart=True)
         old.sh("aether app stop idle")
         count = int(os.environ.get("AETHER_AUTOMATA") or 20)
-        reader = document("Automaton", "reader", source=COUNTER, connections=[{"from": "a0/sum", "to": "amount"}])
-        declare(leader, [document("Automaton", f"a{n}", source=COUNTER) for n in range(count)] + [reader])
+        reader = document(
+            "Automaton",
+            "reader",
+            source=COUNTER,
+            connections=[{"from": "a0/sum", "to": "amount"}],
+        )
+        declare(
+            leader,
+            [document("Automaton", f"a{n}", source=COUNTER) for n in range(count)]
+            + [reader],
+        )
         leader.apply("Agent", "scout", image="box", isolation="cell")
-        old.sh("aether agent exec scout -- sh -c 'echo early >note; rm /www/page; rm -r /www/old; mkdir /www/old'")
-        old.sh("aether agent checkpoint scout early; aether agent exec scout -- sh -c 'echo late >note'")
+        old.sh(
+            "aether agent exec scout -- sh -c 'echo early >note; rm /www/page; rm -r /www/old; mkdir /www/old'"
+        )
+        old.sh(
+            "aether agent checkpoint scout early; aether agent exec scout -- sh -c 'echo late >note'"
+        )
         old.sh("aether agent chat scout -m 'remember this'")
         load(leader, "second")
         arrived(cluster, "automaton reader", "w1")
@@ -212,12 +334,23 @@ def a_drain_takes_automata_apps_and_agents(_):
         new = cluster.worker("w2", **UNSIGNED)
         old.sh("aether automaton set a1 amount=5")
         leader.sh("aether node drain w1 --timeout 170s")
-        for what in ["automaton a0", "automaton a1", "automaton reader", "app starts", "agent scout"]:
+        for what in [
+            "automaton a0",
+            "automaton a1",
+            "automaton reader",
+            "app starts",
+            "agent scout",
+        ]:
             arrived(cluster, what, "w2")
-        until(lambda: [total(new, name) for name in ["a0", "a1", "reader"]] == [7, 5, 7])
+        until(
+            lambda: [total(new, name) for name in ["a0", "a1", "reader"]] == [7, 5, 7]
+        )
         until(lambda: starts(new) == begun + "s")
         arrived(cluster, "app idle", "w2", "Stopped")
-        same(new.sh("aether agent exec scout -- sh -c 'cat note; ls /www /www/old'"), "late\n/www:\nold\n\n/www/old:")
+        same(
+            new.sh("aether agent exec scout -- sh -c 'cat note; ls /www /www/old'"),
+            "late\n/www:\nold\n\n/www/old:",
+        )
         assert "remember this" in new.sh("aether agent chat scout -m history")
         new.sh("aether agent rollback scout early")
         same(new.sh("aether agent exec scout -- cat note"), "early")
@@ -233,8 +366,18 @@ def a_link_in_an_archive_is_refused(cluster):
     os.makedirs(traces, exist_ok=True)
     os.symlink(write(cluster["w2"].folder + "/own", "own"), traces + "/link")
     declare(leader, [document("Automaton", "a", "w2", source=COUNTER)])
-    until(lambda: "automaton a: /link is neither a file nor a folder" in leader.sh("aether describe automaton a"))
-    until(lambda: cluster["w1"].succeeds("aether automaton state a") and total(cluster["w1"], "a") == 3)
+    until(
+        lambda: (
+            "automaton a: /link is neither a file nor a folder"
+            in leader.sh("aether describe automaton a")
+        )
+    )
+    until(
+        lambda: (
+            cluster["w1"].succeeds("aether automaton state a")
+            and total(cluster["w1"], "a") == 3
+        )
+    )
     until(lambda: not data_of(cluster["w2"]))
 
 
@@ -247,15 +390,36 @@ def crashes_during_a_move_lose_nothing(cluster):
     program = "trap 'until [ ! -e /data/stay ]; do sleep 0.05; done; exit' TERM; echo x >>/data/log; while :; do sleep 0.05; done"
 
     def place(node):
-        declare(leader, [document("Cell", "db", node, root=BOX, mounts=[{"volume": "data", "target": "/data"}])])
+        declare(
+            leader,
+            [
+                document(
+                    "Cell",
+                    "db",
+                    node,
+                    root=BOX,
+                    mounts=[{"volume": "data", "target": "/data"}],
+                )
+            ],
+        )
 
     declare(leader, [document("Volume", "data")])
     place("w1")
-    leader.apply("Process", "db/main", args=["sh", "-c", program], stop={"gracePeriod": "10m"})
-    inside(cluster["w1"], "db", "head -c 5000000 /dev/urandom >/data/random; touch /data/stay")
+    leader.apply(
+        "Process", "db/main", args=["sh", "-c", program], stop={"gracePeriod": "10m"}
+    )
+    inside(
+        cluster["w1"],
+        "db",
+        "head -c 5000000 /dev/urandom >/data/random; touch /data/stay",
+    )
     digest = inside(cluster["w1"], "db", "md5sum /data/random")
     place("w2")
-    until(lambda: cluster["w1"].get("process db/main")["status"].get("reason") == "Halting")
+    until(
+        lambda: (
+            cluster["w1"].get("process db/main")["status"].get("reason") == "Halting"
+        )
+    )
     # Without a leader the source cannot know whether the move was completed, so it stays halted.
     leader.kill()
     cluster["w1"].restart()
@@ -269,12 +433,22 @@ def crashes_during_a_move_lose_nothing(cluster):
         member = arrived(cluster, "process db/main", node)
         same(inside(member, "db", "md5sum /data/random"), digest)
         if number:
-            digest = inside(member, "db", "echo more >>/data/random; md5sum /data/random")
+            digest = inside(
+                member, "db", "echo more >>/data/random; md5sum /data/random"
+            )
             node = chance.choice(sorted(set(cluster.members) - {node}))
             place(node)
             time.sleep(chance.random() ** 2 * 1.5)
             cluster[chance.choice(sorted(cluster.members))].restart()
-    until(lambda: not [path for name in set(cluster.members) - {node} for path in data_of(cluster[name])])
+    until(
+        lambda: (
+            not [
+                path
+                for name in set(cluster.members) - {node}
+                for path in data_of(cluster[name])
+            ]
+        )
+    )
 
 
 @scenario
@@ -287,9 +461,17 @@ def work_starts_afresh_without_its_data(_):
         source = {"data": base64.b64encode(wasmtime.wat2wasm(STARTS)).decode()}
         documents = [
             document("Volume", "data"),
-            document("Cell", "db", root=BOX, mounts=[{"volume": "data", "target": "/data"}]),
+            document(
+                "Cell", "db", root=BOX, mounts=[{"volume": "data", "target": "/data"}]
+            ),
             document("Automaton", "a", source=COUNTER),
-            document("App", "starts", source=source, capabilities=["storage.write"], autostart=True),
+            document(
+                "App",
+                "starts",
+                source=source,
+                capabilities=["storage.write"],
+                autostart=True,
+            ),
             document("Agent", "scout", isolation="cell"),
         ]
         for each in documents:
@@ -305,7 +487,10 @@ def work_starts_afresh_without_its_data(_):
         leader.sh("aether node uncordon c1")
         for what in work:
             arrived(cluster, what, "c1")
-        same((inside(leader, "db", "ls /data; touch /data/new"), total(leader, "a")), ("", 0))
+        same(
+            (inside(leader, "db", "ls /data; touch /data/new"), total(leader, "a")),
+            ("", 0),
+        )
         same(leader.sh("aether agent exec scout -- sh -c 'ls; touch new'"), "")
         add(leader, "a", 4)
 
@@ -314,7 +499,14 @@ def work_starts_afresh_without_its_data(_):
         leader.sh("aether node drain c1 --timeout 170s")
         for what in work:
             arrived(cluster, what, "w1")
-        same((inside(old, "db", "ls /data"), total(old, "a"), old.sh("aether agent exec scout -- ls")), ("new", 4, "new"))
+        same(
+            (
+                inside(old, "db", "ls /data"),
+                total(old, "a"),
+                old.sh("aether agent exec scout -- ls"),
+            ),
+            ("new", 4, "new"),
+        )
         until(lambda: not data_of(leader))
 
 

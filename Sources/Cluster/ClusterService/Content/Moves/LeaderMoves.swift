@@ -139,7 +139,8 @@ actor LeaderMoves: Mover {
     }
     // The target continues from the stored statuses, and would take a process that still runs there for a lost one.
     for resource in resources where !kinds.keepsData(resource) {
-      _ = try await store.wait(for: resource) { Hold.isFinal($0.status) }
+      let stored = try await store.wait(for: resource) { Hold.isFinal($0.status) || $0.metadata.node != source }
+      if let stored, stored.metadata.node != source { throw APIError(.conflict, "\(resource.key) has left \(source)") }
     }
   }
 
