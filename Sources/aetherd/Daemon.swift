@@ -128,7 +128,12 @@ enum Daemon {
   private static func openStore(
     _ configuration: Configuration, _ options: StoreOptions, _ signals: Signals, _ logger: Logger
   ) async throws -> ResourceStore? {
-    let name = configuration.services.compactMap(\.membership).first?.node ?? configuration.paths.state
+    let name = configuration.services.compactMap(\.membership).first?.node
+    // Without an election, every daemon on that etcd would run everything.
+    guard configuration.etcd == nil || name != nil else {
+      throw APIError.invalid(
+        "store.etcd", "needs the section cluster of a control plane", accepted: "cluster: {name: NAME} beside it")
+    }
     repeat {
       do { return try await configuration.store.open(name: name, options: options) } catch let error as EtcdError {
         guard case .unavailable = error else { throw error }

@@ -44,7 +44,7 @@ import Testing
       case .create(let new):
         for resources in new {
           var replica = Replica(resources[0], cells: [:], processes: [resources[1].metadata.name: resources[1]])
-          replica.createdAt = now
+          (replica.uid, replica.createdAt) = ("\(replica.key.name) \(now)", now)
           #expect(!replicas.contains { $0.replica.key == replica.key })
           replicas.append((replica, resources[1].spec["command"]?.arrayValue?.first))
         }
@@ -54,6 +54,19 @@ import Testing
         }
       }
     }
+  }
+
+  @Test func aReplicaThatMovesHasItsTimeAgain() {
+    var world = World()
+    world.declare("first", replicas: 1, surge: 1)
+    for _ in 0..<60 { world.step { _ in 0 } }
+    world.declare("second", replicas: 1, surge: 1)
+    for _ in 0..<50 { world.step { _ in 1 } }
+    world.replicas[1].replica.node = "other"
+    for _ in 0..<50 { world.step { _ in 1 } }
+    #expect(world.resource.phase == "Progressing")
+    for _ in 0..<20 { world.step { _ in 1 } }
+    #expect(world.resource.status["reason"] == "RolledBack")
   }
 
   @Test(arguments: SimulationTests.seeds)

@@ -27,6 +27,9 @@ public struct ClusterService: Service, RelayProvider {
     if let failure = settings.failure { throw failure }
     (self.settings, self.context) = (settings, context)
     content = try Content(context, links)
+    guard settings.role != .worker || !context.store.isShared else {
+      throw APIError.invalid("store.etcd", "is for control planes, and this machine is a worker")
+    }
     planes = try await Planes(settings.planes, context)
     node = try await ClusterNode(settings, context, links, content)
     joining = Joining(settings, context, node)

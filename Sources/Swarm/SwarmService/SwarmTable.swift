@@ -35,7 +35,8 @@ actor SwarmTable {
       guard membership.hosts(placed) else {
         throw APIError(
           .unavailable,
-          "the members of swarm \(resource.metadata.name) run on control plane \(placed.metadata.node ?? ""); ask that")
+          "the members of swarm \(resource.metadata.name) run on control plane \(placed.metadata.node ?? ""), which cannot be reached"
+        )
       }
       try await reconcile()
     }

@@ -21,6 +21,8 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
   private var ports: CellPortRecord
   /// The time for which the daemon was away does not count against a replica.
   private var awakeSince: Timestamp?
+  /// By the uids of replicas. One that has moved, or lost its node, has the whole time again to get ready.
+  private var stays: [String: (node: String?, since: Timestamp)] = [:]
 
   init(resource: Resource) {
     declared = Declared(resource)
@@ -47,6 +49,10 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
   mutating func plan(_ view: WorkloadView) -> Plan {
     awakeSince = awakeSince ?? view.now
     let replicas = (view.observation as? DeploymentObservation)?.replicas ?? []
+    stays = replicas.reduce(into: [:]) { new, replica in
+      let stay = stays[replica.uid] ?? (replica.node, replica.createdAt)
+      new[replica.uid] = stay.node == replica.node ? stay : (replica.node, view.now)
+    }
     let wanted = declared.isDeleting || declared.spec?.isStopped != false ? 0 : declared.spec?.replicas ?? 0
     var plan = Plan()
     var progress = decide(replicas, wanted, view, &plan)
@@ -151,7 +157,10 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
       return nil
     }
     var troubles = new.filter { $0.readySince == nil && $0.end != .completed }.map {
-      (since: $0.createdAt, isFinal: $0.hasFailed, text: "\($0.key.name) did not get ready: \($0.problem)")
+      (
+        since: stays[$0.uid]?.since ?? $0.createdAt, isFinal: $0.hasFailed,
+        text: "\($0.key.name) did not get ready: \($0.problem)"
+      )
     }
     if let failure = view.failure {
       troubles.append((new.map(\.createdAt).max() ?? latest.createdAt, false, failure.failure.message))

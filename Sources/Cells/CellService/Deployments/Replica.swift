@@ -53,6 +53,8 @@ struct Replica: Sendable {
   var problem: String
   /// The scheduler's reason, if no node takes it or its node is out of reach.
   var nodeProblem: String?
+  /// `nil` then, and on a single machine.
+  var node: String?
 
   /// - Parameters:
   ///   - cells: by name; those inside `cell` are among them.
@@ -63,6 +65,7 @@ struct Replica: Sendable {
     addresses = cell.status["addresses"].items
     let reason = cell.status["reason"]?.stringValue
     nodeProblem = reason == "Unschedulable" || cell.phase == "Unknown" ? reason : nil
+    node = nodeProblem == nil ? cell.metadata.node : nil
     guard let order = ContainerOrder(cell.spec) else {
       let only = Container("", cell: cell, process: processes["\(cell.metadata.name)/\(Replica.processName)"])
       (containers, readySince, hasFailed, problem) = ([only], only.readySince, only.hasEnded, only.problem)

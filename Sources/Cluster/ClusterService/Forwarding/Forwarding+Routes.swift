@@ -135,7 +135,8 @@ extension Forwarding {
     if isFollower, node != membership.node, context[RelayMark.self] == nil {
       return await send(request, context, to: .leader) { caller }
     }
-    guard membership.isLeader, let node, node != membership.node, case .follower = try await peer(node) else {
+    // While that control plane is away, what needs no approval is done here, and the approver refuses the rest.
+    guard membership.isLeader, let node, node != membership.node, case .follower = try? await peer(node) else {
       return try await next(request, context)
     }
     return await send(request, context, to: .follower(node)) { caller }
