@@ -19,6 +19,7 @@ export interface Kind {
   summary: string;
   parentKind: string | null;
   columns: KindColumn[];
+  runsOnNodes: boolean;
   /** Of its resources in the API. */
   path: string;
   schema: unknown;
@@ -31,22 +32,29 @@ export const session = {
   name: "",
   owner: "",
   isAdministrator: false,
+  /** The daemon is a control plane of a cluster. */
+  isCluster: false,
   kinds: [] as Kind[],
   /** What the caller may do with at least some resources of each kind. */
   rights: {} as Rights,
 };
 
 export async function loadSession(): Promise<void> {
-  const [caller, kinds] = await Promise.all([
+  const [caller, kinds, { role }] = await Promise.all([
     client.request<{ name: string; owner: string; roles: string[] }>("GET", "/v1/caller"),
     client.request<{ items: Kind[] }>("GET", "/v1/kinds"),
+    client.request<{ role: string }>("GET", "/v1/cluster"),
   ]);
   session.name = caller.name;
   session.owner = caller.owner;
   session.isAdministrator = caller.roles.includes("admin");
-  session.kinds = kinds.items;
+  session.isCluster = role === "leader" || role === "follower";
+  session.kinds = kinds.items.filter(({ kind }) => kind !== "Node" || (session.isCluster && session.isAdministrator));
   if (!session.isAdministrator) session.rights = await client.request<Rights>("GET", "/v1/caller/rights");
 }
+
+/** Has the node that a resource is placed on. */
+export const nodeLabel = "aether/node";
 
 /** By name or plural. */
 export function kindOf(name: string): Kind | undefined {

@@ -42,8 +42,9 @@ const phases = {
   good: "Running Ready Available Connected Idle Scheduled Working Online",
   busy: "Pending Starting Creating Recreating Installing Provisioning Progressing RollingOut Stopping Terminating " +
     "Updating Connecting",
-  warn: "Degraded RolledBack Disconnected Unready Retrying Incomplete Offline Withdrawing Withdrawn",
-  bad: "Failed BackOff Error Crashed Lost Firing Refused",
+  warn: "Degraded RolledBack Disconnected Unready Retrying Incomplete Offline Withdrawing Withdrawn Unknown " +
+    "Cordoned Draining",
+  bad: "Failed BackOff Error Crashed Lost Firing Refused Unreachable",
 };
 const tones = new Map(
   Object.entries(phases).flatMap(([tone, words]) => words.split(" ").map((word) => [word, tone as Tone] as const)),

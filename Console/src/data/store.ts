@@ -1,7 +1,7 @@
 // Every resource that the caller may read, kept current by one watch.
 import { ApiError, type Resource } from "aether";
 import { client } from "./client";
-import { can, session } from "./session";
+import { can, kindOf, session } from "./session";
 import { Signal, useSignal } from "./signal";
 
 /** Pages are drawn at most this often, however many changes arrive. */
@@ -69,7 +69,7 @@ function change(kind: string, name: string, resource: Resource | undefined): voi
 }
 
 function replaceAll(resources: Resource[]): void {
-  for (const each of shelves.values()) [each.items, each.isChanged] = [[], true];
+  for (const [kind, each] of shelves) if (kind !== "Node") [each.items, each.isChanged] = [[], true];
   for (const resource of resources) shelf(resource.kind).set(resource.metadata.name, resource);
   publish();
   isListed.set(true);
@@ -124,8 +124,26 @@ async function poll(): Promise<void> {
   replaceAll((await Promise.all(kinds.map((kind) => client.list(kind.plural)))).flat());
 }
 
+/** Nodes belong to no user, and so are not part of the watch of everything. */
+async function followNodes(): Promise<void> {
+  while (connection.get() !== "signedOut") {
+    shelf("Node").items = [];
+    try {
+      for await (const event of client.watch({ kinds: ["nodes"], onState: () => {} })) {
+        if (event.type === "reset") shelf("Node").items = [];
+        if (!("resource" in event)) continue;
+        change("Node", event.resource.metadata.name, event.type === "deleted" ? undefined : event.resource);
+      }
+    } catch {
+      // The other watch shows the state of the connection.
+    }
+    await new Promise((resume) => setTimeout(resume, pollMilliseconds));
+  }
+}
+
 /** Runs as long as the page. */
 export async function follow(): Promise<void> {
+  if (kindOf("Node")) followNodes();
   let mayWatch = true;
   while (true) {
     try {

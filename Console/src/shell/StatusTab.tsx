@@ -1,7 +1,7 @@
 import { type ReactNode, Suspense } from "react";
 import type { Resource } from "aether";
 import { useFetch } from "@/data/fetch";
-import { kindOf, resourcePath } from "@/data/session";
+import { kindOf, nodeLabel, resourcePath } from "@/data/session";
 import { messageOf, phaseOf, statusOf, toneOf } from "@/data/status";
 import {
   Age,
@@ -14,6 +14,7 @@ import {
   Empty,
   Facts,
   label,
+  NodeOf,
   Notice,
   Problem,
   Section,
@@ -60,8 +61,10 @@ export function StatusTab({ resource }: ResourceProps) {
           <Facts
             items={[
               ["Owner", metadata.owner],
+              ["Node", metadata.labels?.[nodeLabel] && <NodeOf key="node" resource={resource} />],
               ["Created", metadata.createdAt && time(metadata.createdAt)],
               ["Labels", pairs(metadata.labels)],
+              ["Placement", metadata.placement && JSON.stringify(metadata.placement)],
               ["Annotations", pairs(metadata.annotations)],
               ...details(resource.status ?? {}, registry.kinds[resource.kind]?.summarized),
             ]}

@@ -8,6 +8,7 @@ import { compose } from "./compose";
 import { devices } from "./devices";
 import { jobs } from "./jobs";
 import { machines } from "./machines";
+import { nodes } from "./nodes";
 import { overview } from "./overview";
 import { resources } from "./resources";
 import { routes } from "./routes";
@@ -35,6 +36,7 @@ export const systems = [
   swarms,
   alerts,
   secrets,
+  nodes,
   admin,
   signin,
 ];

@@ -1,8 +1,8 @@
 import { type ReactNode, useMemo, useState } from "react";
 import type { Resource } from "aether";
 import { useLive } from "@/data/live";
-import { hrefOf } from "@/data/route";
-import { type KindColumn, kindOf } from "@/data/session";
+import { href, hrefOf } from "@/data/route";
+import { type KindColumn, kindOf, nodeLabel, session } from "@/data/session";
 import { valueAt } from "@/data/status";
 import { Age, Phase } from "./basics";
 import { bytes, cpu, label, number } from "./format";
@@ -34,6 +34,20 @@ export function columnOf({ title, path, format, wide }: KindColumn): Column<Reso
   };
 }
 
+/** The node that a resource is placed on; a link for those who may see nodes. */
+export function NodeOf({ resource }: { resource: Resource }) {
+  const node = resource.metadata.labels?.[nodeLabel];
+  return node && kindOf("Node") ? <a href={href("nodes", node)}>{node}</a> : <>{node}</>;
+}
+
+function columnsOf(name: string): Column<Resource>[] {
+  const kind = kindOf(name);
+  const columns = kind?.columns.map(columnOf) ?? [];
+  if (!session.isCluster || !kind?.runsOnNodes) return columns;
+  const node = { title: "Node", width: 120, from: 640, cell: (row: Resource) => <NodeOf resource={row} /> };
+  return [...columns.slice(0, 2), node, ...columns.slice(2)];
+}
+
 const flexibleWidthMin = 140;
 
 /** Leaves out the last columns where they would squeeze the names. */
@@ -57,7 +71,7 @@ interface ResourceTableProps {
 /** Resources with links to their pages, and with current figures in the rows in view. */
 export function ResourceTable({ columns, ...table }: ResourceTableProps) {
   const resolved = useMemo(
-    () => typeof columns === "string" ? fitted(kindOf(columns)?.columns.map(columnOf) ?? []) : columns,
+    () => typeof columns === "string" ? fitted(columnsOf(columns)) : columns,
     [columns],
   );
   const [shown, setShown] = useState<readonly Resource[]>([]);

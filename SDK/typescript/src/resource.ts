@@ -15,6 +15,8 @@ export interface Metadata {
   labels?: Record<string, string>;
   annotations?: Record<string, string>;
   approval?: string;
+  /** On which nodes of a cluster it may run. */
+  placement?: Fields;
   finalizers?: string[];
 }
 

@@ -15,7 +15,7 @@ struct AgentAPI: Sendable {
   func find(_ context: HTTPContext, for action: AccessAction, expectsID: Bool = false) async throws -> Agent {
     let (text, caller) = (context.parameter("name"), try context.caller())
     if let id = Self.id(text) {
-      guard let agent = fleet.index.withLock({ $0.byID[id] }), await !agent.isLeaving else {
+      guard let agent = try await agent(id: id), await !agent.isLeaving else {
         throw APIError(.notFound, "agent \(id)")
       }
       return try await authorized(agent, for: action, by: caller)
@@ -30,15 +30,30 @@ struct AgentAPI: Sendable {
     return try await authorized(agent, for: action, by: caller)
   }
 
+  /// On any node.
+  func agent(id: String) async throws -> Agent? {
+    if let agent = fleet.index.withLock({ $0.byID[id] }) { return agent }
+    guard let resource = try await fleet.everywhere.agent(id: id) else { return nil }
+    return try await fleet.agent(resource)
+  }
+
   static func id(_ text: String) -> String? { (try? Hex.decode(text))?.count == 32 ? text.lowercased() : nil }
 
   /// Ids cannot be guessed, so a refusal tells nobody anything.
-  func authorized(_ agent: Agent, for action: AccessAction, by caller: Caller) async throws -> Agent {
+  ///
+  /// - Parameter needsNode: `false`: the resource is enough, as it is to change or delete it.
+  /// - Throws: ``Elsewhere``.
+  func authorized(_ agent: Agent, for action: AccessAction, by caller: Caller, needsNode: Bool = true) async throws
+    -> Agent
+  {
     guard agent.key.owner.isExactly(caller.user) else {
       throw APIError(.forbidden, "the agent belongs to another user")
     }
     try gateway.authorize(action, kind: AgentKind.name, name: agent.key.name, by: caller)
     if action == .exec || action == .control { try await gateway.requireApproval(toAccess: agent.key, by: caller) }
+    if needsNode, action != .apply, action != .delete, await !agent.isHere {
+      throw Elsewhere(agent: await agent.resource)
+    }
     return agent
   }
 }

@@ -31,8 +31,8 @@ public struct AgentService: Service {
 
   public func routes(_ gateway: Gateway) -> [Route] {
     let api = AgentAPI(gateway: gateway, fleet: fleet)
-    return api.platformRoutes + api.sessionRoutes + api.ownRoutes + api.portRoutes + api.openAIRoutes
-      + E2BAPI(agents: api).routes
+    let own = api.platformRoutes + api.sessionRoutes + api.ownRoutes + api.portRoutes + api.openAIRoutes
+    return (own + E2BAPI(agents: api).routes).map(api.relaying)
   }
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
@@ -41,7 +41,9 @@ public struct AgentService: Service {
     let server = try fleet.settings.listen.map {
       try HTTPServer.bind($0, group: group, configuration: gateway.serverConfiguration(), router: router)
     }
+    let directory = Task { if gateway.membership.node != nil { await fleet.everywhere.follow() } }
     return {
+      directory.cancel()
       for agent in fleet.all() { await agent.endStreams(.restart) }
       await server?.shutdown(grace: .seconds(1))
     }

@@ -97,7 +97,7 @@ extension AgentAPI {
   /// 204 means that its data is gone; 202, that this takes longer.
   @Sendable private func delete(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     let agent = try await find(context, for: .delete, expectsID: true)
-    if try !request.queryFlag("force") { _ = try Self.require(.delete, in: await agent.life.state) }
+    if try !request.queryFlag("force") { _ = try Self.require(.delete, in: await agent.knownState) }
     try await gateway.commit([.delete(agent.key, uid: agent.uid)], by: context.caller())
     let isGone = try? await within(Self.platformPatience) { try await gateway.store.wait(for: agent.resource) == nil }
     return HTTPResponse(status: isGone == true ? .noContent : .accepted)
@@ -140,9 +140,10 @@ extension AgentAPI {
       throw PlatformBody.misshapen("status", "one of the seven states")
     }
     guard let id = Self.id(text) else { return refusal(400, "Invalid agent ID: \(text.prefix(200))") }
-    guard let agent = fleet.index.withLock({ $0.byID[id] }) else {
+    guard let agent = try await agent(id: id) else {
       return refusal(404, "Failed to update status: agent not found: \(id)")
     }
+    guard await agent.isHere else { throw Elsewhere(agent: await agent.resource) }
     let state = await agent.life.state
     if reported == .error, state.canBecome(.error), await agent.facts.isUp {
       try await agent.perform(.look) { agent in

@@ -1,4 +1,5 @@
 import Bytes
+import ClusterAPI
 import Crypto
 import Egress
 import Gateway
@@ -86,6 +87,14 @@ extension AgentAPI {
   @Sendable private func passToPort(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     let (ticket, path) = (context.parameter("ticket"), context[PortTicket.self] ?? "")
     let (parts, base) = (ticket.split(separator: "-").map(String.init), PortTicket.prefix + ticket)
+    if let relay = gateway.relay, parts.count == 4, let agent = try await fleet.everywhere.agent(id: parts[0]),
+      !gateway.membership.hosts(agent)
+    {
+      var request = request
+      request.head.path = path
+      for name in Self.hostWideHeaders + ["aether-proof"] { request.head.headers.remove(name) }
+      return try await Self.confined(relay.pass(request, from: context.peer, to: agent))
+    }
     guard parts.count == 4, path.hasPrefix(base), let port = UInt16(parts[1]),
       Int64(parts[2]) ?? 0 > Timestamp.now().milliseconds,
       let agent = fleet.index.withLock({ $0.byID[parts[0]] }), case let key = await agent.record.portKey, !key.isEmpty,
@@ -103,14 +112,19 @@ extension AgentAPI {
     do { response = try await lease.forward(request, as: head, toPort: port) } catch {
       throw APIError.unavailable("no HTTP server answers at 127.0.0.1:\(port) in the agent: \(error.reason)")
     }
-    for name in Self.hostWideHeaders { response.headers.remove(name) }
     if let target = response.headers["location"]?.trimmingPrefix("http://localhost:\(port)").trimmingPrefix(
       "http://127.0.0.1:\(port)"), target.hasPrefix("/"),
       !target.hasPrefix("//"), !target.hasPrefix(base)
     {
       response.headers.set("location", base + target)
     }
-    // The page gets an origin of its own, from which it can still read its own files.
+    return Self.confined(response)
+  }
+
+  /// The page gets an origin of its own, from which it can still read its own files.
+  private static func confined(_ response: HTTPResponse) -> HTTPResponse {
+    var response = response
+    for name in hostWideHeaders { response.headers.remove(name) }
     response.headers.add("content-security-policy", "sandbox allow-scripts allow-forms allow-modals allow-downloads")
     response.headers.set("access-control-allow-origin", "*")
     response.headers.set("referrer-policy", "no-referrer")

@@ -80,6 +80,9 @@ extension AgentAPI {
     guard let id = UUIDText.decode(text).map(UUIDText.encode) else {
       throw APIError(.invalid, "invalid session ID: \(text.prefix(200))")
     }
+    if let resource = try await fleet.everywhere.agent(ofSession: id), !gateway.membership.hosts(resource) {
+      _ = try await authorized(fleet.agent(resource), for: action, by: context.caller())
+    }
     guard let agent = fleet.index.withLock({ $0.bySession[id] }), let session = await agent.currentSessions()[id] else {
       throw APIError(.notFound, "session \(id)")
     }

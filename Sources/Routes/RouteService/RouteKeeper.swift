@@ -1,3 +1,4 @@
+import ClusterAPI
 import JSON
 import Logging
 import Model
@@ -19,6 +20,8 @@ actor RouteKeeper {
   private var sites: [String: Site] = [:]
   /// The targets of all routes, as keys of cells.
   private var targets: Set<ResourceKey> = []
+  /// In a cluster.
+  private var cluster: (node: String, relay: any Relay)?
   private let (signals, signal) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
 
   init(store: ResourceStore, proxy: ReverseProxy, listeners: Listeners, certificates: Certificates) {
@@ -29,7 +32,8 @@ actor RouteKeeper {
   }
 
   /// Until the task is cancelled.
-  func run() async {
+  func run(on node: String?, over relay: (any Relay)?) async {
+    if let node, let relay { cluster = (node, relay) }
     await withDiscardingTaskGroup { group in
       for kind in [RouteKind.name, "Cell"] { group.addTask { await self.follow(kind) } }
       var timer: Task<Void, Never>?
@@ -76,13 +80,22 @@ actor RouteKeeper {
       let claims = HostClaims(routes)
       var reports: [RouteReport] = []
       var served: [String: Site] = [:]
+      var targetCells: [String: [[Resource]?]] = [:]
       for route in routes where !route.isDeleting {
         var report = RouteReport(route)
         if let site = site(of: route, claims, &report) {
           served[route.metadata.uid] = site
-          try await resolve(site, &report)
+          targetCells[route.metadata.uid] = try await cells(of: site)
         }
         reports.append(report)
+      }
+      if let (node, relay) = cluster {
+        let all = targetCells.values.joined().flatMap { $0 ?? [] }
+        await proxy.targets.update(all.filter { $0.metadata.node != node && !$0.isDeleting }, over: relay)
+      }
+      for index in reports.indices {
+        let uid = reports[index].route.metadata.uid
+        if let site = served[uid], let cells = targetCells[uid] { resolve(site, to: cells, &reports[index]) }
       }
       sites = served
       proxy.serve(Array(served.values))
@@ -131,29 +144,34 @@ actor RouteKeeper {
     }
   }
 
-  private func resolve(_ site: Site, _ report: inout RouteReport) async throws(StoreError) {
-    var found: [RouteSpec.Target: [String]?] = [:]
-    for (path, backend) in zip(site.spec.paths, site.backends) {
-      if found[path.target] == nil {
-        found[path.target] = .some(try await cells(of: path.target, owner: site.key.owner))
-      }
-      let cells = found[path.target] ?? nil
-      backend.cells = cells ?? []
-      report.paths.append((path, cells?.count(where: proxy.node.clients.isServing)))
+  private func resolve(_ site: Site, to cells: [[Resource]?], _ report: inout RouteReport) {
+    for ((path, backend), cells) in zip(zip(site.spec.paths, site.backends), cells) {
+      let ids = cells?.map(\.metadata.uid)
+      backend.cells = ids ?? []
+      report.paths.append((path, ids?.count(where: proxy.targets.isServing)))
     }
     report.url = proxy.url(of: site)
   }
 
-  /// - Returns: their ids on the node; `nil` if there is no such target.
-  private func cells(of target: RouteSpec.Target, owner: String) async throws(StoreError) -> [String]? {
+  /// - Returns: those of each of its paths.
+  private func cells(of site: Site) async throws(StoreError) -> [[Resource]?] {
+    var found: [RouteSpec.Target: [Resource]?] = [:]
+    for path in site.spec.paths where found[path.target] == nil {
+      found[path.target] = .some(try await cells(of: path.target, owner: site.key.owner))
+    }
+    return site.spec.paths.map { found[$0.target] ?? nil }
+  }
+
+  /// - Returns: `nil` if there is no such target.
+  private func cells(of target: RouteSpec.Target, owner: String) async throws(StoreError) -> [Resource]? {
     let key = ResourceKey(owner: owner, kind: target.kind, name: target.name)
     guard let resource = try await store.find(key) else { return nil }
-    guard target.kind != "Cell" else { return [resource.metadata.uid] }
-    var ids: [String] = []
+    guard target.kind != "Cell" else { return [resource] }
+    var cells: [Resource] = []
     for name in try await store.keys(of: "Cell", inside: key) where ResourceName.parent(name.name) == key.name {
-      if let cell = try await store.find(name), cell.spec["replica"] == true { ids.append(cell.metadata.uid) }
+      if let cell = try await store.find(name), cell.spec["replica"] == true { cells.append(cell) }
     }
-    return ids
+    return cells
   }
 
   private func save(_ reports: [RouteReport], _ problems: Listeners.Problems, releasing deleted: [Resource])

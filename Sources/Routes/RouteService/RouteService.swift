@@ -1,3 +1,4 @@
+import ClusterAPI
 import Control
 import Gateway
 import HTTPServer
@@ -65,7 +66,9 @@ public struct RouteService: Service {
   public func routes(_ gateway: Gateway) -> [Route] { [] }
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) -> @Sendable () async -> Void {
-    let task = Task { if await gateway.membership.leadership() { await keeper.run() } }
+    let task = Task {
+      if await gateway.membership.leadership() { await keeper.run(on: gateway.membership.node, over: gateway.relay) }
+    }
     return {
       task.cancel()
       await task.value

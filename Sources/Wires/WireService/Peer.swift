@@ -80,7 +80,9 @@ struct Attempt: Sendable {
   var surroundings: Surroundings { wire.surroundings }
 
   /// A value of the secret, without the line break that files end with.
-  func text(_ name: String) -> String? {
+  func text(_ name: String) -> String? { Self.text(name, in: secret) }
+
+  static func text(_ name: String, in secret: [String: Secret]) -> String? {
     guard var bytes = secret[name]?.exposed() else { return nil }
     while bytes.last == 10 || bytes.last == 13 { bytes.removeLast() }
     return String(decoding: bytes, as: UTF8.self)

@@ -8,15 +8,19 @@ import WireFormats
 
 /// Takes the values that are posted to a wire.
 struct Webhook: Peer {
-  private static let tokenBytesMin = 16
+  static let tokenBytesMin = 16
 
   let token: Secret?
 
   init(_ attempt: Attempt) throws {
-    token = attempt.text("token").map { Secret(Array($0.utf8)) }
+    token = Self.token(in: attempt.secret)
     if let name = attempt.spec.secret, token?.count ?? 0 < Self.tokenBytesMin {
       throw APIError(.failedPrecondition, "secret \(name) needs a token of at least \(Self.tokenBytesMin) bytes")
     }
+  }
+
+  static func token(in secret: [String: Secret]) -> Secret? {
+    Attempt.text("token", in: secret).map { Secret(Array($0.utf8)) }
   }
 
   func receive(into wire: Wire) async throws {
@@ -30,6 +34,7 @@ struct Webhook: Peer {
 /// The route of webhooks.
 struct WebhookRoutes: Sendable {
   let wires: Wires
+  let remote: RemoteWebhooks
 
   func all(_ gateway: Gateway) -> [Route] {
     [Route(.post, "/v1/wires/{name}/values") { request, context in try await take(request, context, gateway) }]
@@ -64,10 +69,11 @@ struct WebhookRoutes: Sendable {
     let offered = Secret(Array(header.utf8.dropFirst(7)))
     let found = wires.all.filter { wire in wire.key.name == name && wire.state.withLock { $0.webhook?.token == offered }
     }
-    guard found.count == 1 else { return try await next(request, context) }
+    let owners = found.map(\.key.owner) + (await remote.owners(ofWire: name, withToken: offered))
+    guard owners.count == 1 else { return try await next(request, context) }
     var (request, context) = (request, context)
     request.head.headers.remove("aether-owner")
-    context[Admission.self] = .workload(owner: found[0].key.owner)
+    context[Admission.self] = .workload(owner: owners[0])
     return try await next(request, context)
   }
 }

@@ -21,19 +21,23 @@ public struct WireService: Service {
   public static var contract: [UInt8] { PackageResources.wires_yaml }
 
   private let wires: Wires
+  private let webhooks: WebhookRoutes
 
   public init(_ settings: Settings, _ context: ServiceContext) async throws {
     wires = Wires(try Surroundings(context))
+    webhooks = WebhookRoutes(wires: wires, remote: RemoteWebhooks(wires.surroundings))
     context.metrics.addWires(wires)
   }
 
   public var driver: (any Driver)? { wires }
-  public var adapter: HTTPMiddleware? { WebhookRoutes(wires: wires).admit }
-  public func routes(_ gateway: Gateway) -> [Route] { WebhookRoutes(wires: wires).all(gateway) }
+  public var adapter: HTTPMiddleware? { webhooks.admit }
+  public func routes(_ gateway: Gateway) -> [Route] { webhooks.all(gateway) }
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
     wires.surroundings.gateway.withLock { $0 = gateway }
-    return {}
+    guard gateway.membership.node != nil else { return {} }
+    let task = Task { await webhooks.remote.follow(gateway.membership) }
+    return { task.cancel() }
   }
 
   public func stop(endsWork: Bool) async {

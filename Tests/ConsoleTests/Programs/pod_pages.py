@@ -5,7 +5,7 @@ import os
 import re
 import tarfile
 
-from browser import console, expect, free_port, main, same, scenario
+from browser import console, expect, free_port, main, same, scenario, until
 
 
 def check(user, name):
@@ -144,6 +144,34 @@ def applications(node):
         node.apply("Volume", "data", wait="Ready", size="32Mi")
         for task in [pods, volumes, networks, routes, projects, controls]:
             task(node, user)
+        expect(user.page.get_by_role("link", name="Nodes")).to_have_count(0)
+
+
+@scenario
+def nodes(node):
+    cluster = {"name": "c1", "listen": f"127.0.0.1:{free_port()}"}
+    with console(node, cluster=cluster) as user:
+        placement = {"selector": "!spot"}
+        spec = {"process": {"command": ["sleep", "1000"]}}
+        shop = {"kind": "Deployment", "metadata": {"name": "shop", "placement": placement}, "spec": spec}
+        node.sh("aether apply --wait -f -", json.dumps(shop))
+        node.sh("aether node taint c1 old=disk:preferNoSchedule")
+        page = user.go("deployments/shop")
+        user.press("Scale")
+        page.get_by_label("Replicas").fill("2")
+        user.press("Scale")
+        until(lambda: node.get("deployment shop")["spec"].get("replicas") == 2)
+        same(node.get("deployment shop")["metadata"]["placement"], placement)
+
+        user.go("cells").get_by_role("main").get_by_role("link", name="c1").first.click()
+        expect(page.get_by_role("region", name="Runs here")).to_contain_text("shop/")
+        expect(page.get_by_role("region", name="Placement")).to_contain_text("old=disk:preferNoSchedule")
+        user.check()
+        user.shoot("/tmp/fw_node.png")
+        user.press("Cordon")
+        until(lambda: node.get("node c1")["spec"].get("cordoned"))
+        user.press("Uncordon")
+        until(lambda: not node.get("node c1")["spec"].get("cordoned"))
 
 
 main()

@@ -372,4 +372,5 @@ def mistakes_and_rights(node):
     same(web.calls, [])
 
 
-main()
+if __name__ == "__main__":
+    main()

@@ -3,22 +3,28 @@ import { ApiError, ApplyResult, Client, Manifest, path, Resource } from "aether"
 /** Resources, or YAML with one or more. */
 export type Documents = Manifest | readonly Manifest[] | string;
 
+/** The scheduler sets one label, which changes without anybody's doing. */
+function declaredLabels({ labels = {} }: Resource["metadata"]): Record<string, string> {
+  return Object.fromEntries(Object.entries(labels).filter(([name]) => name !== "aether/node"));
+}
+
 /** What the user declares of a resource, without what the daemon adds. */
 export function manifestOf({ apiVersion, kind, metadata, spec }: Resource): Manifest {
   const filled = (map?: Record<string, string>) => map && Object.keys(map).length > 0 ? map : undefined;
-  const { name, labels, annotations, approval } = metadata;
+  const { name, annotations, approval, placement } = metadata;
+  const labels = declaredLabels(metadata);
   return {
     apiVersion,
     kind,
-    metadata: { name, labels: filled(labels), annotations: filled(annotations), approval },
+    metadata: { name, labels: filled(labels), annotations: filled(annotations), approval, placement },
     spec,
   };
 }
 
 /** Whether somebody has changed or replaced it. The revision cannot tell, since each new status raises it too. */
 export function hasChanged(base: Resource, current: Resource): boolean {
-  const declared = ({ metadata: { uid, generation, labels, annotations, approval } }: Resource) =>
-    JSON.stringify([uid, generation, labels ?? {}, annotations ?? {}, approval]);
+  const declared = ({ metadata, metadata: { uid, generation, annotations, approval, placement } }: Resource) =>
+    JSON.stringify([uid, generation, declaredLabels(metadata), annotations ?? {}, approval, placement]);
   return declared(base) !== declared(current);
 }
 

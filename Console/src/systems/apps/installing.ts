@@ -29,10 +29,10 @@ const refusals = new Map([
 export async function install({ file, name, capabilities, replaces, signal, onProgress }: Installation): Promise<void> {
   const { artifact } = await client.uploadApp(file, { onProgress, signal });
   const present = replaces ? await client.get("apps", name) : undefined;
-  const { labels, annotations, approval } = present?.metadata ?? {};
+  const { labels, annotations, approval, placement } = present?.metadata ?? {};
   const put = (spec: object, headers?: Record<string, string>) =>
     client.request("PUT", path`/v1/apps/${name}`, {
-      json: { kind: "App", metadata: { name, labels, annotations, approval }, spec },
+      json: { kind: "App", metadata: { name, labels, annotations, approval, placement }, spec },
       headers,
     });
   // With the list in the same write, the app never has more than was shown.

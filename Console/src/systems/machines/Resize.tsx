@@ -15,10 +15,10 @@ export default function Resize({ resource, onClose }: ResourceProps & { onClose:
   const [cpus, setCpus] = useState(String(resource.spec.cpus ?? 1));
   const [mayReboot, setMayReboot] = useState(false);
   const submit = async () => {
-    const { labels, annotations, approval } = resource.metadata;
+    const { labels, annotations, approval, placement } = resource.metadata;
     const machine = {
       kind: "Machine",
-      metadata: { name, labels, annotations, approval },
+      metadata: { name, labels, annotations, approval, placement },
       spec: { ...resource.spec, memory, cpus: Number(cpus) },
     };
     const [{ notice }] = (await client.apply(machine, { dryRun: true })).results;

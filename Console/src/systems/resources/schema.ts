@@ -54,6 +54,7 @@ export function documentSchema(kinds: readonly KindSchema[], kind: unknown): Sch
           labels: { ...texts, description: "For selectors such as tier=web." },
           annotations: { ...texts, description: "Any notes." },
           approval: { type: "string", description: "Every change waits for a vote of this swarm." },
+          placement: { type: "object", description: "On which nodes of a cluster it may run." },
         },
       },
       spec: { ...found?.schema, description: found?.summary ?? "What is wanted." },

@@ -31,7 +31,7 @@ struct E2BAPI: Sendable {
       }
   }
 
-  @Sendable private func refuse(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+  @Sendable func refuse(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     let part = request.path.split(separator: "/").dropFirst().first { !["v2", "v3"].contains($0) } ?? ""
     let reason =
       Self.missingParts[String(part)]
@@ -45,17 +45,21 @@ struct E2BAPI: Sendable {
   static func missing(_ id: String) -> APIError { APIError(.notFound, "sandbox \(id.prefix(80)) was not found") }
 
   /// The sandbox of the path. Those of other owners do not exist.
-  func find(_ context: HTTPContext, for action: AccessAction) async throws -> (agent: Agent, sandbox: E2BSandbox) {
-    try await find(context.parameter("id"), for: action, by: context.caller())
+  func find(_ context: HTTPContext, for action: AccessAction, needsNode: Bool = true) async throws -> (
+    agent: Agent, sandbox: E2BSandbox
+  ) {
+    try await find(context.parameter("id"), for: action, by: context.caller(), needsNode: needsNode)
   }
 
-  func find(_ id: String, for action: AccessAction, by caller: Caller) async throws -> (Agent, E2BSandbox) {
+  func find(_ id: String, for action: AccessAction, by caller: Caller, needsNode: Bool) async throws -> (
+    Agent, E2BSandbox
+  ) {
     try gateway.authorize(action, kind: AgentKind.name, name: id, by: caller)
     guard ResourceName.isValid(id),
       let resource = try await gateway.present(ResourceKey(owner: caller.user, kind: AgentKind.name, name: id)),
       let sandbox = E2BSandbox(resource)
     else { throw Self.missing(id) }
-    return (try await agents.authorized(fleet.agent(resource), for: action, by: caller), sandbox)
+    return (try await agents.authorized(fleet.agent(resource), for: action, by: caller, needsNode: needsNode), sandbox)
   }
 
   /// The agents that the caller may see.

@@ -21,7 +21,7 @@ extension E2BAPI {
       },
       Route(.get, "/e2b/v2/sandboxes", list),
       Route(.get, "/e2b/sandboxes/{id}") {
-        .json(try await find($1, for: .get).sandbox.detail.with(["domain": domain($0)]))
+        .json(try await find($1, for: .get, needsNode: false).sandbox.detail.with(["domain": domain($0)]))
       },
       Route(.get, "/e2b/sandboxes/{id}/metrics", metrics), Route(.get, "/e2b/sandboxes/metrics", latestMetrics),
       Route(.get, "/e2b/sandboxes/{id}/logs", logs), Route(.get, "/e2b/v2/sandboxes/{id}/logs", logs),
@@ -121,7 +121,14 @@ extension E2BAPI {
     let ids = Set(Self.words("sandbox_ids", request))
     var latest: JSONObject = [:]
     for resource in try await resources(of: context.caller()) where ids.contains(resource.metadata.name) {
-      latest[resource.metadata.name] = try await samples(of: fleet.agent(resource)).last
+      let (agent, id) = (try await fleet.agent(resource), resource.metadata.name)
+      if await agent.isHere {
+        latest[id] = try await samples(of: agent).last
+      } else {
+        // A node that is away must not hide the others.
+        latest[id] =
+          (try? await agents.ask(nodeOf: agent, .get, "/e2b/sandboxes/\(id)/metrics", [:], context)).items.last
+      }
     }
     return .json(["sandboxes": .object(latest)])
   }

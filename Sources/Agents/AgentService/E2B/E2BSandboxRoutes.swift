@@ -31,11 +31,12 @@ extension E2BAPI {
       Route(.post, "/e2b/sandboxes/{id}/resume", connect),
       Route(.post, "/e2b/sandboxes/{id}/fork", fork),
       Route(.put, "/e2b/sandboxes/{id}/network", setNetwork),
+      Route(.post, "/e2b/relayed/{name}", readyForGateway),
       Route(.put, "/e2b/sandboxes/{id}/paused-retention") { request, context in
         var reader = try await Self.fields(of: request)
         try reader.refuse("pausedRetentionSeconds", Self.retention)
         try reader.refuseUnknown()
-        _ = try await find(context, for: .control)
+        _ = try await find(context, for: .control, needsNode: false)
         return HTTPResponse(status: .noContent)
       },
     ]
@@ -60,18 +61,20 @@ extension E2BAPI {
         guard earlier.json["request"].text == mark else {
           throw APIError(.failedPrecondition, "the Idempotency-Key has been used for another request")
         }
-        let (agent, _) = try await find(earlier.id, for: .exec, by: caller)
-        return .json(try await handle(of: agent, request), status: .created)
+        let (agent, _) = try await find(earlier.id, for: .exec, by: caller, needsNode: false)
+        return .json(try await ready(agent, timeout: nil, request, context), status: .created)
       }
       e2b = e2b.with(["request": .string(mark)])
     }
     var spec = try await origin(of: wanted.template, for: caller).objectValue ?? [:]
     for member in wanted.spec.with(["e2b": e2b]).objectValue?.members ?? [] { spec[member.name] = member.value }
-    return .json(try await start(.object(spec), timeout: wanted.timeout, request, by: caller), status: .created)
+    return .json(try await start(.object(spec), timeout: wanted.timeout, request, context), status: .created)
   }
 
   /// Creates a sandbox, whose timeout begins when it runs.
-  private func start(_ spec: JSON, timeout: Int64, _ request: HTTPRequest, by caller: Caller) async throws -> JSON {
+  private func start(_ spec: JSON, timeout: Int64, _ request: HTTPRequest, _ context: HTTPContext) async throws -> JSON
+  {
+    let caller = try context.caller()
     let id = E2BSandbox.id(owner: caller.user)
     // The answer has its token.
     try gateway.authorize(.exec, kind: AgentKind.name, name: id, by: caller)
@@ -82,11 +85,31 @@ extension E2BAPI {
       "environment": environment, "sleepAfter": "0s",
     ])
     let agent = try await declare(id, whole, by: caller)
-    return try await discarding(agent) {
-      try await agent.untilReady()
-      try await agent.run(for: timeout, shortens: true)
-      return try await handle(of: agent, request)
+    return try await discarding(agent) { try await ready(agent, timeout: timeout, request, context) }
+  }
+
+  /// Waits for a new agent to start, on whichever node.
+  ///
+  /// - Parameter timeout: begins then. `nil`: a sandbox has been waited for before, or it is a template.
+  /// - Returns: the handle of a sandbox.
+  func ready(_ agent: Agent, timeout: Int64?, _ request: HTTPRequest, _ context: HTTPContext) async throws -> JSON {
+    if let answer = try await agents.ask(
+      nodeOf: agent, .post, "/e2b/relayed/" + agent.key.name, JSON.null.with(["timeout": timeout.map(JSON.integer)]),
+      context)
+    {
+      return answer.with(["domain": domain(request)])
     }
+    let isSandbox = await agent.resource.spec["e2b"] != nil
+    if timeout != nil || !isSandbox { try await agent.untilReady() }
+    if let timeout { try await agent.run(for: timeout, shortens: true) }
+    return isSandbox ? try await handle(of: agent, request) : [:]
+  }
+
+  /// The node's side of that. The gateway has created the agent, since it has the quotas.
+  @Sendable private func readyForGateway(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    guard try context.caller().isRelayed else { return try await refuse(request, context) }
+    let timeout = try await request.document()["timeout"]?.integerValue
+    return .json(try await ready(agents.find(context, for: .exec), timeout: timeout, request, context))
   }
 
   func declare(_ name: String, _ spec: JSON, by caller: Caller) async throws -> Agent {
@@ -188,24 +211,31 @@ extension E2BAPI {
     let seconds = try reader.seconds("timeout") ?? E2BSandbox.defaultTimeout
     let count = try reader.integer("count", 1...Self.forksMax) ?? 1
     try reader.refuseUnknown()
-    let (caller, (agent, sandbox)) = (try context.caller(), try await find(context, for: .exec))
+    let (agent, sandbox) = try await find(context, for: .exec, needsNode: false)
     // All are of the same moment.
     let checkpoint = count > 1 ? "fork-" + Hex.encode(SecureRandom.bytes(4)) : nil
-    if let checkpoint { try await agents.explained { try await agent.takeCheckpoint(checkpoint) } }
+    let path = "/v1/agents/\(sandbox.id)/checkpoints/\(checkpoint ?? "")"
+    if let checkpoint, try await agents.ask(nodeOf: agent, .put, path, [:], context) == .none {
+      try await agents.explained { try await agent.takeCheckpoint(checkpoint) }
+    }
     let spec = sandbox.resource.spec.members("environment").with([
       "from": JSON.null.with(["agent": .string(sandbox.id), "checkpoint": checkpoint.map(JSON.string)]),
       "e2b": sandbox.json.with(["timeout": .integer(seconds), "startedAt": .none, "request": .none]),
     ])
     var results: [JSON] = []
     for _ in 0..<count where !Task.isCancelled {
-      do { results.append(["sandbox": try await start(spec, timeout: seconds, request, by: caller)]) } catch {
+      do { results.append(["sandbox": try await start(spec, timeout: seconds, request, context)]) } catch {
         let error = APIError(wrapping: error)
         results.append(["error": Self.error(HTTPStatus(error.code.httpStatus), error.message)])
       }
     }
     if let checkpoint {
       await Task {
-        do { try await agent.deleteCheckpoint(checkpoint) } catch {
+        do {
+          if try await agents.ask(nodeOf: agent, .delete, path, [:], context) == .none {
+            try await agent.deleteCheckpoint(checkpoint)
+          }
+        } catch {
           await agent.warn("cannot delete a checkpoint", error)
         }
       }.value

@@ -50,9 +50,10 @@ extension E2BAPI {
 
   /// The part of a sandbox's specification that its template gives.
   func origin(of template: String, for caller: Caller) async throws -> JSON {
-    for resource in try await templates(named: template, of: caller).reversed()
-    where try await fleet.agent(resource).record.sandbox != nil {
-      return ["from": ["agent": .string(resource.metadata.name)]]
+    for resource in try await templates(named: template, of: caller).reversed() {
+      let agent = try await fleet.agent(resource)
+      let isMade = await agent.isHere ? await agent.record.sandbox != nil : resource.status["sandbox"] != nil
+      if isMade { return ["from": ["agent": .string(resource.metadata.name)]] }
     }
     let name = Self.plain(template)
     if let image = settings.templates[name] { return settings.size.with(["image": .string(image)]) }
@@ -128,14 +129,14 @@ extension E2BAPI {
     let id = "snapshot-" + Hex.encode(SecureRandom.bytes(8))
     let (name, keepsMemory) = (Self.plain(try reader.optionalString("name") ?? id), try reader.optionalBool("memory"))
     try reader.refuseUnknown()
-    let (caller, source) = (try context.caller(), try await find(context, for: .exec).sandbox.id)
+    let (caller, source) = (try context.caller(), try await find(context, for: .exec, needsNode: false).sandbox.id)
     let spec: JSON = [
       "from": ["agent": .string(source)], "state": keepsMemory == false ? "stopped" : "hibernated",
       "sleepAfter": "5m", "e2bTemplate": ["name": .string(name)],
     ]
     let agent = try await declare(id, spec, by: caller)
     try await discarding(agent) {
-      try await agent.untilReady()
+      _ = try await ready(agent, timeout: nil, request, context)
       try await deleteEarlier(than: agent, by: caller)
     }
     return .json(Self.view(ofSnapshot: name), status: .created)
@@ -198,18 +199,30 @@ extension E2BAPI {
       throw APIError(.notFound, "there is no build \(id.prefix(80))")
     }
     let agent = try await fleet.agent(resource)
-    await agent.settle(atMost: .seconds(1))
+    let (failure, isSettled) = try await progress(ofBuild: agent, context)
     var answer: JSON = ["templateID": .string(name), "buildID": .string(id), "logs": [], "logEntries": []]
     // Those who only look change nothing.
     let tidies = gateway.allows(.delete, kind: AgentKind.name, name: resource.metadata.name, by: caller)
-    let (life, facts) = (await agent.life, await agent.facts)
-    if let fault = facts.fault, facts.presence == .absent || life.state == .error {
-      answer = answer.with(["status": "error", "reason": ["message": .string(fault.message)]])
+    if let failure {
+      answer = answer.with(["status": "error", "reason": ["message": .string(failure)]])
       if tidies { try await delete(agent, by: caller) }
     } else {
-      answer = answer.with(["status": life.isSettled ? "ready" : "building"])
-      if tidies, life.isSettled { try await deleteEarlier(than: agent, by: caller) }
+      answer = answer.with(["status": isSettled ? "ready" : "building"])
+      if tidies, isSettled { try await deleteEarlier(than: agent, by: caller) }
     }
     return .json(answer)
+  }
+
+  private func progress(ofBuild agent: Agent, _ context: HTTPContext) async throws -> (
+    failure: String?, isSettled: Bool
+  ) {
+    if let state = try await agents.ask(nodeOf: agent, .get, "/v1/agents/\(agent.key.name)/state", [:], context) {
+      let status = await agent.resource.status
+      let hasFailed = state["phase"] == "Error" || status["sandbox"] == nil
+      return (hasFailed ? status["lastFault"]?["message"]?.stringValue : nil, state["settled"] == true)
+    }
+    await agent.settle(atMost: .seconds(1))
+    let (life, facts) = (await agent.life, await agent.facts)
+    return (facts.presence == .absent || life.state == .error ? facts.fault?.message : nil, life.isSettled)
   }
 }

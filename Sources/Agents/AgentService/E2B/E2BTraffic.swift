@@ -1,4 +1,5 @@
 import Bytes
+import ClusterAPI
 import Crypto
 import Gateway
 import HTTP
@@ -20,6 +21,8 @@ struct E2BTraffic: HTTPContextKey, Sendable {
     /// A URL for a file. Finding its sandbox takes work, and so waits for the rate limit.
     case signed
     case refused(HTTPStatus, String)
+    /// Only the node of this sandbox has its tokens. With the request as it has come.
+    case elsewhere(Resource, HTTPRequest)
   }
 
   fileprivate static let trafficHeader = "e2b-traffic-access-token"
@@ -57,6 +60,10 @@ struct E2BTraffic: HTTPContextKey, Sendable {
       return
     }
     self.port = port
+    if let sandbox = try? await fleet.everywhere.sandbox(id: id), !fleet.membership.hosts(sandbox) {
+      verdict = .elsewhere(sandbox, request)
+      return
+    }
     if isForRuntime, self.request.path == "/files", headers["x-access-token"] == nil { return }
     verdict = await judge(fleet, isPeerTrusted: peer.address.isLoopback || !settings.isDomainLocal)
   }
@@ -84,6 +91,11 @@ struct E2BTraffic: HTTPContextKey, Sendable {
     if case .admitted(let agent) = verdict {
       let owner = Caller(user: agent.key.owner, expiresAt: .now() + .seconds(E2BSandbox.timeouts.upperBound))
       context[Admission.self] = isForRuntime ? .session { owner } : .open
+      path += "\(id)/\(port)" + (isForRuntime ? request.path.prefix(200) : "")
+    }
+    if case .elsewhere = verdict {
+      // Its node limits it.
+      context[Admission.self] = .open
       path += "\(id)/\(port)" + (isForRuntime ? request.path.prefix(200) : "")
     }
     let head = HTTPRequestHead(method: request.method, path: path)
@@ -119,6 +131,12 @@ extension E2BAPI {
 
   @Sendable private func pass(_: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     guard let traffic = context[E2BTraffic.self] else { throw HTTPFailure(.notFound) }
+    if case .elsewhere(let sandbox, let request) = traffic.verdict, let relay = gateway.relay {
+      do {
+        guard traffic.isForRuntime else { return try await relay.pass(request, from: context.peer, to: sandbox) }
+        return try await toRuntime(request, of: sandbox, over: relay, context)
+      } catch let error as APIError where error.code == .unavailable { return Self.failure(.badGateway, error.message) }
+    }
     var (verdict, head) = (traffic.verdict, traffic.request.head)
     if case .signed = verdict {
       verdict = await traffic.signer(fleet)
@@ -155,14 +173,41 @@ extension E2BAPI {
     }
   }
 
+  private func toRuntime(_ request: HTTPRequest, of sandbox: Resource, over relay: any Relay, _ context: HTTPContext)
+    async throws -> HTTPResponse
+  {
+    var (request, owner) = (request, sandbox.metadata.owner)
+    Self.removeCredentials(from: &request.head.headers)
+    if gateway.hasApprovals(owner) {
+      // The node has no approvers, and strangers must not make them vote.
+      let headers: HTTPHeaders = [
+        "e2b-sandbox-id": sandbox.metadata.name, "x-access-token": request.headers["x-access-token"] ?? "",
+      ]
+      let probe = HTTPRequest(head: HTTPRequestHead(method: .get, path: "/e2b/envd/health", headers: headers))
+      guard try await relay.pass(probe, from: context.peer, to: sandbox).status != .unauthorized else {
+        return Self.failure(.unauthorized, "x-access-token is missing or not the sandbox's")
+      }
+      try await gateway.requireApproval(toAccess: sandbox.key, by: Caller(user: owner, expiresAt: .now()))
+    }
+    var response = try await relay.pass(request, from: context.peer, to: sandbox)
+    if response.status != .unauthorized { context.audit(as: owner) }
+    response.makeInert()
+    return response
+  }
+
+  private static func removeCredentials(from headers: inout HTTPHeaders) {
+    for name in ["x-api-key", "cookie", "aether-proof"] { headers.remove(name) }
+    // It names a user of the sandbox; any other is a credential for the daemon.
+    if headers["authorization"]?.hasPrefix("Basic ") == false { headers.remove("authorization") }
+  }
+
   /// The answer has the origin of the API and the console, so it may be neither a page nor speak for that host.
   private func toRuntime(_ request: HTTPRequest, _ lease: Lease) async throws -> HTTPResponse {
     var head = HTTPRequestHead(
       method: request.method, path: "/envd" + request.path, query: request.head.query, authority: "localhost",
       headers: request.headers.endToEnd)
-    for name in ["x-access-token", "x-api-key", "cookie", "aether-proof"] { head.headers.remove(name) }
-    // It names a user of the sandbox; any other is a credential for the daemon.
-    if head.headers["authorization"]?.hasPrefix("Basic ") == false { head.headers.remove("authorization") }
+    head.headers.remove("x-access-token")
+    Self.removeCredentials(from: &head.headers)
     var response = try await lease.forward(request, as: head, on: lease.run { try await lease.link.connect() })
     response.headers = HTTPHeaders(
       response.headers.filter { field in

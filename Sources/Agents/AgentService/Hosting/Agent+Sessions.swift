@@ -1,3 +1,4 @@
+import Bytes
 import Crypto
 import Glibc
 import Identity
@@ -65,6 +66,10 @@ extension Agent {
       throw APIError(.rateLimited, "the agent has \(Session.activeMax) active sessions", retryAfterSeconds: 60)
     }
     var bytes = SecureRandom.bytes(16)
+    // By this a gateway finds its node.
+    if fleet.membership.node != nil {
+      bytes.replaceSubrange(..<AgentDirectory.prefixBytes, with: try Hex.decode(id).prefix(AgentDirectory.prefixBytes))
+    }
     // Version 4.
     (bytes[6], bytes[8]) = (bytes[6] & 0x0f | 0x40, bytes[8] & 0x3f | 0x80)
     let session = Session(

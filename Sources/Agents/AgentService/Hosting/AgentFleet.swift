@@ -39,6 +39,7 @@ final class AgentFleet: Driver {
   let cells: CellSandboxes
   let remote: (any RemoteSandboxHost)?
   let templates: Templates
+  let everywhere: AgentDirectory
   let loop: EventLoop
   /// Has a folder for each agent.
   let directory: String
@@ -65,6 +66,7 @@ final class AgentFleet: Driver {
     remote = context.service((any RemoteSandboxProvider).self)?.sandboxes
     staging = root + "/arriving"
     cells = CellSandboxes(directory: root + "/cells", node: node, images: images)
+    everywhere = AgentDirectory(context.store)
     templates = Templates(machines, directory: root + "/templates", sparesMax: settings.spares) {
       RuntimeLink(sandbox: $0, node: node, loop: loop)
     }

@@ -83,10 +83,10 @@ enum PlatformBody {
 extension Agent {
   /// Aura Swarm's record.
   var platformRecord: JSON {
-    let (life, createdAt) = (life, resource.metadata.createdAt)
+    let (state, createdAt) = (knownState, resource.metadata.createdAt)
     let fields: JSON = [
       "agent_id": .string(id), "user_id": .string(userID), "name": .string(PlatformName.of(resource)),
-      "status": .string(life.state.rawValue),
+      "status": .string(state.rawValue),
       "spec": [
         "cpu_millicores": .integer(spec.size.millicores), "memory_mb": .integer(spec.size.memoryBytes >> 20),
         "runtime_version": spec.json["runtimeVersion"] ?? "latest",
@@ -96,7 +96,8 @@ extension Agent {
       "updated_at": max(createdAt, Timestamp(milliseconds: record.changedAt), heartbeatAt ?? createdAt).platformText,
       "last_heartbeat_at": heartbeatAt?.platformText ?? .null,
     ]
-    return life.state == .error ? fields.with(["error_message": .string(life.message(facts))]) : fields
+    let message = isHere ? life.message(facts) : resource.status["message"].text
+    return state == .error ? fields.with(["error_message": .string(message)]) : fields
   }
 
   func platformStatus(millicores: Int64) async -> JSON {

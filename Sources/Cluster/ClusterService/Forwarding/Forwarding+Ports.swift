@@ -38,7 +38,8 @@ extension Forwarding {
   private func stream(toPort port: UInt16, of cell: Resource) async throws -> any Tunnel {
     if let backend = backend(of: cell.metadata.node) { return try await backend.connect(toPort: port, of: cell) }
     let request: JSON = ["cell": .string(cell.metadata.uid), "port": .integer(Int64(port))]
-    let stream = try await HeldStream(Self.portPurpose, request, to: peer(cell.metadata.node ?? ""), over: links)
+    let peer = try await peer(cell.metadata.node ?? "")
+    let stream = try await HeldStream(Self.portPurpose, request, to: peer, over: links, seats.take(.routes, to: peer))
     // Until this empty line nothing has been sent, so that the request can still go to another replica.
     guard try await stream.readLine(bytesMax: 0) != nil else { throw NetError.connectTimeout }
     return stream

@@ -54,7 +54,17 @@ extension Forwarding: Relay {
         true, String(gateway.configuration.origin.trimmingPrefix("https://"))
       )
     }
-    var response = try await send(relayed, request.body, to: peer, admission: Gateway.admission)
+    let response = try await send(relayed, request.body, to: peer, admission: Gateway.admission)
+    return try Self.distrusting(response, of: peer)
+  }
+
+  /// A redirect would make the client repeat its request, with its credentials, for whatever the node chooses.
+  static func distrusting(_ response: HTTPResponse, of peer: Peer) throws(APIError) -> HTTPResponse {
+    guard response.status.code / 100 != 3 else { throw APIError(.unavailable, "\(peer.title) answers with a redirect") }
+    var response = response
+    for name in ["location", "refresh", "link", "access-control-allow-origin", "access-control-allow-credentials"] {
+      response.headers.remove(name)
+    }
     response.makeInert()
     return response
   }
@@ -73,8 +83,9 @@ extension Forwarding: Relay {
     let ticket = admission.map { Ticket(self, peer, $0) }
     request.ticket = ticket?.id ?? ""
     let upgrades = request.asksForUpgrade
+    let seat = try seats.take(request.authorized != nil || peer == .leader ? .requests : .visitors, to: peer)
     let (stream, line) = try await reaching(peer) {
-      let stream = try await HeldStream(RelayedRequest.purpose, request.json, to: peer, over: links) { stream in
+      let stream = try await HeldStream(RelayedRequest.purpose, request.json, to: peer, over: links, seat) { stream in
         guard !upgrades else { return }
         for try await piece in content {
           // The node may answer without reading all.

@@ -33,6 +33,7 @@ final class Forwarding: Sendable {
   let membership: Membership
   let links: any Links
   let runtime: NodeRuntime?
+  let seats = StreamSeats()
   /// Of the relayed requests in progress, by ticket.
   let admissions = Mutex<[String: (peer: Peer, check: Check)]>([:])
   /// The nodes that have not answered in time, and not since.

@@ -12,11 +12,12 @@ final class HeldStream: Tunnel {
 
   /// - Parameter send: runs beside those who read; the stream is closed if it fails.
   init(
-    _ purpose: String, _ request: JSON, to peer: Peer, over links: any Links,
+    _ purpose: String, _ request: JSON, to peer: Peer, over links: any Links, _ seat: StreamSeats.Seat,
     send: @escaping @Sendable (any Tunnel) async throws -> Void = { _ in }
   ) async throws {
     let (opened, opening) = AsyncThrowingStream.makeStream(of: (any Tunnel).self)
     let task = Task {
+      defer { withExtendedLifetime(seat) {} }
       do {
         try await links.open(purpose, request, to: peer) { stream in
           opening.yield(stream)

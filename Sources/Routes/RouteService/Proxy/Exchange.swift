@@ -1,7 +1,6 @@
 import HTTP
 import HTTPServer
 import Net
-import Node
 
 /// One request on its way to a target, and the response on its way back; confined to the loop of its client.
 ///
@@ -26,7 +25,7 @@ final class Exchange: HTTPStreamHandler, @unchecked Sendable {
   private let startedAt: MonotonicInstant
 
   /// While it is held, the cell counts this request.
-  private var client: CellClients.Client?
+  private var client: Targets.Client?
   private var upstream: Upstream?
   private var timer: TimerToken?
   /// The cells that have failed it since it last waited.
@@ -75,7 +74,7 @@ final class Exchange: HTTPStreamHandler, @unchecked Sendable {
   }
 
   private func attempt() {
-    guard let client = backend.admit(to: proxy.node.clients, except: avoided) else { return wait() }
+    guard let client = backend.admit(to: proxy.targets, except: avoided) else { return wait() }
     self.client = client
     let key = UpstreamPool.Key(cell: client.cell, port: backend.port)
     if repeats == 0, let upstream = pool.take(key, onlyFresh: !isRepeatable) { return send(on: upstream) }

@@ -74,7 +74,7 @@ actor Listeners {
 
   private func startThreads() throws(NetError) -> (EventLoopGroup, [UpstreamPool]) {
     let group = try EventLoopGroup(count: min(sysconf(Int32(_SC_NPROCESSORS_ONLN)), Self.threadsMax), name: "routes")
-    let pools = group.loops.map { UpstreamPool(loop: $0, node: proxy.node) }
+    let pools = group.loops.map { UpstreamPool(loop: $0, targets: proxy.targets) }
     threads = (group, pools)
     return (group, pools)
   }

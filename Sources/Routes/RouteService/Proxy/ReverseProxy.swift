@@ -8,7 +8,7 @@ import Telemetry
 
 /// Finds the route of each request and handshake. Shared by the threads of all listeners.
 final class ReverseProxy: Sendable {
-  let node: NodeRuntime
+  let targets: Targets
   let settings: RouteSettings
   let figures: ProxyFigures
   let challenges = Challenges()
@@ -17,7 +17,7 @@ final class ReverseProxy: Sendable {
   private let sites = Mutex<[String: Site]>([:])
 
   init(node: NodeRuntime, settings: RouteSettings, metrics: MetricsRegistry) {
-    self.node = node
+    targets = Targets(node)
     self.settings = settings
     figures = ProxyFigures(metrics)
   }

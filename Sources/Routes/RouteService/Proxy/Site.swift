@@ -1,5 +1,4 @@
 import Model
-import Node
 import Synchronization
 
 /// One generation of a route, as the proxy's threads see it.
@@ -41,11 +40,11 @@ final class Backend: Sendable {
   }
 
   /// Enters the next cell that serves.
-  func admit(to clients: CellClients, except avoided: [String]) -> CellClients.Client? {
+  func admit(to targets: Targets, except avoided: [String]) -> Targets.Client? {
     state.withLock { state in
       for offset in state.cells.indices {
         let index = (state.next + offset) % state.cells.count
-        guard !avoided.contains(state.cells[index]), let client = clients.admit(to: state.cells[index]) else {
+        guard !avoided.contains(state.cells[index]), let client = targets.admit(to: state.cells[index]) else {
           continue
         }
         state.next = index + 1

@@ -1,5 +1,4 @@
 import Net
-import Node
 
 /// Copies bytes between a client and a target after an upgrade. The handler of both connections; confined to their loop.
 final class Tunnel: ConnectionHandler {
@@ -8,10 +7,10 @@ final class Tunnel: ConnectionHandler {
   private var first: [UInt8]
   private let idleTimeout: Duration
   /// Route and cell count the tunnel as a request in progress until both connections have let go of it.
-  private let held: (Exchange, CellClients.Client?)
+  private let held: (Exchange, Targets.Client?)
 
   /// - Parameter first: what the target has sent already.
-  init(to target: Connection, first: [UInt8], idleTimeout: Duration, holding held: (Exchange, CellClients.Client?)) {
+  init(to target: Connection, first: [UInt8], idleTimeout: Duration, holding held: (Exchange, Targets.Client?)) {
     self.target = target
     self.first = first
     self.idleTimeout = idleTimeout

@@ -1,3 +1,4 @@
+import ClusterAPI
 import Glibc
 import Net
 import Node
@@ -19,14 +20,14 @@ final class UpstreamPool: @unchecked Sendable {
   private static let connectTimeout = Duration.seconds(5)
 
   let loop: EventLoop
-  private let node: NodeRuntime
+  private let targets: Targets
   /// The most recently used one is the last.
   private var idle: [Key: [Upstream]] = [:]
   private var isSweeping = false
 
-  init(loop: EventLoop, node: NodeRuntime) {
+  init(loop: EventLoop, targets: Targets) {
     self.loop = loop
-    self.node = node
+    self.targets = targets
   }
 
   func take(_ key: Key, onlyFresh: Bool) -> Upstream? {
@@ -54,7 +55,7 @@ final class UpstreamPool: @unchecked Sendable {
   /// Also closes those of cells that drain: some servers do not end while a connection is open.
   private func sweep() {
     for (key, upstreams) in idle {
-      let isServing = node.clients.isServing(key.cell)
+      let isServing = targets.isServing(key.cell)
       for upstream in upstreams where !isServing || loop.now - upstream.idleSince >= Self.idleTimeMax {
         upstream.close()
       }
@@ -68,9 +69,17 @@ final class UpstreamPool: @unchecked Sendable {
   ///
   /// - Parameter done: called on the loop, with `nil` if nothing accepts the connection.
   func connect(_ key: Key, done: @escaping @Sendable (Upstream?) -> Void) {
+    if let (cell, relay) = targets.elsewhere(key.cell) {
+      Task(executorPreference: loop) { [loop] in
+        do {
+          try await relay.connect(toPort: key.port, of: cell, on: loop) { Upstream($0, key: key, connected: done) }
+        } catch { loop.execute { done(nil) } }
+      }
+      return
+    }
     var options = ConnectOptions()
     options.timeout = Self.connectTimeout
-    options.openSocket = { [node] () async throws(NetError) in
+    options.openSocket = { [node = targets.node] () async throws(NetError) in
       guard let socket = try? await node.openSocket(cell: key.cell) else {
         throw .system(call: "socket", errno: ENETDOWN)
       }

@@ -46,7 +46,7 @@ export async function deploymentOf(
     const { metadata, spec } = manifests[0];
     const name = settings.name || metadata.name;
     const old = await running(name);
-    const { labels, annotations, approval } = old?.metadata ?? {};
+    const { labels, annotations, approval, placement } = old?.metadata ?? {};
     const chosen = {
       ...settings.tick ? { tick: settings.tick } : {},
       ...settings.onChange ? { onChange: settings.onChange } : {},
@@ -56,7 +56,7 @@ export async function deploymentOf(
     const form = typeof old?.spec?.source === "string" && text ? { source: text } : spec;
     manifests[0] = {
       kind: "Automaton",
-      metadata: { name, labels, annotations, approval },
+      metadata: { name, labels, annotations, approval, placement },
       spec: { ...old?.spec, ...form, ...chosen },
     };
     isAsFile = !old && name === metadata.name && Object.keys(chosen).length === 0;

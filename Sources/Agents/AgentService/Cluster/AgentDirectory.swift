@@ -1,0 +1,58 @@
+import JSON
+import Logging
+import Model
+import Store
+import Synchronization
+
+/// Finds any agent of a cluster by what requests name it with instead of its owner and name. Empty on a single machine.
+final class AgentDirectory: Sendable {
+  /// In a cluster, the id of a session begins with this many bytes of its agent's.
+  static let prefixBytes = 6
+
+  private struct Keys {
+    var byPrefix: [String: ResourceKey] = [:]
+    var byE2BID: [String: ResourceKey] = [:]
+
+    mutating func take(_ agent: Resource, exists: Bool) {
+      byPrefix[AgentDirectory.prefix(of: PlatformID.agent(agent))] = exists ? agent.key : nil
+      // Other owners may have an ordinary agent of the same name.
+      if agent.spec["e2b"] != nil { byE2BID[agent.metadata.name] = exists ? agent.key : nil }
+    }
+  }
+
+  private let store: ResourceStore
+  private let keys = Mutex(Keys())
+
+  init(_ store: ResourceStore) { self.store = store }
+
+  private static func prefix(of id: String) -> String { String(id.filter { $0 != "-" }.prefix(2 * prefixBytes)) }
+
+  func agent(id: String) async throws(StoreError) -> Resource? {
+    try await agent(ofSession: id).flatMap { PlatformID.agent($0) == id ? $0 : nil }
+  }
+
+  func agent(ofSession id: String) async throws(StoreError) -> Resource? {
+    try await find(keys.withLock { $0.byPrefix[Self.prefix(of: id)] })
+  }
+
+  func sandbox(id: String) async throws(StoreError) -> Resource? {
+    try await find(keys.withLock { $0.byE2BID[id] }).flatMap(E2BSandbox.init)?.resource
+  }
+
+  private func find(_ key: ResourceKey?) async throws(StoreError) -> Resource? {
+    guard let key, let agent = try await store.find(key), !agent.isDeleting else { return nil }
+    return agent
+  }
+
+  /// Until the task is cancelled.
+  func follow() async {
+    repeat {
+      do throws(StoreError) {
+        let changes = try store.changes(since: store.revision, filter: ChangeFilter(kind: AgentKind.name))
+        let all = try await store.all(kind: AgentKind.name).reduce(into: Keys()) { $0.take($1, exists: true) }
+        keys.withLock { $0 = all }
+        for try await change in changes { keys.withLock { $0.take(change.resource, exists: change.type != .deleted) } }
+      } catch { Logger("agents").warning("watching failed; listing agents again", ["error": .init(error)]) }
+    } while (try? await Task.sleep(for: .seconds(1))) != nil
+  }
+}
