@@ -823,7 +823,8 @@ let programs: [Module] = [
 let tools: [Module] = [
   library("BenchReport", in: "Benchmarks", ["JSON"]),
   executable("aether-bench-server", in: "Benchmarks", ["GRPC", "HTTP", "HTTPServer", "Net", "WebSocket"]),
-  executable("aether-bench-store", in: "Benchmarks", ["BenchReport", "JSON", "Model", "RocksDB", "Store"]),
+  executable(
+    "aether-bench-store", in: "Benchmarks", ["BenchReport", "Etcd", "EtcdStore", "JSON", "Model", "RocksDB", "Store"]),
   library("BenchDaemon", in: "Benchmarks", ["BenchReport", "HTTP", "HTTPClient", "JSON"]),
   executable(
     "aether-bench-start", in: "Benchmarks",

@@ -57,6 +57,7 @@ exit(await run(options))
   do {
     try await measureWrites(options, in: scratch, &report)
     try await measureWatching(options, in: scratch, &report)
+    try await measureEtcd(options, in: scratch, &report)
   } catch {
     print("failed: \(error)")
     return 1

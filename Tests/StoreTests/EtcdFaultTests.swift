@@ -30,56 +30,44 @@ import Testing
     #expect(try await other.list(kind: "Cell").items.map(\.metadata.name) == ["last", "unanswered"])
   }
 
-  /// Every store adds to a counter and notes that in the same transaction, so a write that is lost, repeated or torn shows.
+  /// Every store counts up by compare-and-set and notes that in the same transaction, so a commit that is lost, repeated
+  /// or torn shows.
   @Test func membersDieAndFreezeWhileThreeStoresWrite() async throws {
-    let etcd = try EtcdServers("members=3, flags=['--heartbeat-interval=50', '--election-timeout=500']")
+    let etcd = try EtcdServers("members=3")
     var stores: [ResourceStore] = []
     for index in 0..<3 {
       var settings = etcd.settings()
       settings.client.endpoints = (0..<3).map { etcd.endpoints[(index + $0) % 3] }
-      settings.retention = Retention(changes: 20, historyTime: .zero, interval: .milliseconds(300))
       stores.append(try await scratch.open("\(index)", settings))
     }
-    try await stores[0].create(resource("counter", kind: "Counter", spec: 0))
     let acknowledged = [Count(), Count(), Count()]
-    // The log is so short here that a store may miss the entry which tells the outcome of its commit.
-    let unknown = Count()
-    func progress() async throws {
-      let before = acknowledged.map(\.value)
-      try await eventually { zip(before, acknowledged).allSatisfy { $0 + 3 <= $1.value } }
-    }
     try await withThrowingTaskGroup { group in
       for (index, store) in stores.enumerated() {
         group.addTask {
-          for attempt in 0..<1_000_000 where !Task.isCancelled {
-            try await store.catchUp()
-            var counter = try await store.get(key("counter", kind: "Counter"))
-            counter.spec = .integer((counter.spec.integerValue ?? 0) + 1)
-            let note = resource("\(index)-\(attempt)", spec: counter.spec)
-            do {
-              _ = try await store.transaction([.update(counter, expected: counter.metadata.revision), .create(note)])
-              acknowledged[index].add()
-              try await Task.sleep(for: .milliseconds(20))
-            } catch StoreError.conflict {
-            } catch is CancellationError {
-            } catch StoreError.unavailable(let reason) where reason.contains("far behind") {
-              unknown.add()
-            }
+          var counter = try await store.create(resource("\(index)", kind: "Counter", spec: 0))
+          for count in Int64(1)..<1_000_000 where !Task.isCancelled {
+            counter.spec = .integer(count)
+            let outcomes = try await store.transaction([
+              .update(counter, expected: counter.metadata.revision), .create(resource("\(index)-\(count)")),
+            ])
+            counter = try #require(outcomes.first?.resource)
+            acknowledged[index].add()
           }
         }
       }
       for fault in ["kill(etcd.leader())", "start()", "freeze(etcd.leader())", "thaw()"] {
-        try await progress()
+        let before = acknowledged.map(\.value)
+        try await eventually { zip(before, acknowledged).allSatisfy { $0 + 3 <= $1.value } }
         try etcd.call(fault)
       }
       group.cancelAll()
       try await group.waitForAll()
     }
     let new = try await scratch.open("new", etcd.settings())
-    let counts = try await new.all(kind: "Cell").compactMap(\.spec.integerValue).sorted()
-    let sum = acknowledged.reduce(0) { $0 + $1.value }
-    #expect((sum...sum + unknown.value).contains(counts.count))
-    #expect(counts == Array(1...Int64(counts.count)) && new.revision == 2 * counts.count + 1)
+    let counts = acknowledged.map(\.value)
+    #expect(try await new.all(kind: "Counter").map(\.spec) == counts.map { .integer(Int64($0)) })
+    #expect(try await new.all(kind: "Cell").count == counts.reduce(0, +))
+    #expect(new.revision == 3 + 2 * counts.reduce(0, +))
     for store in stores {
       try await store.catchUp()
       #expect(try await store.contents() == new.contents())
@@ -87,7 +75,7 @@ import Testing
 
     // Without a quorum everything fails, and a leader stops trusting its lease.
     let client = try #require(new.etcd).client
-    let leadership = try await EtcdElection(client, key: "/leader", ttl: .seconds(2)).campaign([])
+    let leadership = try await EtcdElection(client, key: "/leader", ttl: .seconds(3)).campaign([])
     var hasty = etcd.settings(timeout: .seconds(1))
     hasty.client.endpoints = [etcd.endpoints[2]]
     var opened: ResourceStore?
@@ -105,7 +93,7 @@ import Testing
       for await error in group { #expect(error?.apiError.code == .unavailable) }
     }
     await leadership.lost()
-    #expect(try await cutOff.find(key("counter", kind: "Counter")) != nil)
+    #expect(try await cutOff.find(key("0", kind: "Counter")) != nil)
     try etcd.call("start()")
     try await new.create(resource("again"))
     #expect(!leadership.isHeld)

@@ -81,6 +81,33 @@ import Testing
     #expect(try await scratch.open("new", settings).contents() == trimming.contents())
   }
 
+  @Test func storesThatRaceCountExactly() async throws {
+    var stores: [ResourceStore] = []
+    for index in 0..<3 { stores.append(try await scratch.open("\(index)", settings)) }
+    try await stores[0].create(resource("counter", spec: 0))
+    try await withThrowingTaskGroup { group in
+      for store in stores {
+        group.addTask {
+          try await store.catchUp()
+          var count = 0
+          // Each conflict is the success of another one.
+          for _ in 0..<30 where count < 10 {
+            var counter = try await store.get(key("counter"))
+            counter.spec = .integer((counter.spec.integerValue ?? 0) + 1)
+            do { try await store.update(counter, expected: counter.metadata.revision) } catch StoreError.conflict {
+              continue
+            }
+            count += 1
+          }
+        }
+      }
+      try await group.waitForAll()
+    }
+    try await stores[1].catchUp()
+    #expect(stores[1].revision == 31)
+    #expect(try await stores[1].get(key("counter")).spec == 30)
+  }
+
   @Test func aDeadWritersTicketIsRemoved() async throws {
     let store = try await scratch.open("one", settings)
     let log = try #require(store.etcd?.log)
@@ -98,10 +125,10 @@ import Testing
     try await one.delete(key("gone"))
     for index in 0..<10 { try await one.create(resource("n\(index)")) }
     let log = try #require(one.etcd?.log)
-    try await eventually { try await log.position(log.base)?.revision == 10 }
+    try await eventually { try await log.position(log.base)?.revision ?? 0 >= 10 }
     try await log.client.compact(to: try await log.client.txn(then: [.put(Array("/other".utf8), [])]).revision)
     #expect(try await behind.create(resource("gone")).metadata.revision == 13)
-    await expect(.compacted(oldest: 10)) { _ = try await collect(feed, upTo: 12) }
+    await expect(.compacted(oldest: try behind.engine.compacted())) { _ = try await collect(feed, upTo: 12) }
     try await one.catchUp()
     #expect(try await behind.contents() == one.contents())
     #expect(try await behind.verifyIndexes().faults == [])

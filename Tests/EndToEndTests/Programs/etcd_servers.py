@@ -72,7 +72,12 @@ class Etcd:
                 "--listen-client-urls",
                 self.endpoints[member],
             ]
-            words += ["--advertise-client-urls", self.endpoints[member], *self.flags]
+            words += [
+                "--advertise-client-urls",
+                self.endpoints[member],
+                "--unsafe-no-fsync",
+                *self.flags,
+            ]
             if self.files:
                 words += [
                     "--cert-file",
