@@ -91,6 +91,29 @@ private func mutated(_ json: JSON, _ numbers: inout SeededNumbers) -> JSON {
     #expect(try plan.process.limits.writes(on: unified) == [CgroupWrite("memory", "memory.oom.group", "1")])
   }
 
+  @Test func aMachineGetsWhatItCanHaveAndRefusesTheRest() throws {
+    var pod = try CRI.PodSandboxConfig(json: sandbox, options: .init())
+    var config = try CRI.ContainerConfig(json: container, options: .init())
+    func plan() throws -> ContainerPlan {
+      let kept = Kept.Sandbox(id: "s", config: pod, runtimeHandler: "aether-machine")
+      return try ContainerPlan(id: "c", config, in: kept, image: ImageConfiguration(), resolverFile: "/r", on: node)
+    }
+    #expect(#expect(throws: GRPCError.self) { try plan() }?.message.contains("devices") == true)
+    config.devices = []
+    config.mounts = ["/a", "/dev/termination-log"].map { CRI.Mount(containerPath: $0, hostPath: "/b") }
+    #expect(try plan().cell.sharedWithMachine.mounts.map(\.target) == ["/a", "/etc/resolv.conf"])
+    pod.linux?.resources = .init(memoryLimitInBytes: 1 << 28)
+    #expect(try SandboxPlan(id: "s", pod, isInMachine: true, on: node).cell.limits.memoryMax == 1 << 28)
+    pod.linux?.securityContext?.namespaceOptions?.network = .node
+    #expect(throws: GRPCError.self) { try SandboxPlan(id: "s", pod, isInMachine: true, on: node) }
+  }
+
+  @Test func aGuestCannotForgeRecordsOfItsLog() {
+    let entry = LogEntry(time: 1_000_000_007, stream: .errors, isPartial: true, bytes: Array("a\nb".utf8))
+    let start = "1970-01-01T00:00:01.000000007Z stderr"
+    #expect(String(decoding: LogCopy.records(of: entry), as: UTF8.self) == "\(start) F a\n\(start) P b\n")
+  }
+
   @Test func refusesOrConfinesRandomConfigurations() throws {
     var numbers = SeededNumbers.forTest("configurations of CRI")
     let network = try CNINetwork(["name": "a", "capabilities": ["portMappings": true, "bandwidth": true]])

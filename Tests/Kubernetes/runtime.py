@@ -321,7 +321,7 @@ def pods_outlive_the_runtime(node):
             cluster,
             "ending",
             container(
-                "main", "trap 'exit 9' USR1; echo $$ >/dev/shm/pid; sleep 1000 & wait"
+                "main", "trap 'exit 9' USR1; echo $$$$ >/dev/shm/pid; sleep 1000 & wait"
             ),
             restartPolicy="Never",
         )
