@@ -95,6 +95,7 @@ class Cluster:
         self.node.sh(f"""mkdir -p var-log; mount --bind var-log /var/log
             ip link set lo up; ip link add node type bridge; ip link set node up
             ip address add {ADDRESS}/32 dev node; ip address add {SERVICE}/32 dev node""")
+        self.file("network", os.readlink("/proc/self/ns/net"))
         self.make_credentials()
         self.start_control_plane()
         self.start_runtime()

@@ -6,13 +6,18 @@ import os
 import secrets
 import ssl
 import subprocess
+import sys
 
 from kubernetes_server import Client
-from node import Skipped, until, write
+from node import Skipped, read, until, write
 
 # The folder of real_cluster.py; `None` for the cluster of a user.
 KUBELET = os.environ.get("AETHER_TEST_KUBELET")
 EVERYTHING = [{"apiGroups": ["*"], "resources": ["*"], "verbs": ["*"]}]
+
+# Outside of that cluster's network namespace, its address is somebody else's.
+if KUBELET and read(KUBELET + "/network") != os.readlink("/proc/self/ns/net"):
+    sys.exit("AETHER_TEST_KUBELET is set, but this is not the network of that cluster")
 
 
 def needs_our_kubelet(why):
