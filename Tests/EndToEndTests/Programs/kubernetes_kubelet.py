@@ -80,7 +80,7 @@ class Pod:
         conditions = [each for each in at(pod, "status.conditions", []) if each["type"] == "DisruptionTarget"]
         for name, holds in {"PodScheduled": True, "ContainersReady": ready, "Ready": ready}.items():
             conditions.append({"type": name, "status": str(holds)})
-        status = {"phase": phase, "conditions": conditions, "podIP": self.address, "startTime": self.started}
+        status = {"phase": phase, "conditions": conditions, "podIP": self.address, "podIPs": [{"ip": self.address}], "startTime": self.started}
         status |= {"containerStatuses": mains} | ({"initContainerStatuses": inits} if inits else {})
         self.server.commit("pods", pod | {"status": json.loads(json.dumps(status))})
 

@@ -18,9 +18,21 @@ STREAMS = ["pods/log", "pods/exec", "pods/attach", "pods/portforward"]
 RULES = [
     {"apiGroups": [""], "resources": KEPT, "verbs": WRITE},
     {"apiGroups": [""], "resources": STREAMS, "verbs": ["get", "create"]},
-    {"apiGroups": [""], "resources": ["resourcequotas", "events"], "verbs": ["list", "watch"]},
-    {"apiGroups": ["networking.k8s.io"], "resources": ["networkpolicies"], "verbs": WRITE},
-    {"apiGroups": ["discovery.k8s.io"], "resources": ["endpointslices"], "verbs": WRITE},
+    {
+        "apiGroups": [""],
+        "resources": ["resourcequotas", "events"],
+        "verbs": ["list", "watch"],
+    },
+    {
+        "apiGroups": ["networking.k8s.io"],
+        "resources": ["networkpolicies"],
+        "verbs": WRITE,
+    },
+    {
+        "apiGroups": ["discovery.k8s.io"],
+        "resources": ["endpointslices"],
+        "verbs": WRITE,
+    },
     {"apiGroups": ["coordination.k8s.io"], "resources": ["leases"], "verbs": WRITE},
 ]
 QUICK = {"gracePeriod": "1s", "drainPeriod": 0}
@@ -37,7 +49,9 @@ def serving(script="sleep 1000", **fields):
 
 def start(node, k8s, **configuration):
     cluster = {"name": "c1", "listen": f"127.0.0.1:{free_port()}"}
-    node.start(cluster=cluster, kubernetes={"kubeconfig": k8s.kubeconfig}, **configuration)
+    node.start(
+        cluster=cluster, kubernetes={"kubeconfig": k8s.kubeconfig}, **configuration
+    )
 
 
 def status(node, what):
@@ -55,7 +69,12 @@ def backend(node, **configuration):
         k8s.add_image(IMAGE, node.folder + "/tree")
         k8s.minor = int(k8s.must("GET", "/version")["gitVersion"].split(".")[1])
         start(node, k8s, **configuration)
-        until(lambda: all(status(node, f"node {name}").get("connected") for name in ["kubernetes", "c1"]))
+        until(
+            lambda: all(
+                status(node, f"node {name}").get("connected")
+                for name in ["kubernetes", "c1"]
+            )
+        )
         node.sh("aether node cordon c1")
         yield k8s
         node.kill()
@@ -66,7 +85,10 @@ def pods(k8s):
 
 
 def pod_of(node, k8s, cell):
-    return k8s.get("pods", until(lambda: status(node, f"cell {cell}").get("kubernetes", {}).get("pod")))
+    return k8s.get(
+        "pods",
+        until(lambda: status(node, f"cell {cell}").get("kubernetes", {}).get("pod")),
+    )
 
 
 def explains(node, what, text):
@@ -75,36 +97,65 @@ def explains(node, what, text):
 
 def shop(version):
     site = {"emptyDir": "site", "target": "/site"}
-    variables = {"VERSION": version, "TEXT": "$(VERSION) $$ $", "WORD": {"secret": "words", "key": "word"}}
+    variables = {
+        "VERSION": version,
+        "TEXT": "$(VERSION) $$ $",
+        "WORD": {"secret": "words", "key": "word"},
+    }
     api = serving(
         "httpd -f -p 8000 -h /site",
         environment=variables,
-        mounts=[site, {"volume": "data", "target": "/data"}, {"secret": "words", "target": "/etc/words"}],
+        mounts=[
+            site,
+            {"volume": "data", "target": "/data"},
+            {"secret": "words", "target": "/etc/words"},
+        ],
     )
     visitor = serving("wget -qO- http://127.0.0.1:8000/; sleep 1000")
     return {
         "limits": {"memory": "128Mi"},
         "ports": [{"port": 8000, "hostPort": 8080}],
         "network": {"name": "back", "aliases": ["store"]},
-        "initContainers": [shell(f"echo page {version} >/site/index.html", name="prepare", image=IMAGE, mounts=[site])],
-        "containers": [api | {"name": "API", "image": IMAGE}, visitor | {"name": "visitor", "image": IMAGE}],
+        "initContainers": [
+            shell(
+                f"echo page {version} >/site/index.html",
+                name="prepare",
+                image=IMAGE,
+                mounts=[site],
+            )
+        ],
+        "containers": [
+            api | {"name": "API", "image": IMAGE},
+            visitor | {"name": "visitor", "image": IMAGE},
+        ],
     }
 
 
 def fetch(port):
-    request = urllib.request.Request(f"http://127.0.0.1:{port}/", headers={"Host": "shop.test"})
+    request = urllib.request.Request(
+        f"http://127.0.0.1:{port}/", headers={"Host": "shop.test"}
+    )
     with contextlib.suppress(OSError):
-        return urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=60).read().strip()
+        return (
+            urllib.request.build_opener(urllib.request.ProxyHandler({}))
+            .open(request, timeout=60)
+            .read()
+            .strip()
+        )
 
 
 @scenario
 def a_pod_runs_there_and_leaves_only_its_volume(node):
     http = free_port()
-    with backend(node, routes={"http": f"127.0.0.1:{http}", "https": f"127.0.0.1:{free_port()}"}) as k8s:
+    with backend(
+        node, routes={"http": f"127.0.0.1:{http}", "https": f"127.0.0.1:{free_port()}"}
+    ) as k8s:
 
         def declare(version):
             spec = shop(version)
-            spec["containers"][0]["probes"] = {"startup" if k8s.minor >= 29 else "readiness": {"tcp": 8000}}
+            spec["containers"][0]["probes"] = {
+                "startup" if k8s.minor >= 29 else "readiness": {"tcp": 8000}
+            }
             node.apply("Pod", "shop", wait=None, **spec)
 
         node.apply("Secret", "words", wait=None, data={"word": "$(HOME)"})
@@ -112,16 +163,31 @@ def a_pod_runs_there_and_leaves_only_its_volume(node):
         declare("1")
         node.sh("aether wait pod shop --for phase=Running --timeout 120s")
         [pod] = pods(k8s).values()
-        same((pod["spec"]["automountServiceAccountToken"], pod["spec"]["enableServiceLinks"]), (False, False))
-        same(pod["metadata"]["ownerReferences"][0]["uid"], k8s.get("configmaps", "aether")["metadata"]["uid"])
+        same(
+            (
+                pod["spec"]["automountServiceAccountToken"],
+                pod["spec"]["enableServiceLinks"],
+            ),
+            (False, False),
+        )
+        same(
+            pod["metadata"]["ownerReferences"][0]["uid"],
+            k8s.get("configmaps", "aether")["metadata"]["uid"],
+        )
         same(status(node, "pod shop")["addresses"], [pod["status"]["podIP"]])
         assert "visitor" in node.sh("aether describe pod shop")
         if k8s.minor >= 29:
             until(lambda: "page 1" in node.sh("aether logs shop/visitor"))
             [names] = until(lambda: k8s.list("endpointslices", OURS))
-            same([endpoint["hostname"] for endpoint in names["endpoints"]], ["shop", "store"])
+            same(
+                [endpoint["hostname"] for endpoint in names["endpoints"]],
+                ["shop", "store"],
+            )
         same(
-            sorted(service["spec"].get("ports", [{}])[0].get("port", 0) for service in k8s.list("services", OURS)),
+            sorted(
+                service["spec"].get("ports", [{}])[0].get("port", 0)
+                for service in k8s.list("services", OURS)
+            ),
             [0, 8080],
         )
 
@@ -129,9 +195,19 @@ def a_pod_runs_there_and_leaves_only_its_volume(node):
         if k8s.minor >= 30:
             check_copy(node)
         port = free_port()
-        node.spawn(f"aether port-forward shop {port}:8000", stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        node.spawn(
+            f"aether port-forward shop {port}:8000",
+            stdout=subprocess.DEVNULL,
+            stderr=subprocess.DEVNULL,
+        )
         same(until(lambda: fetch(port)), b"page 1")
-        node.apply("Route", "shop", wait="Ready", host="shop.test", paths=[{"pod": "shop", "port": 8000}])
+        node.apply(
+            "Route",
+            "shop",
+            wait="Ready",
+            host="shop.test",
+            paths=[{"pod": "shop", "port": 8000}],
+        )
         same(until(lambda: fetch(http)), b"page 1")
         node.refuses("aether reload shop", "sends no signals")
 
@@ -141,21 +217,38 @@ def a_pod_runs_there_and_leaves_only_its_volume(node):
         until(lambda: fetch(http) == b"page 2")
         same(node.sh("aether exec shop -- cat /data/kept"), "kept")
 
-        node.sh("aether stop shop; aether wait pod shop --for phase=Stopped --timeout 120s")
+        node.sh(
+            "aether stop shop; aether wait pod shop --for phase=Stopped --timeout 120s"
+        )
         same(pods(k8s), {})
         node.sh("aether delete pod shop")
-        until(lambda: not k8s.list("secrets", OURS) and len(k8s.list("networkpolicies", OURS)) == 1)
+        until(
+            lambda: (
+                not k8s.list("secrets", OURS)
+                and len(k8s.list("networkpolicies", OURS)) == 1
+            )
+        )
         [claim] = k8s.list("persistentvolumeclaims")
         assert "ownerReferences" not in claim["metadata"]
         node.sh("aether delete volume data")
-        until(lambda: not k8s.list("persistentvolumeclaims") and not status(node, "volume data"))
-        assert not k8s.is_strict or all("nodes" in text or "runtimeclasses" in text for text in k8s.refused), k8s.refused
+        until(
+            lambda: (
+                not k8s.list("persistentvolumeclaims")
+                and not status(node, "volume data")
+            )
+        )
+        assert not k8s.is_strict or all(
+            "nodes" in text or "runtimeclasses" in text for text in k8s.refused
+        ), k8s.refused
 
 
 def check_exec(node):
     script = 'echo "$TEXT|$WORD|$(cat /etc/words/word)|$(id -u)"; echo kept >/data/kept; echo no >&2; exit 3'
     result = node.result(f"aether exec shop/API -- sh -c '{script}'")
-    same((result.returncode, result.stdout, result.stderr), (3, "$(VERSION) $$ $|$(HOME)|$(HOME)|1000\n", "no\n"))
+    same(
+        (result.returncode, result.stdout, result.stderr),
+        (3, "$(VERSION) $$ $|$(HOME)|$(HOME)|1000\n", "no\n"),
+    )
     same(node.sh("aether exec -w /site -e A=b shop -- sh -c 'echo $A $PWD'"), "b /site")
     node.refuses("aether exec -u 0 shop -- id", "user is not available on Kubernetes")
 
@@ -173,11 +266,19 @@ def check_copy(node):
 @scenario
 def commands_and_jobs_run_once(node):
     with backend(node) as k8s:
-        same(node.sh(f"aether run --rm {IMAGE} sh -c 'echo \"$(echo hello)\"; exit 7'", status=7), "hello")
+        same(
+            node.sh(
+                f"aether run --rm {IMAGE} sh -c 'echo \"$(echo hello)\"; exit 7'",
+                status=7,
+            ),
+            "hello",
+        )
         if k8s.minor >= 30:
             same(node.sh(f"aether run --rm -i {IMAGE} tr a-z A-Z", "quiet"), "QUIET")
         node.apply("Cell", "box", root={"image": IMAGE})
-        node.apply("Job", "box/count", wait="Completed", **shell("echo run $AETHER_JOB_RUN"))
+        node.apply(
+            "Job", "box/count", wait="Completed", **shell("echo run $AETHER_JOB_RUN")
+        )
         same(node.sh("aether job logs box/count"), "run 1")
         node.sh("aether job run box/count --wait")
         same(node.sh("aether job logs box/count --run 1"), "run 1")
@@ -188,15 +289,31 @@ def commands_and_jobs_run_once(node):
         node.apply("Process", "box/once", **serving(restart={"policy": "never"}))
         node.apply("Process", "box/next", wait=None, **serving("echo next; sleep 1000"))
         explains(node, "process box/next", "waits for box/once to end")
-        follower = Collected(node.spawn("aether logs -f box/next", stdout=subprocess.PIPE).stdout)
+        follower = Collected(
+            node.spawn("aether logs -f box/next", stdout=subprocess.PIPE).stdout
+        )
         k8s.delete("pods", status(node, "process box/once")["kubernetes"]["pod"])
         follower.until(lambda line: line == "next\n")
-        same([status(node, "process box/once")[field] for field in ["phase", "reason"]], ["Failed", "Lost"])
-        same((status(node, "process box/count-2"), k8s.get("pods", ended["kubernetes"]["pod"])), (ended, None))
+        same(
+            [status(node, "process box/once")[field] for field in ["phase", "reason"]],
+            ["Failed", "Lost"],
+        )
+        same(
+            (
+                status(node, "process box/count-2"),
+                k8s.get("pods", ended["kubernetes"]["pod"]),
+            ),
+            (ended, None),
+        )
 
         first = pod_of(node, k8s, "box")["metadata"]["uid"]
         node.sh("aether restart process box/next")
-        until(lambda: status(node, "process box/next")["kubernetes"].get("uid", first) != first)
+        until(
+            lambda: (
+                status(node, "process box/next")["kubernetes"].get("uid", first)
+                != first
+            )
+        )
         node.sh("aether delete cell box")
         until(lambda: not status(node, "cell box"))
         same(pods(k8s), {})
@@ -214,8 +331,19 @@ def what_does_not_run_says_why(node):
             "crashing": shell("echo dying; exit 5"),
         }.items():
             fields = serving(name="main", image=IMAGE) | container
-            node.apply("Pod", name, wait=None, containers=[{key: value for key, value in fields.items() if value is not None}])
-        explains(node, "pod host", "spec.mounts[0].source of cell host/v1-1/main is a path of a node")
+            node.apply(
+                "Pod",
+                name,
+                wait=None,
+                containers=[
+                    {key: value for key, value in fields.items() if value is not None}
+                ],
+            )
+        explains(
+            node,
+            "pod host",
+            "spec.mounts[0].source of cell host/v1-1/main is a path of a node",
+        )
         explains(node, "pod bare", "spec.root.image of cell bare/v1-1/main is missing")
         explains(node, "pod root", "spec.user of process root/v1-1/main/main is root")
         explains(node, "pod absent", "must be in a registry")
@@ -224,11 +352,19 @@ def what_does_not_run_says_why(node):
         until(lambda: "dying" in node.sh("aether logs crashing"))
         node.apply("Secret", "later", wait=None, data={"a": "b"})
         node.sh("aether wait pod secretive --for phase=Running --timeout 120s")
-        same([secret["data"] for secret in k8s.list("secrets", OURS)], [{"a": base64.b64encode(b"b").decode()}])
+        same(
+            [secret["data"] for secret in k8s.list("secrets", OURS)],
+            [{"a": base64.b64encode(b"b").decode()}],
+        )
 
-        k8s.create("resourcequotas", {"metadata": {"name": "few"}, "spec": {"hard": {"pods": "0"}}})
+        k8s.create(
+            "resourcequotas",
+            {"metadata": {"name": "few"}, "spec": {"hard": {"pods": "0"}}},
+        )
         until(lambda: k8s.get("resourcequotas", "few").get("status", {}).get("used"))
-        node.apply("Pod", "more", wait=None, containers=[serving(name="main", image=IMAGE)])
+        node.apply(
+            "Pod", "more", wait=None, containers=[serving(name="main", image=IMAGE)]
+        )
         explains(node, "pod more", "exceeded quota")
         k8s.delete("resourcequotas", "few")
         node.sh("aether wait pod more --for phase=Running --timeout 120s")
@@ -238,12 +374,19 @@ def what_does_not_run_says_why(node):
 def losses_are_repaired_and_restarts_change_nothing(node):
     with backend(node) as k8s:
         spec = {"cell": {"root": {"image": IMAGE}}, "process": serving(), "replicas": 2}
-        web = {"kind": "Deployment", "metadata": {"name": "web", "placement": {"moveAfter": "1s"}}, "spec": spec}
+        web = {
+            "kind": "Deployment",
+            "metadata": {"name": "web", "placement": {"moveAfter": "1s"}},
+            "spec": spec,
+        }
         node.sh("aether apply --wait -f -", json.dumps(web))
 
         def is_replaced(pod):
             found = status(node, "process web/v1-1/main")
-            return found["phase"] == "Running" and found["kubernetes"]["uid"] != pod["metadata"]["uid"]
+            return (
+                found["phase"] == "Running"
+                and found["kubernetes"]["uid"] != pod["metadata"]["uid"]
+            )
 
         harms = [lambda pod: k8s.delete("pods", pod["metadata"]["name"])]
         harms += [lambda pod: k8s.evict(pod["metadata"]["name"])] * (k8s.minor >= 22)
@@ -255,22 +398,46 @@ def losses_are_repaired_and_restarts_change_nothing(node):
 
         # Neither a policy that is opened nor a pod that has lost its labels stays so.
         k8s.patch("networkpolicies", "aether-deny", {"spec": {"ingress": [{}]}})
-        until(lambda: not k8s.get("networkpolicies", "aether-deny")["spec"].get("ingress"))
+        until(
+            lambda: not k8s.get("networkpolicies", "aether-deny")["spec"].get("ingress")
+        )
         pod = pod_of(node, k8s, "web/v1-1")
-        k8s.patch("pods", pod["metadata"]["name"], {"metadata": {"labels": {"aether/part": None}}})
+        k8s.patch(
+            "pods",
+            pod["metadata"]["name"],
+            {"metadata": {"labels": {"aether/part": None}}},
+        )
         until(lambda: pod["metadata"]["name"] in pods(k8s))
 
         node.sh("aether wait deployment web --for phase=Running --timeout 120s")
         before = {name: pod["metadata"]["uid"] for name, pod in pods(k8s).items()}
-        revisions = [item["metadata"]["revision"] for item in node.get("processes")["items"]]
+        revisions = [
+            item["metadata"]["revision"] for item in node.get("processes")["items"]
+        ]
         node.kill()
-        spec = {key: pod["spec"][key] for key in ["containers", "securityContext", "terminationGracePeriodSeconds"]}
-        k8s.create("pods", {"metadata": {"name": "orphan", "labels": pod["metadata"]["labels"]}, "spec": spec})
+        spec = {
+            key: pod["spec"][key]
+            for key in [
+                "containers",
+                "securityContext",
+                "terminationGracePeriodSeconds",
+            ]
+        }
+        k8s.create(
+            "pods",
+            {
+                "metadata": {"name": "orphan", "labels": pod["metadata"]["labels"]},
+                "spec": spec,
+            },
+        )
         k8s.create("pods", {"metadata": {"name": "foreign"}, "spec": spec})
         node.start()
         until(lambda: not k8s.get("pods", "orphan"))
         same({name: pod["metadata"]["uid"] for name, pod in pods(k8s).items()}, before)
-        same([item["metadata"]["revision"] for item in node.get("processes")["items"]], revisions)
+        same(
+            [item["metadata"]["revision"] for item in node.get("processes")["items"]],
+            revisions,
+        )
         assert "deletionTimestamp" not in k8s.get("pods", "foreign")["metadata"]
 
         check_second_installation(k8s)
@@ -286,7 +453,12 @@ def check_second_installation(k8s):
     other = Node()
     try:
         start(other, k8s)
-        until(lambda: "belongs to another installation" in status(other, "node kubernetes").get("refusal", ""))
+        until(
+            lambda: (
+                "belongs to another installation"
+                in status(other, "node kubernetes").get("refusal", "")
+            )
+        )
     finally:
         other.remove()
 
