@@ -38,7 +38,9 @@ let systems: [any ServicePlan] = [
   Planned<DeviceService>(), Planned<DeviceTelemetryService>(), Planned<PlacementService>(), Planned<RolloutService>(),
   Planned<AutomatonService>(), Planned<AppService>(), Planned<AgentService>(), Planned<SwarmService>(),
   Planned<JobService<CellService>>(), Planned<AlertService>(), Planned<ConsoleService>(),
-  Planned<AetheriumService>(), Planned<MCPService>(), Planned<ClusterService>(),
-  // Last, and so stopped first: wires deliver safe values to apps and cells that still run.
+  Planned<AetheriumService>(), Planned<MCPService>(),
+  // Stopped before those above: wires deliver safe values to apps and cells that still run.
   Planned<WireService>(),
+  // Last: a node offers and mirrors the kinds of the systems before it.
+  Planned<ClusterService>(),
 ]
