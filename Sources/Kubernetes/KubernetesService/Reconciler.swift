@@ -10,7 +10,7 @@ import Synchronization
 
 /// The shell around ``BackendCore``: feeds it the store and the watches, and carries out its writes.
 final class Reconciler: Sendable {
-  private static let supplyKinds = ["Secret", "Config", "Network"]
+  private static let supplyKinds = ["Secret", "Config", "Network", "Pod", "Deployment"]
 
   /// What has happened since the last step. A later change replaces an earlier one, which bounds it.
   private struct Inbox {
@@ -161,6 +161,8 @@ final class Reconciler: Sendable {
       }
       guard let resource = try await store.find(key) else { return .missing }
       if key.kind == "Network" { return .network(resource.spec) }
+      // The store holds no placement that is not valid.
+      guard key.kind == "Secret" || key.kind == "Config" else { return .placement(try? resource.metadata.placement()) }
       let values =
         try await key.kind == "Secret"
         ? secrets?.secret(key.name, owner: key.owner) : secrets?.config(key.name, owner: key.owner)

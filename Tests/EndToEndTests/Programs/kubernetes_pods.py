@@ -381,6 +381,15 @@ def losses_are_repaired_and_restarts_change_nothing(node):
         }
         node.sh("aether apply --wait -f -", json.dumps(web))
 
+        same(
+            {
+                toleration.get("tolerationSeconds")
+                for pod in pods(k8s).values()
+                for toleration in pod["spec"]["tolerations"]
+            },
+            {1},
+        )
+
         def is_replaced(pod):
             found = status(node, "process web/v1-1/main")
             return (

@@ -29,7 +29,7 @@ struct BackendCore {
   private(set) var resources: [ResourceKey: Resource] = [:]
   /// By the cell around them, whether that is on this node or not.
   private(set) var children: [ResourceKey: Set<ResourceKey>] = [:]
-  /// Who refers to a secret, config, network, registry or volume.
+  /// Who refers to a secret, config, network, registry, volume, pod or deployment.
   private(set) var users: [ResourceKey: Set<ResourceKey>] = [:]
   private(set) var supplies: [ResourceKey: Supply] = [:]
   /// What must be given to ``supply(_:_:)`` before the next step.
@@ -77,7 +77,7 @@ struct BackendCore {
     }
   }
 
-  /// A secret, config or network has changed in the store; `nil`: any may have.
+  /// Something that cells may refer to has changed in the store; `nil`: any may have.
   mutating func invalidate(_ key: ResourceKey?) {
     guard let key else { return unread.formUnion(supplies.keys) }
     if supplies[key] != nil { unread.insert(key) }
@@ -86,7 +86,7 @@ struct BackendCore {
   }
 
   mutating func supply(_ key: ResourceKey, _ supply: Supply) {
-    guard unread.remove(key) != nil else { return }
+    guard unread.remove(key) != nil, supplies[key] != supply else { return }
     supplies[key] = supply
     changed.formUnion(users[key] ?? [])
   }

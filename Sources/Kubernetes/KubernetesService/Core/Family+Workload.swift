@@ -75,7 +75,8 @@ extension Family {
     // What runs goes on without a secret that has been deleted.
     if needs.missing != nil, let present, present.hasPrefix(fingerprint) { run = present }
     let manifest = try PodManifest(
-      workload: workload, tenancy: core.tenancy, networking: networking, claims: needs.claims,
+      workload: workload, tenancy: core.tenancy, networking: networking, placement: placement(of: workload.cell),
+      claims: needs.claims,
       pullSecrets: needs.pullSecrets
     ).manifest(run: run, uses: needs.objects.map(\.key) + services)
     for object in needs.objects { want(object) }
@@ -132,6 +133,12 @@ extension Family {
     reports.cells[key] = JSON.object([
       "kubernetes": own.with(["serving": .bool(isServing), "node": pod["spec"]?["nodeName"]])
     ]).with(["addresses": .list(addresses)])
+  }
+
+  private func placement(of cell: Resource) -> Placement {
+    if let maker = cell.maker, case .placement(let placement?) = core.supplies[maker] { return placement }
+    // The store holds no placement that is not valid.
+    return (try? cell.metadata.placement()) ?? Placement()
   }
 
   private func needs(of workload: Workload) -> Needs {

@@ -132,12 +132,14 @@ enum Amount {
 }
 
 /// What cells refer to, as far as it exists.
-enum Supply: Sendable {
+enum Supply: Sendable, Equatable {
   /// Of a Secret or Config. `salt` keeps a digest from revealing them to those who may only read pods.
   case values([String: Secret], salt: String)
   case credentials(username: String, password: Secret)
   /// `spec` of a Network.
   case network(JSON)
+  /// Of a pod or deployment, which holds for its replicas.
+  case placement(Placement?)
   case missing
 
   /// The kind in the keys of credentials, whose names are those of registries.
@@ -154,7 +156,7 @@ enum Supply: Sendable {
       let file: JSON = ["auths": [key.name: entry]]
       let data: JSON = [".dockerconfigjson": .string(Base64.encode(file.bytes()))]
       return Manifest(.secret, metadata: metadata, ["type": "kubernetes.io/dockerconfigjson", "data": data])
-    case .network, .missing: return nil
+    case .network, .placement, .missing: return nil
     }
   }
 }

@@ -13,6 +13,7 @@ struct PodManifest {
   let workload: Workload
   let tenancy: Tenancy
   let networking: Networking
+  let placement: Placement
   /// The claims of its volumes.
   var claims: [ResourceKey: String] = [:]
   var pullSecrets: [String] = []
@@ -23,8 +24,7 @@ struct PodManifest {
 
   /// `nil`: it waits for its node, since two that write to one volume would damage it.
   var patience: Int64? {
-    // The store holds no placement that is not valid.
-    let placement = (try? cell.metadata.placement()) ?? Placement()
+
     let hasVolumes = workload.containers.contains { $0.cell.spec["mounts"].items.contains { $0["volume"] != nil } }
     return placement.onNodeLoss ?? (hasVolumes ? .wait : .move) == .move ? placement.moveAfter.components.seconds : nil
   }

@@ -76,6 +76,8 @@ extension Resource {
   /// The deployment or pod that this cell is a replica of, or else the cell itself.
   var group: String { spec["replica"] == true ? ResourceName.parent(metadata.name) ?? metadata.name : metadata.name }
 
+  var maker: ResourceKey? { spec["replica"] == true ? sibling(isPod ? "Pod" : "Deployment", group) : nil }
+
   /// Items with `name` and `aliases`.
   var memberships: [JSON] {
     ([spec["network"] ?? [:]] + (spec["network"]?["others"]).items).filter { $0["name"] != nil }
@@ -104,6 +106,6 @@ extension Resource {
   /// All that a cell or process refers to.
   var references: Set<ResourceKey> {
     let named = (spec["mounts"].items + spec["environment"].fields.map(\.value)).compactMap(source)
-    return Set(named + networkNames.map { sibling("Network", $0) } + [registry].compactMap { $0 })
+    return Set(named + networkNames.map { sibling("Network", $0) } + [registry, maker].compactMap { $0 })
   }
 }
