@@ -20,9 +20,7 @@ def prepare(node):
             umoci insert --image oci:1 root /; skopeo copy -q oci:oci:1 docker-archive:image.tar:{name}""")
         load_image(node, "image.tar")
 
-    node.sh(
-        "mkdir -p root/bin; cp /bin/busybox root/bin; chroot root /bin/busybox --install -s /bin"
-    )
+    node.sh("mkdir -p root/bin; cp /bin/busybox root/bin; chroot root /bin/busybox --install -s /bin")
     load(BOX)
     if archive := os.environ.get("AETHER_IMAGE"):
         return load_image(node, os.path.abspath(archive))
@@ -39,17 +37,8 @@ def aether(namespace, number=0):
 
 def runs_a_pod(node, namespace, work):
     node.sh(f"kubectl -n {namespace} rollout status statefulset/aether --timeout 170s")
-    container = {
-        "name": "main",
-        "image": BOX,
-        "pull": "never",
-        "command": ["sh", "-c", "echo hello; exec sleep 1000"],
-    }
-    pod = {
-        "kind": "Pod",
-        "metadata": {"name": "shop"},
-        "spec": {"containers": [container]},
-    }
+    container = {"name": "main", "image": BOX, "pull": "never", "command": ["sh", "-c", "echo hello; exec sleep 1000"]}
+    pod = {"kind": "Pod", "metadata": {"name": "shop"}, "spec": {"containers": [container]}}
     node.sh(f"{aether(namespace)} apply -f -", json.dumps(pod))
     node.sh(f"{aether(namespace)} wait pod shop --for phase=Running --timeout 150s")
     until(lambda: "hello" in node.result(f"{aether(namespace)} logs pod shop").stdout)
@@ -57,18 +46,12 @@ def runs_a_pod(node, namespace, work):
 
 
 def pods(node, namespace):
-    (uid,) = node.sh(
-        f"kubectl -n {namespace} get pods -o jsonpath='{{.items[*].metadata.uid}}'"
-    ).split()
+    (uid,) = node.sh(f"kubectl -n {namespace} get pods -o jsonpath='{{.items[*].metadata.uid}}'").split()
     return uid
 
 
 def explain(node, namespace):
-    print(
-        node.result(
-            f"kubectl get pods -A; kubectl -n {namespace} logs aether-0 --tail 20"
-        ).stdout
-    )
+    print(node.result(f"kubectl get pods -A; kubectl -n {namespace} logs aether-0 --tail 20").stdout)
 
 
 @scenario
@@ -78,11 +61,7 @@ def kustomize_installs_a_control_plane(node):
         node.sh(f"kubectl apply -k {PROJECT}/deploy/kustomize")
         before = runs_a_pod(node, "aether", "aether-work")
         may = "kubectl auth can-i --as system:serviceaccount:aether:aether"
-        for action in [
-            "get secrets -n aether",
-            "create pods -n default",
-            "delete resourcequotas -n aether-work",
-        ]:
+        for action in ["get secrets -n aether", "create pods -n default", "delete resourcequotas -n aether-work"]:
             same(node.sh(f"{may} {action}", status=1), "no")
         node.sh("kubectl -n aether delete pod aether-0")
         until(
@@ -116,25 +95,16 @@ def helm_installs_two_on_etcd(node):
     )
     values = f"replicas=2,keySecret=key,etcd.endpoints={{{url}}},etcd.tlsSecret=etcd,work.namespace=planes-work"
     try:
-        node.sh(
-            f"helm install aether {PROJECT}/deploy/helm/aether -n planes --set '{values}'"
-        )
+        node.sh(f"helm install aether {PROJECT}/deploy/helm/aether -n planes --set '{values}'")
         before = runs_a_pod(node, "planes", "planes-work")
         node.sh("kubectl -n planes delete pod aether-0")
-        until(
-            lambda: (
-                "hello"
-                in node.result(f"{aether('planes', 1)} logs pod shop || sleep 1").stdout
-            )
-        )
+        until(lambda: "hello" in node.result(f"{aether('planes', 1)} logs pod shop || sleep 1").stdout)
         same(pods(node, "planes-work"), before)
     except Exception:
         explain(node, "planes")
         raise
     finally:
-        node.result(
-            "helm uninstall aether -n planes || true; kubectl delete --wait=false namespace planes"
-        )
+        node.result("helm uninstall aether -n planes || true; kubectl delete --wait=false namespace planes")
 
 
 main()

@@ -17,9 +17,7 @@ import subprocess
 import sys
 import threading
 
-sys.path.insert(
-    0, os.path.dirname(os.path.abspath(__file__)) + "/../EndToEndTests/Programs"
-)
+sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)) + "/../EndToEndTests/Programs")
 from node import Node, read, until, write
 
 NAME, ADDRESS, SERVICE, PODS = "aether-test", "10.99.0.1", "10.96.0.1", "10.244.0.0/24"
@@ -38,10 +36,7 @@ TUNABLES = {
 class Cluster:
     def __init__(self, programs):
         self.node, self.is_ending, self.keeper = Node(), threading.Event(), None
-        self.folder, self.group = (
-            self.node.folder,
-            "aether-kubelet-" + secrets.token_hex(4),
-        )
+        self.folder, self.group = (self.node.folder, "aether-kubelet-" + secrets.token_hex(4))
         self.variables = {
             "AETHER_TEST_KUBECONFIG": self.folder + "/kubeconfig",
             "AETHER_TEST_KUBELET": self.folder,
@@ -56,8 +51,7 @@ class Cluster:
         self.hierarchies = [
             fields[1]
             for fields in map(str.split, read("/proc/mounts").splitlines())
-            if fields[2] in ("cgroup", "cgroup2")
-            and fields[1].startswith("/sys/fs/cgroup")
+            if fields[2] in ("cgroup", "cgroup2") and fields[1].startswith("/sys/fs/cgroup")
         ]
 
     def file(self, name, content):
@@ -67,9 +61,7 @@ class Cluster:
 
     def spawn(self, program, flags, prefix=""):
         words = " ".join(f"--{name}={value}" for name, value in flags.items())
-        self.node.spawn(
-            f"{prefix} {program} {words} >>{program}.log 2>&1", start_new_session=True
-        )
+        self.node.spawn(f"{prefix} {program} {words} >>{program}.log 2>&1", start_new_session=True)
 
     def wait(self, command):
         """Five times as patient as `until`."""
@@ -81,17 +73,13 @@ class Cluster:
                     raise
 
     def succeeds(self, command):
-        ended = [
-            child.args[-1] for child in self.node.children if child.poll() is not None
-        ]
+        ended = [child.args[-1] for child in self.node.children if child.poll() is not None]
         assert not ended, f"ended: {ended}"
         return self.node.succeeds(command + " || { sleep 0.5; false; }")
 
     def start(self):
         # Shared, so that the runtime sees the volumes that the kubelet mounts.
-        self.node.sh(
-            f"mount --bind {self.folder} {self.folder}; mount --make-shared {self.folder}"
-        )
+        self.node.sh(f"mount --bind {self.folder} {self.folder}; mount --make-shared {self.folder}")
         self.node.sh(f"""mkdir -p var-log; mount --bind var-log /var/log
             ip link set lo up; ip link add node type bridge; ip link set node up
             ip address add {ADDRESS}/32 dev node; ip address add {SERVICE}/32 dev node""")
@@ -126,9 +114,7 @@ class Cluster:
                 "kind": "Config",
                 "clusters": [{"name": "test", "cluster": cluster}],
                 "users": [{"name": "admin", "user": {"token": token}}],
-                "contexts": [
-                    {"name": "test", "context": {"cluster": "test", "user": "admin"}}
-                ],
+                "contexts": [{"name": "test", "context": {"cluster": "test", "user": "admin"}}],
                 "current-context": "test",
             },
         )
@@ -184,21 +170,9 @@ class Cluster:
         )
 
     def start_runtime(self):
-        addresses = {
-            "type": "host-local",
-            "subnet": PODS,
-            "dataDir": self.folder + "/addresses",
-        }
-        bridge = {
-            "type": "bridge",
-            "bridge": "pods",
-            "isDefaultGateway": True,
-            "ipam": addresses,
-        }
-        self.file(
-            "cni/pods.conflist",
-            {"cniVersion": "0.4.0", "name": "pods", "plugins": [bridge]},
-        )
+        addresses = {"type": "host-local", "subnet": PODS, "dataDir": self.folder + "/addresses"}
+        bridge = {"type": "bridge", "bridge": "pods", "isDefaultGateway": True, "ipam": addresses}
+        self.file("cni/pods.conflist", {"cniVersion": "0.4.0", "name": "pods", "plugins": [bridge]})
         self.node.start(cri={"cni": {"configurations": self.folder + "/cni"}})
         self.file("aetherd.pid", str(self.node.daemon.pid))
 
@@ -213,9 +187,7 @@ class Cluster:
             os.mkdir(f"{hierarchy}/{self.group}")
             for name in ["cpuset.cpus", "cpuset.mems"]:
                 if os.path.exists(f"{hierarchy}/{name}"):
-                    write(
-                        f"{hierarchy}/{self.group}/{name}", read(f"{hierarchy}/{name}")
-                    )
+                    write(f"{hierarchy}/{self.group}/{name}", read(f"{hierarchy}/{name}"))
         configuration = {
             "apiVersion": "kubelet.config.k8s.io/v1beta1",
             "kind": "KubeletConfiguration",
@@ -248,51 +220,23 @@ class Cluster:
             if os.path.exists("/proc/sys/" + name)
         ]
         # Its sockets for device plugins have a fixed path.
-        script = self.file(
-            "confine", "\n".join([*mounts, "mount -t tmpfs none /var/lib", 'exec "$@"'])
-        )
-        self.spawn(
-            "kubelet",
-            flags,
-            prefix=f"unshare --mount --propagation unchanged sh -e {script}",
-        )
+        script = self.file("confine", "\n".join([*mounts, "mount -t tmpfs none /var/lib", 'exec "$@"']))
+        self.spawn("kubelet", flags, prefix=f"unshare --mount --propagation unchanged sh -e {script}")
 
     def add_classes(self):
         def item(version, kind, name, **fields):
-            return {
-                "apiVersion": version,
-                "kind": kind,
-                "metadata": {"name": name},
-            } | fields
+            return {"apiVersion": version, "kind": kind, "metadata": {"name": name}} | fields
 
         # Emulated machines take many seconds for each pod.
-        handler = (
-            "aether-machine" if os.environ.get("KUBERNETES_MACHINES") else "aether"
-        )
-        storage = item(
-            "storage.k8s.io/v1",
-            "StorageClass",
-            "local",
-            provisioner="kubernetes.io/no-provisioner",
-        )
-        storage["metadata"]["annotations"] = {
-            "storageclass.kubernetes.io/is-default-class": "true"
-        }
+        handler = "aether-machine" if os.environ.get("KUBERNETES_MACHINES") else "aether"
+        storage = item("storage.k8s.io/v1", "StorageClass", "local", provisioner="kubernetes.io/no-provisioner")
+        storage["metadata"]["annotations"] = {"storageclass.kubernetes.io/is-default-class": "true"}
         items = [
             storage | {"volumeBindingMode": "WaitForFirstConsumer"},
             item("node.k8s.io/v1", "RuntimeClass", "kata-fc", handler=handler),
-            item(
-                "node.k8s.io/v1",
-                "RuntimeClass",
-                "aether-machine",
-                handler="aether-machine",
-            ),
+            item("node.k8s.io/v1", "RuntimeClass", "aether-machine", handler="aether-machine"),
         ]
-        here = {
-            "matchExpressions": [
-                {"key": "kubernetes.io/hostname", "operator": "In", "values": [NAME]}
-            ]
-        }
+        here = {"matchExpressions": [{"key": "kubernetes.io/hostname", "operator": "In", "values": [NAME]}]}
         for number in range(VOLUMES):
             os.makedirs(path := f"{self.folder}/volumes/{number}")
             spec = {
@@ -303,10 +247,7 @@ class Cluster:
                 "nodeAffinity": {"required": {"nodeSelectorTerms": [here]}},
             }
             items.append(item("v1", "PersistentVolume", f"local-{number}", spec=spec))
-        self.node.sh(
-            "kubectl create --validate=false -f -",
-            json.dumps(item("v1", "List", "", items=items)),
-        )
+        self.node.sh("kubectl create --validate=false -f -", json.dumps(item("v1", "List", "", items=items)))
 
     def remove(self):
         self.is_ending.set()
@@ -315,9 +256,7 @@ class Cluster:
         for child in reversed(self.node.children):
             child.kill()
             child.wait()
-        self.node.result(
-            f"aetherd end-work --root {self.node.root}; cd /; umount --lazy {self.folder}"
-        )
+        self.node.result(f"aetherd end-work --root {self.node.root}; cd /; umount --lazy {self.folder}")
         self.node.remove()
         for hierarchy in self.hierarchies:
             for path, _, _ in os.walk(f"{hierarchy}/{self.group}", topdown=False):
@@ -329,27 +268,17 @@ def main():
         sys.exit("a kubelet needs root")
     if sys.argv[1] != "--inside":
         unshare = ["unshare", "--net", "--mount", "--propagation", "private"]
-        os.execvp(
-            "unshare",
-            [*unshare, sys.executable, "-B", __file__, "--inside", *sys.argv[1:]],
-        )
+        os.execvp("unshare", [*unshare, sys.executable, "-B", __file__, "--inside", *sys.argv[1:]])
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     cluster = Cluster(os.path.abspath(sys.argv[2]))
     try:
         cluster.start()
         print(f"Kubernetes 1.{cluster.minor} runs in {cluster.folder}", flush=True)
-        sys.exit(
-            subprocess.run(
-                sys.argv[3:], env=os.environ | cluster.variables, check=False
-            ).returncode
-        )
+        sys.exit(subprocess.run(sys.argv[3:], env=os.environ | cluster.variables, check=False).returncode)
     except (AssertionError, TimeoutError):
         for path in glob.glob(cluster.folder + "/*log"):
             if os.path.isfile(path):
-                print(
-                    f"--- {os.path.basename(path)}\n{read(path)[-1500:]}",
-                    file=sys.stderr,
-                )
+                print(f"--- {os.path.basename(path)}\n{read(path)[-1500:]}", file=sys.stderr)
         raise
     finally:
         cluster.remove()

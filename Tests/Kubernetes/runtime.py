@@ -18,46 +18,33 @@ RESTRICTED = {
     "capabilities": {"drop": ["ALL"]},
     "seccompProfile": {"type": "RuntimeDefault"},
 }
-SERVE = (
-    "trap 'echo bye; exit' TERM; echo serving $GREETING; httpd -fp 8080 -h /www & wait"
-)
+SERVE = "trap 'echo bye; exit' TERM; echo serving $GREETING; httpd -fp 8080 -h /www & wait"
 
 
 @contextlib.contextmanager
 def namespace(node):
     if not BOX and not KUBELET:
-        raise Skipped(
-            "set KUBERNETES_IMAGE to an image of BusyBox that the cluster can pull"
-        )
+        raise Skipped("set KUBERNETES_IMAGE to an image of BusyBox that the cluster can pull")
     with contextlib.closing(RealCluster(node)) as cluster:
         if not BOX:
             node.sh(
-                "mkdir -p files/bin; cp /bin/busybox files/bin; chroot files /bin/busybox --install -s /bin"
+                "mkdir -p files/bin; mkdir -m 1777 files/tmp; cp /bin/busybox files/bin; chroot files /bin/busybox --install -s /bin"
             )
             cluster.add_image("runtime-box:1", node.folder + "/files")
         try:
             yield cluster
         except Exception:
-            print(
-                node.result("kubectl get pods; kubectl get events | tail -n 15").stdout
-            )
+            print(node.result("kubectl get pods; kubectl get events | tail -n 15").stdout)
             raise
 
 
 def container(name, command, **fields):
     image = BOX or "runtime-box:1"
-    return {
-        "name": name,
-        "image": image,
-        "command": ["sh", "-c", command],
-        "securityContext": RESTRICTED,
-    } | fields
+    return {"name": name, "image": image, "command": ["sh", "-c", command], "securityContext": RESTRICTED} | fields
 
 
 def pod(cluster, name, *containers, **spec):
-    cluster.create(
-        "pods", {"metadata": {"name": name}, "spec": {"containers": containers} | spec}
-    )
+    cluster.create("pods", {"metadata": {"name": name}, "spec": {"containers": containers} | spec})
 
 
 def state(cluster, name):
@@ -71,45 +58,22 @@ def wait(node, condition, what):
 def shop(cluster, greeting):
     """The spec of a pod that serves a page, which its init container has put together."""
     if not cluster.get("secrets", "key"):
-        cluster.create(
-            "configmaps", {"metadata": {"name": "page"}, "data": {"title": "shop"}}
-        )
-        cluster.create(
-            "secrets", {"metadata": {"name": "key"}, "stringData": {"key": "sesame"}}
-        )
-    mounts = [
-        {"name": name, "mountPath": "/" + name} for name in ["www", "page", "key"]
-    ]
+        cluster.create("configmaps", {"metadata": {"name": "page"}, "data": {"title": "shop"}})
+        cluster.create("secrets", {"metadata": {"name": "key"}, "stringData": {"key": "sesame"}})
+    mounts = [{"name": name, "mountPath": "/" + name} for name in ["www", "page", "key"]]
     web = container(
         "web",
         "rm -f /www/ill; " + SERVE,
         volumeMounts=mounts,
         env=[
             {"name": "GREETING", "value": greeting},
-            {
-                "name": "KEY",
-                "valueFrom": {"secretKeyRef": {"name": "key", "key": "key"}},
-            },
+            {"name": "KEY", "valueFrom": {"secretKeyRef": {"name": "key", "key": "key"}}},
         ],
-        readinessProbe={
-            "httpGet": {"port": 8080},
-            "periodSeconds": 1,
-            "timeoutSeconds": 30,
-        },
-        livenessProbe={
-            "exec": {"command": ["test", "!", "-e", "/www/ill"]},
-            "periodSeconds": 2,
-            "timeoutSeconds": 60,
-        },
+        readinessProbe={"httpGet": {"port": 8080}, "periodSeconds": 1, "timeoutSeconds": 30},
+        livenessProbe={"exec": {"command": ["test", "!", "-e", "/www/ill"]}, "periodSeconds": 2, "timeoutSeconds": 60},
     )
     return {
-        "initContainers": [
-            container(
-                "prepare",
-                "cat /page/title /key/key >/www/index.html",
-                volumeMounts=mounts,
-            )
-        ],
+        "initContainers": [container("prepare", "cat /page/title /key/key >/www/index.html", volumeMounts=mounts)],
         "containers": [web],
         "volumes": [
             {"name": "www", "emptyDir": {}},
@@ -123,19 +87,12 @@ def use(node, name):
     """What people do with a pod of `shop`."""
     until(lambda: node.sh(f"kubectl logs {name}") == "serving hello")
     same(
-        node.sh(
-            f"kubectl exec {name} -- sh -c 'echo $KEY $(id -u) $(hostname); exit 7'",
-            status=7,
-        ),
+        node.sh(f"kubectl exec {name} -- sh -c 'echo $KEY $(id -u) $(hostname); exit 7'", status=7),
         f"sesame 1000 {name}",
     )
-    node.refuses(f"kubectl exec {name} -- touch /file", "Read-only")
-    node.sh(
-        f"kubectl exec {name} -- test -s /var/run/secrets/kubernetes.io/serviceaccount/token"
-    )
-    assert "/dev/pts/" in node.sh(
-        f"script -qec 'kubectl exec -it {name} -- tty' /dev/null"
-    )
+    node.refuses(f"kubectl exec {name} -- touch /tmp/file", "Read-only")
+    node.sh(f"kubectl exec {name} -- test -s /var/run/secrets/kubernetes.io/serviceaccount/token")
+    assert "/dev/pts/" in node.sh(f"script -qec 'kubectl exec -it {name} -- tty' /dev/null")
     node.sh(f"""head -c 1000000 /dev/urandom >sent; kubectl cp sent {name}:/www/data
         kubectl cp {name}:/www/data received; cmp sent received""")
     port = free_port()
@@ -158,24 +115,12 @@ def a_deployment_from_start_to_end(node):
         def roll_out(greeting):
             labels = {"app": "shop"}
             template = {"metadata": {"labels": labels}, "spec": shop(cluster, greeting)}
-            spec = {
-                "replicas": 2,
-                "selector": {"matchLabels": labels},
-                "template": template,
-            }
-            deployment = {
-                "apiVersion": "apps/v1",
-                "kind": "Deployment",
-                "metadata": {"name": "shop"},
-                "spec": spec,
-            }
+            spec = {"replicas": 2, "selector": {"matchLabels": labels}, "template": template}
+            deployment = {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "shop"}, "spec": spec}
             node.sh("kubectl apply --validate=false -f -", json.dumps(deployment))
             node.sh("kubectl rollout status deployment/shop --timeout 170s")
             until(lambda: len(cluster.list("pods")) == 2)
-            return [
-                (item["metadata"]["name"], item["status"]["podIP"])
-                for item in cluster.list("pods")
-            ]
+            return [(item["metadata"]["name"], item["status"]["podIP"]) for item in cluster.list("pods")]
 
         (first, _), (second, address) = roll_out("hello")
         use(node, first)
@@ -192,46 +137,15 @@ def a_deployment_from_start_to_end(node):
 @scenario
 def jobs_failures_and_grace(node):
     with namespace(node) as cluster:
-        template = {
-            "spec": {
-                "restartPolicy": "Never",
-                "containers": [container("count", "seq 3")],
-            }
-        }
+        template = {"spec": {"restartPolicy": "Never", "containers": [container("count", "seq 3")]}}
         spec = {"completions": 2, "parallelism": 2, "template": template}
-        cluster.submit(
-            {
-                "apiVersion": "batch/v1",
-                "kind": "Job",
-                "metadata": {"name": "count"},
-                "spec": spec,
-            }
-        )
-        pod(
-            cluster,
-            "hungry",
-            container(
-                "main", "exec tail /dev/zero", resources={"limits": {"memory": "32Mi"}}
-            ),
-        )
-        pod(
-            cluster,
-            "failing",
-            container("main", "echo why >/dev/termination-log; exit 3"),
-            restartPolicy="Never",
-        )
-        pod(
-            cluster,
-            "deaf",
-            container(
-                "main", "trap 'echo not yet' TERM; echo up; while :; do sleep 1; done"
-            ),
-        )
+        cluster.submit({"apiVersion": "batch/v1", "kind": "Job", "metadata": {"name": "count"}, "spec": spec})
+        pod(cluster, "hungry", container("main", "exec tail /dev/zero", resources={"limits": {"memory": "32Mi"}}))
+        pod(cluster, "failing", container("main", "echo why >/dev/termination-log; exit 3"), restartPolicy="Never")
+        pod(cluster, "deaf", container("main", "trap 'echo not yet' TERM; echo up; while :; do sleep 1; done"))
         wait(node, "Complete", "job/count")
         same(node.sh("kubectl logs job/count"), "1\n2\n3")
-        ended = until(
-            lambda: state(cluster, "failing").get("state", {}).get("terminated")
-        )
+        ended = until(lambda: state(cluster, "failing").get("state", {}).get("terminated"))
         same((ended["exitCode"], ended["message"]), (3, "why\n"))
         until(lambda: state(cluster, "hungry").get("restartCount"))
         same(state(cluster, "hungry")["lastState"]["terminated"]["reason"], "OOMKilled")
@@ -247,61 +161,26 @@ def jobs_failures_and_grace(node):
 def volumes_and_figures(node):
     needs_our_kubelet("it asks the kubelet for figures")
     with namespace(node) as cluster:
-        claim = {
-            "accessModes": ["ReadWriteOnce"],
-            "resources": {"requests": {"storage": "1Gi"}},
-        }
-        cluster.create(
-            "persistentvolumeclaims", {"metadata": {"name": "data"}, "spec": claim}
-        )
-        cluster.create(
-            "configmaps", {"metadata": {"name": "page"}, "data": {"title": "old"}}
-        )
+        claim = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}
+        cluster.create("persistentvolumeclaims", {"metadata": {"name": "data"}, "spec": claim})
+        cluster.create("configmaps", {"metadata": {"name": "page"}, "data": {"title": "old"}})
         volumes = [
             {"name": "data", "persistentVolumeClaim": {"claimName": "data"}},
             {"name": "page", "configMap": {"name": "page"}},
         ]
-        mounts = [
-            {"name": "data", "mountPath": "/data", "subPath": "own"},
-            {"name": "page", "mountPath": "/page"},
-        ]
+        mounts = [{"name": "data", "mountPath": "/data", "subPath": "own"}, {"name": "page", "mountPath": "/page"}]
         for name in ["first", "second"]:
-            writer = container(
-                "main",
-                f"echo {name} >>/data/names; exec sleep 1000",
-                volumeMounts=mounts,
-            )
-            pod(
-                cluster,
-                name,
-                writer,
-                volumes=volumes,
-                securityContext={"fsGroup": 2000},
-            )
+            writer = container("main", f"echo {name} >>/data/names; exec sleep 1000", volumeMounts=mounts)
+            pod(cluster, name, writer, volumes=volumes, securityContext={"fsGroup": 2000})
             wait(node, "Ready", f"pod/{name}")
-        until(
-            lambda: node.sh("kubectl exec second -- cat /data/names") == "first\nsecond"
-        )
+        until(lambda: node.sh("kubectl exec second -- cat /data/names") == "first\nsecond")
         cluster.patch("configmaps", "page", {"data": {"title": "new"}})
         until(lambda: node.sh("kubectl exec second -- cat /page/title") == "new")
 
         def figures():
-            pods = (
-                cluster.must("GET", "/api/v1/nodes/aether-test/proxy/stats/summary")[
-                    "pods"
-                ]
-                or []
-            )
-            own = [
-                item
-                for item in pods
-                if item["podRef"]["namespace"] == cluster.namespace
-            ]
-            return [
-                each.get("memory", {}).get("workingSetBytes", 0)
-                for item in own
-                for each in item["containers"]
-            ]
+            pods = cluster.must("GET", "/api/v1/nodes/aether-test/proxy/stats/summary")["pods"] or []
+            own = [item for item in pods if item["podRef"]["namespace"] == cluster.namespace]
+            return [each.get("memory", {}).get("workingSetBytes", 0) for item in own for each in item["containers"]]
 
         until(lambda: len(found := figures()) == 2 and min(found) > 0)
 
@@ -310,19 +189,11 @@ def volumes_and_figures(node):
 def pods_outlive_the_runtime(node):
     needs_our_kubelet("it kills the container runtime")
     with namespace(node) as cluster:
-        pod(
-            cluster,
-            "counter",
-            container(
-                "main", "i=0; while :; do i=$((i+1)); echo $i; usleep 50000; done"
-            ),
-        )
+        pod(cluster, "counter", container("main", "i=0; while :; do i=$((i+1)); echo $i; usleep 50000; done"))
         pod(
             cluster,
             "ending",
-            container(
-                "main", "trap 'exit 9' USR1; echo $$$$ >/dev/shm/pid; sleep 1000 & wait"
-            ),
+            container("main", "trap 'exit 9' USR1; echo $$$$ >/dev/shm/pid; sleep 1000 & wait"),
             restartPolicy="Never",
         )
         wait(node, "Ready", "pod/counter pod/ending")
@@ -330,27 +201,14 @@ def pods_outlive_the_runtime(node):
         kill_the_runtime()
         until(
             lambda: (
-                node.succeeds(
-                    "kubectl exec ending -- sh -c 'kill -USR1 $(cat /dev/shm/pid)'"
-                )
+                node.succeeds("kubectl exec ending -- sh -c 'kill -USR1 $(cat /dev/shm/pid)'")
                 or "terminated" in state(cluster, "ending")["state"]
             )
         )
-        same(
-            until(lambda: state(cluster, "ending")["state"].get("terminated"))[
-                "exitCode"
-            ],
-            9,
-        )
+        same(until(lambda: state(cluster, "ending")["state"].get("terminated"))["exitCode"], 9)
         lines = node.sh("kubectl logs counter").split()
         same(lines, [str(number + 1) for number in range(len(lines))])
-        same(
-            (
-                state(cluster, "counter")["containerID"],
-                state(cluster, "counter")["restartCount"],
-            ),
-            (before, 0),
-        )
+        same((state(cluster, "counter")["containerID"], state(cluster, "counter")["restartCount"]), (before, 0))
 
 
 @scenario
@@ -363,9 +221,9 @@ def a_pod_in_a_machine(node):
         cluster.create("pods", {"metadata": {"name": "own"}, "spec": spec})
         pod(cluster, "client", container("main", "exec sleep 1000"))
         wait(node, "Ready", "pod/client pod/own")
-        assert node.sh(
-            "kubectl exec own -- cat /proc/sys/kernel/random/boot_id"
-        ) != read("/proc/sys/kernel/random/boot_id")
+        assert node.sh("kubectl exec own -- cat /proc/sys/kernel/random/boot_id") != read(
+            "/proc/sys/kernel/random/boot_id"
+        )
         use(node, "own")
         address = cluster.get("pods", "own")["status"]["podIP"]
         same(node.sh(f"kubectl exec client -- wget -qO- {address}:8080"), "shopsesame")

@@ -22,17 +22,13 @@ if KUBELET and read(KUBELET + "/network") != os.readlink("/proc/self/ns/net"):
 
 def needs_our_kubelet(why):
     if not KUBELET:
-        raise Skipped(
-            f"{why}, which needs the cluster that is started without KUBECONFIG"
-        )
+        raise Skipped(f"{why}, which needs the cluster that is started without KUBECONFIG")
 
 
 def load_image(node, archive):
     needs_our_kubelet("it loads an image into the node")
     server = f"unix://{KUBELET}/state/run/aetherd.sock"
-    node.sh(
-        f"AETHER_SERVER={server} aether image import --owner system:kubernetes {archive}"
-    )
+    node.sh(f"AETHER_SERVER={server} aether image import --owner system:kubernetes {archive}")
 
 
 class RealCluster(Client):
@@ -45,24 +41,12 @@ class RealCluster(Client):
         self.admin["contexts"][0]["context"]["namespace"] = self.namespace
         node.environment["KUBECONFIG"] = self.keep("admin.kubeconfig", self.admin)
         labels = {"pod-security.kubernetes.io/enforce": level}
-        self.submit(
-            {
-                "apiVersion": "v1",
-                "kind": "Namespace",
-                "metadata": {"name": self.namespace, "labels": labels},
-            }
-        )
+        self.submit({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": self.namespace, "labels": labels}})
         until(lambda: node.succeeds("kubectl get serviceaccount default"))
-        self.kubeconfig = self.kubeconfig_of(
-            self.account("daemon", rules or EVERYTHING)
-        )
+        self.kubeconfig = self.kubeconfig_of(self.account("daemon", rules or EVERYTHING))
         cluster = self.admin["clusters"][0]["cluster"]
-        authority = base64.b64decode(
-            cluster.get("certificate-authority-data", "")
-        ).decode()
-        token = self.admin["users"][0]["user"].get("token") or self.account(
-            "scenario", EVERYTHING
-        )
+        authority = base64.b64decode(cluster.get("certificate-authority-data", "")).decode()
+        token = self.admin["users"][0]["user"].get("token") or self.account("scenario", EVERYTHING)
         context = ssl.create_default_context(cadata=authority or None)
         super().__init__(cluster["server"].rstrip("/"), context, token, self.namespace)
 
@@ -73,16 +57,12 @@ class RealCluster(Client):
 
     def submit(self, *items):
         self.node.sh(
-            "kubectl create --validate=false -f -",
-            json.dumps({"apiVersion": "v1", "kind": "List", "items": items}),
+            "kubectl create --validate=false -f -", json.dumps({"apiVersion": "v1", "kind": "List", "items": items})
         )
 
     def account(self, name, rules):
         """Returns its token."""
-        rbac = {
-            "apiVersion": "rbac.authorization.k8s.io/v1",
-            "metadata": {"name": name},
-        }
+        rbac = {"apiVersion": "rbac.authorization.k8s.io/v1", "metadata": {"name": name}}
         subject = {"kind": "ServiceAccount", "name": name, "namespace": self.namespace}
         role = {"apiGroup": "rbac.authorization.k8s.io", "kind": "Role", "name": name}
         self.submit(
@@ -93,15 +73,9 @@ class RealCluster(Client):
         return self.token_of(name)
 
     def token_of(self, account):
-        request = {
-            "apiVersion": "authentication.k8s.io/v1",
-            "kind": "TokenRequest",
-            "spec": {},
-        }
+        request = {"apiVersion": "authentication.k8s.io/v1", "kind": "TokenRequest", "spec": {}}
         path = f"/api/v1/namespaces/{self.namespace}/serviceaccounts/{account}/token"
-        return json.loads(
-            self.node.sh(f"kubectl create --raw {path} -f -", json.dumps(request))
-        )["status"]["token"]
+        return json.loads(self.node.sh(f"kubectl create --raw {path} -f -", json.dumps(request)))["status"]["token"]
 
     def kubeconfig_of(self, token):
         user = {"name": self.admin["users"][0]["name"], "user": {"token": token}}
