@@ -6,6 +6,7 @@ import json
 import subprocess
 import urllib.request
 
+from chats import User
 from kubernetes_server import kubernetes
 from node import Collected, Node, free_port, main, same, scenario, until
 
@@ -306,6 +307,7 @@ def commands_and_jobs_run_once(node):
             (ended, None),
         )
 
+        check_rights(node)
         first = pod_of(node, k8s, "box")["metadata"]["uid"]
         node.sh("aether restart process box/next")
         until(
@@ -315,8 +317,30 @@ def commands_and_jobs_run_once(node):
             )
         )
         node.sh("aether delete cell box")
-        until(lambda: not status(node, "cell box"))
-        same(pods(k8s), {})
+        until(lambda: not status(node, "cell box") and not pods(k8s))
+
+
+def check_rights(node):
+    ada, bob, eve = (
+        User(node, "ada"),
+        User(node, "bob"),
+        User(node, "eve", role="viewer"),
+    )
+    node.sh("aether user team ada blue; aether user team eve blue")
+    for kind, name, spec in [
+        ("Cell", "box", {"root": {"image": IMAGE}}),
+        ("Process", "box/main", serving()),
+    ]:
+        assert ada.send(
+            "POST",
+            "/v1/apply",
+            {"kind": kind, "metadata": {"name": name}, "spec": spec},
+        ).ok
+    run = "/v1/cells/box/exec?command=echo&command=mine"
+    until(lambda: ada.send("POST", run).text == "mine\n")
+    for method, path in [("POST", run), ("GET", "/v1/cells/box/files?path=/etc")]:
+        same([user.send(method, path).status_code for user in [bob, eve]], [404, 403])
+    assert ada.send("DELETE", "/v1/cells/box").ok
 
 
 @scenario

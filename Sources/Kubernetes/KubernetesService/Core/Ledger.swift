@@ -111,7 +111,7 @@ struct Ledger {
     changed.insert(key)
   }
 
-  /// - Returns: the objects whose writes are no longer waited for.
+  /// - Returns: the objects whose time has come.
   mutating func wake(at now: Timestamp) -> [ObjectKey] {
     let due = wakes.filter { $0.value <= now }.map(\.key)
     for key in due {
@@ -157,7 +157,11 @@ struct Ledger {
     let needed = neededWrite(key, at: now)
     let attempt = attempts[key] ?? Attempt()
     guard needed != nil || attempt.isAwaited else {
-      attempts[key]?.failure = nil
+      if attempt.failure != nil {
+        attempts[key]?.failure = nil
+        // So that the statuses which tell of it are planned again.
+        wakes[key] = now
+      }
       return nil
     }
     let due = max(needed?.at ?? now, attempt.notBefore ?? now)

@@ -85,7 +85,9 @@ struct PodView {
     let ended: JSON? = state?["terminated"] ?? status?["lastState"]?["terminated"]
     let exit = ended.map { self.exit($0, of: container, in: pod) }
     if let exit { report.members = report.members.with(["lastExit": exit]) }
-    if let disruption = pod.disruption {
+    // The pod of an init container that has failed is deleted by us, to run that again.
+    let isRepeated = container.isInit && container.policy != "never" && (state?["terminated"]?["exitCode"]).whole != 0
+    if let disruption = pod.disruption, !isRepeated {
       report.progress = Progress(phase: "Starting", reason: "Evicted", message: "\(disruption); " + (replacement ?? ""))
     } else if let running = state?["running"] {
       report.members = report.members.with(["startedAt": Self.time(running["startedAt"])])
