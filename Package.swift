@@ -589,7 +589,7 @@ let cluster: [Module] = [
       "Node", "NodeAPI", "NodeProtocol", "Protobuf", "Scheduler", "Secrets", "Store", "System", "TarStreams",
       "Telemetry", "Tunnels", "Version", "WebSocket",
     ], resources: [.embedInCode("Contract")]),
-  tests("ClusterService", ["HTTP", "HTTPServer", "JSON", "Model", "Store", "System"]),
+  tests("ClusterService", ["HTTP", "HTTPServer", "JSON", "Model", "PythonPeer", "Store", "System"]),
   library("ClusterCommands", in: "Sources/Cluster", ["Arguments", "Client", "HTTPClient", "JSON", "Model", "System"]),
 ]
 

@@ -164,7 +164,16 @@ extension CellRoutes {
     for cell in try await gateway.store.all(kind: "Cell")
     where cell.metadata.annotations[CellRoutes.runAnnotation] != nil && gateway.membership.hosts(cell) {
       // A full disk must not keep the daemon from starting; the mark then stays for the next start.
-      _ = try? await finishRun(in: cell, hasFailed: false)
+      guard await isPostponed(cell) else { continue }
+      Task { repeat { try await Task.sleep(for: .seconds(1)) } while await isPostponed(cell) }
     }
+  }
+
+  /// Tries to finish the run. A worker cannot before it has reached its control plane.
+  private func isPostponed(_ cell: Resource) async -> Bool {
+    do { try await finishRun(in: cell, hasFailed: false) } catch {
+      if case StoreError.refused(let refusal) = error { return refusal.code == .unavailable }
+    }
+    return false
   }
 }
