@@ -115,7 +115,7 @@ private func configuration(_ text: String, context: String? = nil) throws -> Clu
       let name = "p\(Int.random(in: 0..<5, using: &random))"
       let (old, deletes) = (server[name], Bool.random(using: &random))
       let new = pod(name, "\(step)", uid: old?.objectUID ?? "\(step)")
-      server[name] = old != nil && deletes ? nil : new
+      server[name] = old != nil && deletes ? .none : .some(new)
       let line = event(old == nil ? "ADDED" : deletes ? "DELETED" : "MODIFIED", new).bytes()
       var events = isWatching ? try core.received(line) : []
       if Int.random(in: 0..<8, using: &random) == 0 {

@@ -4,7 +4,7 @@ import Testing
 
 @testable import KubernetesClient
 
-@Suite(.serialized) struct RequestTests {
+@Suite(.serialized, .timeLimit(.minutes(5))) struct RequestTests {
   private let pods = "/k8s/api/v1/namespaces/shop/pods"
 
   @Test func writesAndTheirErrors() async throws {
