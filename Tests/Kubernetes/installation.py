@@ -43,7 +43,7 @@ def runs_a_pod(node, namespace, work):
     pod = {"kind": "Pod", "metadata": {"name": "shop"}, "spec": {"containers": [container]}}
     node.sh(f"{aether(namespace)} apply -f -", json.dumps(pod))
     node.sh(f"{aether(namespace)} wait pod shop --for phase=Running --timeout 150s")
-    until(lambda: "hello" in node.result(f"{aether(namespace)} logs pod shop").stdout)
+    until(lambda: "hello" in node.result(f"{aether(namespace)} logs shop").stdout)
     return pods(node, work)
 
 
@@ -100,7 +100,7 @@ def helm_installs_two_on_etcd(node):
         node.sh(f"helm install aether {PROJECT}/deploy/helm/aether -n planes --set '{values}'")
         before = runs_a_pod(node, "planes", "planes-work")
         node.sh("kubectl -n planes delete pod aether-0")
-        until(lambda: "hello" in node.result(f"{aether('planes', 1)} logs pod shop || sleep 1").stdout)
+        until(lambda: "hello" in node.result(f"{aether('planes', 1)} logs shop || sleep 1").stdout)
         same(pods(node, "planes-work"), before)
     except Exception:
         explain(node, "planes")
