@@ -242,6 +242,24 @@ def work_outlives_partitions_and_restarts(cluster):
         (pid, "ran"),
     )
 
+    # A reboot while it is cut off: the work starts again, and a run that was interrupted ends once it is back.
+    leader.sh("aether node cordon c1")
+    leader.spawn("aether run --rm --name brief -- sleep 1000 >/dev/null 2>&1")
+    until(
+        lambda: (
+            "brief" in names(worker, "cells")
+            and status(worker, "cell brief").get("phase") == "Running"
+        )
+    )
+    worker.kill()
+    worker.relay.cut()
+    worker.sh(f"aetherd end-work --root {worker.root}")
+    worker.start()
+    until(lambda: status(worker, "process shop/steady").get("pid") not in [None, pid])
+    worker.relay.heal()
+    until(lambda: names(leader, "cells") == ["shop"])
+    same(read(leader.folder + "/out/runs"), "ran")
+
 
 @clustered(workers=0, cluster={"timeout": "1s", "certificateLifetime": "1h"})
 def certificates_are_renewed_and_copies_refused(cluster):
