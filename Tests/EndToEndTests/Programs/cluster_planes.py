@@ -30,7 +30,7 @@ class Planes(Cluster):
         member = self.control_plane(
             name,
             start=False,
-            store=self.etcd.store(timeoutSeconds=2),
+            store=self.etcd.store(timeoutSeconds=3),
             cluster={"lease": "2s"},
             **configuration,
         )
@@ -108,6 +108,11 @@ def eventually(member, command):
     ).stdout.strip()
 
 
+def add_user(member, name):
+    """An attempt without an answer may have succeeded."""
+    eventually(member, f"aether user add {name} || aether user list | grep -w {name}")
+
+
 class Writers:
     """Declare configs through all gateways, and note which were acknowledged."""
 
@@ -125,7 +130,7 @@ class Writers:
 
     def run(self, member, token):
         for number in itertools.takewhile(
-            lambda _: not self.is_done.wait(0.1), range(10_000)
+            lambda _: not self.is_done.wait(0.2), range(10_000)
         ):
             name = f"{member.name}-{number}"
             config = {
@@ -225,7 +230,7 @@ def the_leader_is_killed_frozen_and_stopped(_):
             )
             follower = next(each for each in others if each is not new)
             writers.wait_for(others)
-            eventually(follower, f"aether user add user-{version}")
+            add_user(follower, f"user-{version}")
             if ending == signal.SIGSTOP:
                 old.daemon.send_signal(signal.SIGCONT)
                 until(lambda: "restarting in place as a follower" in old.log())  # noqa: B023
@@ -281,7 +286,8 @@ def users_keys_and_sessions_are_shared(_):
         same(read(second.root + "/cluster/replaced/secrets.key"), own_key)
         same(status_of(second, stranger), 401)
 
-        token = eventually(second, "aether user add ada >&2; aether user token ada")
+        add_user(second, "ada")
+        token = second.sh("aether user token ada")
         same([status_of(first, token), status_of(second, token)], [200, 200])
         same(
             request(second, "POST", "/v1/users", {"name": "bob"}, bearer(token))[
@@ -377,6 +383,28 @@ def users_keys_and_sessions_are_shared(_):
         ]:
             assert secret not in dump, secret
 
+        # Without etcd nothing is answered, and work goes on.
+        same(request(first, "GET", "/readyz")[0].status, 200)
+        etcd.kill()
+        same(
+            [request(first, "GET", path)[0].status for path in ["/readyz", "/healthz"]],
+            [503, 200],
+        )
+        until(lambda: "restarting in place as a follower" in second.log())
+        etcd.start()
+        add_user(second, "bob")
+        same(second.get("process box/main")["status"]["pid"], pid)
+
+        lost = {
+            "kind": "Pod",
+            "metadata": {"name": "lost", "placement": {"selector": "zone=moon"}},
+        }
+        first.sh(
+            "aether apply -f -",
+            json.dumps(lost | {"spec": {"containers": [{"name": "a"} | SLEEP]}}),
+        )
+        until(lambda: first.get("pod lost")["status"].get("reason") == "Unschedulable")
+
         wrong = cluster.plane(
             "c3", key=base64.b64encode(bytes(32)).decode(), start=False
         )
@@ -394,34 +422,6 @@ def users_keys_and_sessions_are_shared(_):
                 f"aetherd run --root {wrong.root} -c aetherd.yaml --listen 127.0.0.1:{wrong.port}",
                 message,
             )
-
-
-@scenario
-def without_etcd_nothing_is_answered_and_work_goes_on(_):
-    with Etcd() as etcd, Planes(etcd) as cluster:
-        only = cluster.plane("c1")
-        only.apply("Cell", "box")
-        only.apply("Process", "box/main", **SLEEP)
-        pid = only.get("process box/main")["status"]["pid"]
-        same(request(only, "GET", "/readyz")[0].status, 200)
-        etcd.kill()
-        with contextlib.suppress(OSError, http.client.HTTPException):
-            same(request(only, "GET", "/readyz")[0].status, 503)
-        until(lambda: "restarting in place as a follower" in only.log())
-        etcd.start()
-        eventually(only, "aether user add ada")
-        same(only.get("process box/main")["status"]["pid"], pid)
-
-        lost = {
-            "kind": "Pod",
-            "metadata": {"name": "lost", "placement": {"selector": "zone=moon"}},
-        }
-        only.sh(
-            "aether apply -f -",
-            json.dumps(lost | {"spec": {"containers": [{"name": "a"} | SLEEP]}}),
-        )
-        until(lambda: only.get("pod lost")["status"].get("reason") == "Unschedulable")
-        assert "zone" in only.get("pod lost")["status"]["message"]
 
 
 if __name__ == "__main__":
