@@ -18,6 +18,13 @@ import Testing
     return world.pods[0]
   }
 
+  @Test mutating func thePolicyThatRefusesEverythingIsThereWithoutAnyCell() {
+    world.settle()
+    world.put(ObjectKey(.policy, "aether-deny"), nil)
+    world.settle(after: .seconds(600))
+    #expect(world.all(.policy).count == 1 && world.written.count == 2)
+  }
+
   @Test mutating func aTerminatingPodIsNotReady() {
     let pod = start()
     world.terminate(pod)

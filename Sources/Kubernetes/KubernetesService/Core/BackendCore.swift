@@ -14,6 +14,8 @@ struct BackendCore {
     "Cell": { $0.planCell() }, "Volume": { $0.planVolume() }, "Machine": { $0.planMachine() },
   ]
   static var kinds: [String] { planners.keys.sorted() + ["Process"] }
+  /// Stands for the family of what is wanted also while nothing runs.
+  private static let installation = ResourceKey(owner: "", kind: "", name: "")
   private static let resyncInterval = Duration.seconds(120)
   private static let storeRetry = Duration.milliseconds(500)
 
@@ -43,9 +45,7 @@ struct BackendCore {
 
   init(_ tenancy: Tenancy) {
     self.tenancy = tenancy
-    let denial = Networking.denial(tenancy)
-    let installation = ResourceKey(owner: "", kind: "", name: "")
-    ledger.want([denial.key: .present(denial)], for: installation, rank: Timestamp(milliseconds: 0))
+    changed = [Self.installation]
   }
 
   // MARK: Events
@@ -146,6 +146,7 @@ struct BackendCore {
   /// A function of its own, so that the family's copy of this value is gone before the next change.
   private func plan(_ root: ResourceKey, at now: Timestamp) -> Family.Outcome {
     var family = Family(key: root, core: self, now: now)
+    if root == Self.installation { family.want(Networking.denial(tenancy)) }
     Self.planners[root.kind]?(&family)
     return family.outcome
   }
