@@ -8,6 +8,10 @@ import System
 /// Agents on a node without a daemon. Another control plane may take one over at any time, so all that it cannot do
 /// without follows from its resource, or is in its sandbox.
 extension Agent {
+  /// Kata with Firecracker gives a guest a copy of a volume, unless the storage driver attaches it as a block device.
+  static let volumeLoss =
+    "its volume has not kept the end of its record; see whether the storage class works with the RuntimeClass"
+
   static func remoteID(_ uid: String) -> String { Sandbox.prefix + uid }
 
   private var isPlacedRemotely: Bool { fleet.remote.map { $0.node == resource.metadata.node } ?? false }

@@ -179,6 +179,8 @@ extension Agent {
     }
     if before != .ready { facts.presence = .started }
     try await openProxy()
+    let recorded = record.recordSeq
+    defer { if remote != nil, record.recordSeq < recorded { journal.add(Self.volumeLoss, level: "error") } }
     // A runtime that wakes still knows its configuration.
     if before != .asleep || facts.configuration != spec.wish.configuration { try await configure(spec) }
     (facts.presence, facts.configuration, facts.activeAt, facts.isLeft) = (

@@ -55,7 +55,9 @@ struct MachineParts {
     ])
     let installer = Workload.Container(
       "aether", cell: part("Toolbox", ["root": ["image": .string(toolbox)], "mounts": [shared]]),
-      process: part("Toolbox", ["command": Toolbox.install, "restart": restart]), isInit: true)
+      process: part(
+        "Toolbox", ["command": Toolbox.install, "restart": ["policy": hasProcess ? "never" : "onFailure"]]),
+      isInit: true)
     let main = Workload.Container(
       Self.container, cell: cell, process: part(nil, process, status: machine.record["process"] ?? [:]))
     return Workload(cell: cell, containers: [installer, main], ownClaim: volume.map { ObjectKey(claimOf: $0).name })

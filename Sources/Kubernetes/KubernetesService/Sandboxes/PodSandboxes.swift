@@ -77,7 +77,7 @@ final class PodSandboxes: RemoteSandboxHost {
 
   func state(_ id: String) async -> Sandbox.State? {
     // If that fails, it is as it was.
-    if let client = backend.session?.client { _ = try? await pod(id, client) }
+    if let client = backend.session?.client, let pod = try? await pod(id, client) { return pod.state }
     return pods.withLock { $0[id]?.state } ?? .stopped(loss: nil)
   }
 
@@ -145,8 +145,8 @@ final class PodSandboxes: RemoteSandboxHost {
     let deadline = ContinuousClock.now + time
     while case let seen = try await pod(id, client), try await !isDone(seen) {
       guard .now < deadline else { throw APIError.unavailable(seen?.progress ?? "its pod is missing") }
-      // The watch tells when there is something to ask for; without it, a look every few seconds does.
-      for _ in 0..<100 where pods.withLock({ $0[id]?.json.resourceVersion }) == seen?.json.resourceVersion {
+      // The watch tells when there is something to ask for; without it, a look every second does.
+      for _ in 0..<20 where pods.withLock({ $0[id]?.json.resourceVersion }) == seen?.json.resourceVersion {
         try await Task.sleep(for: .milliseconds(50))
       }
     }
