@@ -92,7 +92,7 @@ spec:
       initContainers:
         - name: key
           image: {{ include "aether.image" . }}
-          command: [install, -m, "600", /shared/key, /etc/aether-key/key]
+          command: [sh, -c, "umask 077; cat /shared/key >/etc/aether-key/key"]
           resources: {{ toJson .Values.resources }}
           securityContext:
             allowPrivilegeEscalation: false
