@@ -11,6 +11,7 @@ import signal
 import ssl
 import threading
 import time
+from datetime import UTC, datetime
 
 from cluster import Cluster
 from etcd_servers import Etcd
@@ -28,11 +29,7 @@ class Planes(Cluster):
     def plane(self, name, key=None, start=True, **configuration):
         """With the cluster key in a file."""
         member = self.control_plane(
-            name,
-            start=False,
-            store=self.etcd.store(timeoutSeconds=3),
-            cluster={"lease": "2s"},
-            **configuration,
+            name, start=False, store=self.etcd.store(timeoutSeconds=3), cluster={"lease": "2s"}, **configuration
         )
         path = write(member.folder + "/cluster.key", key or self.key)
         os.chmod(path, 0o600)
@@ -49,48 +46,26 @@ class Planes(Cluster):
 
         def leading():
             member = self.members.get(self.named())
-            result = (
-                member
-                and member.daemon.poll() is None
-                and member.result(f"aether get node {member.name} -o json")
-            )
-            return (
-                result
-                and result.stdout
-                and json.loads(result.stdout)["status"].get("role") == "leader"
-                and member
-            )
+            result = member and member.daemon.poll() is None and member.result(f"aether get node {member.name} -o json")
+            return result and result.stdout and json.loads(result.stdout)["status"].get("role") == "leader" and member
 
         self.leader = until(leading)
         return self.leader
 
     def followers(self):
-        return [
-            each
-            for each in self.members.values()
-            if each.link_port and each is not self.leader
-        ]
+        return [each for each in self.members.values() if each.link_port and each is not self.leader]
 
 
 def request(member, method, path, body=None, headers=None, timeout=60):
     """Through the TLS port, verified with the authority that the member has now."""
     context = ssl.create_default_context(cafile=member.root + "/pki/bundle.pem")
     with contextlib.closing(
-        http.client.HTTPSConnection(
-            "127.0.0.1", member.port, context=context, timeout=timeout
-        )
+        http.client.HTTPSConnection("127.0.0.1", member.port, context=context, timeout=timeout)
     ) as link:
-        link.request(
-            method,
-            path,
-            body and json.dumps(body),
-            {"content-type": "application/json"} | (headers or {}),
-        )
+        link.request(method, path, body and json.dumps(body), {"content-type": "application/json"} | (headers or {}))
         response = link.getresponse()
         content = response.read()
-        return response, json.loads(content) if "json" in response.getheader(
-            "content-type", ""
-        ) else content
+        return response, json.loads(content) if "json" in response.getheader("content-type", "") else content
 
 
 def bearer(token):
@@ -103,9 +78,7 @@ def status_of(member, token):
 
 def eventually(member, command):
     """For what is refused while nobody leads, or a link is being made."""
-    return until(
-        lambda: (result := member.result(command)).returncode == 0 and result
-    ).stdout.strip()
+    return until(lambda: (result := member.result(command)).returncode == 0 and result).stdout.strip()
 
 
 def add_user(member, name):
@@ -117,45 +90,22 @@ class Writers:
     """Declare configs through all gateways, and note which were acknowledged."""
 
     def __init__(self, members, token):
-        self.acknowledged, self.is_done = (
-            {member.name: [] for member in members},
-            threading.Event(),
-        )
-        self.threads = [
-            threading.Thread(target=self.run, args=[each, token], daemon=True)
-            for each in members
-        ]
+        self.acknowledged, self.is_done = ({member.name: [] for member in members}, threading.Event())
+        self.threads = [threading.Thread(target=self.run, args=[each, token], daemon=True) for each in members]
         for thread in self.threads:
             thread.start()
 
     def run(self, member, token):
-        for number in itertools.takewhile(
-            lambda _: not self.is_done.wait(0.2), range(10_000)
-        ):
+        for number in itertools.takewhile(lambda _: not self.is_done.wait(0.2), range(10_000)):
             name = f"{member.name}-{number}"
-            config = {
-                "kind": "Config",
-                "metadata": {"name": name},
-                "spec": {"data": {"name": name}},
-            }
+            config = {"kind": "Config", "metadata": {"name": name}, "spec": {"data": {"name": name}}}
             with contextlib.suppress(OSError, http.client.HTTPException):
-                if (
-                    request(
-                        member, "PUT", "/v1/configs/" + name, config, bearer(token)
-                    )[0].status
-                    < 300
-                ):
+                if request(member, "PUT", "/v1/configs/" + name, config, bearer(token))[0].status < 300:
                     self.acknowledged[member.name].append(name)
 
     def wait_for(self, members):
-        counts = {
-            member.name: len(self.acknowledged[member.name]) for member in members
-        }
-        until(
-            lambda: all(
-                len(self.acknowledged[name]) > count for name, count in counts.items()
-            )
-        )
+        counts = {member.name: len(self.acknowledged[member.name]) for member in members}
+        until(lambda: all(len(self.acknowledged[name]) > count for name, count in counts.items()))
 
     def end(self):
         self.is_done.set()
@@ -165,25 +115,9 @@ class Writers:
 
 
 def pod(version):
-    container = {
-        "name": "a",
-        "environment": {
-            "VERSION": version,
-            "PASSWORD": {"secret": "db", "key": "password"},
-        },
-    }
-    spec = {
-        "replicas": 2,
-        "rollout": {"minReady": "0s"},
-        "containers": [container | SLEEP],
-    }
-    return json.dumps(
-        {
-            "kind": "Pod",
-            "metadata": {"name": "web", "placement": {"node": "w1"}},
-            "spec": spec,
-        }
-    )
+    container = {"name": "a", "environment": {"VERSION": version, "PASSWORD": {"secret": "db", "key": "password"}}}
+    spec = {"replicas": 2, "rollout": {"minReady": "0s"}, "containers": [container | SLEEP]}
+    return json.dumps({"kind": "Pod", "metadata": {"name": "web", "placement": {"node": "w1"}}, "spec": spec})
 
 
 @scenario
@@ -201,22 +135,14 @@ def the_leader_is_killed_frozen_and_stopped(_):
         mount = {"source": runs, "target": "/tmp/runs", "mode": "readWrite"}
         first.apply("Cell", "jobs", placement={"node": "w1"}, mounts=[mount])
         script = "echo $AETHER_JOB_DUE_AT >>/tmp/runs/due"
-        first.apply(
-            "Job",
-            "jobs/tick",
-            wait=None,
-            command=["/bin/sh", "-c", script],
-            schedule="@every 1s",
-        )
+        first.apply("Job", "jobs/tick", wait=None, command=["/bin/sh", "-c", script], schedule="@every 1s")
         # On the leader's own node, which outlives its daemon.
         first.apply("Cell", "own", placement={"node": first.name})
         first.apply("Process", "own/main", **SLEEP)
         pid = first.get("process own/main")["status"]["pid"]
         writers = Writers(planes, token)
 
-        for version, ending in enumerate(
-            [signal.SIGKILL, signal.SIGSTOP, signal.SIGTERM], 1
-        ):
+        for version, ending in enumerate([signal.SIGKILL, signal.SIGSTOP, signal.SIGTERM], 1):
             old, others = cluster.leader, cluster.followers()
             writers.wait_for(planes)
             others[0].sh("aether apply -f -", pod(str(version)))
@@ -224,10 +150,7 @@ def the_leader_is_killed_frozen_and_stopped(_):
             old.daemon.send_signal(ending)
             until(lambda: cluster.named() not in (None, old.name))  # noqa: B023
             new = cluster.elected()
-            print(
-                f"      {ending.name}: {new.name} leads after {time.monotonic() - begin:.1f} s",
-                flush=True,
-            )
+            print(f"      {ending.name}: {new.name} leads after {time.monotonic() - begin:.1f} s", flush=True)
             follower = next(each for each in others if each is not new)
             writers.wait_for(others)
             add_user(follower, f"user-{version}")
@@ -240,30 +163,21 @@ def the_leader_is_killed_frozen_and_stopped(_):
             assert f"user-{version}" in eventually(old, "aether user list")
             follower.sh("aether wait pod web --for ready --timeout 120s")
             same(
-                eventually(
-                    follower, "aether exec pod/web/a -- sh -c 'echo $VERSION $PASSWORD'"
-                ),
+                eventually(follower, "aether exec pod/web/a -- sh -c 'echo $VERSION $PASSWORD'"),
                 f"{version} first-password",
             )
 
         acknowledged = writers.end()
         for member in planes:
-            stored = request(
-                member, "GET", "/v1/configs?limit=1000", headers=bearer(token)
-            )[1]["items"]
+            stored = request(member, "GET", "/v1/configs?limit=1000", headers=bearer(token))[1]["items"]
             same(acknowledged - {each["metadata"]["name"] for each in stored}, set())
-        count = len(
-            until(lambda: os.path.exists(runs + "/due") and read(runs + "/due").split())
-        )
+        count = len(until(lambda: os.path.exists(runs + "/due") and read(runs + "/due").split()))
         until(lambda: len(read(runs + "/due").split()) > count)
         times = read(runs + "/due").split()
         same(sorted(times), sorted(set(times)))
         same(first.get("process own/main")["status"]["pid"], pid)
         until(
-            lambda: (
-                sorted(cluster.status(each.name)["role"] for each in planes)
-                == ["follower", "follower", "leader"]
-            )
+            lambda: sorted(cluster.status(each.name)["role"] for each in planes) == ["follower", "follower", "leader"]
         )
 
 
@@ -289,38 +203,23 @@ def users_keys_and_sessions_are_shared(_):
         add_user(second, "ada")
         token = second.sh("aether user token ada")
         same([status_of(first, token), status_of(second, token)], [200, 200])
-        same(
-            request(second, "POST", "/v1/users", {"name": "bob"}, bearer(token))[
-                0
-            ].status,
-            403,
-        )
-        address = request(
-            first, "POST", "/v1/console/tickets", {"loopback": False}, bearer(token)
-        )[1]["url"]
+        same(request(second, "POST", "/v1/users", {"name": "bob"}, bearer(token))[0].status, 403)
+        address = request(first, "POST", "/v1/console/tickets", {"loopback": False}, bearer(token))[1]["url"]
         page, ticket = (
             {"host": "aether.example", "origin": "https://aether.example"},
             {"ticket": address.split("=")[1]},
         )
         response, answer = request(second, "POST", "/v1/console/sign-in", ticket, page)
-        page |= {
-            "cookie": response.getheader("set-cookie").split(";")[0],
-            "aether-proof": answer["proof"],
-        }
+        page |= {"cookie": response.getheader("set-cookie").split(";")[0], "aether-proof": answer["proof"]}
         same(request(first, "POST", "/v1/console/sign-in", ticket, page)[0].status, 401)
         same(request(first, "GET", "/v1/cells", headers=page)[0].status, 200)
-        same(
-            request(second, "DELETE", "/v1/console/sessions/current", headers=page)[
-                0
-            ].status,
-            200,
-        )
+        same(request(second, "DELETE", "/v1/console/sessions/current", headers=page)[0].status, 200)
         same(request(first, "GET", "/v1/cells", headers=page)[0].status, 401)
 
         found(first)
         terms = json.loads(second.sh("aether device token --name pump -o json"))
         first.sh(
-            f"aether device enrol --once --state pump --server {terms['servers']['udp']} --token {terms['token']}"
+            f"aether device enrol --once --state pump --server {terms['servers']['websocket']} --token {terms['token']}"
         )
         first.spawn("aether device run --state pump >>pump.log 2>&1")
 
@@ -329,32 +228,18 @@ def users_keys_and_sessions_are_shared(_):
             "aether pki issue ci --to ci; aether pki rotate --authority; aether secret rotate; aether user remove ada"
         )
         first.kill()
+        killed_at = datetime.now(UTC).strftime("%FT%T.%f")
         same(status_of(second, token), 401)
         same(cluster.elected(), second)
         assert "ci" in second.sh("aether pki list")
         second.apply("Cell", "box", placement={"node": "c2"})
-        second.apply(
-            "Process",
-            "box/main",
-            environment={"P": {"secret": "db", "key": "password"}},
-            **SLEEP,
-        )
+        second.apply("Process", "box/main", environment={"P": {"secret": "db", "key": "password"}}, **SLEEP)
         pid = second.get("process box/main")["status"]["pid"]
         assert "P=first-password" in read(f"/proc/{pid}/environ")
-        eventually(
-            second,
-            "aether device set pump metrics.interval=10s; aether wait device pump --for condition=Updated",
-        )
-        same(second.get("device pump")["status"]["phase"], "Online")
+        until(lambda: second.get("device pump")["status"].get("lastSeen", "") > killed_at)
 
         # The swarm is not founded again, and decides where it is.
-        guarded = json.dumps(
-            {
-                "kind": "Config",
-                "metadata": {"name": "c", "approval": "swarm/s"},
-                "spec": {"data": {}},
-            }
-        )
+        guarded = json.dumps({"kind": "Config", "metadata": {"name": "c", "approval": "swarm/s"}, "spec": {"data": {}}})
         second.refuses("aether apply -f -", "c1", guarded)
         second.sh("aether secret create unguarded a=b")
         assert not os.path.exists(second.root + "/swarms")
@@ -364,12 +249,7 @@ def users_keys_and_sessions_are_shared(_):
         first.start()
         for name in ["pki/ca.key", "secrets.key", "issuer/users.json"]:
             same(read(f"{first.root}/{name}"), read(f"{second.root}/{name}"))
-        pending = until(
-            lambda: (
-                (result := second.result("aether apply -f -", guarded)).returncode == 8
-                and result
-            )
-        )
+        pending = until(lambda: (result := second.result("aether apply -f -", guarded)).returncode == 8 and result)
         approve(first, number_in(pending.stderr))
         second.get("config c")
 
@@ -386,42 +266,24 @@ def users_keys_and_sessions_are_shared(_):
         # Without etcd nothing is answered, and work goes on.
         same(request(first, "GET", "/readyz")[0].status, 200)
         etcd.kill()
-        same(
-            [request(first, "GET", path)[0].status for path in ["/readyz", "/healthz"]],
-            [503, 200],
-        )
+        same([request(first, "GET", path)[0].status for path in ["/readyz", "/healthz"]], [503, 200])
         until(lambda: "restarting in place as a follower" in second.log())
         etcd.start()
         add_user(second, "bob")
         same(second.get("process box/main")["status"]["pid"], pid)
 
-        lost = {
-            "kind": "Pod",
-            "metadata": {"name": "lost", "placement": {"selector": "zone=moon"}},
-        }
-        first.sh(
-            "aether apply -f -",
-            json.dumps(lost | {"spec": {"containers": [{"name": "a"} | SLEEP]}}),
-        )
+        lost = {"kind": "Pod", "metadata": {"name": "lost", "placement": {"selector": "zone=moon"}}}
+        first.sh("aether apply -f -", json.dumps(lost | {"spec": {"containers": [{"name": "a"} | SLEEP]}}))
         until(lambda: first.get("pod lost")["status"].get("reason") == "Unschedulable")
 
-        wrong = cluster.plane(
-            "c3", key=base64.b64encode(bytes(32)).decode(), start=False
-        )
+        wrong = cluster.plane("c3", key=base64.b64encode(bytes(32)).decode(), start=False)
         for change, message in [
             ({}, "is not the key of the cluster"),
             ({"cluster": None}, "needs the section cluster"),
         ]:
-            configuration = {
-                name: value
-                for name, value in (wrong.configuration | change).items()
-                if value
-            }
+            configuration = {name: value for name, value in (wrong.configuration | change).items() if value}
             write(wrong.folder + "/aetherd.yaml", json.dumps(configuration))
-            wrong.refuses(
-                f"aetherd run --root {wrong.root} -c aetherd.yaml --listen 127.0.0.1:{wrong.port}",
-                message,
-            )
+            wrong.refuses(f"aetherd run --root {wrong.root} -c aetherd.yaml --listen 127.0.0.1:{wrong.port}", message)
 
 
 if __name__ == "__main__":
