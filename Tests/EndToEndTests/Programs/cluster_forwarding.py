@@ -102,7 +102,7 @@ def automata_and_wires(cluster):
     wires.automaton(leader)
     token = "0123456789abcdef"
     leader.apply("Secret", "hook", None, data={"token": token})
-    wires.apply(leader, wires.wire("hook", {"webhook": {}}, "a/on", secret="hook"))
+    wires.apply(leader, wires.wire("hook", {"webhook": {"secret": "hook"}}, "a/on"))
     same(cluster.node_of("wire hook"), "w1")
     path = "/v1/wires/hook/values"
     User(leader, token=token[1:]).call("POST", path, True, 401)
@@ -125,7 +125,7 @@ def rights_and_failures(cluster):
     leader = cluster.leader
     # What the gateway has allowed is not limited again.
     worker = cluster.worker(
-        "w1", relayed=True, rate={"requestsPerSecond": 1, "burst": 1}
+        "w1", relayed=True, rate={"requestsPerSecond": 1, "burst": 30}
     )
     ada, bob = User(leader, "ada"), User(leader, "bob")
     eve = User(leader, "eve", role="viewer")
@@ -135,6 +135,7 @@ def rights_and_failures(cluster):
     declare(ada, "Process", "web/flood", command=["sh", "-c", "seq 2000000; sleep 999"])
     logs, run = "/v1/processes/web%2Fmain/logs", "/v1/cells/web/exec?command=true"
     until(lambda: eve.send("GET", logs).text == "up\n")
+    same({ada.send("GET", logs).status_code for _ in range(40)}, {200})
     headers = ada.send("GET", logs).headers
     assert headers["content-security-policy"].startswith("sandbox")
     bob.call("GET", logs, status=404)
@@ -143,7 +144,7 @@ def rights_and_failures(cluster):
     ada.call("GET", "/v1/nodes/w1/metrics", status=403)
     same(ada.call("GET", logs + "?tail=x", status=400)["error"]["field"], "tail")
     assert logs in leader.sh("aether audit --user eve")
-    call = {"name": "logs", "arguments": {"kind": "process", "name": "web/main"}}
+    call = {"name": "read_logs", "arguments": {"kind": "process", "name": "web/main"}}
     message = {"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": call}
     answer = ada.call("POST", "/mcp", message, headers={"Accept": "application/json"})
     assert "up" in answer["result"]["content"][0]["text"], answer
