@@ -57,7 +57,9 @@ def document(kind, name, node=None, **spec):
 
 
 def declare(member, documents):
-    member.sh("aether apply -f -", "\n---\n".join(map(json.dumps, documents)))
+    for start in range(0, len(documents), 256):
+        text = "\n---\n".join(map(json.dumps, documents[start : start + 256]))
+        member.sh("aether apply -f -", text)
 
 
 def inside(member, cell, script):
@@ -75,7 +77,10 @@ def arrived(cluster, what, node, phase="Running"):
             and found["status"].get("phase") == phase
         )
 
-    until(is_there)
+    try:
+        until(is_there)
+    except TimeoutError:
+        raise TimeoutError(cluster.leader.sh(f"aether describe {what}")) from None
     return cluster[node]
 
 
@@ -144,7 +149,7 @@ def secrets_and_images_reach_their_node(_):
             ],
             [["box:latest"]],
         )
-        same(worker.sh("aether get secrets -o name"), "secret/db")
+        same(worker.sh("aether get secrets -o name"), "secret db")
         assert worker.get("secret db")["spec"] != leader.get("secret db")["spec"]
 
         # Neither new keys nor a new link are a change.
@@ -266,8 +271,10 @@ def volumes_move_with_their_cell(cluster):
             log + "\nstopped\nstarted",
         )
         until(
-            lambda: inside(member, "db", "cat /data/once /data/log") == "once\n" + log
-        )  # noqa: B023
+            lambda member=member, log=log: (
+                inside(member, "db", "cat /data/once /data/log") == "once\n" + log
+            )
+        )
         same(inside(member, "db", LIST), listing)
         same(os.getxattr(f"{member.root}/{file}", "user.note"), b"kept")
     same(leader.get("process db/main")["status"]["restarts"], 0)
@@ -303,7 +310,7 @@ def a_drain_takes_automata_apps_and_agents(_):
         )
         idle = {"data": base64.b64encode(wasmtime.wat2wasm(STARTS)).decode()}
         leader.apply("App", "idle", source=idle, autostart=True)
-        old.sh("aether app stop idle")
+        old.sh("aether app restart starts; aether app stop idle")
         count = int(os.environ.get("AETHER_AUTOMATA") or 20)
         reader = document(
             "Automaton",
@@ -333,7 +340,9 @@ def a_drain_takes_automata_apps_and_agents(_):
 
         new = cluster.worker("w2", **UNSIGNED)
         old.sh("aether automaton set a1 amount=5")
+        began = time.monotonic()
         leader.sh("aether node drain w1 --timeout 170s")
+        print(f"drained {count} automata in {time.monotonic() - began:.1f} s")
         for what in [
             "automaton a0",
             "automaton a1",
@@ -508,6 +517,28 @@ def work_starts_afresh_without_its_data(_):
             ("new", 4, "new"),
         )
         until(lambda: not data_of(leader))
+
+
+@clustered(workers=1)
+def a_machine_moves_with_its_disk(cluster):
+    """It is never booted."""
+    leader, worker = cluster.leader, cluster["w1"]
+    leader.sh(
+        "for node in c1 w1; do aether node label $node aether/machines=true; done"
+    )
+    leader.apply(
+        "Machine", "vm", "Stopped", {"node": "w1"}, state="stopped", disk="256Mi"
+    )
+    disk = (
+        f"machines/machines/{leader.get('machine vm')['metadata']['uid']}/files/disk.0"
+    )
+    describe = f"stat -c '%a %s' state/{disk}; cksum state/{disk}"
+    before = worker.sh(describe)
+    declare(leader, [document("Machine", "vm", "c1", state="stopped", disk="256Mi")])
+    arrived(cluster, "machine vm", "c1", "Stopped")
+    same(leader.sh(describe), before)
+    assert os.stat(f"{leader.root}/{disk}").st_blocks * 512 < 64 << 20
+    until(lambda: not os.listdir(worker.root + "/machines/machines"))
 
 
 main()

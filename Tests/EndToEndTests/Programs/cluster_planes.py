@@ -2,6 +2,7 @@
 
 import base64
 import contextlib
+import glob
 import http.client
 import itertools
 import json
@@ -284,6 +285,37 @@ def users_keys_and_sessions_are_shared(_):
             configuration = {name: value for name, value in (wrong.configuration | change).items() if value}
             write(wrong.folder + "/aetherd.yaml", json.dumps(configuration))
             wrong.refuses(f"aetherd run --root {wrong.root} -c aetherd.yaml --listen 127.0.0.1:{wrong.port}", message)
+
+
+@scenario
+def images_and_data_outlast_the_leader(_):
+    def names(member):
+        """On its own disk: its gateway answers for the leader."""
+        index = member.root + "/images/index"
+        text = read(index) if os.path.exists(index) else ""
+        return [name for name in ["box", "gone"] if f"library/{name}:" in text]
+
+    with Etcd() as etcd, Planes(etcd) as cluster:
+        first = cluster.plane("c1")
+        cluster.elected()
+        second = cluster.plane("c2")
+        cluster.wait_connected("c2")
+        first.sh("""mkdir -p files/bin; cp /bin/busybox files/bin; chroot files /bin/busybox --install -s /bin
+            aether image import --name box ./files; touch files/other; aether image import --name gone ./files""")
+        until(lambda: names(second) == ["box", "gone"])
+        first.sh("aether image remove gone")
+        until(lambda: names(second) == ["box"])
+        first.apply("Volume", "data", "Ready", {"node": "c1"})
+        first.sh("tar -c -C files other | aether volume restore data -")
+        first.apply("Volume", "data", None, {"node": "c2"})
+        until(lambda: glob.glob(second.root + "/volumes/*/live/files/data/other"))
+        until(lambda: not glob.glob(first.root + "/volumes/*/live"))
+        first.kill()
+        until(lambda: cluster.named() == "c2")
+        cluster.elected()
+        mounts = [{"volume": "data", "target": "/data"}]
+        second.apply("Cell", "c", root={"image": "box", "pull": "never"}, mounts=mounts)
+        same(second.sh("aether exec c -- ls /data"), "other")
 
 
 if __name__ == "__main__":
