@@ -68,8 +68,8 @@ export default function NodeSummary({ resource }: ResourceProps) {
         {figures.map(([field, title, format]) => (
           <Figure
             key={field}
-            label={`${title} allocated`}
-            value={`${format(allocated[field] ?? 0)} of ${spec.capacity?.[field] ?? format(capacity[field] ?? 0)}`}
+            label={`${title}, of ${spec.capacity?.[field] ?? format(capacity[field] ?? 0)}`}
+            value={format(allocated[field] ?? 0)}
           />
         ))}
       </div>
