@@ -661,6 +661,23 @@ export type NetworkSpec = {
 };
 export type Network = Resource<NetworkSpec>;
 
+/** A machine of the cluster, or a Kubernetes cluster, on which work is placed. */
+export type NodeSpec = {
+  /** Nothing new is placed on it. */ cordoned?: boolean;
+  /** Its work moves to other nodes, and nothing new is placed on it. */ drain?: boolean;
+  /** Keep away the work that does not tolerate them. */ taints?: Array<{
+    /** Such as gpu. */ key: string;
+    /** A toleration without a value accepts every one. */ value?: string;
+    /** preferNoSchedule: used only if no other node fits. noSchedule: nothing new. noExecute: what is there moves, too. */ effect?: "preferNoSchedule" | "noSchedule" | "noExecute";
+  }>;
+  /** What the work on it may declare in sum. Absent: what the node reports. */ capacity?: {
+    /** Cores. */ cpu?: string | number;
+    /** Bytes. */ memory?: string | number;
+    /** Resources of all kinds. */ workloads?: number;
+  };
+};
+export type Node = Resource<NodeSpec>;
+
 /** Containers that share a network, IPC and a host name. The daemon adds replicas, stopped and rollout of deployment.json, and isolation, hostname, domainname, namespaces, limits, ports, network, services, shmSize and emptyDirs of cell.json. A container also has mounts of cell.json, and every field of process.json but stopped. */
 export type PodSpec = {
   /** They run one after the other, each until it succeeds, before the containers start. Fields as in containers, without probes; restart.policy is onFailure or never. */ initContainers?: Array<unknown>;
@@ -996,6 +1013,7 @@ export interface Kinds {
   machinesnapshots: MachineSnapshot;
   machines: Machine;
   networks: Network;
+  nodes: Node;
   pods: Pod;
   processes: Process;
   rollouts: Rollout;
@@ -1020,6 +1038,7 @@ export interface Specs {
   MachineSnapshot: MachineSnapshotSpec;
   Machine: MachineSpec;
   Network: NetworkSpec;
+  Node: NodeSpec;
   Pod: PodSpec;
   Process: ProcessSpec;
   Rollout: RolloutSpec;
@@ -1069,6 +1088,11 @@ export interface Schemas {
   TraceRun: { run: number; current: boolean; whole: boolean; files: number; bytes: number; writtenAt: string };
   AutomatonValues: Record<string, unknown>;
   AutomatonControl: { action: "pause" | "resume" | "step" | "stop" | "start" | "reset" | "force" | "raise"; count?: number; state?: string; event?: string };
+  ClusterPlace: { clustered: boolean; role: "single" | "leader" | "follower" | "worker"; node?: string; leader?: string; connected?: boolean; problem?: string };
+  JoinTokenRequest: { lifetimeSeconds?: number | null; uses?: number | null; labels?: Record<string, string> | null; controlPlane?: boolean | null };
+  JoinToken: { id: string; token?: string; uses: number; expiresAt: string; labels: Schemas["Labels"]; controlPlane: boolean; createdBy: string };
+  ClusterJoin: { token: string; name?: string | null; labels?: Record<string, string> | null; through?: Array<string> | null; listen?: string | null };
+  ClusterChange: { node: string; removed?: boolean };
   ConsoleTicket: { url: string; expiresAt: string; notice?: string };
   ConsoleSignIn: { ticket?: string; token?: string; code?: string; state?: string; attempt?: string };
   ConsoleSession: { id: string; user: string; method: "ticket" | "token" | "provider"; origin: string; remote: string; browser: string; createdAt: string; usedAt: string; expiresAt: string; current: boolean };
@@ -1115,6 +1139,7 @@ export interface Schemas {
   CertificateStatus: { serial: string; revoked: boolean; revokedAt?: string };
   DaemonCertificates: { trustDomain: string; certificate: string; authority: string; renewalAt: string };
   Rotation: { authority?: boolean };
+  NodePlacement: { node?: string; selector?: string; tolerations?: Array<string>; spreadGroup?: string; spreadBy?: string; onNodeLoss?: "move" | "wait"; moveAfter?: string };
   Manifests: Array<Manifest>;
   ResourceList: { items: Array<Resource>; revision: number; continue?: string };
   ApplyResults: { results: Array<{ action: "created" | "updated" | "unchanged"; notice?: string; planned?: "created" | "updated" | "unchanged"; changes?: Array<{ path: string; type: "added" | "changed" | "removed"; old?: unknown; new?: unknown }>; restarts?: Array<Schemas["Reference"]>; usedBy?: Array<Schemas["Reference"]>; resource: Resource }>; pruned?: Array<{ kind: string; name: string; uid?: string; action: "pruned" | "kept"; notice?: string; error?: Record<string, unknown> }> };
@@ -1212,6 +1237,12 @@ export interface Operations {
   "POST /v1/deployments/{name}/control": { params: { name: string }; json: { action: "start" | "stop" | "restart" | "reload" }; answer: Record<string, unknown> };
   "POST /v1/pods/{name}/control": { params: { name: string }; json: { action: "start" | "stop" | "restart" | "reload" }; answer: Record<string, unknown> };
   "PUT /v1/cells/{name}/files": { params: { name: string }; query: { path: string; user?: string; name?: string; keepOwners?: boolean }; body?: Body; answer: undefined };
+  "GET /v1/cluster": { answer: Schemas["ClusterPlace"] };
+  "GET /v1/cluster/tokens": { answer: { items: Array<Schemas["JoinToken"]> } };
+  "POST /v1/cluster/tokens": { json: Schemas["JoinTokenRequest"]; answer: Schemas["JoinToken"] };
+  "DELETE /v1/cluster/tokens/{name}": { params: { name: string }; answer: Schemas["JoinToken"] };
+  "POST /v1/cluster/join": { json: Schemas["ClusterJoin"]; answer: Schemas["ClusterChange"] };
+  "POST /v1/cluster/leave": { json: { force?: boolean | null }; answer: Schemas["ClusterChange"] };
   "POST /v1/console/tickets": { json: { loopback?: boolean | null }; answer: Schemas["ConsoleTicket"] };
   "GET /v1/console/sign-in": { answer: { provider?: string } };
   "POST /v1/console/sign-in": { json: Schemas["ConsoleSignIn"]; answer: { proof: string; session: Schemas["ConsoleSession"] } };

@@ -95,6 +95,9 @@ NetworkSpecPolicyRulesItemTo = TypedDict("NetworkSpecPolicyRulesItemTo", {"names
 NetworkSpecPolicyRulesItem = TypedDict("NetworkSpecPolicyRulesItem", {"action": Literal["allow", "deny"], "from": NetworkSpecPolicyRulesItemFrom, "to": NetworkSpecPolicyRulesItemTo, "ports": list[int | str], "protocol": Literal["tcp", "udp"]}, total=False)
 NetworkSpecPolicy = TypedDict("NetworkSpecPolicy", {"default": Literal["allow", "deny"], "rules": list[NetworkSpecPolicyRulesItem]}, total=False)
 NetworkSpec = TypedDict("NetworkSpec", {"range": str, "ipv6": bool, "range6": str, "internal": bool, "bandwidth": CellSpecNetworkBandwidth, "policy": NetworkSpecPolicy}, total=False)
+NodeSpecTaintsItem = TypedDict("NodeSpecTaintsItem", {"key": Required[str], "value": str, "effect": Literal["preferNoSchedule", "noSchedule", "noExecute"]}, total=False)
+NodeSpecCapacity = TypedDict("NodeSpecCapacity", {"cpu": str | float, "memory": str | int, "workloads": int}, total=False)
+NodeSpec = TypedDict("NodeSpec", {"cordoned": bool, "drain": bool, "taints": list[NodeSpecTaintsItem], "capacity": NodeSpecCapacity}, total=False)
 PodSpecContainersItem = TypedDict("PodSpecContainersItem", {"name": Required[str], "image": str, "pull": Literal["missing", "always", "never"], "readOnly": bool}, total=False)
 PodSpec = TypedDict("PodSpec", {"initContainers": list[Any], "containers": Required[list[PodSpecContainersItem]]}, total=False)
 ProcessSpecRestart = TypedDict("ProcessSpecRestart", {"policy": Literal["always", "onFailure", "never"], "backoffMin": str | float, "backoffMax": str | float, "resetAfter": str | float, "limit": int}, total=False)
@@ -159,6 +162,8 @@ Machine: TypeAlias = ResourceOf[MachineSpec]
 MachineManifest = TypedDict("MachineManifest", {"apiVersion": str, "kind": Required[Literal["Machine"]], "metadata": Required[DeclaredMetadata], "spec": MachineSpec}, total=False)
 Network: TypeAlias = ResourceOf[NetworkSpec]
 NetworkManifest = TypedDict("NetworkManifest", {"apiVersion": str, "kind": Required[Literal["Network"]], "metadata": Required[DeclaredMetadata], "spec": NetworkSpec}, total=False)
+Node: TypeAlias = ResourceOf[NodeSpec]
+NodeManifest = TypedDict("NodeManifest", {"apiVersion": str, "kind": Required[Literal["Node"]], "metadata": Required[DeclaredMetadata], "spec": NodeSpec}, total=False)
 Pod: TypeAlias = ResourceOf[PodSpec]
 PodManifest = TypedDict("PodManifest", {"apiVersion": str, "kind": Required[Literal["Pod"]], "metadata": Required[DeclaredMetadata], "spec": PodSpec}, total=False)
 Process: TypeAlias = ResourceOf[ProcessSpec]
@@ -175,7 +180,7 @@ Volume: TypeAlias = ResourceOf[VolumeSpec]
 VolumeManifest = TypedDict("VolumeManifest", {"apiVersion": str, "kind": Required[Literal["Volume"]], "metadata": Required[DeclaredMetadata], "spec": VolumeSpec}, total=False)
 Wire: TypeAlias = ResourceOf[WireSpec]
 WireManifest = TypedDict("WireManifest", {"apiVersion": str, "kind": Required[Literal["Wire"]], "metadata": Required[DeclaredMetadata], "spec": WireSpec}, total=False)
-Manifest: TypeAlias = AgentManifest | AlertManifest | AppManifest | AutomatonManifest | CellManifest | ConfigManifest | DeploymentManifest | DeviceManifest | FirmwareManifest | JobManifest | MachineSnapshotManifest | MachineManifest | NetworkManifest | PodManifest | ProcessManifest | RolloutManifest | RouteManifest | SecretManifest | SwarmManifest | VolumeManifest | WireManifest
+Manifest: TypeAlias = AgentManifest | AlertManifest | AppManifest | AutomatonManifest | CellManifest | ConfigManifest | DeploymentManifest | DeviceManifest | FirmwareManifest | JobManifest | MachineSnapshotManifest | MachineManifest | NetworkManifest | NodeManifest | PodManifest | ProcessManifest | RolloutManifest | RouteManifest | SecretManifest | SwarmManifest | VolumeManifest | WireManifest
 AgentState: TypeAlias = Literal["provisioning", "running", "idle", "hibernating", "stopping", "stopped", "error"]
 AgentSizeFields = TypedDict("AgentSizeFields", {"cpu_millicores": Required[int], "memory_mb": Required[int], "runtime_version": Required[str], "isolation": Literal["container", "micro_v_m", "microvm"] | None}, total=False)
 AgentSize: TypeAlias = AgentSizeFields | None
@@ -220,6 +225,12 @@ TraceRun = TypedDict("TraceRun", {"run": Required[int], "current": Required[bool
 TraceRunList = TypedDict("TraceRunList", {"items": Required[list[TraceRun]]}, total=False)
 AutomatonValues: TypeAlias = dict[str, Any]
 AutomatonControl = TypedDict("AutomatonControl", {"action": Required[Literal["pause", "resume", "step", "stop", "start", "reset", "force", "raise"]], "count": int, "state": str, "event": str}, total=False)
+ClusterPlace = TypedDict("ClusterPlace", {"clustered": Required[bool], "role": Required[Literal["single", "leader", "follower", "worker"]], "node": str, "leader": str, "connected": bool, "problem": str}, total=False)
+JoinTokenRequest = TypedDict("JoinTokenRequest", {"lifetimeSeconds": int | None, "uses": int | None, "labels": dict[str, str] | None, "controlPlane": bool | None}, total=False)
+Labels: TypeAlias = dict[str, str]
+JoinToken = TypedDict("JoinToken", {"id": Required[str], "token": str, "uses": Required[int], "expiresAt": Required[str], "labels": Required[Labels], "controlPlane": Required[bool], "createdBy": Required[str]}, total=False)
+ClusterJoin = TypedDict("ClusterJoin", {"token": Required[str], "name": str | None, "labels": dict[str, str] | None, "through": list[str] | None, "listen": str | None}, total=False)
+ClusterChange = TypedDict("ClusterChange", {"node": Required[str], "removed": bool}, total=False)
 ConsoleTicket = TypedDict("ConsoleTicket", {"url": Required[str], "expiresAt": Required[str], "notice": str}, total=False)
 ConsoleSignIn = TypedDict("ConsoleSignIn", {"ticket": str, "token": str, "code": str, "state": str, "attempt": str}, total=False)
 ConsoleSession = TypedDict("ConsoleSession", {"id": Required[str], "user": Required[str], "method": Required[Literal["ticket", "token", "provider"]], "origin": Required[str], "remote": Required[str], "browser": Required[str], "createdAt": Required[str], "usedAt": Required[str], "expiresAt": Required[str], "current": Required[bool]}, total=False)
@@ -229,7 +240,6 @@ DeviceRecordListItemsItem = TypedDict("DeviceRecordListItemsItem", {"cursor": Re
 DeviceRecordList = TypedDict("DeviceRecordList", {"items": Required[list[DeviceRecordListItemsItem]]}, total=False)
 DeviceResourceStatus = TypedDict("DeviceResourceStatus", {"phase": Required[Literal["Pending", "Online", "Offline", "Failed", "Terminating"]], "transport": Literal["serial", "udp", "websocket", "mqtt", "tcp", "coap", "ddi"], "address": str, "protocol": int, "attributes": dict[str, Any], "instance": str, "profile": str, "board": str, "firmware": dict[str, Any], "healthy": bool, "problems": list[str], "lastSeen": str, "enrolled": bool, "keyIssuedAt": str}, total=False)
 DeviceTokenRequest = TypedDict("DeviceTokenRequest", {"name": str | None, "prefix": str | None, "labels": dict[str, str] | None, "for": str | None | float, "uses": int | None}, total=False)
-Labels: TypeAlias = dict[str, str]
 DeviceToken = TypedDict("DeviceToken", {"id": Required[str], "name": str, "prefix": str, "labels": Labels, "uses": Required[int], "used": Required[int], "createdAt": Required[str], "expiresAt": Required[str]}, total=False)
 IssuedDeviceToken: TypeAlias = Any
 DeviceTokenList = TypedDict("DeviceTokenList", {"items": Required[list[DeviceToken]]}, total=False)
@@ -275,6 +285,7 @@ IssuedCertificate = TypedDict("IssuedCertificate", {"id": Required[str], "name":
 CertificateStatus = TypedDict("CertificateStatus", {"serial": Required[str], "revoked": Required[bool], "revokedAt": str}, total=False)
 DaemonCertificates = TypedDict("DaemonCertificates", {"trustDomain": Required[str], "certificate": Required[str], "authority": Required[str], "renewalAt": Required[str]}, total=False)
 Rotation = TypedDict("Rotation", {"authority": bool}, total=False)
+NodePlacement = TypedDict("NodePlacement", {"node": str, "selector": str, "tolerations": list[str], "spreadGroup": str, "spreadBy": str, "onNodeLoss": Literal["move", "wait"], "moveAfter": str}, total=False)
 Manifests: TypeAlias = list[Manifest]
 ResourceList = TypedDict("ResourceList", {"items": Required[list[Resource]], "revision": Required[int], "continue": str}, total=False)
 ApplyResultsResultsItemChangesItem = TypedDict("ApplyResultsResultsItemChangesItem", {"path": Required[str], "type": Required[Literal["added", "changed", "removed"]], "old": Any, "new": Any}, total=False)
@@ -354,6 +365,8 @@ CommitUploadQuery = TypedDict("CommitUploadQuery", {"install": str}, total=False
 AutomatonEventsQuery = TypedDict("AutomatonEventsQuery", {"kinds": str}, total=False)
 ControlProcessJson = TypedDict("ControlProcessJson", {"action": Required[Literal["start", "stop", "restart", "reload"]]}, total=False)
 WriteCellFilesQuery = TypedDict("WriteCellFilesQuery", {"path": Required[str], "user": str, "name": str, "keepOwners": bool}, total=False)
+ListJoinTokensAnswer = TypedDict("ListJoinTokensAnswer", {"items": Required[list[JoinToken]]}, total=False)
+LeaveClusterJson = TypedDict("LeaveClusterJson", {"force": bool | None}, total=False)
 IssueConsoleTicketJson = TypedDict("IssueConsoleTicketJson", {"loopback": bool | None}, total=False)
 DescribeSignInAnswer = TypedDict("DescribeSignInAnswer", {"provider": str}, total=False)
 SignInAnswer = TypedDict("SignInAnswer", {"proof": Required[str], "session": Required[ConsoleSession]}, total=False)
@@ -505,6 +518,18 @@ class Typed(Untyped):
     def call(self, operation: Literal["POST /v1/pods/{name}/control"], /, *, name: str | int, json: ControlProcessJson, headers: Headers = ...) -> dict[str, Any]: ...
     @overload
     def call(self, operation: Literal["PUT /v1/cells/{name}/files"], /, *, name: str | int, query: WriteCellFilesQuery, body: Body = ..., headers: Headers = ...) -> None: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/cluster"], /, *, headers: Headers = ...) -> ClusterPlace: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/cluster/tokens"], /, *, headers: Headers = ...) -> ListJoinTokensAnswer: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/cluster/tokens"], /, *, json: JoinTokenRequest, headers: Headers = ...) -> JoinToken: ...
+    @overload
+    def call(self, operation: Literal["DELETE /v1/cluster/tokens/{name}"], /, *, name: str | int, headers: Headers = ...) -> JoinToken: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/cluster/join"], /, *, json: ClusterJoin, headers: Headers = ...) -> ClusterChange: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/cluster/leave"], /, *, json: LeaveClusterJson, headers: Headers = ...) -> ClusterChange: ...
     @overload
     def call(self, operation: Literal["POST /v1/console/tickets"], /, *, json: IssueConsoleTicketJson, headers: Headers = ...) -> ConsoleTicket: ...
     @overload
@@ -721,6 +746,8 @@ class Typed(Untyped):
     @overload
     def get(self, plural: Literal["networks"], name: str) -> Network: ...
     @overload
+    def get(self, plural: Literal["nodes"], name: str) -> Node: ...
+    @overload
     def get(self, plural: Literal["pods"], name: str) -> Pod: ...
     @overload
     def get(self, plural: Literal["processes"], name: str) -> Process: ...
@@ -767,6 +794,8 @@ class Typed(Untyped):
     def list(self, plural: Literal["machines"], *, selector: str | None = None) -> builtins.list[Machine]: ...
     @overload
     def list(self, plural: Literal["networks"], *, selector: str | None = None) -> builtins.list[Network]: ...
+    @overload
+    def list(self, plural: Literal["nodes"], *, selector: str | None = None) -> builtins.list[Node]: ...
     @overload
     def list(self, plural: Literal["pods"], *, selector: str | None = None) -> builtins.list[Pod]: ...
     @overload
