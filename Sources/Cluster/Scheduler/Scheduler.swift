@@ -111,7 +111,7 @@ public actor Scheduler {
       while !rest.isEmpty {
         let part = rest.prefix(StoreLimits.transactionWritesMax - 1)
         rest = rest.dropFirst(part.count)
-        for outcome in try await store.transaction(try await writes(step.action, part)) {
+        for outcome in try await commit(step.action, part) {
           core.take(outcome, at: .now())
         }
       }
@@ -125,6 +125,19 @@ public actor Scheduler {
       }
       core.finish(step, retryAt: .now() + Self.writeRetryDelay)
       return false
+    }
+  }
+
+  /// A write to etcd that has timed out may still be made. A halted source must not run again before that is known.
+  private func commit(_ action: SchedulerCore.Step.Action, _ workloads: ArraySlice<Workload>) async throws(StoreError)
+    -> [WriteOutcome]
+  {
+    while true {
+      do { return try await store.transaction(try await writes(action, workloads)) } catch {
+        guard case .move = action, case .unavailable = error,
+          (try? await Task.sleep(for: Self.writeRetryDelay)) != nil
+        else { throw error }
+      }
     }
   }
 
@@ -205,7 +218,7 @@ public actor Scheduler {
     await withDiscardingTaskGroup { [mover] tasks in
       for step in steps {
         let resources = present([step])
-        tasks.addTask { if await !self.write(step) { await mover.abandon(resources) } }
+        tasks.addTask { if await !self.write(step), !Task.isCancelled { await mover.abandon(resources) } }
       }
     }
   }
