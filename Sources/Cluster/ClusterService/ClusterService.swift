@@ -1,6 +1,7 @@
 import ClusterAPI
 import Control
 import Gateway
+import HTTP
 import HTTPServer
 import JSON
 import Model
@@ -54,7 +55,9 @@ public struct ClusterService: Service, RelayProvider {
   }
 
   public func routes(_ gateway: Gateway) -> [Route] {
-    ClusterRoutes(gateway: gateway, node: node, joining: joining).all + [forwarding.metricsRoute(gateway)]
+    ClusterRoutes(gateway: gateway, node: node, joining: joining).all + [
+      Route(.get, "/v1/nodes/{name}/metrics") { try await forwarding.metrics($0, $1, gateway) }
+    ]
   }
 
   public func intercept(_ route: Route, _ gateway: Gateway) -> Route {

@@ -16,7 +16,10 @@ from chats import FAST, User, events, prompt, said
 from cluster import clustered
 from e2b import Sandbox
 from e2b_suite import resolve_sandboxes
-from node import Collected, free_port, main, same, until
+from node import Collected, free_port, main, same, scenarios, until
+
+# Those of the imported files run with their files.
+scenarios.clear()
 
 ON_W1 = {"node": "w1"}
 TALKER = ["sh", "-c", "trap 'echo reloaded' HUP; echo up; while :; do sleep 0.1; done"]

@@ -54,19 +54,17 @@ extension Forwarding {
   }
 
   /// For Prometheus, which cannot reach a node behind NAT.
-  func metricsRoute(_ gateway: Gateway) -> Route {
-    Route(.get, "/v1/nodes/{name}/metrics") { [self] request, context in
-      try request.checkQuery([])
-      let caller = try context.caller()
-      try caller.requireAdministrator()
-      let node = try await gateway.find(gateway.key(kind: NodeRecord.kind, context)).metadata.name
-      guard backend(of: node) == nil else {
-        throw APIError(.failedPrecondition, "node \(node) has no daemon; the metrics about it are the leader's")
-      }
-      let metrics = HTTPRequest(head: HTTPRequestHead(method: .get, path: "/metrics"))
-      guard node == membership.node else { return try await respond(to: metrics, context, on: peer(node)) }
-      return try await serving().relayed.respond(to: metrics, from: context.peer, as: caller) { true }
+  func metrics(_ request: HTTPRequest, _ context: HTTPContext, _ gateway: Gateway) async throws -> HTTPResponse {
+    try request.checkQuery([])
+    let caller = try context.caller()
+    try caller.requireAdministrator()
+    let node = try await gateway.find(gateway.key(kind: NodeRecord.kind, context)).metadata.name
+    guard backend(of: node) == nil else {
+      throw APIError(.failedPrecondition, "node \(node) has no daemon; the metrics about it are the leader's")
     }
+    let metrics = HTTPRequest(head: HTTPRequestHead(method: .get, path: "/metrics"))
+    guard node == membership.node else { return try await respond(to: metrics, context, on: peer(node)) }
+    return try await serving().relayed.respond(to: metrics, from: context.peer, as: caller) { true }
   }
 
   // MARK: Followers
