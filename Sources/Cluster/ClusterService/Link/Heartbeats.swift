@@ -5,11 +5,13 @@ import Synchronization
 final class Heartbeats: Sendable {
   private static let beatsPerTimeout = 5
 
-  private let state: Mutex<(timeout: Duration, isListening: Bool, missed: Int)>
+  private let state = Mutex((isListening: false, missed: 0))
+  private let timeout: Monitor<Duration>
 
-  init(timeout: Duration) { state = Mutex((timeout, false, 0)) }
+  init(timeout: Duration) { self.timeout = Monitor(timeout) }
 
-  func set(timeout: Duration) { state.withLock { $0.timeout = timeout } }
+  /// Takes effect at once: the other side may allow less time than the present pause has left.
+  func set(timeout: Duration) { if timeout != self.timeout.value { self.timeout.update { $0 = timeout } } }
 
   /// Only the time spent here counts as silence, not that in which this side is busy with a message.
   func listen<Message>(_ receive: () async throws -> Message) async rethrows -> Message {
@@ -22,8 +24,8 @@ final class Heartbeats: Sendable {
   func run(_ beat: () -> Void) async throws {
     while true {
       beat()
-      let timeout = state.withLock { $0.timeout }
-      try await Task.sleep(for: timeout / Self.beatsPerTimeout)
+      let timeout = timeout.value
+      try await wait(atMost: timeout / Self.beatsPerTimeout) { try await self.timeout.wait { $0 != timeout } }
       let missed = state.withLock { state in
         if state.isListening { state.missed += 1 }
         return state.missed
