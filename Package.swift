@@ -591,6 +591,9 @@ let cluster: [Module] = [
     ], resources: [.embedInCode("Contract")]),
   tests("ClusterService", ["HTTP", "HTTPServer", "JSON", "Model", "PythonPeer", "Store", "System"]),
   library("ClusterCommands", in: "Sources/Cluster", ["Arguments", "Client", "HTTPClient", "JSON", "Model", "System"]),
+  Module(
+    name: "ClusterScenarioTests", path: "Tests/ClusterScenarioTests", kind: .test,
+    dependencies: ["PythonPeer", "aether", "aetherd"]),
 ]
 
 // MARK: Kubernetes: a cluster of theirs as a node

@@ -42,7 +42,10 @@ final class Monitor<Value: Sendable>: Sendable {
         return result
       }
       if let change { for await _ in change {} }
-      try Task.checkCancellation()
+      guard Task.isCancelled else { continue }
+      // Empties the list of those who wait, which would grow with every wait that times out.
+      update { _ in }
+      throw CancellationError()
     }
   }
 

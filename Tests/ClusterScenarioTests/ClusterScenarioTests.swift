@@ -8,7 +8,7 @@ import Testing
   /// The longest come first.
   @Test func scenarios() throws {
     let files = [
-      "cluster_planes.py", "cluster_link.py", "cluster_content.py", "cluster_forwarding.py", "cluster_placement.py",
+      "cluster_content.py", "cluster_planes.py", "cluster_link.py", "cluster_forwarding.py", "cluster_placement.py",
       "kubernetes_pods.py", "kubernetes_agents.py", "etcd_store.py", "kubernetes_deploy.py",
     ]
     #expect(try PythonPeer.failing(scenarios: files, atOnce: 3) == [])
