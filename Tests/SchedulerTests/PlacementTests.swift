@@ -77,6 +77,19 @@ import Testing
     #expect(bench.counts("Cell").count == 1)
   }
 
+  @Test func aNewcomerThatDoesNotFitDisturbsNobody() {
+    var bench = Bench(nodes: "a")
+    bench.apply("Cell/other", ["memory": 600])
+    bench.apply("Cell/old", ["Network": ["shop"], "memory": 100])
+    bench.run()
+    bench.node("b")
+    bench.apply("Cell/new", ["Network": ["shop"], "memory": 600])
+    bench.run()
+    #expect(bench.counts("Cell") == ["a": 2, "none": 1])
+    #expect(
+      bench["Cell/new"]?.status["message"] == "no node fits: too little memory (a); cell new must be with network shop")
+  }
+
   @Test func drainMovesAQuarterOfTheReplicasAtATime() {
     var bench = Bench(nodes: "a")
     bench.pod("web", replicas: 8)

@@ -112,7 +112,11 @@ struct Inventory: Sendable {
   func choose(for group: Group, leader: String) -> Result<String, Unplaceable> {
     var refusals: [String: [String]] = [:]
     var best: (score: (Int, Int, Int, Int, Double, String), name: String)?
-    for node in nodes.values where node.offer != nil {
+    // What runs where it may stay is not disturbed to make room for a newcomer.
+    let homes = Set(group.members.filter { !$0.needs.isPassive }.compactMap(\.node)).compactMap { nodes[$0] }
+    let isRooted =
+      homes.count == 1 && homes[0].offer?.awaySince == nil && homes[0].objection(to: group, leader: leader) == nil
+    for node in isRooted ? homes : nodes.values.filter({ $0.offer != nil }) {
       if let refusal = node.refusal(of: group, leader: leader) {
         refusals[refusal, default: []].append(node.name)
         continue

@@ -73,7 +73,11 @@ public actor Scheduler {
     var timer: Task<Void, any Error>?
     defer { timer?.cancel() }
     await withDiscardingTaskGroup { tasks in
+      var nodeChanges = core.nodeChanges
       for await _ in signals {
+        if exchange(&nodeChanges, with: core.nodeChanges) != core.nodeChanges {
+          for step in exchange(&moves, with: [:]).values.joined() { core.finish(step) }
+        }
         for step in core.plan(at: .now()) {
           if case .move(let node) = step.action { moves[node, default: []].append(step) } else { writes.append(step) }
         }
@@ -116,7 +120,12 @@ public actor Scheduler {
         }
       }
       await record(step)
-      core.finish(step)
+      if case .markUnknown = step.action {
+        // A control plane that reaches the store but not the leader writes its own statuses back.
+        core.finish(step, retryAt: .now() + SchedulerCore.unknownAfter)
+      } else {
+        core.finish(step)
+      }
       return true
     } catch {
       switch error {
@@ -254,7 +263,8 @@ extension SchedulerCore.Step.Action {
     let (key, uid, revision) = (resource.key, resource.metadata.uid, resource.metadata.revision)
     switch self {
     case .place(let node):
-      return .place(key, uid: uid, node: node, status: resource.hasEnded ? resource.status : ["phase": "Pending"])
+      let status: JSON = resource.hasEnded ? resource.status : ["phase": "Pending"]
+      return .place(key, uid: uid, expected: revision, node: node, status: status)
     case .move(let node): return .place(key, uid: uid, node: node, status: resource.status)
     case .release: return .discard(key, uid: uid)
     case .markUnschedulable(let message):

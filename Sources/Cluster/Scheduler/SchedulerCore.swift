@@ -46,6 +46,8 @@ struct SchedulerCore: Sendable {
   private var notBefore: [ResourceKey: Timestamp] = [:]
   /// Why a group cannot go where it should, by its first member. They are tried again whenever room is made.
   private(set) var blocked: [ResourceKey: String] = [:]
+  /// When it rises, steps that have not begun may no longer be wanted.
+  private(set) var nodeChanges = 0
   private var hasMoreRoom = false
   private var blockedTriedAt = Timestamp(milliseconds: 0)
   /// For each set of replicas, those that have moved and are not ready yet.
@@ -100,11 +102,12 @@ struct SchedulerCore: Sendable {
   private mutating func take(_ offer: Candidate.Offer?, of node: String) {
     guard inventory.nodes[node]?.offer != offer else { return }
     inventory.set(offer, ofNode: node)
+    nodeChanges += 1
     dirty.formUnion(inventory.nodes[node]?.residents ?? [])
     (hasMoreRoom, blockedTriedAt) = (true, Timestamp(milliseconds: 0))
   }
 
-  /// - Parameter retryAt: it has failed.
+  /// - Parameter retryAt: until then they are left alone.
   mutating func finish(_ step: Step, retryAt: Timestamp? = nil, problem: String? = nil) {
     for key in step.workloads.map(\.key) {
       busy.remove(key)

@@ -128,10 +128,11 @@ actor Volume {
 
   func close() { change { $0.isClosed = true } }
 
-  func remove() throws(NodeFailure) {
+  /// - Parameter hasSuccessor: another volume has its name by now, and has reported for that.
+  func remove(hasSuccessor: Bool = false) throws(NodeFailure) {
     if let use = state.use { throw NodeFailure(.node, code: "InUse", message: use) }
     shared.withLock { $0.isClosed = true }
-    reports.yield(.values(key, nil))
+    if !hasSuccessor { reports.yield(.values(key, nil)) }
     do throws(SystemError) {
       try folder.unmount()
       try Storage.remove(folder.path)

@@ -61,7 +61,7 @@ final class VolumeDriver: Driver {
       case .close(let id): await self[id]?.close()
       case .remove(let id):
         guard let volume = self[id] else { break }
-        try await volume.remove()
+        try await volume.remove(hasSuccessor: index.withLock { $0.byKey[volume.key] !== volume })
         index.withLock {
           $0.byID[id] = nil
           if $0.byKey[volume.key] === volume { $0.byKey[volume.key] = nil }

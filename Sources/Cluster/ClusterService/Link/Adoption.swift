@@ -3,15 +3,20 @@ import Gateway
 import JSON
 import Model
 import Store
+import System
 
 /// A single machine becomes a control plane, or one that is alone becomes a single machine again. Its work keeps running.
 enum Adoption {
   /// Gives a control plane its Node and, if it is the first, all that is stored.
-  static func register(_ name: String, _ facts: JSONObject, _ kinds: KindRegistry, _ store: ResourceStore) async throws
+  static func register(_ name: String, _ facts: JSONObject, _ kinds: KindRegistry, _ context: ServiceContext)
+    async throws
   {
-    let nodes = try await joinedNodes(store)
+    let (store, nodes) = (context.store, try await joinedNodes(context.store))
     // The Node comes last, so that a start that is interrupted here is repeated.
-    if nodes.isEmpty { try await place(on: name, kinds, store) }
+    if nodes.isEmpty {
+      try await requireOwnWork(kinds, context)
+      try await place(on: name, kinds, store)
+    }
     let role = nodes.first { $0.metadata.name == name }?.status["role"]
     guard role == nil || role == "leader" || role == "follower" else {
       throw APIError.invalid("cluster.name", "is \"\(name)\", which is a node of the role \(role.text)")
@@ -40,6 +45,20 @@ enum Adoption {
     try await store.writeEach(all.map { .discard($0.key, uid: $0.metadata.uid) })
     try await place(on: nil, kinds, store)
     try await SavedNode.remove(in: context.folders.state)
+  }
+
+  /// Work in etcd that is on no node is that of the machine which has migrated it. That one would delete it, with its
+  /// data, if another had taken it first.
+  private static func requireOwnWork(_ kinds: KindRegistry, _ context: ServiceContext) async throws {
+    guard context.store.isShared,
+      try !Files.names(in: context.folders.state).contains(where: { $0.hasPrefix("store.migrated-") })
+    else { return }
+    for kind in kinds.placed where try await !context.store.list(kind: kind.kind, limit: 1).items.isEmpty {
+      throw APIError(
+        .failedPrecondition,
+        "etcd has the work of a single machine; first start the daemon on which `aetherd migrate` has run, while its "
+          + "state still has the folder store.migrated-…")
+    }
   }
 
   private static func joinedNodes(_ store: ResourceStore) async throws -> [Resource] {

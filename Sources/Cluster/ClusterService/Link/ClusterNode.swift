@@ -48,7 +48,7 @@ final class ClusterNode: Sendable {
     if settings.role == .controlPlane {
       // The name comes first: what is placed under it must stay this machine's.
       if settings.saved == nil { try await saved.write(in: state) }
-      try await Adoption.register(name, try hello.facts(role: "follower", addresses: hello.addresses), kinds, store)
+      try await Adoption.register(name, try hello.facts(role: "follower", addresses: hello.addresses), kinds, context)
       plane = (try await LinkAuthority(in: state), Roster(of: name, store, links, timeout: settings.timeout))
     } else {
       plane = nil

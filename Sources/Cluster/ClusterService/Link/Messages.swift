@@ -96,9 +96,12 @@ extension ResourceStore {
   /// Writes in few transactions. If one of them is refused for a reason that lies in a single write, the others still
   /// take effect.
   ///
+  /// - Parameter despiteFullDisk: that is such a reason too, since deletions are still accepted.
   /// - Returns: the writes that were refused.
   @discardableResult
-  func writeEach(_ writes: [Write]) async throws(StoreError) -> [(write: Write, error: StoreError)] {
+  func writeEach(_ writes: [Write], despiteFullDisk: Bool = false) async throws(StoreError) -> [(
+    write: Write, error: StoreError
+  )] {
     guard !writes.isEmpty else { return [] }
     if writes.count <= StoreLimits.transactionWritesMax {
       do {
@@ -107,13 +110,14 @@ extension ResourceStore {
       } catch {
         switch error {
         case .notFound, .replaced, .conflict, .invalid, .tooLarge: if writes.count == 1 { return [(writes[0], error)] }
+        case .storageFull where despiteFullDisk: if writes.count == 1 { return [(writes[0], error)] }
         default: throw error
         }
       }
     }
     let first = Array(writes.prefix(min(StoreLimits.transactionWritesMax, writes.count / 2)))
-    let refused = try await writeEach(first)
-    return refused + (try await writeEach(Array(writes.dropFirst(first.count))))
+    let refused = try await writeEach(first, despiteFullDisk: despiteFullDisk)
+    return refused + (try await writeEach(Array(writes.dropFirst(first.count)), despiteFullDisk: despiteFullDisk))
   }
 }
 

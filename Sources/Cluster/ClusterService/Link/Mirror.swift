@@ -15,6 +15,7 @@ final class Mirror: Sendable {
   private let listed = Monitor<Set<ResourceKey>?>([])
   /// What is to be reported, however often it has changed; with the uid of what is gone.
   private let unreported = Monitor<[ResourceKey: String?]>([:])
+  private let lacksRoom = Monitor(false)
   private let logger = Logger("cluster")
 
   init(_ store: ResourceStore, _ kinds: KindRegistry, _ content: Content) {
@@ -47,13 +48,21 @@ final class Mirror: Sendable {
         if kind.site.isNode, let local, local.status != resource.status { differing.append(key) }
       } catch { skip(key, error) }
     }
-    for (write, error) in try await store.writeEach(writes) {
+    for (write, error) in try await store.writeEach(writes, despiteFullDisk: true) {
       if case .mirror = write { skip(write.key, error) }
+      if case .storageFull = error { lacksRoom.update { $0 = true } }
     }
     unreported.update { for key in differing where $0[key] == nil { $0[key] = .some(nil) } }
     listed.update { $0?.formUnion(changes.resources.map { ResourceKey($0.key) }) }
     guard changes.endsList, let wanted = listed.update({ $0.take() }) else { return }
     try await Self.discard(in: store, kinds) { !wanted.contains($0.key) }
+  }
+
+  /// With a full disk the session goes on for a while, since deletions make room. The next one brings what was left out.
+  @Sendable func untilIncomplete() async throws {
+    try await lacksRoom.wait { $0 }
+    try await Task.sleep(for: .seconds(30))
+    throw APIError(.unavailable, "the disk of this node is too full for all that is placed on it")
   }
 
   private func skip(_ key: ResourceKey, _ error: any Error) {

@@ -157,7 +157,7 @@ final class Uplink: Sendable {
           }
         },
       ]
-      if let mirror { jobs += [mirror.follow, { try await mirror.report(to: outbox) }] }
+      if let mirror { jobs += [mirror.follow, mirror.untilIncomplete, { try await mirror.report(to: outbox) }] }
       try await race(jobs)
     }
   }
