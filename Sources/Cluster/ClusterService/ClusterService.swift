@@ -31,6 +31,8 @@ public struct ClusterService: Service, RelayProvider {
     guard settings.role != .worker || !context.store.isShared else {
       throw APIError.invalid("store.etcd", "is for control planes, and this machine is a worker")
     }
+    // Before this daemon can give the cluster its keys.
+    try await Adoption.requireOwnWork(context)
     planes = try await Planes(settings.planes, context)
     node = try await ClusterNode(settings, context, links, content)
     joining = Joining(settings, context, node)

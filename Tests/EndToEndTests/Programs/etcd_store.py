@@ -74,6 +74,10 @@ def work_keeps_running_through_migrations_in_both_directions(node):
         node.refuses(run(node), "aetherd migrate --to etcd")
         assert "verified 4 resources" in node.sh(aetherd(node, "migrate --to etcd"))
         same(len(glob.glob(node.root + "/store.migrated-*/CURRENT")), 1)
+        node.refuses(
+            f"aetherd run --root other -c aetherd.yaml --listen 127.0.0.1:{node.port}",
+            "first start the daemon on which `aetherd migrate` has run",
+        )
         configure(node)
         node.refuses(run(node), "the resources of this daemon are in etcd")
 

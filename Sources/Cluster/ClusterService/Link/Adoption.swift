@@ -13,10 +13,7 @@ enum Adoption {
   {
     let (store, nodes) = (context.store, try await joinedNodes(context.store))
     // The Node comes last, so that a start that is interrupted here is repeated.
-    if nodes.isEmpty {
-      try await requireOwnWork(kinds, context)
-      try await place(on: name, kinds, store)
-    }
+    if nodes.isEmpty { try await place(on: name, kinds, store) }
     let role = nodes.first { $0.metadata.name == name }?.status["role"]
     guard role == nil || role == "leader" || role == "follower" else {
       throw APIError.invalid("cluster.name", "is \"\(name)\", which is a node of the role \(role.text)")
@@ -49,8 +46,9 @@ enum Adoption {
 
   /// Work in etcd that is on no node is that of the machine which has migrated it. That one would delete it, with its
   /// data, if another had taken it first.
-  private static func requireOwnWork(_ kinds: KindRegistry, _ context: ServiceContext) async throws {
-    guard context.store.isShared,
+  static func requireOwnWork(_ context: ServiceContext) async throws {
+    let kinds = KindRegistry(context.services.flatMap { type(of: $0).kinds.map(\.definition) })
+    guard context.store.isShared, try await joinedNodes(context.store).isEmpty,
       try !Files.names(in: context.folders.state).contains(where: { $0.hasPrefix("store.migrated-") })
     else { return }
     for kind in kinds.placed where try await !context.store.list(kind: kind.kind, limit: 1).items.isEmpty {
