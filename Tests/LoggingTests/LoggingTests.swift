@@ -144,13 +144,16 @@ import Testing
     var bytes: [UInt8] = []
     var buffer = [UInt8](repeating: 0, count: 65536)
     var dropped: Int64 = 0
-    while dropped < system.droppedCount {
+    var arrived = 0
+    // Lines may follow the last count.
+    while dropped < system.droppedCount || arrived + Int(dropped) < 5000 {
       let count = read(ends[0], &buffer, buffer.count)
       try #require(count > 0)
       bytes += buffer[..<count]
       let whole = bytes.split(separator: 0x0A, omittingEmptySubsequences: false).dropLast()
-      dropped = try whole.map { try JSON.parse(Array($0)) }
-        .compactMap { $0["metadata"]?["count"]?.integerValue }.reduce(0, +)
+      let records = try whole.map { try JSON.parse(Array($0)) }
+      dropped = records.compactMap { $0["metadata"]?["count"]?.integerValue }.reduce(0, +)
+      arrived = records.count { $0["subsystem"] == "busy" }
     }
     #expect(system.flush(timeout: .seconds(60)))
     let lines = bytes.split(separator: 0x0A)
