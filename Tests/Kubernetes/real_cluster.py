@@ -278,7 +278,8 @@ def main():
     except (AssertionError, TimeoutError):
         for path in glob.glob(cluster.folder + "/*log"):
             if os.path.isfile(path):
-                print(f"--- {os.path.basename(path)}\n{read(path)[-1500:]}", file=sys.stderr)
+                before_stacks = read(path).partition("\ngoroutine ")[0]
+                print(f"--- {os.path.basename(path)}\n{before_stacks[-1500:]}", file=sys.stderr)
         raise
     finally:
         cluster.remove()
