@@ -111,6 +111,7 @@ struct Bench {
       switch step.action.write(resource, at: now) {
       case .place(_, _, _, let node, let status): (resource.metadata.node, resource.status) = (node, status)
       case .updateStatus(_, _, _, let status): resource.status = status
+      case .delete: resource.metadata.deletedAt = now
       default: break
       }
       put(resource, isRemoved: step.action == .release)

@@ -90,6 +90,17 @@ import Testing
       bench["Cell/new"]?.status["message"] == "no node fits: too little memory (a); cell new must be with network shop")
   }
 
+  @Test func aReplicaThatIsDeletedBeforeItIsPlacedLeavesNothing() {
+    var bench = Bench(nodes: "a")
+    bench.pod("web", replicas: 2)
+    bench.apply("Cell/web/r0/api", madeBy: "pod/web")
+    bench.apply("Process/web/r0/api/main", madeBy: "pod/web")
+    bench.delete(Bench.key("Cell/web/r0"))
+    bench.run()
+    #expect(bench.counts("Cell") == ["a": 1])
+    #expect(bench.counts("Process") == ["a": 1])
+  }
+
   @Test func drainMovesAQuarterOfTheReplicasAtATime() {
     var bench = Bench(nodes: "a")
     bench.pod("web", replicas: 8)

@@ -159,6 +159,8 @@ public actor Scheduler {
       if NodeRecord(node).isConnected, !node.isDeleting { throw .conflict(node.key, expected: 0, current: 0) }
       writes.append(.require(node.key, revision: node.metadata.revision))
     }
+    // The lists at the start are of different moments.
+    if case .delete(let outer) = action { writes.append(.require(outer, revision: 0)) }
     for workload in workloads {
       guard let resource = try await store.find(workload.key), resource.metadata.uid == workload.uid else { continue }
       writes.append(action.write(resource, at: .now()))
@@ -261,12 +263,24 @@ public actor Scheduler {
 extension SchedulerCore.Step.Action {
   func write(_ resource: Resource, at now: Timestamp) -> Write {
     let (key, uid, revision) = (resource.key, resource.metadata.uid, resource.metadata.revision)
+    func unready(_ phase: String, _ reason: String, _ message: String) -> JSON {
+      var conditions = ConditionSet(status: resource.status)
+      conditions.set("Ready", false, reason: reason, message: message, at: now)
+      return resource.status.with([
+        "phase": .string(phase), "reason": .string(reason), "message": .string(message), "conditions": conditions.json,
+      ])
+    }
     switch self {
     case .place(let node):
       let status: JSON = resource.hasEnded ? resource.status : ["phase": "Pending"]
       return .place(key, uid: uid, expected: revision, node: node, status: status)
-    case .move(let node): return .place(key, uid: uid, node: node, status: resource.status)
+    case .move(let node):
+      // The source may not have reported yet that it has halted it.
+      let isFinal = Hold.isFinal(resource.status)
+      let status = isFinal ? resource.status : unready("Pending", "Moving", "it is moving to node \(node)")
+      return .place(key, uid: uid, node: node, status: status)
     case .release: return .discard(key, uid: uid)
+    case .delete: return .delete(key, uid: uid)
     case .markUnschedulable(let message):
       let status: JSON = [
         "phase": "Pending", "reason": "Unschedulable", "message": .string(message),
@@ -275,12 +289,7 @@ extension SchedulerCore.Step.Action {
       return .updateStatus(key, uid: uid, expected: revision, status: status)
     case .markUnknown(let node):
       guard !resource.hasEnded else { return .require(key, revision: revision) }
-      let message = "node \(node) is unreachable"
-      var conditions = ConditionSet(status: resource.status)
-      conditions.set("Ready", false, reason: "NodeUnreachable", message: message, at: now)
-      let status = resource.status.with([
-        "phase": "Unknown", "reason": "NodeUnreachable", "message": .string(message), "conditions": conditions.json,
-      ])
+      let status = unready("Unknown", "NodeUnreachable", "node \(node) is unreachable")
       return .updateStatus(key, uid: uid, expected: revision, status: status)
     }
   }

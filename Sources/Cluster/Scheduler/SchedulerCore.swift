@@ -25,6 +25,8 @@ struct SchedulerCore: Sendable {
       case markUnknown(node: String)
       /// Deleted, and no node is going to confirm that.
       case release
+      /// Parts of a replica whose cell has gone first. No control loop has seen both, and they would block its name.
+      case delete(inside: ResourceKey)
     }
 
     var action: Action
@@ -164,7 +166,7 @@ struct SchedulerCore: Sendable {
       case .place(let node), .move(let node):
         (targets[workload.key], workload.node) = (node, node)
         inventory.set(workload, for: workload.key)
-      case .markUnschedulable, .markUnknown, .release: break
+      case .markUnschedulable, .markUnknown, .release, .delete: break
       }
     }
   }
@@ -186,6 +188,13 @@ struct SchedulerCore: Sendable {
     func isLost(_ member: Workload) -> Bool { awaySince(member).map { hasCome($0 + whole.moveAfter) } ?? false }
     let released = whole.members.filter { $0.isDeleting && ($0.node == nil || isLost($0)) }
     if !released.isEmpty { return [Step(action: .release, workloads: released.reversed())] }
+
+    for member in whole.members where !member.isDeleting {
+      guard let maker = member.maker, let outer = member.outer, outer.name != maker.name, stored[outer] == nil else {
+        continue
+      }
+      return [Step(action: .delete(inside: outer), workloads: [member])]
+    }
 
     var group = whole
     group.members.removeAll(where: \.isDeleting)
