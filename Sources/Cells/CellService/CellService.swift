@@ -50,6 +50,8 @@ public struct CellService: Service, NodeProvider {
     supplies.volumes?.adopt(await node.list().map(\.configuration))
     supplies.keepOnly(Set(await node.list().map(\.configuration.id)))
     supplies.changes = try ValueChanges(store, key: context.folders.state + "/node/values.key")
+    // With a key of its own, a new leader would take every secret for changed, and replace all pods that use one.
+    context.membership.files.share("node/values.key", reload: nil)
     cells = CellDriver(node, supplies)
     metrics = CellMetrics(context.metrics, cells.prober)
     let adoption = node.adoption

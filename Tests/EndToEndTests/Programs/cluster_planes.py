@@ -168,6 +168,8 @@ def the_leader_is_killed_frozen_and_stopped(_):
                 f"{version} first-password",
             )
 
+        # One for each version; a change of leader makes none.
+        same(first.get("pod web")["status"]["revision"], 4)
         acknowledged = writers.end()
         for member in planes:
             stored = request(member, "GET", "/v1/configs?limit=1000", headers=bearer(token))[1]["items"]
