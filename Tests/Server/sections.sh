@@ -132,8 +132,10 @@ found_swarm() {
       aether swarm propose grants -f $examples/swarm/initiative.yaml &&
       for _ in {1..60}; do aether swarm show grants 1 | grep "is voting" && break; sleep 1; done &&
       aether swarm vote grants 1 approve && aether swarm vote grants 1 approve && aether swarm wait grants 1 --timeout 3m'
+  # The members first have to find each other again.
   check "it signs a receipt after a restart" '
-    systemctl restart aetherd && aether swarm receipt grants 1 | aether swarm verify - | grep executed'
+    systemctl restart aetherd && for _ in {1..6}; do aether swarm receipt grants 1 >/srv/receipt && break; done &&
+      aether swarm verify - </srv/receipt | grep executed'
   aether delete swarm/grants cell/air automaton/grants-budget >/dev/null
 }
 
