@@ -148,7 +148,8 @@ class Fleet:
         count = self.on("n3", "n4")
         for member in lost:
             member.kill()
-            subprocess.run(["kill", "-9", *{pid for group in member.groups() for pid in procs(group)}], check=False)
+            pids = {pid for group in member.groups() for pid in procs(group)}
+            subprocess.run(["kill", "-9", *pids], check=False, stderr=subprocess.DEVNULL)
         wait("the pods have moved", lambda: self.is_running("Pod", beside=["n3", "n4"]))
         report(f"loss of two nodes with {count} resources, until their pods run elsewhere", "s", time.monotonic() - begin)
         report("  automata and agents that wait for them", "", self.on("n3", "n4"))
