@@ -55,6 +55,8 @@ public struct CRIService: Service, ContainerRuntimeProvider {
     var configuration = HTTPServerConfiguration()
     // Whoever can call is root on the node.
     configuration.unixMode = 0o600
+    // Older kubelets send the socket's path as `:authority`, where no slash is allowed.
+    configuration.limits.http2.checksMessages = false
     var limits = GRPCLimits()
     limits.receivedMessageBytes = 16 << 20
     var server: GRPCServer?

@@ -22,13 +22,14 @@ struct IncomingHeaders {
       headers.addChecked(nameBytes: name, valueBytes: value)
       return
     }
-    // nghttp2 has already checked that the pseudo field is known, valid for the role and not duplicated.
+    // Unless that is turned off, nghttp2 has checked that the pseudo field is known, valid for the role and not duplicated.
+    guard name.count > 2 else { return }
     switch (name.count, name[2]) {
     case (5, _): setTarget(value)
     case (7, UInt8(ascii: "e")): method = HTTPMethod(String(decoding: value, as: UTF8.self))
     case (7, UInt8(ascii: "c")): scheme = String(decoding: value, as: UTF8.self)
     case (7, UInt8(ascii: "t")):
-      status = HTTPStatus(value.reduce(0) { $0 * 10 + Int($1 &- UInt8(ascii: "0")) })
+      status = HTTPStatus(value.reduce(0) { $0 &* 10 &+ Int($1 &- UInt8(ascii: "0")) })
     case (10, _): authority = String(decoding: value, as: UTF8.self)
     default: break
     }

@@ -20,6 +20,8 @@ public struct HTTP2Limits: Sendable {
   /// the connection with ENHANCE_YOUR_CALM.
   public var pingBurst = 100
   public var pingsPerSecond = 10
+  /// Whether messages must keep the rules of RFC 9113 section 8. Off only where every peer is trusted.
+  public var checksMessages = true
   /// Maximum number of entries in a SETTINGS frame.
   public var settingsEntries = 32
   /// Maximum number of unsent SETTINGS and PING acknowledgements before the connection is closed.

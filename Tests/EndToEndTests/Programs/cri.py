@@ -10,6 +10,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 import aurae_suite
+import grpc
 from cri_client import METHODS, NODE_NETWORK, SLEEP, Runtime, api, fails, runtime
 from node import Collected, main, read, same, scenario, until, write
 
@@ -173,6 +174,9 @@ def every_call_in_both_versions(node):
     node.sh("grep -rl -D skip sesame state log", status=1)
 
     same(stat.S_IMODE(os.stat(node.root + "/run/cri.sock").st_mode), 0o600)
+    path = node.root + "/run/cri.sock"
+    old_kubelet = grpc.insecure_channel("unix:" + path, [("grpc.default_authority", path)])
+    same(Runtime(node, "v1alpha2", old_kubelet).Version().runtime_name, "aether")
     aurae = Runtime(node, channel=aurae_suite.client(node).channel)
     same(aurae.Version().runtime_name, "aether")
     stub, request = aurae.stub("ListPodSandbox")
