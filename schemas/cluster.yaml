@@ -105,6 +105,30 @@ paths:
           content: {application/json: {schema: {$ref: "#/components/schemas/ClusterChange"}}}
         "409": {$ref: "#/components/responses/Conflict"}
         "422": {$ref: "#/components/responses/FailedPrecondition"}
+  /v1/cluster/recover:
+    post:
+      operationId: recoverWorkers
+      tags: [service]
+      summary: "After a restore, declare the data that workers have and the store lacks"
+      description: "For the role `admin`, at a control plane."
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                discard: {type: boolean, nullable: true, description: "Delete it instead"}
+                dryRun: {type: boolean, nullable: true, description: "Only list it"}
+      responses:
+        "200":
+          description: "What was found"
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/ClusterRecovery"}}}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/FailedPrecondition"}
+        "503": {$ref: "#/components/responses/Unavailable"}
 components:
   schemas:
     ClusterPlace:
@@ -152,3 +176,19 @@ components:
       properties:
         node: {type: string}
         removed: {type: boolean, description: "After leaving: whether the cluster has removed the Node"}
+    ClusterRecovery:
+      type: object
+      required: [nodes, items]
+      properties:
+        nodes: {type: array, items: {type: string}, description: "The workers that were waiting"}
+        items:
+          type: array
+          items:
+            type: object
+            required: [owner, kind, name, node, change]
+            properties:
+              owner: {type: string}
+              kind: {type: string}
+              name: {type: string}
+              node: {type: string}
+              change: {type: string, enum: [created, moved, replaced], description: "Since the backup"}

@@ -18,7 +18,7 @@ import Testing
   @Test func aWorkerHasExactlyWhatItNeeds() {
     var random = SeededNumbers.forTest("selection")
     func pick(_ count: Int) -> Int { .random(in: 0..<count, using: &random) }
-    var selection = Selection(node: "w1", references: Self.references)
+    var selection = Selection(node: "w1", references: Self.references) { $0.kind == "Volume" }
     var (stored, mirrored) = ([ResourceKey: Resource](), [ResourceKey: Resource]())
     for step in 1...3000 {
       let key = pick(3) == 0 ? Self.key("Secret", "s\(pick(4))") : Self.key("Cell", "c\(pick(5))")
@@ -46,7 +46,7 @@ import Testing
   }
 
   @Test func statusesAreNotSentBackUnlessTheNodeWasTakenForAbsent() {
-    var selection = Selection(node: "w1", references: Self.references)
+    var selection = Selection(node: "w1", references: Self.references) { $0.kind == "Volume" }
     var resources = [("Process", "a/b/c"), ("Cell", "a/b"), ("Cell", "a"), ("Volume", "data")].map {
       Resource(kind: $0, metadata: Metadata(name: $1, owner: "ada", labels: [Metadata.nodeLabel: "w1"]))
     }

@@ -5,7 +5,7 @@ import Model
 
 /// Commands that add machines to a cluster, and take them out.
 enum JoinCommands {
-  static let all = [token, tokens, revoke, join, status, leave, remove]
+  static let all = [token, tokens, revoke, join, status, leave, remove, recover]
 
   private static let timeout = Option.value("timeout", nil, "TIME", "How long to wait", default: "2m")
 
@@ -132,6 +132,30 @@ enum JoinCommands {
       } catch let error as APIError where error.code == .notFound { return (true, "") }
     }
     try Output.write("node \(name) removed\n")
+    return 0
+  }
+
+  private static let recover = Command(
+    "recover", "After a restore, declare the data that workers have and the store lacks",
+    discussion: """
+      Workers that know of later changes than the store keep their work as it is, and wait for this command. It declares
+      their volumes, agents, machines, automata and apps as they have them. Run it when all workers are connected.
+      """,
+    options: [
+      .flag("dry-run", nil, "Only list them"), .flag("discard", nil, "Delete them instead, with their data"),
+    ]
+  ) { arguments in
+    let (discards, isDryRun) = (arguments.flag("discard"), arguments.flag("dry-run"))
+    let answer = try await APIClient(arguments).call(
+      "POST", "/v1/cluster/recover", body: ["discard": .bool(discards), "dryRun": .bool(isDryRun)])
+    let (nodes, items) = (answer["nodes"].words.joined(separator: ", "), answer["items"].items)
+    var table = Table(["OWNER", "KIND", "NAME", "NODE", "SINCE THE BACKUP"])
+    for item in items {
+      table.add(["owner", "kind", "name", "node", "change"].map { Readable.whole(item[$0].text) })
+    }
+    let outcome = (isDryRun ? "would be " : "") + (discards ? "discarded" : "recovered")
+    let summary = nodes.isEmpty ? "no connected worker waits for recovery" : "\(items.count) \(outcome) on \(nodes)"
+    try Output.write((items.isEmpty ? "" : table.text) + summary + "\n")
     return 0
   }
 

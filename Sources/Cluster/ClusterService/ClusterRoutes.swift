@@ -6,11 +6,12 @@ import JSON
 import Model
 import Store
 
-/// Tokens, joining and leaving. Each daemon answers these itself.
+/// Tokens, joining, leaving and recovery.
 struct ClusterRoutes: Sendable {
   let gateway: Gateway
   let node: ClusterNode?
   let joining: Joining
+  let links: any Links
 
   var all: [Route] {
     [
@@ -22,6 +23,7 @@ struct ClusterRoutes: Sendable {
       Route(.get, "/v1/cluster/tokens", listTokens), Route(.post, "/v1/cluster/tokens", createToken),
       Route(.delete, "/v1/cluster/tokens/{name}", revokeToken),
       Route(.post, "/v1/cluster/join", join), Route(.post, "/v1/cluster/leave", leave),
+      Route(.post, "/v1/cluster/recover", recover),
     ]
   }
 
@@ -104,6 +106,21 @@ struct ClusterRoutes: Sendable {
     }
     try await gateway.store.delete(token.resource.key)
     return .json(token.json)
+  }
+
+  // MARK: After a restore
+
+  @Sendable private func recover(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    _ = try administrator(request, context)
+    var reader = try FieldReader(try await request.document(), path: "")
+    let (discards, isDryRun) = (try reader.optionalBool("discard") ?? false, try reader.optionalBool("dryRun") ?? false)
+    try reader.refuseUnknown()
+    guard let roster = node?.plane?.roster else {
+      throw APIError(.failedPrecondition, "this daemon is no control plane; workers are recovered at one")
+    }
+    let (nodes, strays) = try await Recovery(gateway: gateway, roster: roster, links: links)
+      .recover(discards: discards, isDryRun: isDryRun)
+    return .json(["nodes": JSON(words: nodes), "items": .array(strays.map(\.json))])
   }
 
   // MARK: This machine

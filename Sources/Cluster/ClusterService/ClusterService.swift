@@ -35,6 +35,7 @@ public struct ClusterService: Service, RelayProvider {
     try await Adoption.requireOwnWork(context)
     planes = try await Planes(settings.planes, context)
     node = try await ClusterNode(settings, context, links, content)
+    if settings.role == .controlPlane { try await content.reclaimArrivals() }
     joining = Joining(settings, context, node)
     forwarding = Forwarding(context, links)
 
@@ -57,13 +58,13 @@ public struct ClusterService: Service, RelayProvider {
   }
 
   public func routes(_ gateway: Gateway) -> [Route] {
-    ClusterRoutes(gateway: gateway, node: node, joining: joining).all + [
+    ClusterRoutes(gateway: gateway, node: node, joining: joining, links: links).all + [
       Route(.get, "/v1/nodes/{name}/metrics") { try await forwarding.metrics($0, $1, gateway) }
     ]
   }
 
   public func intercept(_ route: Route, _ gateway: Gateway) -> Route {
-    let route = ClusterRoutes(gateway: gateway, node: node, joining: joining).guarding(
+    let route = ClusterRoutes(gateway: gateway, node: node, joining: joining, links: links).guarding(
       planes?.publishing(route) ?? route)
     return settings.role == .controlPlane ? forwarding.intercept(route, gateway) : route
   }
@@ -74,6 +75,7 @@ public struct ClusterService: Service, RelayProvider {
     let contentWork = await content.serve(gateway, isControlPlane: settings.role == .controlPlane)
 
     let endForwarding = forwarding.serve(gateway, on: group, isControlPlane: settings.role == .controlPlane)
+    if settings.role == .worker { Recovery.answer(over: links, gateway) }
     // Handlers of streams are registered above this line.
     let endNode = try node.serve(gateway, on: group) { await lead(gateway) }
     let endElection = await planes?.serve(redial: node.uplink.redial)

@@ -44,7 +44,9 @@ public struct NodeRecord: Sendable, Equatable {
   public static func key(_ name: String) -> ResourceKey { ResourceKey(owner: owner, kind: kind, name: name) }
 
   public var name: String { resource.metadata.name }
-  public var isCordoned: Bool { resource.spec["cordoned"] == true || isDraining }
+  public var isCordoned: Bool {
+    resource.spec["cordoned"] == true || isDraining || resource.status["awaitsRecovery"] == true
+  }
   public var isDraining: Bool { resource.spec["drain"] == true }
 
   public var taints: [Taint] {

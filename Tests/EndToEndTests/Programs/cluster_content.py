@@ -281,6 +281,58 @@ def volumes_move_with_their_cell(cluster):
     until(lambda: not data_of(leader) + data_of(cluster["w2"]))
 
 
+@clustered(workers=2)
+def a_restore_deletes_no_data(cluster):
+    leader = cluster.leader
+
+    def counter(name, node):
+        declare(leader, [document("Automaton", name, node, source=COUNTER)])
+        arrived(cluster, f"automaton {name}", node)
+
+    def restore():
+        leader.kill()
+        leader.sh(f"rm -r {leader.root}/store; aetherd restore backup --root {leader.root}")
+        leader.start()
+        until(lambda: cluster.status("w2").get("phase") == "Cordoned")
+        assert "aether node recover" in cluster.status("w2")["message"]
+
+    for name in ["stays", "moves", "climbs", "again"]:
+        counter(name, "w1")
+    leader.sh(f"aetherd backup backup --root {leader.root}; aether delete automaton again")
+    for name, node in {"moves": "w2", "climbs": "c1", "again": "w2", "new": "w2"}.items():
+        counter(name, node)
+    names = ["stays", "moves", "climbs", "again", "new"]
+    for number, name in enumerate(names):
+        add(leader, name, number + 1)
+    declare(leader, [document("Volume", "files", "w2")])
+    arrived(cluster, "volume files", "w2", "Ready")
+    leader.sh("mkdir own; echo kept >own/file; tar -cf own.tar -C own .; aether volume restore files own.tar")
+    until(lambda: not os.path.getsize(leader.root + "/moves.json") > 2)
+    # It writes the snapshots of its automata.
+    leader.daemon.terminate()
+    leader.daemon.wait()
+    restore()
+    until(lambda: cluster.status("w1").get("phase") == "Cordoned")
+    cluster["w2"].refuses("aether node recover", "no control plane")
+    listed = [line.split()[2:] for line in leader.sh("aether node recover --dry-run").splitlines()[1:-1]]
+    changes = {"files": "created", "again": "replaced", "moves": "moved", "new": "created"}
+    same(listed, [[name, "w2", change] for name, change in changes.items()])
+    declare(leader, [document("Volume", "files", "c1")])
+    leader.refuses("aether node recover", "declared anew")
+    leader.sh("aether delete volume files")
+    assert leader.sh("aether node recover").endswith("4 recovered on w1, w2")
+    # The backup's placement takes two of them back, with their data.
+    for name, node in zip(names, ["w1", "w1", "w1", "w2", "w2"], strict=True):
+        until(lambda name=name, node=node: cluster.node_of(f"automaton {name}") == node)
+        arrived(cluster, f"automaton {name}", node)
+    same([total(leader, name) for name in names], [1, 2, 3, 4, 5])
+    same(leader.sh("aether volume backup files - | zstd -dcf | tar -xO --wildcards '*file'"), "kept")
+    same(leader.sh("aether node recover"), "no connected worker waits for recovery")
+    restore()
+    leader.sh("aether node recover --discard")
+    until(lambda: not data_of(cluster["w2"]))
+
+
 def starts(member):
     return "".join(
         map(

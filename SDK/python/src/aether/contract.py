@@ -231,6 +231,8 @@ Labels: TypeAlias = dict[str, str]
 JoinToken = TypedDict("JoinToken", {"id": Required[str], "token": str, "uses": Required[int], "expiresAt": Required[str], "labels": Required[Labels], "controlPlane": Required[bool], "createdBy": Required[str]}, total=False)
 ClusterJoin = TypedDict("ClusterJoin", {"token": Required[str], "name": str | None, "labels": dict[str, str] | None, "through": list[str] | None, "listen": str | None}, total=False)
 ClusterChange = TypedDict("ClusterChange", {"node": Required[str], "removed": bool}, total=False)
+ClusterRecoveryItemsItem = TypedDict("ClusterRecoveryItemsItem", {"owner": Required[str], "kind": Required[str], "name": Required[str], "node": Required[str], "change": Required[Literal["created", "moved", "replaced"]]}, total=False)
+ClusterRecovery = TypedDict("ClusterRecovery", {"nodes": Required[list[str]], "items": Required[list[ClusterRecoveryItemsItem]]}, total=False)
 ConsoleTicket = TypedDict("ConsoleTicket", {"url": Required[str], "expiresAt": Required[str], "notice": str}, total=False)
 ConsoleSignIn = TypedDict("ConsoleSignIn", {"ticket": str, "token": str, "code": str, "state": str, "attempt": str}, total=False)
 ConsoleSession = TypedDict("ConsoleSession", {"id": Required[str], "user": Required[str], "method": Required[Literal["ticket", "token", "provider"]], "origin": Required[str], "remote": Required[str], "browser": Required[str], "createdAt": Required[str], "usedAt": Required[str], "expiresAt": Required[str], "current": Required[bool]}, total=False)
@@ -367,6 +369,7 @@ ControlProcessJson = TypedDict("ControlProcessJson", {"action": Required[Literal
 WriteCellFilesQuery = TypedDict("WriteCellFilesQuery", {"path": Required[str], "user": str, "name": str, "keepOwners": bool}, total=False)
 ListJoinTokensAnswer = TypedDict("ListJoinTokensAnswer", {"items": Required[list[JoinToken]]}, total=False)
 LeaveClusterJson = TypedDict("LeaveClusterJson", {"force": bool | None}, total=False)
+RecoverWorkersJson = TypedDict("RecoverWorkersJson", {"discard": bool | None, "dryRun": bool | None}, total=False)
 IssueConsoleTicketJson = TypedDict("IssueConsoleTicketJson", {"loopback": bool | None}, total=False)
 DescribeSignInAnswer = TypedDict("DescribeSignInAnswer", {"provider": str}, total=False)
 SignInAnswer = TypedDict("SignInAnswer", {"proof": Required[str], "session": Required[ConsoleSession]}, total=False)
@@ -530,6 +533,8 @@ class Typed(Untyped):
     def call(self, operation: Literal["POST /v1/cluster/join"], /, *, json: ClusterJoin, headers: Headers = ...) -> ClusterChange: ...
     @overload
     def call(self, operation: Literal["POST /v1/cluster/leave"], /, *, json: LeaveClusterJson, headers: Headers = ...) -> ClusterChange: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/cluster/recover"], /, *, json: RecoverWorkersJson, headers: Headers = ...) -> ClusterRecovery: ...
     @overload
     def call(self, operation: Literal["POST /v1/console/tickets"], /, *, json: IssueConsoleTicketJson, headers: Headers = ...) -> ConsoleTicket: ...
     @overload

@@ -28,6 +28,9 @@ struct Content: Sendable {
     }
   }
 
+  /// On a control plane, before the control loop starts.
+  func reclaimArrivals() async throws { try await moves.reclaimArrivals(in: context.folders.state) }
+
   /// Answers other nodes from now on. Before links are started.
   ///
   /// - Returns: its work in the background, until that is cancelled.

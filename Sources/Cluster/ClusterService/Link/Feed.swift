@@ -25,7 +25,9 @@ final class Feed: Sendable {
   /// The full list, then changes. A worker that is too slow for the log of changes gets a new session.
   @Sendable func run() async throws {
     let store = gateway.store
-    var selection = Selection(node: node, references: gateway.references)
+    var selection = Selection(node: node, references: gateway.references) { [gateway] in
+      gateway.kinds[$0.kind]?.needs(of: $0).keepsData == true
+    }
     var changes = try store.changes(since: store.revision).makeAsyncIterator()
     func takeChanges() async throws {
       for change in try await changes.nextBatch() {
@@ -62,7 +64,18 @@ final class Feed: Sendable {
     try await position.wait { $0 >= revision }
   }
 
+  /// See ``Recovery``. A full disk must not hold up the deletions that make room.
+  private func raiseEpoch() async throws {
+    let epoch = try await gateway.store.get(NodeRecord.key(node)).status["epoch"].whole + 1
+    do { try await gateway.store.report(["epoch": .integer(epoch)], ofNode: node) } catch {
+      guard case .storageFull = error else { throw error }
+      return
+    }
+    try await outbox.send(Link.Down(body: .epoch(epoch)))
+  }
+
   private func send(_ batch: Selection.Batch) async throws {
+    if batch.movesData { try await raiseEpoch() }
     var (removed, resources) = (batch.removed, [Resource]())
     for key in batch.referenced {
       if let resource = try await gateway.store.find(key) { resources.append(resource) } else { removed.append(key) }

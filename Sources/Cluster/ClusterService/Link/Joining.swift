@@ -109,11 +109,12 @@ final class Joining: Sendable {
       if !token.isForControlPlane {
         saved.worker = SavedNode.Worker(
           certificate: "", authority: "", addresses: [], firstAddresses: token.addresses, through: wish.through,
-          labels: wish.labels.isEmpty ? settings.saved?.worker?.labels ?? [:] : wish.labels)
+          labels: wish.labels.isEmpty ? settings.saved?.worker?.labels ?? [:] : wish.labels, epoch: 0)
       }
       try saved.take(reply.welcome ?? Link.Welcome())
       if token.isForControlPlane { try await prepareControlPlane(&saved, wish, reply, gateway) }
       await node?.hangUp()
+      saved.worker?.epoch = node?.uplink.state.value.saved.worker?.epoch ?? 0
       context.store.sendDeclarations { _ throws(StoreError) in
         throw .refused(APIError(.unavailable, "this machine is joining a cluster", retryAfterSeconds: 1))
       }

@@ -119,8 +119,12 @@ struct NodeServer: Link.ClusterService {
       let number = try negotiate(hello.protocolMin, hello.protocolMax, version: hello.version)
       var facts = try hello.facts(role: peer == .worker(name) ? "worker" : "follower", address: address.host)
       facts["protocol"] = .integer(Int64(number))
+      let isAhead = hello.epoch > node.status["epoch"].whole
+      guard hello.epoch < 1 << 50 else { throw APIError.invalid("hello.epoch", "is too large") }
+      facts["awaitsRecovery"] = .some(isAhead ? true : .null)
       let session = NodeSession(peer, of: node, hello, facts: facts, outbox: outbox, timeout: settings.timeout)
       try await roster.add(session)
+      if isAhead { roster.note(Recovery.advice, of: name) }
       logger.info("a node has connected", ["node": .string(name), "version": .string(hello.version)])
       return (session, number)
     } catch let refusal as APIError {
@@ -150,6 +154,9 @@ struct NodeServer: Link.ClusterService {
       }
     }
     guard isWorker else { return try await race([session.untilEnded, renew, { while try await receive() != nil {} }]) }
+    if session.awaitsRecovery {
+      return try await race([session.untilEnded, renew, { try await session.refuse(receive) }])
+    }
     let feed = Feed(node: session.name, gateway, content, to: session.outbox)
     let declarations = Declarations(node: session.name, gateway: gateway, audit: context.audit)
     try await race([session.untilEnded, renew, feed.run, { try await session.take(receive, feed, declarations) }])

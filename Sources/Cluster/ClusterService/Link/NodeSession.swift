@@ -32,6 +32,8 @@ final class NodeSession: StreamOpener {
     (opened, accepted) = (StreamTable(to: peer), StreamTable(to: peer))
   }
 
+  var awaitsRecovery: Bool { facts["awaitsRecovery"] == true }
+
   func end(_ reason: APIError) {
     ending.update { $0 = $0 ?? reason }
     outbox.finish(throwing: reason)
@@ -53,6 +55,15 @@ final class NodeSession: StreamOpener {
     defer { if !stream.hasEnded { outbox.post(Link.Down(body: .hangUp(id))) } }
     try await stream.requireAttached(within: timeout * 3)
     return try await stream.use(body)
+  }
+
+  /// For a worker that awaits recovery.
+  func refuse(_ receive: @Sendable () async throws -> Link.Up?) async throws {
+    let refusal = APIError(.unavailable, "node \(name) is waiting: \(Recovery.advice)").json().bytes()
+    while let message = try await receive() {
+      guard case .declaration(let declaration) = message.body else { continue }
+      try await outbox.send(Link.Down(body: .declared(Link.Declared(id: declaration.id, error: refusal))))
+    }
   }
 
   /// Takes the messages of a worker until it ends the session.

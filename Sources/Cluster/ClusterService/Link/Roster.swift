@@ -29,6 +29,8 @@ final class Roster: Sendable {
 
   subscript(name: String) -> NodeSession? { state.value.sessions[name] }
 
+  var sessions: [NodeSession] { Array(state.value.sessions.values) }
+
   /// Takes the place of an earlier session of the same process. That of another process is either dead, which shows
   /// within the timeout, or on a machine with a copy of the disk, which keeps its place.
   func add(_ session: NodeSession) async throws {

@@ -16,6 +16,8 @@ struct SavedNode: Sendable, Equatable {
     /// Used instead of all of these, unless empty.
     var through: [String]
     var labels: [String: String]
+    /// See ``Recovery``.
+    var epoch: Int64
   }
 
   /// Of the configuration: those that hold on every node.
@@ -41,7 +43,7 @@ struct SavedNode: Sendable, Equatable {
       Worker(
         certificate: json["certificate"].text, authority: json["authority"].text, addresses: json["addresses"].words,
         firstAddresses: json["firstAddresses"].words, through: json["through"].words,
-        labels: [String: String](labels: json["labels"]))
+        labels: [String: String](labels: json["labels"]), epoch: json["epoch"].whole)
     }
     return SavedNode(name: json["name"].text, worker: worker, configuration: json["configuration"] ?? [:])
   }
@@ -52,7 +54,7 @@ struct SavedNode: Sendable, Equatable {
       json["worker"] = [
         "certificate": .string(worker.certificate), "authority": .string(worker.authority),
         "addresses": JSON(words: worker.addresses), "firstAddresses": JSON(words: worker.firstAddresses),
-        "through": JSON(words: worker.through), "labels": JSON(labels: worker.labels),
+        "through": JSON(words: worker.through), "labels": JSON(labels: worker.labels), "epoch": .integer(worker.epoch),
       ]
     }
     let bytes = JSON.object(json).bytes()

@@ -13,10 +13,13 @@ struct Selection {
     var placed: [Resource] = []
     /// Secrets and the like that nothing on the node refers to any more.
     var released: [ResourceKey] = []
+    /// Something with data has come, or has gone to another node.
+    var movesData = false
   }
 
   private let node: String
   private let references: (Resource) -> Set<ResourceKey>
+  private let keepsData: (Resource) -> Bool
   private var placed: [ResourceKey: (declared: Metadata, references: Set<ResourceKey>)] = [:]
   private var userCounts: [ResourceKey: Int] = [:]
   /// The last change of each referenced resource, without what only its status changes.
@@ -25,9 +28,10 @@ struct Selection {
   private var removed: Set<ResourceKey> = []
   private var changed: [ResourceKey: Resource] = [:]
   private var touched: Set<ResourceKey> = []
+  private var movesData = false
 
-  init(node: String, references: @escaping (Resource) -> Set<ResourceKey>) {
-    (self.node, self.references) = (node, references)
+  init(node: String, references: @escaping (Resource) -> Set<ResourceKey>, keepsData: @escaping (Resource) -> Bool) {
+    (self.node, self.references, self.keepsData) = (node, references, keepsData)
   }
 
   /// Takes a change of any resource of the store.
@@ -43,7 +47,9 @@ struct Selection {
       count(before.references, -1)
       changed[key] = nil
       removed.insert(key)
+      movesData = movesData || !isRemoval && keepsData(resource)
     } else if placed[key]?.declared != declared {
+      movesData = movesData || placed[key] == nil && keepsData(resource)
       let now = references(resource)
       count(now, 1)
       count(placed.updateValue((declared, now), forKey: key)?.references ?? [], -1)
@@ -65,11 +71,11 @@ struct Selection {
 
   /// What has changed for the node since the last call.
   mutating func flush() -> Batch {
-    defer { (removed, changed, touched) = ([], [:], []) }
+    defer { (removed, changed, touched, movesData) = ([], [:], [], false) }
     return Batch(
       removed: Self.outerFirst(removed).reversed(), referenced: touched.filter { userCounts[$0] != nil }.sorted(),
       placed: Self.outerFirst(changed.keys).compactMap { changed[$0] },
-      released: touched.filter { userCounts[$0] == nil }.sorted())
+      released: touched.filter { userCounts[$0] == nil }.sorted(), movesData: movesData)
   }
 
   /// By depth of the name. Volumes and snapshots come before the cells and machines that need them.

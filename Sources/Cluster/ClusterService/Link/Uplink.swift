@@ -134,6 +134,8 @@ final class Uplink: Sendable {
       let call = try await client.session()
       let (heartbeats, outbox) = (Heartbeats(timeout: settings.timeout), session.outbox)
       let mirror = authority == nil ? Mirror(context.store, kinds, content) : nil
+      var hello = hello
+      hello.epoch = state.value.saved.worker?.epoch ?? 0
       outbox.post(Link.Up(body: .hello(hello)))
       var jobs: [Job] = [
         {
@@ -148,6 +150,7 @@ final class Uplink: Sendable {
             case .welcome(let welcome):
               heartbeats.set(timeout: .milliseconds(max(1000, welcome.timeoutMilliseconds)))
               try await take(welcome, session)
+            case .epoch(let epoch): try await remember(epoch)
             case .changes(let changes): try await mirror?.apply(changes)
             case .declared(let answer): session.take(answer)
             case .dial(let dial): session.answer(dial, links)
@@ -160,6 +163,13 @@ final class Uplink: Sendable {
       if let mirror { jobs += [mirror.follow, mirror.untilIncomplete, { try await mirror.report(to: outbox) }] }
       try await race(jobs)
     }
+  }
+
+  private func remember(_ epoch: Int64) async throws {
+    var saved = state.value.saved
+    saved.worker?.epoch = epoch
+    try await saved.write(in: context.folders.state)
+    state.update { $0.saved = saved }
   }
 
   private func take(_ welcome: Link.Welcome, _ session: LeaderSession) async throws {

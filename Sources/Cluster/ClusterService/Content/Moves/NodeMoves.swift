@@ -29,6 +29,8 @@ actor NodeMoves {
   /// Counts the changes of ``held``; an answer of the leader says nothing about what was changed after the question.
   private var version = 0
   private var versions: [String: Int] = [:]
+  /// `nil` on a worker.
+  private var arrivals: Arrivals?
   private var adoptAt: [String: ContinuousClock.Instant] = [:]
 
   private nonisolated let executor = QueueExecutor("aether.moves")
@@ -42,6 +44,12 @@ actor NodeMoves {
     let held = Dictionary(entries.map { ($0.uid, $0) }) { $1 }
     self.held = held
     membership.initialHolds.withLock { $0 = held.mapValues(\.hold) }
+  }
+
+  func reclaimArrivals(in state: String) async throws {
+    var found = try Arrivals(in: state)
+    try await found.reclaim(kinds: Array(kinds.keepers.keys), for: membership.node ?? "", in: store)
+    arrivals = found
   }
 
   /// Continues what an earlier daemon has left.
@@ -133,6 +141,11 @@ actor NodeMoves {
       for entry in entries { if await adopt(entry) { done.append(entry) } }
       await attempt("finish a move") {
         try await sync(done.filter(\.isArriving))
+        var revisions: [String: Int64?] = [:]
+        for entry in done where entry.keepsData && arrivals != nil {
+          revisions[entry.uid] = .some(try await hosted(entry.key, entry.uid)?.metadata.revision)
+        }
+        try arrivals?.record(revisions)
         for entry in done { try await kinds.keepers[entry.key.kind]?.release(entry.uid, hasLeft: !entry.isArriving) }
         try await release(done)
       }
