@@ -26,7 +26,7 @@ def prepare(node):
         return load_image(node, os.path.abspath(archive))
     node.sh(f"""mkdir -p root/usr/bin root/usr/lib/aether
         for name in aetherd aether; do strip -o root/usr/bin/$name {PROGRAMS}/$name; done
-        cp {PROGRAMS}/aether-agent $AETHER_INIT root/usr/lib/aether
+        cp {PROGRAMS}/aether-agent $AETHER_INIT {PROJECT}/.build/wasmtime/lib/libwasmtime.so root/usr/lib/aether
         loaded=$(ls /usr/lib/*-linux-gnu/lib{{curl.so.4,archive.so.13}})
         ldd {PROGRAMS}/aetherd {PROGRAMS}/aether $loaded | grep -o '[[:space:]]/[^ ]*' | sort -u |
             xargs cp -L --parents -t root $loaded""")

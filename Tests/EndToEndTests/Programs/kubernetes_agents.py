@@ -127,7 +127,9 @@ def keys_stay_outside_and_mistakes_are_named(node):
         same(ask(node, "a", "ping"), "pong")
         same(server.keys, ["Bearer " + key])
         (pod,) = cluster.list("pods", SANDBOXES)
-        assert "runtimeClassName" not in pod["spec"] and not cluster.list("secrets")
+        assert "runtimeClassName" not in pod["spec"]
+        # Before 1.24, Kubernetes makes one for each service account.
+        assert all(secret["type"] == "kubernetes.io/service-account-token" for secret in cluster.list("secrets"))
         assert key not in json.dumps(pod) + node.sh("aether agent exec a -- sh -c 'env; cat /proc/*/environ; true'")
         node.refuses("aether agent exec a -- wget -O- http://closed.test/", "403")
         says(node, "agent tools", "spec.tools.servers[0] is not possible on Kubernetes")

@@ -114,7 +114,8 @@ class Client:
         return self.must("DELETE", self.path(plural, name), {"gracePeriodSeconds": grace})
 
     def evict(self, pod):
-        eviction = {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": pod}}
+        is_old = not self.is_strict and self.call("GET", "/apis/policy/v1")[0] == 404
+        eviction = {"apiVersion": "policy/v1beta1" if is_old else "policy/v1", "kind": "Eviction", "metadata": {"name": pod}}
         self.must("POST", self.path("pods", pod) + "/eviction", eviction)
 
     def log(self, pod, container):

@@ -4,6 +4,7 @@ import HTTPServer
 import Identity
 import Model
 import Net
+import Synchronization
 
 /// Issues the certificates of the Node API. It is not the authority of users and workloads, so neither kind of
 /// certificate opens the other's doors.
@@ -50,16 +51,38 @@ struct LinkAuthority: Sendable {
       identity, for: key.publicKey, names: [.dns(Self.serverName)], lifetime: Self.year * 50)
     return try TLSConfiguration(authority: certificate.pem, chain: leaf.pem + certificate.pem, key: key)
   }
+}
 
-  /// Whom a verified certificate was issued for.
-  static func holder(of presented: PeerCertificate?) throws -> (peer: Peer, name: String, key: PublicKey) {
-    guard let presented else { throw APIError(.unauthenticated, "the certificate of a node is needed") }
-    let certificate = try Certificate(der: presented.der)
+/// Whom a verified certificate was issued for.
+struct Holder: Sendable {
+  /// By their bytes. Every stream asks, and parsing one takes OpenSSL longer than a relayed request.
+  private static let known = Mutex<[[UInt8]: Holder]>([:])
+  private static let knownMax = 10_000
+
+  let peer: Peer
+  let name: String
+  let key: PublicKey
+  let fingerprint: String
+
+  static func of(_ presented: PeerCertificate?) throws -> Holder {
+    guard let der = presented?.der else { throw APIError(.unauthenticated, "the certificate of a node is needed") }
+    if let holder = known.withLock({ $0[der] }) { return holder }
+    let holder = try Holder(Certificate(der: der))
+    known.withLock { known in
+      if known.count == knownMax { known = [:] }
+      known[der] = holder
+    }
+    return holder
+  }
+
+  private init(_ certificate: Certificate) throws {
     switch try? WorkloadIdentity(SPIFFEID(of: certificate)) {
-    case .node(let name): return (.worker(name), name, certificate.publicKey)
-    case .daemon(let name): return (.follower(name), name, certificate.publicKey)
+    case .node(let name): (peer, self.name) = (.worker(name), name)
+    case .daemon(let name): (peer, self.name) = (.follower(name), name)
     default: throw APIError(.unauthenticated, "the certificate is not that of a node")
     }
+    key = certificate.publicKey
+    fingerprint = try key.fingerprint()
   }
 }
 

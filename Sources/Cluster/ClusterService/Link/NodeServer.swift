@@ -49,11 +49,11 @@ struct NodeServer: Link.ClusterService {
 
   /// A worker's certificate counts only while its Node exists and has its key, which is how it is revoked.
   private func caller(_ call: GRPCContext) async throws -> (peer: Peer, node: Resource, key: PublicKey) {
-    let (peer, name, key) = try LinkAuthority.holder(of: call.peer.certificate)
-    guard let node = try await context.store.find(NodeRecord.key(name)), !node.isDeleting,
-      try peer == .follower(name) || node.status["key"].text == key.fingerprint()
-    else { throw NodeRecord.removed(name) }
-    return (peer, node, key)
+    let holder = try Holder.of(call.peer.certificate)
+    guard let node = try await context.store.find(NodeRecord.key(holder.name)), !node.isDeleting,
+      holder.peer == .follower(holder.name) || node.status["key"].text == holder.fingerprint
+    else { throw NodeRecord.removed(holder.name) }
+    return (holder.peer, node, holder.key)
   }
 
   func negotiate(_ low: UInt32, _ high: UInt32, version: String) throws(APIError) -> UInt32 {
