@@ -585,12 +585,12 @@ let cluster: [Module] = [
     "ClusterService", in: "Sources/Cluster",
     [
       "Archive", "Arguments", "Artifacts", "Bytes", "ClusterAPI", "Control", "Crypto", "Etcd", "EtcdStore", "GRPC",
-      "Gateway", "HTTP", "HTTPClient", "HTTPServer", "Identity", "Images", "JSON", "Linux", "Logging", "Model", "Net",
-      "Node", "NodeAPI", "NodeProtocol", "Protobuf", "Scheduler", "Secrets", "Store", "System", "TarStreams",
-      "Telemetry", "Tunnels", "Version", "WebSocket",
+      "Gateway", "HTTP", "HTTPServer", "Identity", "Images", "JSON", "Linux", "Logging", "Model", "Net", "Node",
+      "NodeProtocol", "Scheduler", "Secrets", "Store", "System", "TarStreams", "Telemetry", "Tunnels", "Version",
+      "WebSocket",
     ], resources: [.embedInCode("Contract")]),
   tests("ClusterService", ["HTTP", "HTTPServer", "JSON", "Model", "PythonPeer", "Store", "System"]),
-  library("ClusterCommands", in: "Sources/Cluster", ["Arguments", "Client", "HTTPClient", "JSON", "Model", "System"]),
+  library("ClusterCommands", in: "Sources/Cluster", ["Arguments", "Client", "JSON", "Model"]),
   Module(
     name: "ClusterScenarioTests", path: "Tests/ClusterScenarioTests", kind: .test,
     dependencies: ["PythonPeer", "aether", "aetherd"]),
@@ -611,8 +611,7 @@ let kubernetes: [Module] = [
     [
       "Bytes", "ClusterAPI", "Control", "Crypto", "Gateway", "HTTP", "HTTPClient", "HTTPServer", "Images", "JSON",
       "JSONRPC", "KubernetesClient", "Linux", "Logging", "Model", "Net", "Node", "NodeAPI", "Secrets", "Store",
-      "System",
-      "Tunnels", "WebSocket",
+      "System", "Tunnels", "WebSocket",
     ]),
   tests("KubernetesService", ["Crypto", "JSON", "KubernetesClient", "Model", "Store"]),
 ]

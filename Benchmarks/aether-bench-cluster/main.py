@@ -1,8 +1,8 @@
 """Five nodes in network namespaces of one machine: placement, drain, loss, partition; and what bounds the control plane."""
 
 import argparse
+import base64
 import collections
-import json
 import os
 import platform
 import resource
@@ -13,12 +13,16 @@ import threading
 import time
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[2] / "Tests/EndToEndTests/Programs"))
+sys.path += [
+    str(Path(__file__).resolve().parents[2] / folder) for folder in ["Benchmarks", "Tests/EndToEndTests/Programs"]
+]
 
 from guests import image
+from single_run import report, save
 from testbed import Testbed, Watch, in_parallel, wait
 
 MOVE_AFTER = 10
+PARTS = ["1", "3", "5", "bounds", "bytes"]
 COUNTER = """config: {name: counter}
 automata:
   states: {counting: {}}
@@ -28,15 +32,6 @@ variables:
   amount: {type: int, direction: input}
   sum: {type: int, direction: output}
 """
-rows = []
-
-
-def report(metric, unit, value):
-    rows.append(
-        {"metric": metric, "unit": unit, "ours": value, "peer": None, "peerName": None, "ratio": None}
-        | {"aim": "", "runs": 1, "spread": 0}
-    )
-    print(f"{metric:78} {value:11,.1f} {unit}", flush=True)
 
 
 def timed(metric, function):
@@ -258,11 +253,36 @@ def bounds(size):
             timed("  kill -9 of the leader, until new work runs on a worker", restart)
 
 
+def volume_of_bytes(size):
+    """Configs of 100 KiB that do not compress well, of which the leader runs none."""
+    with Testbed(1) as testbed:
+        testbed.start()
+
+        def declare(number):
+            text = base64.b64encode(os.urandom(75 << 10)).decode()
+            testbed.apply([{"kind": "Config", "metadata": {"name": f"c{number}"}, "spec": {"data": {"text": text}}}])
+
+        for first, end in [(0, size // 10), (size // 10, size)]:
+            begin = time.monotonic()
+            in_parallel(declare, range(first, end))
+            rate = (end - first) * 100 / 1024 / (time.monotonic() - begin)
+            report(f"{end * 100 // 1024} MiB in objects of 100 KiB: declared", "MiB/s", rate)
+            report("  memory of the leader", "MiB", testbed.resident_mebibytes("n1"))
+            report("  its store on disk", "MiB", int(testbed.leader.sh("du -sm state/store | cut -f1")))
+
+            def restart(number=end):
+                testbed.leader.restart()
+                testbed.leader.apply("Automaton", f"probe{number}", source=COUNTER)
+
+            timed("  kill -9 of the leader, until new work runs", restart)
+            report("  memory of the leader then", "MiB", testbed.resident_mebibytes("n1"))
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--output", help="write the results as JSON")
     parser.add_argument("--size", type=int, default=10000, help="automata; a tenth as many pods, a hundredth agents")
-    parser.add_argument("--parts", nargs="+", default=["1", "3", "5", "bounds"], choices=["1", "3", "5", "bounds"])
+    parser.add_argument("--parts", nargs="+", default=PARTS, choices=PARTS)
     options = parser.parse_args()
     if options.size < 500:
         parser.error(f"--size is {options.size}; accepted: 500 or more")
@@ -272,8 +292,8 @@ def main():
     print(machine, flush=True)
     try:
         for part in options.parts:
-            if part == "bounds":
-                bounds(options.size)
+            if not part.isdigit():
+                {"bounds": bounds, "bytes": volume_of_bytes}[part](options.size)
                 continue
             with Testbed(int(part)) as testbed:
                 testbed.start()
@@ -282,8 +302,7 @@ def main():
                 for step in [fleet.drain, fleet.lose, fleet.partition] if part == "5" else [fleet.verify]:
                     step()
     finally:
-        if options.output:
-            Path(options.output).write_text(json.dumps({"machine": machine, "rows": rows}, indent=2) + "\n")
+        save(options.output, machine)
 
 
 main()

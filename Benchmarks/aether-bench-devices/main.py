@@ -1,7 +1,6 @@
 """Simulated devices on one node, over all transports, 1 % of them Byzantine. They run on the machine of the daemon."""
 
 import argparse
-import json
 import os
 import platform
 import resource
@@ -11,10 +10,13 @@ import sys
 import time
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[2] / "Tests/EndToEndTests/Programs"))
+sys.path += [
+    str(Path(__file__).resolve().parents[2] / folder) for folder in ["Benchmarks", "Tests/EndToEndTests/Programs"]
+]
 
 from fleet import Fleet
 from node import Node, read, write
+from single_run import report, save
 
 SERIAL_MAX, PATIENCE = 48, 1800
 THERMOSTAT = """config: {name: thermostat}
@@ -26,15 +28,6 @@ variables:
   temp: {type: double, direction: output}
   heating: {type: bool, direction: output}
 """
-rows = []
-
-
-def report(metric, unit, value):
-    rows.append(
-        {"metric": metric, "unit": unit, "ours": value, "peer": None, "peerName": None, "ratio": None}
-        | {"aim": "", "runs": 1, "spread": 0}
-    )
-    print(f"{metric:66} {value:11,.1f} {unit}", flush=True)
 
 
 def processor_seconds(process):
@@ -183,8 +176,7 @@ def main():
         raise
     finally:
         node.remove()
-        if options.output:
-            Path(options.output).write_text(json.dumps({"machine": machine, "rows": rows}, indent=2) + "\n")
+        save(options.output, machine)
 
 
 main()
