@@ -120,6 +120,7 @@ paths:
               additionalProperties: false
               properties:
                 discard: {type: boolean, nullable: true, description: "Delete it instead"}
+                prefer: {type: array, items: {type: string}, nullable: true, description: "Nodes whose copy is kept where several have one"}
                 dryRun: {type: boolean, nullable: true, description: "Only list it"}
       responses:
         "200":
@@ -185,10 +186,12 @@ components:
           type: array
           items:
             type: object
-            required: [owner, kind, name, node, change]
+            required: [owner, kind, name, node, change, rivals, kept]
             properties:
               owner: {type: string}
               kind: {type: string}
               name: {type: string}
               node: {type: string}
               change: {type: string, enum: [created, moved, replaced], description: "Since the backup"}
+              rivals: {type: array, items: {type: string}, description: "Other nodes with data under its name"}
+              kept: {type: boolean, description: "Otherwise the node deletes it"}

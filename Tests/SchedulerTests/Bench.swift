@@ -67,8 +67,12 @@ struct Bench {
     core.take(resource, isRemoved: isRemoved, at: now)
   }
 
-  mutating func node(_ name: String, _ spec: JSON = [:], labels: [String: String] = [:], isConnected: Bool = true) {
+  mutating func node(
+    _ name: String, _ spec: JSON = [:], labels: [String: String] = [:], isConnected: Bool = true,
+    awaitsRecovery: Bool = false
+  ) {
     let status: JSON = [
+      "awaitsRecovery": .bool(awaitsRecovery),
       "connected": .bool(isConnected), "since": .string(now.description),
       "capacity": ["cpu": 1000, "memory": 1000, "workloads": 100_000],
       "kinds": ["Cell", "Process", "Volume", "Automaton"],

@@ -119,6 +119,37 @@ import Testing
     #expect(bench.core.reports["a"]?["phase"] == "Drained")
   }
 
+  @Test func nothingLeavesANodeThatAwaitsRecovery() {
+    var bench = Bench(nodes: "a")
+    bench.apply("Volume/data")
+    bench.run()
+    bench.node("b")
+    bench.node("a", ["drain": true], awaitsRecovery: true)
+    bench.run()
+    #expect(bench.node(of: "Volume/data") == "a" && bench.core.reports["a"]?["phase"] == "Cordoned")
+    bench.node("a", ["drain": true])
+    bench.run()
+    #expect(bench.node(of: "Volume/data") == "b")
+  }
+
+  /// The second as in kubeedge/kubeedge#2782.
+  @Test func aReplicaOnALostNodeGoesWholeUnlessItMustNotRunTwice() {
+    var bench = Bench(nodes: "a")
+    bench.pod("once", replicas: 1, placement: ["onNodeLoss": "wait", "moveAfter": "2s"])
+    bench.pod("web", replicas: 1, placement: ["moveAfter": "2s"])
+    bench.run()
+    bench.node("a", isConnected: false)
+    for name in ["once", "web"] { bench.delete(Bench.key("Cell/\(name)/r0")) }
+    bench.run(for: .seconds(10))
+    #expect(bench["Process/once/r0/main"] != nil && bench["Cell/once/r0"] != nil)
+    #expect(
+      bench["Process/web/r0/main"] == nil
+        && !bench.steps.contains { $0.action == .delete(inside: Bench.key("Cell/web/r0")) })
+    bench.delete(Bench.key("Pod/once"))
+    bench.run()
+    #expect(bench.counts("Cell").isEmpty && bench.counts("Process").isEmpty)
+  }
+
   @Test func aLostNodesWorkMovesOrWaits() {
     var bench = Bench(nodes: "a")
     bench.pod("web", replicas: 1, placement: ["moveAfter": "20s"])

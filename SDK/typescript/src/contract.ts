@@ -1093,7 +1093,7 @@ export interface Schemas {
   JoinToken: { id: string; token?: string; uses: number; expiresAt: string; labels: Schemas["Labels"]; controlPlane: boolean; createdBy: string };
   ClusterJoin: { token: string; name?: string | null; labels?: Record<string, string> | null; through?: Array<string> | null; listen?: string | null };
   ClusterChange: { node: string; removed?: boolean };
-  ClusterRecovery: { nodes: Array<string>; items: Array<{ owner: string; kind: string; name: string; node: string; change: "created" | "moved" | "replaced" }> };
+  ClusterRecovery: { nodes: Array<string>; items: Array<{ owner: string; kind: string; name: string; node: string; change: "created" | "moved" | "replaced"; rivals: Array<string>; kept: boolean }> };
   ConsoleTicket: { url: string; expiresAt: string; notice?: string };
   ConsoleSignIn: { ticket?: string; token?: string; code?: string; state?: string; attempt?: string };
   ConsoleSession: { id: string; user: string; method: "ticket" | "token" | "provider"; origin: string; remote: string; browser: string; createdAt: string; usedAt: string; expiresAt: string; current: boolean };
@@ -1244,7 +1244,7 @@ export interface Operations {
   "DELETE /v1/cluster/tokens/{name}": { params: { name: string }; answer: Schemas["JoinToken"] };
   "POST /v1/cluster/join": { json: Schemas["ClusterJoin"]; answer: Schemas["ClusterChange"] };
   "POST /v1/cluster/leave": { json: { force?: boolean | null }; answer: Schemas["ClusterChange"] };
-  "POST /v1/cluster/recover": { json: { discard?: boolean | null; dryRun?: boolean | null }; answer: Schemas["ClusterRecovery"] };
+  "POST /v1/cluster/recover": { json: { discard?: boolean | null; prefer?: Array<string> | null; dryRun?: boolean | null }; answer: Schemas["ClusterRecovery"] };
   "POST /v1/console/tickets": { json: { loopback?: boolean | null }; answer: Schemas["ConsoleTicket"] };
   "GET /v1/console/sign-in": { answer: { provider?: string } };
   "POST /v1/console/sign-in": { json: Schemas["ConsoleSignIn"]; answer: { proof: string; session: Schemas["ConsoleSession"] } };

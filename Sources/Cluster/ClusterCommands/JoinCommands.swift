@@ -142,19 +142,26 @@ enum JoinCommands {
       their volumes, agents, machines, automata and apps as they have them. Run it when all workers are connected.
       """,
     options: [
-      .flag("dry-run", nil, "Only list them"), .flag("discard", nil, "Delete them instead, with their data"),
+      .flag("dry-run", nil, "Only list them"),
+      .value("prefer", nil, "NODE", "Whose copy is kept where several nodes have one", isRepeatable: true),
+      .flag("discard", nil, "Delete them instead, with their data"),
     ]
   ) { arguments in
-    let (discards, isDryRun) = (arguments.flag("discard"), arguments.flag("dry-run"))
-    let answer = try await APIClient(arguments).call(
-      "POST", "/v1/cluster/recover", body: ["discard": .bool(discards), "dryRun": .bool(isDryRun)])
+    let isDryRun = arguments.flag("dry-run")
+    let body: JSON = [
+      "discard": .bool(arguments.flag("discard")), "dryRun": .bool(isDryRun),
+      "prefer": .array(arguments.all("prefer").map(JSON.string)),
+    ]
+    let answer = try await APIClient(arguments).call("POST", "/v1/cluster/recover", body: body)
     let (nodes, items) = (answer["nodes"].words.joined(separator: ", "), answer["items"].items)
-    var table = Table(["OWNER", "KIND", "NAME", "NODE", "SINCE THE BACKUP"])
+    var table = Table(["OWNER", "KIND", "NAME", "NODE", "CHANGE", "KEPT", "ALSO ON"])
     for item in items {
-      table.add(["owner", "kind", "name", "node", "change"].map { Readable.whole(item[$0].text) })
+      table.add(
+        ["owner", "kind", "name", "node", "change"].map { Readable.whole(item[$0].text) }
+          + [item["kept"] == true ? "yes" : "no", item["rivals"].words.joined(separator: ",")])
     }
-    let outcome = (isDryRun ? "would be " : "") + (discards ? "discarded" : "recovered")
-    let summary = nodes.isEmpty ? "no connected worker waits for recovery" : "\(items.count) \(outcome) on \(nodes)"
+    let counts = "\(items.count { $0["kept"] == true }) of \(items.count) \(isDryRun ? "would be " : "")kept"
+    let summary = nodes.isEmpty ? "no connected worker waits for recovery" : "\(nodes): \(counts)"
     try Output.write((items.isEmpty ? "" : table.text) + summary + "\n")
     return 0
   }

@@ -114,12 +114,13 @@ struct ClusterRoutes: Sendable {
     _ = try administrator(request, context)
     var reader = try FieldReader(try await request.document(), path: "")
     let (discards, isDryRun) = (try reader.optionalBool("discard") ?? false, try reader.optionalBool("dryRun") ?? false)
+    let preferred = try reader.stringArray("prefer")
     try reader.refuseUnknown()
     guard let roster = node?.plane?.roster else {
       throw APIError(.failedPrecondition, "this daemon is no control plane; workers are recovered at one")
     }
     let (nodes, strays) = try await Recovery(gateway: gateway, roster: roster, links: links)
-      .recover(discards: discards, isDryRun: isDryRun)
+      .recover(preferring: preferred, discards: discards, isDryRun: isDryRun)
     return .json(["nodes": JSON(words: nodes), "items": .array(strays.map(\.json))])
   }
 

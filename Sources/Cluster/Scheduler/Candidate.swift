@@ -16,6 +16,7 @@ struct Candidate: Sendable {
     var isCordoned: Bool
     var isDraining: Bool
     var isRemoved: Bool
+    var awaitsRecovery: Bool
     /// `nil`: it is connected.
     var awaySince: Timestamp?
 
@@ -23,6 +24,7 @@ struct Candidate: Sendable {
       (labels, taints, kinds, capacity) = (node.labels, node.taints, Set(node.kinds), node.capacity)
       limitsProcessorTime = node.resource.spec["capacity"]?["cpu"] != nil
       (runsOnlyReplicas, isCordoned, isDraining) = (node.runsOnlyReplicas, node.isCordoned, node.isDraining)
+      awaitsRecovery = node.awaitsRecovery
       (isRemoved, awaySince) = (node.resource.isDeleting, node.isConnected ? nil : node.since)
     }
   }

@@ -25,6 +25,8 @@ struct Inventory: Sendable {
   private var referrers: [ResourceKey: Set<ResourceKey>] = [:]
   private var made: [ResourceKey: Set<ResourceKey>] = [:]
   private var inherited: [ResourceKey: Placement] = [:]
+  /// Pods and deployments whose replicas must not run twice, and that are not being deleted.
+  private var waiting: Set<ResourceKey> = []
   /// For each set that is spread, the number of its members on each node.
   private var spread: [ResourceKey: [String: Int]] = [:]
 
@@ -42,8 +44,10 @@ struct Inventory: Sendable {
   }
 
   /// - Returns: the workloads whose placement changes with it.
-  mutating func set(_ placement: Placement?, ofMaker maker: ResourceKey) -> Set<ResourceKey> {
-    guard inherited[maker] != placement else { return [] }
+  mutating func set(_ placement: Placement?, ofMaker maker: ResourceKey, isDeleting: Bool) -> Set<ResourceKey> {
+    let waits = placement?.onNodeLoss == .wait && !isDeleting
+    guard inherited[maker] != placement || waits != waiting.contains(maker) else { return [] }
+    if waits { waiting.insert(maker) } else { waiting.remove(maker) }
     let affected = (made[maker] ?? []).compactMap { workloads[$0] }
     for workload in affected { count(workload, -1) }
     inherited[maker] = placement
@@ -75,6 +79,11 @@ struct Inventory: Sendable {
     if let maker = workload.maker, workload.outer?.name != maker.name { return nil }
     let named = placement(of: workload)?.spreadGroup.map { ResourceKey(owner: workload.key.owner, kind: "", name: $0) }
     return named ?? workload.maker
+  }
+
+  /// Whether its maker would start another in its place, while a node that is only cut off goes on with it.
+  func wouldRunTwice(_ workload: Workload) -> Bool {
+    workload.maker.map(waiting.contains) == true && workload.node.flatMap { nodes[$0]?.offer?.isRemoved } == false
   }
 
   func members(of set: ResourceKey, on node: String) -> Int { spread[set]?[node] ?? 0 }

@@ -175,7 +175,10 @@ public actor Scheduler {
     case (.place(let node), let old?):
       (reason, message, isWarning) = ("Moved", "started anew on \(node), was on \(old)", false)
     case (.move(let node), let old?):
-      (reason, message, isWarning) = ("Moved", "from \(old) to \(node), with its data", false)
+      (reason, message, isWarning) = (
+        "Moved",
+        "from \(old) to \(node)" + (step.workloads.contains(where: \.needs.keepsData) ? ", with its data" : ""), false
+      )
     case (.markUnschedulable(let why), _): (reason, message, isWarning) = ("Unschedulable", why, true)
     default: return
     }

@@ -18,7 +18,7 @@ struct SchedulerCore: Sendable {
     enum Action: Sendable, Equatable {
       /// On a node that has nothing of them.
       case place(String)
-      /// With their data.
+      /// Stopped on their node, and then started with their data.
       case move(String)
       case markUnschedulable(String)
       /// Nobody knows how they are.
@@ -72,7 +72,9 @@ struct SchedulerCore: Sendable {
     let key = resource.key
     if resource.kind == NodeRecord.kind { return take(isRemoved ? nil : .init(NodeRecord(resource)), of: key.name) }
     guard let workload = Workload(resource, kinds) else {
-      return dirty.formUnion(inventory.set(isRemoved ? nil : try? resource.metadata.placement(), ofMaker: key))
+      // The gateway has validated it.
+      let placement = isRemoved ? nil : try? resource.metadata.placement()
+      return dirty.formUnion(inventory.set(placement, ofMaker: key, isDeleting: resource.isDeleting))
     }
     let old = stored[key]
     guard resource.metadata.revision > old?.revision ?? 0 else { return }
@@ -186,8 +188,14 @@ struct SchedulerCore: Sendable {
 
     let away = Dictionary(grouping: whole.members.filter { awaySince($0) != nil }) { $0.node ?? "" }
     func isLost(_ member: Workload) -> Bool { awaySince(member).map { hasCome($0 + whole.moveAfter) } ?? false }
-    let released = whole.members.filter { $0.isDeleting && ($0.node == nil || isLost($0)) }
-    if !released.isEmpty { return [Step(action: .release, workloads: released.reversed())] }
+    var released: Set<ResourceKey> = []
+    // No control loop is going to delete what is inside them.
+    for member in whole.members where member.isDeleting || member.outer.map(released.contains) == true {
+      if member.node == nil || isLost(member) && !inventory.wouldRunTwice(member) { released.insert(member.key) }
+    }
+    guard released.isEmpty else {
+      return [Step(action: .release, workloads: whole.members.reversed().filter { released.contains($0.key) })]
+    }
 
     for member in whole.members where !member.isDeleting {
       guard let maker = member.maker, let outer = member.outer, outer.name != maker.name, stored[outer] == nil else {
@@ -200,7 +208,10 @@ struct SchedulerCore: Sendable {
     group.members.removeAll(where: \.isDeleting)
     let isHeld = group.members.contains { awaySince($0) != nil && !(group.movesOnLoss && isLost($0)) }
     var steps: [Step] = []
-    if isHeld, let node = away.keys.min() {
+    if let node = group.members.compactMap(\.node).first(where: { inventory.nodes[$0]?.offer?.awaitsRecovery == true })
+    {
+      steps = block(group, "waits for `aether node recover` of node \(node)")
+    } else if isHeld, let node = away.keys.min() {
       if group.members.contains(where: { $0.node == nil }) {
         steps = block(group, "waits for node \(node), which is unreachable and has what this is tied to")
       }
@@ -247,8 +258,13 @@ struct SchedulerCore: Sendable {
       wakes[now.milliseconds / 1000 + 1, default: []].formUnion(group.keys.prefix(1))
       return []
     }
+    // Only a move stops work with its grace period. Kubernetes takes part in none, and work on devices goes on.
+    let isBetweenDaemons = !(running.compactMap(\.node) + [node]).contains {
+      inventory.nodes[$0]?.offer?.runsOnlyReplicas == true
+    }
+    let moves = running.contains { $0.needs.keepsData || isBetweenDaemons && !$0.needs.needsLeader }
     // The rest follows when these have arrived.
-    return [Step(action: running.contains(where: \.needs.keepsData) ? .move(node) : .place(node), workloads: running)]
+    return [Step(action: moves ? .move(node) : .place(node), workloads: running)]
   }
 
   /// A quarter of a pod's replicas, and at least one, may be on their way at a time.
@@ -281,7 +297,8 @@ struct SchedulerCore: Sendable {
       let phase =
         offer.awaySince != nil
         ? "Unreachable"
-        : offer.isDraining ? (isEmpty ? "Drained" : "Draining") : offer.isCordoned ? "Cordoned" : "Ready"
+        : offer.isDraining && !offer.awaitsRecovery
+          ? (isEmpty ? "Drained" : "Draining") : offer.isCordoned ? "Cordoned" : "Ready"
       let message = stuck[node.name].map { count, key, why in
         "\(key.kind.lowercased()) \(key.name) of \(key.owner)\(count > 1 ? " and \(count - 1) more" : "") cannot leave: \(why)"
       }

@@ -31,6 +31,7 @@ public final class EtcdStore: SharedStore {
     var isReading = false
     var tasks: [Task<Void, Never>] = []
     var presence: EtcdLease?
+    var beforeGoingBack: (@Sendable () -> Void)?
   }
 
   public let client: EtcdClient
@@ -45,6 +46,11 @@ public final class EtcdStore: SharedStore {
   init(_ settings: EtcdSettings) throws(EtcdError) {
     client = try EtcdClient(settings.client)
     log = EtcdLog(client: client, prefix: settings.prefix)
+  }
+
+  /// - Parameter action: called when etcd has been restored, before the cache loses what etcd no longer has.
+  public func beforeGoingBack(_ action: @escaping @Sendable () -> Void) {
+    state.withLock { $0.beforeGoingBack = action }
   }
 
   public func close() {
@@ -154,6 +160,7 @@ public final class EtcdStore: SharedStore {
     let old = cache.logPosition
     // Watchers may hold revisions that meant other changes here, and must not resume from them.
     let overlaps = old.map { $0.revision > snapshot.base.revision } ?? false
+    if overlaps { state.withLock { $0.beforeGoingBack }?() }
     try cache.replace(
       resources: contents.resources.values, history: overlaps ? [] : history, revision: contents.revision,
       position: snapshot.head.bytes)

@@ -214,8 +214,9 @@ enum HTTP2Callbacks {
         stream, received: HTTPResponseHead(status: block.status, headers: block.headers, version: .http2))
       if endOfStream { stream.handler?.http2StreamEnded(stream) }
     default:
+      guard endOfStream else { return stream.reset(.protocolError) }
       stream.handler?.http2(stream, receivedTrailers: block.headers)
-      if endOfStream { stream.handler?.http2StreamEnded(stream) }
+      stream.handler?.http2StreamEnded(stream)
     }
   }
 }

@@ -51,6 +51,10 @@ public struct DatabaseOptions: Sendable {
     let cache = rocksdb_cache_create_lru(blockCacheBytes)
     rocksdb_block_based_options_set_block_cache(table, cache)
     rocksdb_block_based_options_set_cache_index_and_filter_blocks(table, 1)
+    // The cache has shards of 512 KiB. The whole index of a large file fits into none, and would be read for each key.
+    rocksdb_block_based_options_set_index_type(
+      table, Int32(rocksdb_block_based_table_index_type_two_level_index_search))
+    rocksdb_block_based_options_set_partition_filters(table, 1)
     rocksdb_block_based_options_set_filter_policy(table, rocksdb_filterpolicy_create_bloom_full(10))
     rocksdb_options_set_block_based_table_factory(options, table)
     rocksdb_cache_destroy(cache)

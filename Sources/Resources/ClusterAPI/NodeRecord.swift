@@ -44,9 +44,9 @@ public struct NodeRecord: Sendable, Equatable {
   public static func key(_ name: String) -> ResourceKey { ResourceKey(owner: owner, kind: kind, name: name) }
 
   public var name: String { resource.metadata.name }
-  public var isCordoned: Bool {
-    resource.spec["cordoned"] == true || isDraining || resource.status["awaitsRecovery"] == true
-  }
+  public var isCordoned: Bool { resource.spec["cordoned"] == true || isDraining || awaitsRecovery }
+  /// A worker that knows more than a restored store, and takes no orders from it.
+  public var awaitsRecovery: Bool { isConnected && resource.status["awaitsRecovery"] == true }
   public var isDraining: Bool { resource.spec["drain"] == true }
 
   public var taints: [Taint] {

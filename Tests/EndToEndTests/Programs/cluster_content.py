@@ -316,11 +316,12 @@ def a_restore_deletes_no_data(cluster):
     cluster["w2"].refuses("aether node recover", "no control plane")
     listed = [line.split()[2:] for line in leader.sh("aether node recover --dry-run").splitlines()[1:-1]]
     changes = {"files": "created", "again": "replaced", "moves": "moved", "new": "created"}
-    same(listed, [[name, "w2", change] for name, change in changes.items()])
+    same(listed, [[name, "w2", change, "yes", "-"] for name, change in changes.items()])
     declare(leader, [document("Volume", "files", "c1")])
-    leader.refuses("aether node recover", "declared anew")
-    leader.sh("aether delete volume files")
-    assert leader.sh("aether node recover").endswith("4 recovered on w1, w2")
+    arrived(cluster, "volume files", "c1", "Ready")
+    leader.refuses("aether node recover", "is on the nodes w2 and c1")
+    leader.refuses("aether node recover --prefer w3", "names of nodes")
+    assert leader.sh("aether node recover --prefer w2").endswith("w1, w2: 4 of 4 kept")
     # The backup's placement takes two of them back, with their data.
     for name, node in zip(names, ["w1", "w1", "w1", "w2", "w2"], strict=True):
         until(lambda name=name, node=node: cluster.node_of(f"automaton {name}") == node)
@@ -331,6 +332,26 @@ def a_restore_deletes_no_data(cluster):
     restore()
     leader.sh("aether node recover --discard")
     until(lambda: not data_of(cluster["w2"]))
+
+
+@clustered(workers=0)
+def deleting_makes_room_on_a_worker(cluster):
+    leader, worker = cluster.leader, cluster.machine("w1")
+    worker.sh(f"mkdir {worker.root}; mount -t tmpfs -o size=400m,mode=0711 tmpfs {worker.root}")
+    try:
+        worker.start()
+        worker.sh("aether node join - --name w1", leader.sh("aether node token"))
+        declare(leader, [document("Volume", "big", "w1")])
+        arrived(cluster, "volume big", "w1", "Ready")
+        (folder,) = data_of(worker)
+        worker.refuses(f"cat /dev/zero >{folder}/filler", "No space")
+        declare(leader, [document("Volume", "next", "w1")])
+        until(lambda: "cannot save this node's place" in worker.log())
+        leader.sh("aether delete volume big")
+        assert not os.path.exists(folder)
+    finally:
+        worker.kill()
+        worker.result(f"aetherd end-work --root {worker.root}; umount --lazy {worker.root}")
 
 
 def starts(member):

@@ -86,6 +86,22 @@ def placed_drained_and_lost(cluster):
     until(lambda: "9999" not in "".join(commands(cluster["w2"])))
 
 
+@clustered(workers=1)
+def a_drain_grants_the_grace_period(cluster):
+    leader = cluster.leader
+    leader.sh("mkdir -m 777 out; aether node cordon w1")
+    program = "trap 'sleep 0.5; echo flushed >>/mnt/log; exit' TERM; echo started >>/mnt/log; sleep 9999 & wait"
+    mounts = [{"source": leader.folder + "/out", "target": "/mnt", "mode": "readWrite"}]
+    container = {"name": "a", "command": ["/bin/sh", "-c", program], "mounts": mounts, "stop": {"gracePeriod": "60s"}}
+    leader.apply("Pod", "db", containers=[container], rollout={"minReady": "0s"})
+    log = "started"
+    for source, target in [("c1", "w1"), ("w1", "c1")]:
+        until(lambda log=log: leader.result("cat out/log").stdout.strip() == log)
+        leader.sh(f"aether node uncordon {target}; aether node drain {source}")
+        log += "\nflushed\nstarted"
+    until(lambda: leader.sh("cat out/log") == log)
+
+
 def commands(member):
     for group in member.groups():
         yield member.result(f"for pid in $(cat {group}/cgroup.procs); do cat /proc/$pid/cmdline; done").stdout

@@ -320,5 +320,22 @@ def images_and_data_outlast_the_leader(_):
         same(second.sh("aether exec c -- ls /data"), "other")
 
 
+@scenario
+def a_follower_keeps_its_data_when_etcd_goes_back(_):
+    with Etcd() as etcd, Planes(etcd) as cluster:
+        first = cluster.plane("c1")
+        cluster.elected()
+        second = cluster.plane("c2")
+        cluster.wait_connected("c2")
+        first.apply("Volume", "data", "Ready", {"node": "c1"})
+        first.sh("mkdir files; touch files/kept; tar -c -C files kept | aether volume restore data -")
+        etcd.save()
+        first.apply("Volume", "data", None, {"node": "c2"})
+        until(lambda: os.path.exists(second.root + "/arrivals.json") and not glob.glob(first.root + "/volumes/*/live"))
+        etcd.restore()
+        # The snapshot's placement takes it back.
+        until(lambda: glob.glob(first.root + "/volumes/*/live/files/data/kept"))
+
+
 if __name__ == "__main__":
     main()

@@ -1,6 +1,7 @@
 import Crypto
 import GRPC
 import Gateway
+import HTTPServer
 import JSON
 import Logging
 import Model
@@ -93,6 +94,7 @@ final class Joining: Sendable {
       let (token, state) = (wish.token, context.folders.state)
       let name = wish.name ?? node?.name ?? settings.name ?? NodeNames.ofMachine()
       try await check(wish, name: name, gateway)
+      if token.isForControlPlane { try await requireFree(wish.listen, on: group) }
       let key = try await SavedNode.key(in: state)
       let request = Link.JoinRequest(
         tokenId: token.id, tokenSecret: token.secret.exposed(),
@@ -149,13 +151,20 @@ final class Joining: Sendable {
     }
     if wish.token.isForControlPlane {
       guard wish.through.isEmpty else { throw APIError.invalid("through", "is only for workers") }
-      _ = try ClusterSettings.listenAddress(wish.listen, field: "listen")
     } else if wish.listen != nil {
       throw APIError.invalid("listen", "is only for control planes", accepted: "a token made with --control-plane")
     } else if gateway.configuration.settings["store"]?["etcd"] != nil {
       throw refuse("a worker has a store of its own; remove `store.etcd` from its configuration")
     }
     try await requireEmpty(gateway)
+  }
+
+  /// The daemon could not start again.
+  private func requireFree(_ listen: String?, on group: EventLoopGroup) async throws {
+    let address = try ClusterSettings.listenAddress(listen, field: "listen")
+    do { try await HTTPServer.bind(address, group: group, streams: { _ in }).shutdown(grace: .zero) } catch {
+      throw APIError.invalid("listen", "is \(address), where this machine cannot listen: \(error)")
+    }
   }
 
   private func requireEmpty(_ gateway: Gateway) async throws {

@@ -52,7 +52,7 @@ struct NodeServer: Link.ClusterService {
     let holder = try Holder.of(call.peer.certificate)
     guard let node = try await context.store.find(NodeRecord.key(holder.name)), !node.isDeleting,
       holder.peer == .follower(holder.name) || node.status["key"].text == holder.fingerprint
-    else { throw NodeRecord.removed(holder.name) }
+    else { throw NodeRecord.removed(holder.name, holder.peer) }
     return (holder.peer, node, holder.key)
   }
 

@@ -19,29 +19,26 @@ struct Recovery: Sendable {
     var resource: Resource
     /// What the store has under its name.
     var stored: Resource?
+    /// The other nodes that have data under its name, or may have.
+    var rivals: [String]
+    var isKept: Bool
 
     var json: JSON {
       let isSame = stored?.metadata.uid == resource.metadata.uid
       return JSON.null.with([
         "owner": .string(resource.metadata.owner), "kind": .string(resource.kind),
         "name": .string(resource.metadata.name), "node": resource.metadata.node.map(JSON.string),
-        "change": stored == nil ? "created" : isSame ? "moved" : "replaced",
+        "change": stored == nil ? "created" : isSame ? "moved" : "replaced", "rivals": JSON(words: rivals),
+        "kept": .bool(isKept),
       ])
     }
 
-    fileprivate func writes() throws(APIError) -> [Write] {
+    fileprivate var writes: [Write] {
       let (key, metadata) = (resource.key, resource.metadata)
       guard let stored else { return [.mirror(resource)] }
-      if stored.metadata.uid == metadata.uid {
-        return [.place(key, uid: metadata.uid, node: metadata.node, status: resource.status)]
-      }
-      guard stored.metadata.createdAt < metadata.createdAt else {
-        throw APIError(
-          .failedPrecondition,
-          "\(key.kind.lowercased()) \(key.name) of \(key.owner) has been declared anew, and node \(metadata.node ?? "") "
-            + "has the earlier one; delete the new one first, or give up the workers' data with --discard")
-      }
-      return [.discard(key, uid: stored.metadata.uid), .mirror(resource)]
+      return stored.metadata.uid == metadata.uid
+        ? [.place(key, uid: metadata.uid, node: metadata.node, status: resource.status)]
+        : [.discard(key, uid: stored.metadata.uid), .mirror(resource)]
     }
   }
 
@@ -62,21 +59,43 @@ struct Recovery: Sendable {
 
   /// For all waiting workers at once: the source of a move would start its work anew before the target has claimed it.
   /// If it is interrupted, they go on waiting.
-  func recover(discards: Bool, isDryRun: Bool) async throws -> (nodes: [String], strays: [Stray]) {
+  ///
+  /// - Parameter preferred: whose copy is kept where several nodes have one; the first of them that has.
+  func recover(preferring preferred: [String], discards: Bool, isDryRun: Bool) async throws -> (
+    nodes: [String], strays: [Stray]
+  ) {
     let waiting = roster.sessions.filter(\.awaitsRecovery).sorted { $0.name < $1.name }
-    var byKey: [ResourceKey: Stray] = [:]
+    let nodes = try await gateway.store.all(kind: NodeRecord.kind, owner: NodeRecord.owner).map(\.metadata.name)
+    if let unknown = preferred.first(where: { !nodes.contains($0) }) {
+      throw APIError.invalid("prefer", "has \"\(unknown.prefix(80))\"", accepted: "names of nodes")
+    }
+    let others = Set(nodes).subtracting(waiting.map(\.name))
+    var (copies, strays) = ([ResourceKey: [Resource]](), [Stray]())
     for session in waiting {
-      for stray in try await strays(on: session) {
-        let rival = byKey[stray.resource.key]?.resource.metadata.createdAt
-        if rival ?? stray.resource.metadata.createdAt <= stray.resource.metadata.createdAt {
-          byKey[stray.resource.key] = stray
-        }
+      for resource in try await inventory(of: session) { copies[resource.key, default: []].append(resource) }
+    }
+    for key in Selection.outerFirst(copies.keys.sorted()) {
+      let (stored, found) = (try await gateway.store.find(key), copies[key] ?? [])
+      let holders =
+        found.compactMap(\.metadata.node) + [stored?.metadata.node].compactMap(\.self).filter(others.contains)
+      let winner = holders.count == 1 ? holders[0] : preferred.first(where: holders.contains)
+      guard winner != nil || discards || isDryRun else {
+        throw APIError(
+          .failedPrecondition,
+          "\(key.kind.lowercased()) \(key.name) of \(key.owner) is on the nodes \(holders.joined(separator: " and ")); "
+            + "say with --prefer NODE whose copy is kept, since the others are deleted. --dry-run lists all such cases")
+      }
+      for copy in found where copy.metadata.uid != stored?.metadata.uid || copy.metadata.node != stored?.metadata.node {
+        let node = copy.metadata.node
+        strays.append(
+          Stray(
+            resource: copy, stored: stored, rivals: holders.filter { $0 != node }, isKept: !discards && winner == node))
       }
     }
-    let strays = Selection.outerFirst(byKey.keys.sorted()).compactMap { byKey[$0] }
-    let writes = discards ? [] : try strays.flatMap { try $0.writes() }
     if !isDryRun {
-      if let refused = try await gateway.store.writeEach(writes).first { throw refused.error }
+      if let refused = try await gateway.store.writeEach(strays.filter(\.isKept).flatMap(\.writes)).first {
+        throw refused.error
+      }
       for session in waiting {
         try await gateway.store.report(["epoch": .integer(session.hello.epoch)], ofNode: session.name)
         session.end(APIError(.unavailable, "the node has been recovered"))
@@ -85,21 +104,17 @@ struct Recovery: Sendable {
     return (waiting.map(\.name), strays)
   }
 
-  private func strays(on session: NodeSession) async throws -> [Stray] {
+  private func inventory(of session: NodeSession) async throws -> [Resource] {
     let documents = try await links.open(Self.purpose, [:], to: session.peer) {
       try await Frames($0).list(countMax: Self.resourcesMax)
     }
-    var strays: [Stray] = []
-    for document in documents {
+    return try documents.compactMap { document in
       var resource = try Resource(json: document)
       guard let kind = gateway.kinds.named(resource.kind), kind.needs(of: resource).keepsData, !resource.isDeleting
-      else { continue }
-      let stored = try await gateway.store.find(resource.key)
-      if stored?.metadata.uid == resource.metadata.uid, stored?.metadata.node == session.name { continue }
+      else { return nil }
       try kind.check(resource, previous: resource)
       (resource.metadata.node, resource.metadata.finalizers) = (session.name, kind.finalizers)
-      strays.append(Stray(resource: resource, stored: stored))
+      return resource
     }
-    return strays
   }
 }

@@ -99,7 +99,7 @@ final class Roster: Sendable {
     }
     let present = Set(nodes.filter { !$0.isDeleting }.map(\.metadata.uid))
     for session in known.sessions.values where !present.contains(session.uid) {
-      session.end(NodeRecord.removed(session.name))
+      session.end(NodeRecord.removed(session.name, session.peer))
     }
     var planes = own["addresses"].words
     for node in nodes {
@@ -138,8 +138,12 @@ extension NodeRecord {
     return Resource(kind: kind, metadata: metadata, status: status)
   }
 
-  static func removed(_ name: String) -> APIError {
-    APIError(.notFound, "node \(name) has been removed from the cluster; run `aether node leave` on it, or join again")
+  static func removed(_ name: String, _ peer: Peer) -> APIError {
+    let advice =
+      peer == .worker(name)
+      ? ", or has joined after its backup; `aether node join` with a new token keeps its data, and "
+        + "`aether node leave --force` deletes it" : "; stop its daemon"
+    return APIError(.notFound, "node \(name) has been removed from the cluster" + advice)
   }
 }
 

@@ -150,7 +150,7 @@ final class Uplink: Sendable {
             case .welcome(let welcome):
               heartbeats.set(timeout: .milliseconds(max(1000, welcome.timeoutMilliseconds)))
               try await take(welcome, session)
-            case .epoch(let epoch): try await remember(epoch)
+            case .epoch(let epoch): try await save { $0.worker?.epoch = epoch }
             case .changes(let changes): try await mirror?.apply(changes)
             case .declared(let answer): session.take(answer)
             case .dial(let dial): session.answer(dial, links)
@@ -165,27 +165,33 @@ final class Uplink: Sendable {
     }
   }
 
-  private func remember(_ epoch: Int64) async throws {
+  /// With a full disk the session must go on, since it brings the deletions that make room. The next call writes it all.
+  ///
+  /// - Returns: whether it is on the disk.
+  @discardableResult
+  private func save(_ change: (inout SavedNode) throws -> Void) async throws -> Bool {
     var saved = state.value.saved
-    saved.worker?.epoch = epoch
-    try await saved.write(in: context.folders.state)
+    try change(&saved)
     state.update { $0.saved = saved }
+    do { try await saved.write(in: context.folders.state) } catch {
+      logger.error("cannot save this node's place in the cluster", ["error": .init(error)])
+      return false
+    }
+    return true
   }
 
   private func take(_ welcome: Link.Welcome, _ session: LeaderSession) async throws {
     guard ProtocolNumbers.spoken.contains(welcome.protocol) else {
       throw APIError(.failedPrecondition, "the control plane has chosen the unknown protocol \(welcome.protocol)")
     }
-    var saved = state.value.saved
-    if saved.worker != nil {
-      let before = saved.configuration
-      try saved.take(welcome)
-      try await saved.write(in: context.folders.state)
-      if saved.configuration != before { context.restart("to use the control plane's policy, quotas and rate") }
+    if authority == nil, try await save({ try $0.take(welcome) }),
+      state.value.saved.configuration != settings.saved?.configuration
+    {
+      context.restart("to use the control plane's policy, quotas and rate")
     }
     links.set(session, to: .leader)
     if state.value.session == nil { logger.info("connected to the leader", ["leader": .string(welcome.leader)]) }
-    state.update { ($0.session, $0.leader, $0.problem, $0.saved) = (session, welcome.leader, nil, saved) }
+    state.update { ($0.session, $0.leader, $0.problem) = (session, welcome.leader, nil) }
   }
 }
 

@@ -44,6 +44,9 @@ final class Planes: Sendable {
       context.store, context.membership, state: context.folders.state, keyFile: keyFile,
       isKeyGiven: settings.keyFile != nil
     ) { context.restart($0) }
+    etcd.beforeGoingBack {
+      if Arrivals.exist(in: context.folders.state) { context.restart("to claim its data in the restored store") }
+    }
     context.membership.files.connect { [files] () async throws(APIError) in try await files.synchronize() }
   }
 

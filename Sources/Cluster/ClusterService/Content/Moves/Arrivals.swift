@@ -10,8 +10,11 @@ struct Arrivals {
   /// By uid: a revision at which the resource was placed here.
   private var revisions: [String: Int64] = [:]
 
+  private static func path(in state: String) -> String { state + "/arrivals.json" }
+  static func exist(in state: String) -> Bool { Files.exists(path(in: state)) }
+
   init(in state: String) throws {
-    path = state + "/arrivals.json"
+    path = Self.path(in: state)
     guard Files.exists(path) else { return }
     for member in try JSON.parse(Files.read(path, limit: 256 << 20)).objectValue?.members ?? [] {
       revisions[member.name] = member.value.integerValue
