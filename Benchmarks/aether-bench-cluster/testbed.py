@@ -38,7 +38,7 @@ def in_parallel(function, items, at_once=8):
 
 
 class Testbed(Cluster):
-    """n1 is the control plane, at 10.99.0.1."""
+    """n1 is the control plane, at 10.99.0.1; n5 is behind NAT."""
 
     def __init__(self, count):
         super().__init__()
@@ -64,10 +64,28 @@ class Testbed(Cluster):
                 f"ip link set {name} master switch up",
             )
             self.run(name, f"ip link set lo up; ip link set up0 up; ip addr add 10.99.0.{number}/24 dev up0")
+            if number == 5:
+                prefix = self.behind_nat(name)
             if number == 1:
                 self.control_plane(name, prefix, host="10.99.0.1", **ROOMY)
             else:
                 self.worker(name, prefix, agents=ROOMY["agents"])
+
+    def behind_nat(self, router):
+        """A namespace that reaches the switch through that one, and that nothing there can reach."""
+        prefix = self.namespace("private")
+        self.run(
+            router,
+            f"ip link add down0 up type veth peer name up0 netns {self.holders['private'].pid}; "
+            "ip addr add 10.98.0.1/24 dev down0; sysctl -qw net.ipv4.ip_forward=1; "
+            "nft 'add table nat; add chain nat out { type nat hook postrouting priority 100; }; "
+            "add rule nat out oifname up0 masquerade'",
+        )
+        self.run(
+            "private",
+            "ip link set lo up; ip link set up0 up; ip addr add 10.98.0.2/24 dev up0; ip route add default via 10.98.0.1",
+        )
+        return prefix
 
     def __exit__(self, *failure):
         super().__exit__(*failure)
