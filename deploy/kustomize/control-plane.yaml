@@ -33,7 +33,7 @@ spec:
     app.kubernetes.io/name: aether
     app.kubernetes.io/instance: aether
   ports:
-    - {name: api, port: 7443, targetPort: api}
+    - {name: api, port: 7443, targetPort: api, protocol: TCP}
 ---
 # Gives each control plane a name in the cluster's DNS.
 apiVersion: v1
@@ -48,7 +48,7 @@ spec:
     app.kubernetes.io/name: aether
     app.kubernetes.io/instance: aether
   ports:
-    - {name: nodes, port: 7444, targetPort: nodes}
+    - {name: nodes, port: 7444, targetPort: nodes, protocol: TCP}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -97,8 +97,8 @@ spec:
           env:
             - {name: AETHER_SERVER, value: "unix:///var/lib/aether/state/run/aetherd.sock"}
           ports:
-            - {name: api, containerPort: 7443}
-            - {name: nodes, containerPort: 7444}
+            - {name: api, containerPort: 7443, protocol: TCP}
+            - {name: nodes, containerPort: 7444, protocol: TCP}
           startupProbe:
             httpGet: {scheme: HTTPS, port: api, path: /healthz}
             periodSeconds: 2
