@@ -40,7 +40,13 @@ struct ValueChanges: Sendable {
     repeat {
       do throws(StoreError) {
         let revision = store.revision
-        let all = Set(try await store.all(kind: kind.name).map(\.key))
+        var (all, next) = (Set<ResourceKey>(), String?.none)
+        // In small pages: together their values may take a gigabyte for each owner.
+        repeat {
+          let page = try await store.list(kind: kind.name, limit: 100, continue: next)
+          all.formUnion(page.items.map(\.key))
+          next = page.continue
+        } while next != nil
         for resource in known.union(all) { await take(resource, exists: all.contains(resource)) }
         for try await change in try store.changes(since: revision, filter: ChangeFilter(kind: kind.name)) {
           await take(change.resource.key, exists: change.type != .deleted)

@@ -42,6 +42,8 @@ public actor Scheduler {
         core = SchedulerCore(kinds: kinds, leader: leader, at: startedAt)
         (writes, moves, writeCount, moveCount) = ([], [:], 0, 0)
         for kind in kinds.kinds {
+          // They are neither placed nor make anything, and may be large.
+          if case .withUsers = kind.site { continue }
           for resource in try await store.all(kind: kind.kind) { core.take(resource, at: .now()) }
         }
         try await withThrowingTaskGroup(of: Void.self) { tasks in
