@@ -144,7 +144,7 @@ screenshots: setup-test build ## Take the pictures of the console in docs/images
 bench: setup-test helper console ## Run all benchmarks; prints tables and writes results to bench/results/
 	scripts/bench all
 
-bench-%: setup-test helper console ## Run one benchmark: bench-agents, bench-firmware, bench-machines, bench-net, bench-start, bench-store
+bench-%: setup-test helper console ## Run one benchmark: bench-agents, bench-cluster, bench-firmware, bench-machines, bench-net, bench-start, bench-store
 	scripts/bench $*
 
 fmt: ## Format all Swift and TypeScript sources
