@@ -6,10 +6,11 @@ import os
 import signal
 import subprocess
 
-from kubernetes_real import KUBELET, RealCluster, needs_our_kubelet
+from kubernetes_real import KUBELET, RealCluster, image_name, needs_our_kubelet
 from node import Skipped, free_port, main, read, same, scenario, until
 
 BOX = os.environ.get("KUBERNETES_IMAGE")
+OWN_BOX = image_name("runtime-box")
 RESTRICTED = {
     "runAsUser": 1000,
     "runAsNonRoot": True,
@@ -23,14 +24,12 @@ SERVE = "trap 'echo bye; exit' TERM; echo serving $GREETING; httpd -fp 8080 -h /
 
 @contextlib.contextmanager
 def namespace(node):
-    if not BOX and not KUBELET:
-        raise Skipped("set KUBERNETES_IMAGE to an image of BusyBox that the cluster can pull")
     with contextlib.closing(RealCluster(node)) as cluster:
         if not BOX:
             node.sh(
                 "mkdir -p files/bin; mkdir -m 1777 files/tmp; cp /bin/busybox files/bin; chroot files /bin/busybox --install -s /bin"
             )
-            cluster.add_image("runtime-box:1", node.folder + "/files")
+            cluster.add_image(OWN_BOX, node.folder + "/files")
         try:
             yield cluster
         except Exception:
@@ -39,7 +38,7 @@ def namespace(node):
 
 
 def container(name, command, **fields):
-    image = BOX or "runtime-box:1"
+    image = BOX or OWN_BOX
     return {"name": name, "image": image, "command": ["sh", "-c", command], "securityContext": RESTRICTED} | fields
 
 

@@ -8,10 +8,11 @@ import subprocess
 import threading
 
 from chats import FAST, User, ask
+from kubernetes_real import image_name
 from kubernetes_server import kubernetes
 from node import PROGRAMS, free_port, main, same, scenario, until, write
 
-IMAGE, BOX = "aether.test/agents-aether:1", "aether.test/agents-box:1"
+IMAGE, BOX = image_name("agents-aether"), image_name("agents-box")
 SANDBOXES = "aether/part=sandboxes"
 
 

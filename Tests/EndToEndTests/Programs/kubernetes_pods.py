@@ -7,10 +7,11 @@ import subprocess
 import urllib.request
 
 from chats import User
+from kubernetes_real import image_name
 from kubernetes_server import kubernetes
 from node import Collected, Node, free_port, main, same, scenario, until
 
-IMAGE = "registry.test/toolbox:1"
+IMAGE = image_name("toolbox")
 OURS = "aether/part=cells"
 KEPT = ["pods", "services", "secrets", "configmaps", "persistentvolumeclaims"]
 WRITE = ["get", "list", "watch", "create", "patch", "update", "delete"]

@@ -13,6 +13,8 @@ from node import Skipped, read, until, write
 
 # The folder of real_cluster.py; `None` for the cluster of a user.
 KUBELET = os.environ.get("AETHER_TEST_KUBELET")
+# For that one: where this machine can push images, and the cluster can pull them.
+REGISTRY = None if KUBELET or "AETHER_TEST_KUBECONFIG" not in os.environ else os.environ.get("KUBERNETES_REGISTRY")
 EVERYTHING = [{"apiGroups": ["*"], "resources": ["*"], "verbs": ["*"]}]
 
 # Outside of that cluster's network namespace, its address is somebody else's.
@@ -23,6 +25,11 @@ if KUBELET and read(KUBELET + "/network") != os.readlink("/proc/self/ns/net"):
 def needs_our_kubelet(why):
     if not KUBELET:
         raise Skipped(f"{why}, which needs the cluster that is started without KUBECONFIG")
+
+
+def image_name(name):
+    """In the user's registry it has a new tag, since nodes keep what they have pulled."""
+    return f"{REGISTRY}/aether-test-{name}:{secrets.token_hex(4)}" if REGISTRY else f"aether.test/{name}:1"
 
 
 def load_image(node, archive):
@@ -82,13 +89,19 @@ class RealCluster(Client):
         return self.keep("kubeconfig", self.admin | {"users": [user]})
 
     def add_image(self, name, folder, entrypoint=()):
-        needs_our_kubelet("it loads an image into the node")
+        if not KUBELET and not REGISTRY:
+            raise Skipped("set KUBERNETES_REGISTRY to a registry from which the cluster can pull")
         words = " ".join(f"--config.entrypoint='{word}'" for word in entrypoint)
-        tagged = name if ":" in name.rsplit("/", 1)[-1] else name + ":latest"
         self.node.sh(f"""rm -rf loaded loaded.tar; umoci init --layout loaded; umoci new --image loaded:1
-            umoci insert --image loaded:1 {folder} /; umoci config --image loaded:1 {words}
-            skopeo copy -q oci:loaded:1 docker-archive:loaded.tar:{tagged}""")
-        load_image(self.node, "loaded.tar")
+            umoci insert --image loaded:1 {folder} /; umoci config --image loaded:1 {words}""")
+        if REGISTRY:
+            # In the user's environment, which has the login.
+            verifies = f"--dest-tls-verify={not REGISTRY.startswith('127.0.0.1:')}"
+            source = f"oci:{self.node.folder}/loaded:1"
+            subprocess.run(["skopeo", "copy", "-q", verifies, source, "docker://" + name], check=True)
+        else:
+            self.node.sh(f"skopeo copy -q oci:loaded:1 docker-archive:loaded.tar:{name}")
+            load_image(self.node, "loaded.tar")
 
     def close(self):
         self.node.sh(f"kubectl delete namespace {self.namespace} --wait=false")
