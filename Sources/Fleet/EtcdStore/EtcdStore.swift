@@ -48,7 +48,7 @@ public final class EtcdStore: SharedStore {
     log = EtcdLog(client: client, prefix: settings.prefix)
   }
 
-  /// - Parameter action: called when etcd has been restored, before the cache loses what etcd no longer has.
+  /// - Parameter action: called when etcd may have been restored, before the cache loses what etcd no longer has.
   public func beforeGoingBack(_ action: @escaping @Sendable () -> Void) {
     state.withLock { $0.beforeGoingBack = action }
   }
@@ -158,9 +158,9 @@ public final class EtcdStore: SharedStore {
     let snapshot = try blocking { [log] in try await log.snapshot() }
     let (contents, history) = try snapshot.resolved()
     let old = cache.logPosition
+    if old != nil { state.withLock { $0.beforeGoingBack }?() }
     // Watchers may hold revisions that meant other changes here, and must not resume from them.
     let overlaps = old.map { $0.revision > snapshot.base.revision } ?? false
-    if overlaps { state.withLock { $0.beforeGoingBack }?() }
     try cache.replace(
       resources: contents.resources.values, history: overlaps ? [] : history, revision: contents.revision,
       position: snapshot.head.bytes)

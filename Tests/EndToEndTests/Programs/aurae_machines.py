@@ -159,7 +159,8 @@ def the_suite_inside_aethers_guest(node):
     with fails("UNAVAILABLE"):
         Client(address, aurae.files[0]).call("List")
 
-    inner = Client(address, *aurae.files)
+    # The first call starts the guest's daemon: half a minute under emulation, more on a busy machine.
+    inner = Client(address, *aurae.files, timeout=300)
     guest = Guest(node, "vm", inner)
     suite.validation(guest, inner)
     same(guest.sh("cat /proc/1/comm; grep -c cgroup2 /proc/mounts"), "aetherd 1")

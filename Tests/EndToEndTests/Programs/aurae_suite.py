@@ -22,8 +22,8 @@ ISOLATED = {"isolate_process": True, "isolate_network": True}
 
 
 class Client:
-    def __init__(self, address, *files):
-        self.files = files
+    def __init__(self, address, *files, timeout=60):
+        self.files, self.timeout = files, timeout
         credentials = grpc.ssl_channel_credentials(*(read(file).encode() for file in files))
         options = [("grpc.ssl_target_name_override", "server.unsafe.aurae.io"), ("grpc.enable_http_proxy", 0)]
         self.channel = grpc.secure_channel(address, credentials, options)
@@ -32,7 +32,8 @@ class Client:
         self.health = health_pb2_grpc.HealthStub(self.channel)
 
     def call(self, method, **fields):
-        return getattr(self.cells, method)(getattr(cells, f"CellService{method}Request")(**fields), timeout=60)
+        request = getattr(cells, f"CellService{method}Request")(**fields)
+        return getattr(self.cells, method)(request, timeout=self.timeout)
 
     def vm(self, method, **fields):
         request = getattr(vms, f"VmService{method}Request")(**fields)
@@ -52,7 +53,7 @@ class Client:
 
     def lines(self, pid, channel=1, **fields):
         request = observe.GetSubProcessStreamRequest(process_id=pid, channel_type=channel, **fields)
-        return self.observe.GetSubProcessStream(request, timeout=60)
+        return self.observe.GetSubProcessStream(request, timeout=self.timeout)
 
     def says(self, cell, command, **fields):
         line = next(self.lines(self.start(cell, "says", command, **fields).pid)).item.line

@@ -550,8 +550,8 @@ def a_worker_of_another_version_gets_only_its_own(cluster):
     same(answers.count("INVALID") + answers.count("FAILED_PRECONDITION"), 50)
 
     leader.sh("aether node remove w1")
-    assert "has been removed" in peer.next(lambda _: False).details()
-    assert "has been removed" in peer.dial().details()
+    for ending in [peer.next(lambda _: False), peer.dial()]:
+        assert "has been removed" in ending.details(), ending
 
 
 main()

@@ -329,12 +329,27 @@ def a_follower_keeps_its_data_when_etcd_goes_back(_):
         cluster.wait_connected("c2")
         first.apply("Volume", "data", "Ready", {"node": "c1"})
         first.sh("mkdir files; touch files/kept; tar -c -C files kept | aether volume restore data -")
-        etcd.save()
-        first.apply("Volume", "data", None, {"node": "c2"})
-        until(lambda: os.path.exists(second.root + "/arrivals.json") and not glob.glob(first.root + "/volumes/*/live"))
-        etcd.restore()
-        # The snapshot's placement takes it back.
-        until(lambda: glob.glob(first.root + "/volumes/*/live/files/data/kept"))
+
+        def arrivals():
+            path = second.root + "/arrivals.json"
+            return os.path.exists(path) and json.loads(read(path))
+
+        for starts_late in [False, True]:
+            etcd.save()
+            first.apply("Volume", "data", None, {"node": "c2"})
+            until(lambda: arrivals() and not glob.glob(first.root + "/volumes/*/live"))
+            if starts_late:
+                second.kill()
+            etcd.restore()
+            if starts_late:
+                # Its revision passes that of the arrival.
+                for number in range(20):
+                    metadata = {"name": "data", "labels": {"number": str(number)}, "placement": {"node": "c1"}}
+                    write(first.folder + "/volume.json", json.dumps({"kind": "Volume", "metadata": metadata}))
+                    eventually(first, "aether apply -f volume.json")
+                second.start()
+            # The snapshot's placement takes it back.
+            until(lambda: glob.glob(first.root + "/volumes/*/live/files/data/kept") and not arrivals())
 
 
 if __name__ == "__main__":

@@ -65,6 +65,7 @@ final class Channel<Element: Sendable>: Sendable {
   init(capacity: Int) { self.capacity = capacity }
 
   var isEmpty: Bool { state.value.elements.isEmpty }
+  var failure: (any Error)? { if case .failure(let error) = state.value.end { error } else { nil } }
 
   /// Waits for room.
   func send(_ element: Element) async throws {

@@ -104,9 +104,12 @@ struct NodeServer: Link.ClusterService {
           },
         ])
       } catch {
-        let reason = APIError(link: error).message
+        // Cancelling the job that reads cancels the call, and so the other jobs, which may overtake the cause.
+        let isCancelled = error is CancellationError || (error as? GRPCError)?.code == .cancelled
+        let cause = isCancelled ? outbox.failure ?? error : error
+        let reason = APIError(link: cause).message
         logger.info("a session has ended", ["node": .string(node.metadata.name), "reason": .string(reason)])
-        throw error
+        throw cause
       }
     }
   }

@@ -45,7 +45,7 @@ final class Planes: Sendable {
       isKeyGiven: settings.keyFile != nil
     ) { context.restart($0) }
     etcd.beforeGoingBack {
-      if Arrivals.exist(in: context.folders.state) { context.restart("to claim its data in the restored store") }
+      if Arrivals.exist(in: context.folders.state) { context.restart("to claim its data if etcd has been restored") }
     }
     context.membership.files.connect { [files] () async throws(APIError) in try await files.synchronize() }
   }

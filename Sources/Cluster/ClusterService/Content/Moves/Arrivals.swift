@@ -1,3 +1,4 @@
+import ClusterAPI
 import JSON
 import Model
 import Store
@@ -5,7 +6,12 @@ import System
 
 /// What has moved to a control plane with its data. A restored store may still place it on the node that it came from, and
 /// the control loop would delete the only copy.
+///
+/// A restored store gives out the same revisions again, so those of a resource soon hide that it has gone back. The mark in
+/// the Node's status does not: only this daemon raises it, to the revision of its last arrival.
 struct Arrivals {
+  private static let mark = "arrivalRevision"
+
   private let path: String
   /// By uid: a revision at which the resource was placed here.
   private var revisions: [String: Int64] = [:]
@@ -31,27 +37,37 @@ struct Arrivals {
     revisions = new
   }
 
-  /// Places those here again of which the store has an older revision, and forgets those that are gone.
+  /// Before `changes` are recorded.
+  static func raiseMark(for changes: [String: Int64?], of node: String, in store: ResourceStore) async throws {
+    let highest = changes.values.compactMap { $0 }.max() ?? 0
+    guard let status = try await store.find(NodeRecord.key(node))?.status, status[mark]?.integerValue ?? -1 < highest
+    else { return }
+    try await store.report([mark: .integer(highest)], ofNode: node)
+  }
+
+  /// Places those here again whose arrival the store lacks, and forgets those that are gone.
   mutating func reclaim(kinds: [String], for node: String, in store: ResourceStore) async throws {
-    guard !revisions.isEmpty else { return }
-    var (changes, writes) = (revisions.mapValues { _ in Int64?.none }, [Write]())
-    for kind in kinds {
+    // A Node without one is new. If that is because it was removed, its data has been given up.
+    let mark = try await store.find(NodeRecord.key(node))?.status[Self.mark]?.integerValue ?? .max
+    var (changes, lacking) = (revisions.mapValues { _ in Int64?.none }, [Resource]())
+    for kind in kinds where !revisions.isEmpty {
       for resource in try await store.all(kind: kind) {
-        let metadata = resource.metadata
-        guard let arrived = revisions[metadata.uid], metadata.node == node || metadata.revision < arrived else {
-          continue
-        }
-        changes.removeValue(forKey: metadata.uid)
-        if metadata.node != node {
-          writes.append(.place(resource.key, uid: metadata.uid, node: node, status: resource.status))
+        guard let arrived = revisions[resource.metadata.uid] else { continue }
+        if min(mark, resource.metadata.revision) < arrived {
+          lacking.append(resource)
+        } else if resource.metadata.node == node {
+          changes[resource.metadata.uid] = arrived
         }
       }
     }
-    if let refused = try await store.writeEach(writes).first { throw refused.error }
-    // Revisions start again from those of the backup.
-    for write in writes {
-      if let metadata = try await store.find(write.key)?.metadata { changes[metadata.uid] = metadata.revision }
+    let writes = lacking.filter { $0.metadata.node != node }.map {
+      Write.place($0.key, uid: $0.metadata.uid, node: node, status: $0.status)
     }
+    if let refused = try await store.writeEach(writes).first { throw refused.error }
+    for resource in lacking {
+      if let metadata = try await store.find(resource.key)?.metadata { changes[metadata.uid] = metadata.revision }
+    }
+    try await Self.raiseMark(for: changes, of: node, in: store)
     try record(changes)
   }
 }

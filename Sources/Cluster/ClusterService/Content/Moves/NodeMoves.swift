@@ -145,6 +145,7 @@ actor NodeMoves {
         for entry in done where entry.keepsData && arrivals != nil {
           revisions[entry.uid] = .some(try await hosted(entry.key, entry.uid)?.metadata.revision)
         }
+        if !revisions.isEmpty { try await Arrivals.raiseMark(for: revisions, of: membership.node ?? "", in: store) }
         try arrivals?.record(revisions)
         for entry in done { try await kinds.keepers[entry.key.kind]?.release(entry.uid, hasLeft: !entry.isArriving) }
         try await release(done)
