@@ -43,6 +43,8 @@ run_work() {
       curl -fsS -o /srv/main.js "$origin$script" && proof=$(enter | grep -oP "\"proof\": *\"\K[^\"]+") &&
       curl -fsS -b /srv/cookies -H "Aether-Proof: $proof" "$origin/v1/cells" | grep hello && ! enter'
   web=$(pid hello/web)
+  # Under emulation its curl would keep half a processor busy until the end.
+  aether delete process hello/worker >/dev/null
 }
 
 redis() { aether exec cache -- redis-cli "$@"; }
@@ -276,8 +278,9 @@ remove_package() {
   check "delete" 'aether delete -f $examples/limits.yaml && ! aether get cell limits'
   check "apt removes the package and ends its work" 'apt-get remove -qy aether && groups_are_empty && ! pgrep aether'
   check "remove keeps data and configuration" '[ -d /var/lib/aether/store ] && [ -e /etc/aether/aetherd.yaml ]'
+  # Without apt, whose checksums of the package take longer than the installation.
   check "a later install goes on with them" '
-    apt-get install -qy ./newer.deb && aether wait process hello/web --for phase=Running --timeout 60s'
+    dpkg -i ./newer.deb && aether wait process hello/web --for phase=Running --timeout 60s'
   check "purge leaves nothing" '
     apt-get purge -qy aether
     ! ls -d /var/lib/aether /run/aether /etc/aether /usr/lib/aether 2>/dev/null && ! getent group aether'
@@ -285,7 +288,7 @@ remove_package() {
 
 # An orderly shutdown; the last lines come from a service that ends after aetherd.
 shut_down() {
-  apt-get install -qy ./newer.deb >/dev/null
+  dpkg -i ./newer.deb >/dev/null
   mkdir -p /srv/work
   aether apply -f - <<'END' >/dev/null
 apiVersion: aether/v1
