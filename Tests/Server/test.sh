@@ -1,6 +1,6 @@
 #!/bin/bash
 # Tests the package on a standard Debian server, as root and as a user. scripts/test-server runs it there.
-# $0 is in a directory with aether.deb, newer.deb and the image `redis`.
+# $0 is in a directory with aether.deb, newer.deb, the image `redis` and the file `scope`.
 cd "$(dirname "$0")" || exit 1
 export DEBIAN_FRONTEND=noninteractive
 examples=/usr/share/doc/aether/examples
@@ -28,22 +28,24 @@ as() {
     runuser -u "$user" -- env -C "/home/$user" "HOME=/home/$user" "XDG_RUNTIME_DIR=/run/user/$(id -u "$user")" "$@"
   fi
 }
+# The short run leaves these sections out: scenarios on the host test their systems, without emulation.
+in_full() { [ "$(<scope)" = short ] || "$1"; }
 . ./sections.sh
 
 install_package
 run_work
 run_image
 nest_cells
-serve_clients
-found_swarm
-deploy
-enrol_device
-open_shop
+in_full serve_clients
+in_full found_swarm
+in_full deploy
+in_full enrol_device
+in_full open_shop
 keep_work
 upgrade
-roll_out
+in_full roll_out
 ordinary_user
 in_container
-join_node
+in_full join_node
 remove_package
 shut_down
