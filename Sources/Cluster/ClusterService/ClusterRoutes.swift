@@ -136,7 +136,7 @@ struct ClusterRoutes: Sendable {
     try reader.refuseUnknown()
     // Not cancelled with the request: half a join helps nobody.
     let name = try await Task { try await joining.join(wish, gateway) }.value
-    return .json(["node": .string(name)], status: .accepted)
+    return beforeRestart(["node": .string(name)])
   }
 
   @Sendable private func leave(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
@@ -145,6 +145,17 @@ struct ClusterRoutes: Sendable {
     let isForced = try reader.optionalBool("force") ?? false
     try reader.refuseUnknown()
     let isRemoved = try await Task { try await joining.leave(isForced: isForced, gateway) }.value
-    return .json(["node": .string(node?.name ?? ""), "removed": .bool(isRemoved)], status: .accepted)
+    return beforeRestart(["node": .string(node?.name ?? ""), "removed": .bool(isRemoved)])
+  }
+
+  /// An answer for which the restart waits.
+  private func beforeRestart(_ answer: JSON) -> HTTPResponse {
+    var response = HTTPResponse.json(answer, status: .accepted)
+    let bytes = answer.bytes()
+    response.body = .stream(length: bytes.count) { [joining] writer in
+      defer { joining.noteAnswered() }
+      try await writer.write(bytes)
+    }
+    return response
   }
 }

@@ -25,11 +25,14 @@ final class Joining: Sendable {
 
   static let clusterKey = "cluster/cluster.key"
   private static let callTimeout = Duration.seconds(30)
+  /// For a client that has gone.
+  private static let answerTimeMax = Duration.seconds(5)
 
   private let settings: ClusterSettings
   private let context: ServiceContext
   private let node: ClusterNode?
   private let isBusy = Atomic(false)
+  private let isAnswered = Monitor(false)
   private let group = Monitor<EventLoopGroup?>(nil)
 
   init(_ settings: ClusterSettings, _ context: ServiceContext, _ node: ClusterNode?) {
@@ -52,7 +55,7 @@ final class Joining: Sendable {
         do {
           let token = try JoinToken(parsing: try await onThread { try Files.text(file) })
           _ = try await join(Wish(token: token, name: settings.name, listen: settings.listen), gateway)
-          return
+          return noteAnswered()
         } catch {
           let problem = (error as? APIError)?.message ?? "\(error)"
           if problem != said { Logger("cluster").error("cannot join; trying again", ["error": .string(problem)]) }
@@ -79,8 +82,11 @@ final class Joining: Sendable {
     }
   }
 
+  func noteAnswered() { isAnswered.update { $0 = true } }
+
   private func restartSoon(_ why: String) {
-    Task {
+    Task { [isAnswered] in
+      try await wait(atMost: Self.answerTimeMax) { try await isAnswered.wait { $0 } }
       try await Task.sleep(for: .milliseconds(100))
       context.restart(why)
     }
