@@ -81,7 +81,7 @@ SELECTED = $(foreach module,$(MODULES),$(or $(sort $(filter $(TESTED),$(notdir $
 empty :=
 comma := ,
 
-test: $(if $(MODULES),setup-test helper) $(if $(filter Console,$(MODULES)),console) ## Run every test; MODULES=Apps: only those of one system or module
+test: $(if $(MODULES),setup-test helper) $(if $(filter Console,$(MODULES)),console) ## Run the tests of every module, and the short server test; MODULES=Apps: only those of one system or module
 ifeq ($(MODULES),)
 	@scripts/setup test
 	@# Each of the two keeps only one processor busy.
@@ -121,7 +121,7 @@ test-kubernetes: setup-test helper console ## Test with a real Kubernetes: [KUBE
 	[ -n "$$KUBECONFIG" ] || scripts/guest-image
 	scripts/test-kubernetes
 
-test-server: setup-test helper console ## Install the package on an emulated Debian server and test it there
+test-server: setup-test helper console ## Install the package on an emulated Debian server and run all checks there
 	$(SWIFT) build --product aetherd
 	$(SWIFT) build --product aether
 	$(SWIFT) build --product aether-agent
