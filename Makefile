@@ -1,6 +1,8 @@
 # Aether. `make help` lists the targets.
 
 SHELL := /bin/bash
+# `make run` takes debug unless this is given.
+RUN_CONFIGURATION := $(or $(CONFIGURATION),debug)
 CONFIGURATION ?= release
 # State directory of `make run`; empty: the default of aetherd (/var/lib/aether as root).
 ROOT ?=
@@ -13,17 +15,17 @@ PREFIX ?= /usr/local
 DESTDIR ?=
 SWIFT := $(shell scripts/find-swift 2>/dev/null || echo swift)
 BIN := .build/$(CONFIGURATION)
-# Release builds link Swift's runtime statically: they run without a Swift installation, and 10 % faster.
-BUILD_FLAGS := -c $(CONFIGURATION) $(if $(filter release,$(CONFIGURATION)),--static-swift-stdlib)
+PROGRAMS := aetherd,aether,aether-agent
 HELPER := .build/libexec/aether-init
 export AETHER_PYTHON := $(CURDIR)/.build/venv/bin/python3
 export AETHER_INIT := $(CURDIR)/$(HELPER)
+export TEST_BUILD_FLAGS
 
 .DEFAULT_GOAL := help
-.PHONY: help setup setup-test build run test soak simulate simulate-defects test-wasm test-e2b test-kubernetes test-server test-server-machines check test-sanitize bench fmt clean helper console screenshots guest-image firmware sdk package install uninstall
+.PHONY: help setup setup-test programs board build run test test-release fuzz soak simulate simulate-defects test-wasm test-e2b test-kubernetes test-server test-server-machines check test-sanitize bench fmt clean helper console screenshots guest-image firmware sdk package install uninstall
 
 help: ## List the targets
-	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-20s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 setup: ## Install what is needed to build and run; does nothing if it is complete
 	@scripts/setup
@@ -31,72 +33,75 @@ setup: ## Install what is needed to build and run; does nothing if it is complet
 setup-test: ## Also install what the tests need: browsers, emulators, brokers, other compilers
 	@scripts/setup test
 	@scripts/setup-python
+	@scripts/setup-helm
 
 helper: $(HELPER)
 $(HELPER): $(wildcard Sources/Resources/aether-init/*.c Sources/Resources/aether-init/*.h) scripts/build-init
 	@scripts/build-init $@
 
-console: setup ## Build the console's pages, which the next build of aetherd embeds
+console: setup ## Build the console's pages and the studio's engine, which the next build of aetherd embeds
 	@scripts/build-toolchain
 	@scripts/build-console
-	@scripts/pack-console
+
+# The debug programs, without the parts that take long.
+programs:
+	@echo "==> Step 1 of 3: packages and libraries"
+	@scripts/setup
+	@echo "==> Step 2 of 3: the supervisor of cells and the console's pages"
+	@scripts/build-init $(HELPER) & scripts/build-console && wait $$!
+	@echo "==> Step 3 of 3: aetherd, aether and aether-agent"
+	@AETHER_ONLY=$(PROGRAMS) scripts/swift-build debug
 
 build: setup helper console ## Build everything (CONFIGURATION=release or debug)
-	$(SWIFT) build $(BUILD_FLAGS) --product aetherd
-	$(SWIFT) build $(BUILD_FLAGS) --product aether
-	$(SWIFT) build $(BUILD_FLAGS) --product aether-agent
+	AETHER_ONLY=$(PROGRAMS) scripts/swift-build $(CONFIGURATION)
 
 guest-image: build ## Build what machines boot, from Debian's cloud kernel and the built aetherd
 	@scripts/setup machines
 	@scripts/guest-image $(BIN)
 
-firmware: build ## Build and sign the firmware of boards into .build/board: [VERSION=1.3.0 KEY=FILE]
+board:
 	@scripts/setup firmware
 	@scripts/build-board
-	@$(BIN)/aether firmware assemble --firmware .build/board -o .build/board $(if $(VERSION),--release $(VERSION)) $(if $(KEY),--key "$(KEY)")
 
-run: build ## Build, start aetherd with default settings, apply Examples/hello.yaml; Ctrl-C stops everything
-	@[ "$$(id -u)" != 0 ] || { scripts/setup machines && scripts/guest-image $(BIN); } || echo "Going on without machines."
-	@AETHER_ROOT="$(ROOT)" scripts/run $(BIN)
+# Signing needs no release.
+SIGNER := $(if $(wildcard $(BIN)/aether),$(CONFIGURATION),debug)
+firmware: $(if $(filter debug,$(SIGNER)),programs,build) board ## Build and sign the firmware of boards into .build/board: [VERSION=1.3.0 KEY=FILE]
+	@.build/$(SIGNER)/aether firmware assemble --firmware .build/board -o .build/board $(if $(VERSION),--release $(VERSION)) $(if $(KEY),--key "$(KEY)")
+
+run: $(if $(filter debug,$(RUN_CONFIGURATION)),programs,build) ## Build, start aetherd with default settings, apply Examples/hello.yaml; Ctrl-C stops everything
+	@AETHER_ROOT="$(ROOT)" scripts/run .build/$(RUN_CONFIGURATION)
 
 sdk: setup-test ## Write the packages of the TypeScript and Python SDKs to .build/sdk
 	@scripts/build-toolchain
 	@scripts/build-sdk
 
-package: guest-image ## Write .build/package/aether_VERSION_ARCH.deb
-	@scripts/setup firmware
-	@scripts/build-board
+package: guest-image board ## Write the .deb, and the .tar.gz for other distributions, to .build/package
+	@scripts/setup package
 	@scripts/package $(BIN)
+	@scripts/archive $(BIN)
 
 install: ## Install the built programs to PREFIX (/usr/local); for packages below DESTDIR
-	@[ -x $(BIN)/aether ] && [ -x $(BIN)/aetherd ] || $(MAKE) --no-print-directory build
+	@[ -x $(BIN)/aether ] && [ -x $(BIN)/aetherd ] || $(MAKE) --no-print-directory guest-image
 	@scripts/install $(BIN) "$(PREFIX)" "$(DESTDIR)"
 
 uninstall: ## Remove what make install installed; state and configuration stay
 	@scripts/install --uninstall "$(PREFIX)" "$(DESTDIR)"
 
-# A system, which is a folder of Sources, stands for its modules that have tests.
-TESTED := $(patsubst Tests/%Tests,%,$(wildcard Tests/*Tests))
-SELECTED = $(foreach module,$(MODULES),$(or $(sort $(filter $(TESTED),$(notdir $(wildcard Sources/$(module) Sources/$(module)/*)))),$(module)))
-empty :=
-comma := ,
-
-test: $(if $(MODULES),setup-test helper) $(if $(filter Console,$(MODULES)),console) ## Run the tests of every module, and the short server test; MODULES=Apps: only those of one system or module
-ifeq ($(MODULES),)
+test: ## Run the checks, the unit tests, the scenarios and the short server test; MODULES=Apps: the tests of one system or module
 	@scripts/setup test
-	@# Each of the two keeps only one processor busy.
-	{ scripts/setup-python && scripts/build-board; } & scripts/build-toolchain && wait $$!
-	@$(MAKE) --no-print-directory helper console
-	$(SWIFT) build --build-tests $(TEST_BUILD_FLAGS)
-	scripts/test --server
-else
-	AETHER_ONLY=$(subst $(empty) $(empty),$(comma),$(strip $(SELECTED))) $(SWIFT) build --build-tests
-	scripts/test $(SELECTED)
-endif
+	@$(AETHER_PYTHON) -B scripts/test --build $(MODULES)
 
-soak: setup-test helper ## Run the random tests for about an hour: more seeds, more operations
-	$(SWIFT) build --build-tests
-	AETHER_SEEDS=500 AETHER_OPERATIONS=2000 scripts/test Control EndToEnd
+test-release: ## Test what is shipped, on bare systems and servers; PARTS="server upgrade": only those
+	@scripts/setup test
+	@$(AETHER_PYTHON) scripts/test-release $(PARTS)
+
+soak: ## Run the random tests for about an hour: new seeds, more of them, more operations
+	@scripts/setup test
+	AETHER_SEED=$$SRANDOM $(AETHER_PYTHON) -B scripts/test --build
+	AETHER_SEED=$$SRANDOM AETHER_SEEDS=500 AETHER_OPERATIONS=2000 $(AETHER_PYTHON) -B scripts/test --build Control EndToEnd.KillTests
+
+fuzz: setup ## Run the coverage-guided fuzz targets: [SECONDS=60 TARGETS="json yaml"]
+	@scripts/fuzz $(or $(SECONDS),60) $(TARGETS)
 
 SIMULATOR := .build/simulator/aether-simulate
 $(SIMULATOR): $(shell find Sources/Core/Consensus Tests/Simulator Tests/Programs/aether-simulate) scripts/build-simulator
@@ -114,23 +119,17 @@ test-wasm: setup-test ## Run the official WebAssembly tests on MicroWasm: SUITE=
 test-e2b: setup-test guest-image ## Run the official tests of E2B's Python SDK, and openai-agents: SUITE=FOLDER
 	@AETHER_PROGRAMS=$(BIN) scripts/test-e2b "$(SUITE)"
 
-test-kubernetes: setup-test helper console ## Test with a real Kubernetes: [KUBERNETES_PROGRAMS=FOLDER | KUBECONFIG=FILE]
-	$(SWIFT) build --product aetherd
-	$(SWIFT) build --product aether
-	$(SWIFT) build --product aether-agent
+test-kubernetes: setup-test programs ## Test with a real Kubernetes: [KUBERNETES_PROGRAMS=FOLDER | KUBECONFIG=FILE]
 	[ -n "$$KUBECONFIG" ] || scripts/guest-image
 	scripts/test-kubernetes
 
-test-server: setup-test helper console ## Install the package on an emulated Debian server and run all checks there
-	$(SWIFT) build --product aetherd
-	$(SWIFT) build --product aether
-	$(SWIFT) build --product aether-agent
+test-server: setup-test programs ## Install a package of the debug programs on an emulated Debian server and run all checks there
 	scripts/test-server
 
 test-server-machines: setup-test guest-image ## The same for machines, with KVM on the emulated processor
 	LIMIT=3600 scripts/server-machine Tests/Server/machines.sh "$$(scripts/package $(BIN) -Znone)"
 
-check: setup-test ## Fast subset: formatting, linters, tests of the pure modules
+check: setup-test ## Formatting, linters, type checkers and the rule of layers
 	scripts/check
 
 test-sanitize: setup-test helper console ## Run the tests under ThreadSanitizer and AddressSanitizer

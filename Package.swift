@@ -39,7 +39,17 @@ func library(
 func executable(_ name: String, in folder: String, _ dependencies: [String]) -> Module {
   Module(
     name: name, path: "\(folder)/\(name)", kind: .executable, dependencies: dependencies,
-    linker: [.unsafeFlags(["-Xlinker", "-rpath=$ORIGIN/../lib/aether"])])
+    linker: [.unsafeFlags(["-use-ld=lld", "-Xlinker", "-rpath=$ORIGIN/../lib/aether"])])
+}
+/// Sanitizers need the dynamic loader.
+let isSanitized = Context.environment["AETHER_TEST_FLAGS"]?.contains("--sanitize") == true
+/// A program that is shipped. It contains Swift's runtime in debug builds too, since loading that takes longer than most
+/// commands; so tests can run it, but not import it.
+func program(_ name: String, _ dependencies: [String], exclude: [String] = []) -> Module {
+  var module = executable(name, in: "Sources", dependencies)
+  module.exclude = exclude
+  if !isSanitized { module.linker.append(.unsafeFlags(["-static-stdlib"], .when(configuration: .debug))) }
+  return module
 }
 func c(_ name: String, in folder: String = "Sources/Platform", _ dependencies: [String] = []) -> Module {
   Module(name: name, path: "\(folder)/\(name)", kind: .c, dependencies: dependencies)
@@ -64,6 +74,16 @@ let wasmtimeLinker: [LinkerSetting] = [
   ]),
   .unsafeFlags(["-Xlinker", "-rpath=\(wasmtimeLibrary)"], .when(configuration: .debug)),
 ]
+
+/// RocksDB is linked statically where the system has its archive, since each release of a distribution has another version.
+let rocksDBLinker: [LinkerSetting] = {
+  func hasArchive(_ name: String) -> Bool {
+    ["x86_64", "aarch64"].contains { FileManager.default.fileExists(atPath: "/usr/lib/\($0)-linux-gnu/lib\(name).a") }
+  }
+  guard hasArchive("rocksdb") else { return [.linkedLibrary("rocksdb")] }
+  let archives = ["rocksdb", "gflags", "snappy", "lz4", "bz2", "uring", "numa"].filter(hasArchive)
+  return (archives.map { ":lib\($0).a" } + ["z", "zstd", "stdc++", "m"]).map { .linkedLibrary($0) }
+}()
 
 // MARK: Core: the same source on Linux, Cortex-M and wasm32
 
@@ -162,7 +182,7 @@ let platform: [Module] = [
     plugins: ["ProtobufGenerator"]),
   library("Etcd", in: "Sources/Platform", ["GRPC", "Net", "Protobuf"], plugins: ["ProtobufGenerator"]),
   system("CRocksDB", apt: "librocksdb-dev"),
-  library("RocksDB", in: "Sources/Platform", ["Bytes", "CRocksDB"]), tests("RocksDB"),
+  library("RocksDB", in: "Sources/Platform", ["Bytes", "CRocksDB"], linker: rocksDBLinker), tests("RocksDB"),
   system("CZlib", pkgConfig: "zlib", apt: "zlib1g-dev"), system("CZstd", pkgConfig: "libzstd", apt: "libzstd-dev"),
   library("Compression", in: "Sources/Platform", ["CZlib", "CZstd"]),
   system("CArchive", apt: "libarchive-dev"), c("CArchiveShim"),
@@ -223,7 +243,7 @@ let resources: [Module] = [
 // MARK: Fleet: the resource model, the desired-state loop, who is who
 
 let fleet: [Module] = [
-  library("Model", in: "Sources/Fleet", ["Calendar", "JSON", "System"]), tests("Model", ["JSON"]),
+  library("Model", in: "Sources/Fleet", ["Calendar", "JSON", "System"]), tests("Model", ["JSON", "PythonPeer"]),
   library("Store", in: "Sources/Fleet", ["Bytes", "JSON", "Model", "RocksDB", "System"]),
   tests("Store", ["Etcd", "EtcdStore", "JSON", "Model", "PythonPeer", "RocksDB", "aether-store-torture"]),
   executable("aether-store-torture", in: "Tests/Programs", ["JSON", "Model", "Store"]),
@@ -233,7 +253,7 @@ let fleet: [Module] = [
     "Control",
     [
       "AppFormat", "AppService", "Automata", "AutomataHost", "AutomatonFiles", "AutomatonService", "Bytes",
-      "CellService", "JSON", "Model", "Node", "Store", "System",
+      "CellService", "JSON", "Model", "Node", "PythonPeer", "Store", "System",
     ]),
   library("Identity", in: "Sources/Fleet", ["Bytes", "Crypto", "JSON"]),
   tests("Identity", ["Bytes", "Crypto", "JSON", "PythonPeer"]),
@@ -319,11 +339,8 @@ let machines: [Module] = [
     "MachineService", in: "Sources/Machines",
     [
       "ClusterAPI", "Control", "GRPC", "Gateway", "GuestProtocol", "HTTP", "HTTPServer", "Hypervisors", "Images",
-      "JSON", "Linux", "MachineRuntime", "Model", "Node", "NodeAPI", "Store", "WebSocket",
+      "JSON", "Linux", "MachineRuntime", "Model", "Node", "NodeAPI", "Store", "System", "WebSocket",
     ], resources: [.embedInCode("Contract")]),
-  Module(
-    name: "MachineScenarioTests", path: "Tests/MachineScenarioTests", kind: .test,
-    dependencies: ["PythonPeer", "aether", "aetherd"], runs: ["aether-agent"]),
   tests("MachineService", ["GuestProtocol", "Hypervisors", "JSON", "MachineRuntime", "Model", "Node", "System"]),
   library(
     "MachineCommands", in: "Sources/Machines",
@@ -355,15 +372,11 @@ let agents: [Module] = [
     ]),
   tests("AgentRuntime", ["JSON", "PythonPeer", "System"]), tests("Egress", ["PythonPeer"]),
   tests("AgentService", ["JSON", "Model", "PythonPeer"]),
-  Module(
-    name: "AgentScenarioTests", path: "Tests/AgentScenarioTests", kind: .test,
-    dependencies: ["PythonPeer", "aether", "aetherd"], runs: ["aether-agent"]),
-  // Static, since it runs in any image; sanitizers need the dynamic loader.
+  // Static, since it runs in any image.
   Module(
     name: "aether-agent", path: "Sources/Agents/aether-agent", kind: .executable,
     dependencies: ["AgentRuntime", "JSON", "System"],
-    linker: Context.environment["AETHER_TEST_FLAGS"]?.contains("--sanitize") == true
-      ? [] : [.unsafeFlags(["-static-executable"])]),
+    linker: isSanitized ? [] : [.unsafeFlags(["-static-executable"])]),
 ]
 
 // MARK: Swarm: members that agree though some of them lie
@@ -373,9 +386,6 @@ let swarm: [Module] = [
     "Governance", in: "Sources/Swarm", ["Bytes", "Consensus", "Crypto", "JSON", "Model"],
     resources: [.embedInCode("Contract")]),
   tests("Governance", ["Consensus", "Crypto", "JSON", "Model", "Replication"]),
-  Module(
-    name: "SwarmScenarioTests", path: "Tests/SwarmScenarioTests", kind: .test,
-    dependencies: ["PythonPeer", "aether", "aetherd"], runs: ["aether-agent"]),
   library(
     "SwarmService", in: "Sources/Swarm",
     [
@@ -414,7 +424,7 @@ let automata: [Module] = [
     "AutomatonTools", in: "Sources/Automata",
     ["Automata", "AutomatonAnalysis", "AutomatonFiles", "AutomatonRuns", "Calendar", "JSON", "YAML"]),
   library("AutomataHost", in: "Sources/Automata", ["Automata", "Bytes", "JSON", "Logging", "Net", "System"]),
-  tests("AutomataHost", ["Automata", "AutomatonFiles", "AutomatonRuns", "System"]),
+  tests("AutomataHost", ["Automata", "AutomatonFiles", "AutomatonRuns", "PythonPeer", "System"]),
   library(
     "AutomatonService", in: "Sources/Automata",
     [
@@ -525,7 +535,7 @@ let host: [Module] = [
     resources: [.embedInCode("Contract")]),
   library(
     "HostCommands", in: "Sources/Host",
-    ["Arguments", "Client", "Crypto", "HostPackages", "JSON", "Model", "Packages", "Version"]),
+    ["Arguments", "Client", "Crypto", "HostPackages", "JSON", "Linux", "Model", "Packages", "System", "Version"]),
 ]
 
 // MARK: Images: root file systems and how to start them
@@ -579,7 +589,7 @@ let routes: [Module] = [
 let cluster: [Module] = [
   library(
     "Scheduler", in: "Sources/Cluster", ["ClusterAPI", "Control", "Gateway", "JSON", "Logging", "Model", "Store"]),
-  tests("Scheduler", ["ClusterAPI", "JSON", "Model", "Store"]),
+  tests("Scheduler", ["ClusterAPI", "JSON", "Model", "PythonPeer", "Store"]),
   library("NodeProtocol", in: "Sources/Cluster", ["GRPC", "Protobuf"], plugins: ["ProtobufGenerator"]),
   library(
     "ClusterService", in: "Sources/Cluster",
@@ -591,9 +601,6 @@ let cluster: [Module] = [
     ], resources: [.embedInCode("Contract")]),
   tests("ClusterService", ["HTTP", "HTTPServer", "JSON", "Model", "PythonPeer", "Store", "System"]),
   library("ClusterCommands", in: "Sources/Cluster", ["Arguments", "Client", "JSON", "Model"]),
-  Module(
-    name: "ClusterScenarioTests", path: "Tests/ClusterScenarioTests", kind: .test,
-    dependencies: ["PythonPeer", "aether", "aetherd"]),
 ]
 
 // MARK: Kubernetes: a cluster of theirs as a node
@@ -613,7 +620,7 @@ let kubernetes: [Module] = [
       "JSONRPC", "KubernetesClient", "Linux", "Logging", "Model", "Net", "Node", "NodeAPI", "Secrets", "Store",
       "System", "Tunnels", "WebSocket",
     ]),
-  tests("KubernetesService", ["Crypto", "JSON", "KubernetesClient", "Model", "Store"]),
+  tests("KubernetesService", ["Crypto", "JSON", "KubernetesClient", "Model", "PythonPeer", "Store"]),
 ]
 
 // MARK: Compose: applications in the files of Docker Compose
@@ -752,9 +759,6 @@ let devices: [Module] = [
       "Arguments", "Client", "Crypto", "DeviceAgent", "DeviceModel", "FirmwareFiles", "HTTPClient", "JSON", "Linux",
       "Model", "Net", "System", "Version",
     ]),
-  Module(
-    name: "DeviceScenarioTests", path: "Tests/DeviceScenarioTests", kind: .test,
-    dependencies: ["PythonPeer", "aether", "aetherd"]),
 ]
 
 // MARK: Console: the pages in the browser, and their sessions
@@ -765,8 +769,7 @@ let console: [Module] = [
     "ConsoleService", in: "Sources/Console",
     [
       "Bytes", "CConsoleSite", "Compression", "Control", "Crypto", "Gateway", "HTTP", "HTTPClient", "HTTPServer",
-      "Identity",
-      "JSON", "Logging", "Model", "Net", "Store", "System",
+      "Identity", "JSON", "Linux", "Logging", "Model", "Net", "Store", "System",
     ], resources: [.embedInCode("Contract")]),
   tests("ConsoleService", ["Gateway", "JSON", "Model"]),
   library("ConsoleCommands", in: "Sources/Console", ["Arguments", "Client", "JSON", "Model"]),
@@ -786,8 +789,8 @@ let mcp: [Module] = [
 // MARK: Programs
 
 let programs: [Module] = [
-  executable(
-    "aetherd", in: "Sources",
+  program(
+    "aetherd",
     [
       "AgentService", "AppService", "Arguments", "AuraeAPI", "AutomatonService", "CLinux", "CellService", "Control",
       "Discovery",
@@ -798,26 +801,27 @@ let programs: [Module] = [
       "MCPService", "BuildService", "CRIService", "RouteService", "VolumeService", "ClusterService",
       "KubernetesService", "Etcd", "EtcdStore",
     ]),
-  executable(
-    "aether", in: "Sources",
-    ["Arguments", "Client", "HTTPClient", "JSON", "Model", "Version"]
+  program(
+    "aether", ["AetherCommands", "Arguments", "Client", "HTTPClient", "JSON", "Model", "Version"], exclude: ["Commands"]
+  ),
+  Module(
+    name: "AetherCommands", path: "Sources/aether/Commands", kind: .library,
+    dependencies: ["Arguments", "Client", "JSON", "Model"]
       + [
         "AgentCommands", "AppCommands", "AutomatonCommands", "CellCommands", "HostCommands", "ImageCommands",
         "MachineCommands", "SecretCommands", "SwarmCommands", "AlertCommands", "JobCommands", "ConsoleCommands",
         "DeviceCommands", "MCPCommands", "ComposeCommands", "VolumeCommands", "ClusterCommands",
       ]),
-  tests(
-    "aether",
-    [
-      "AppCommands", "AppFormat", "Arguments", "Automata", "AutomatonAnalysis", "AutomatonCommands", "AutomatonFiles",
-      "Bytes", "CellCommands", "Client", "JSON", "Model", "NodeClient", "YAML",
+  Module(
+    name: "aetherTests", path: "Tests/aetherTests", kind: .test,
+    dependencies: [
+      "AetherCommands", "AppCommands", "AppFormat", "Arguments", "Automata", "AutomatonAnalysis", "AutomatonCommands",
+      "AutomatonFiles",
+      "Bytes", "CellCommands", "Client", "JSON", "Model", "NodeClient", "PythonPeer", "YAML",
     ]),
   Module(
     name: "EndToEndTests", path: "Tests/EndToEndTests", kind: .test,
-    dependencies: ["AppFormat", "HTTPClient", "JSON", "PythonPeer", "TestAuthority", "aether", "aetherd"]),
-  Module(
-    name: "ConsoleTests", path: "Tests/ConsoleTests", kind: .test, dependencies: ["PythonPeer", "aether", "aetherd"],
-    runs: ["aether-agent"]),
+    dependencies: ["AppFormat", "HTTPClient", "JSON", "PythonPeer", "TestAuthority", "Version"]),
 ]
 
 // MARK: Benchmarks, and what several tests share
@@ -861,6 +865,17 @@ let modules =
   + secrets + jobs + alerts + wires + devices + console + mcp
   + programs
   + tools
+  // Only scripts/fuzz links libFuzzer.
+  + (Context.environment["AETHER_ONLY"] == "aether-fuzz"
+    ? [executable("aether-fuzz", in: "Tests/Programs", ["CoAP", "Containerfile", "DataItems", "JSON", "YAML"])] : [])
+
+/// Modules that every request, tick or packet passes through. Debug builds, which `make run` and the tests use, optimise
+/// them too, and keep their assertions.
+let optimisedInDebug: Set = [
+  "Bytes", "System", "JSON", "YAML", "Arguments", "Logging", "Linux", "Crypto", "Net", "HTTP", "HTTPServer",
+  "WebSocket",
+  "RocksDB", "Model", "Store", "Telemetry", "RouteService", "Script", "Automata", "MicroWasm", "Consensus", "Flash",
+]
 
 extension Module {
   var target: Target {
@@ -871,6 +886,9 @@ extension Module {
       // Dynamic checks of exclusive access cost an eighth of a request; debug builds and all tests keep them.
       swift.append(.unsafeFlags(["-enforce-exclusivity=unchecked"], .when(configuration: .release)))
     }
+    if optimisedInDebug.contains(name), !isSanitized {
+      swift.append(.unsafeFlags(["-O", "-assert-config", "Debug"], .when(configuration: .debug)))
+    }
     let plugins = plugins.map { Target.PluginUsage(stringLiteral: $0) }
     switch kind {
     case .library:
@@ -879,10 +897,13 @@ extension Module {
         swiftSettings: swift, linkerSettings: linker, plugins: plugins)
     case .executable, .tool:
       return .executableTarget(
-        name: name, dependencies: dependencies, path: path, swiftSettings: swift, linkerSettings: linker,
-        plugins: plugins)
+        name: name, dependencies: dependencies, path: path, exclude: exclude, swiftSettings: swift,
+        linkerSettings: linker, plugins: plugins)
     case .c:
-      return .target(name: name, dependencies: dependencies, path: path)
+      let settings: [CSetting] = [
+        .define("AETHER_RELEASE", .when(configuration: .release)), .unsafeFlags(["-O2"], .when(configuration: .debug)),
+      ]
+      return .target(name: name, dependencies: dependencies, path: path, cSettings: settings)
     case .system(let pkgConfig, let apt):
       return .systemLibrary(
         name: name, path: path, pkgConfig: pkgConfig, providers: apt.map { [.apt([$0])] })
@@ -891,7 +912,8 @@ extension Module {
         FileManager.default.fileExists(atPath: "\(Context.packageDirectory)/\(path)/\($0)")
       }
       return .testTarget(
-        name: name, dependencies: dependencies, path: path, exclude: data, swiftSettings: swift, plugins: plugins)
+        name: name, dependencies: dependencies, path: path, exclude: data, swiftSettings: swift,
+        linkerSettings: [.unsafeFlags(["-use-ld=lld"])], plugins: plugins)
     case .plugin:
       return .plugin(
         name: name, capability: .buildTool(), dependencies: dependencies, path: path)

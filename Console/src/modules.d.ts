@@ -3,10 +3,6 @@ declare module "*.svg" {
   const base64: string;
   export default base64;
 }
-declare module "*.wasm" {
-  const url: string;
-  export default url;
-}
 declare module "*.yaml" {
   const text: string;
   export default text;

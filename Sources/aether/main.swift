@@ -1,3 +1,4 @@
+import AetherCommands
 import Client
 import Arguments
 import Glibc

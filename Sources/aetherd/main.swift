@@ -100,7 +100,7 @@ enum Program {
         try await Daemon.endWork(try Configuration(arguments))
         return 0
       },
-      SpawnCommand.command,
+      SpawnCommand.command, Doctor.command,
       Command("version", "Print the version") { _ in
         printOut("aetherd \(Version.current)")
         return 0

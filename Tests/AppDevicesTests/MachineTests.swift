@@ -16,7 +16,7 @@ import Testing
   /// Takes 20 s in emulation on an idle machine.
   static let timeoutSeconds = 600
 
-  @Test(.enabled(if: isPossible)) func drivesKernelDevices() throws {
+  @Test(.enabled(if: isPossible, "needs amd64 and a build without sanitizers")) func drivesKernelDevices() throws {
     let folder = try Folder()
     let package = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
       .deletingLastPathComponent()

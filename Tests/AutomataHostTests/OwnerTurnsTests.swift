@@ -1,4 +1,5 @@
 import Automata
+import PythonPeer
 import Testing
 
 @testable import AutomataHost
@@ -23,7 +24,7 @@ import Testing
   }
 
   @Test func timeIsSharedEquallyBetweenOwners() {
-    var numbers = SystemRandomNumberGenerator()
+    var numbers = SeededNumbers.forTest("timeIsSharedEvenly")
     let seed = numbers.next() % 1_000_000
     print("timeIsSharedEvenly: seed \(seed)")
     var state = seed | 1

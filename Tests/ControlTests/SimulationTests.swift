@@ -3,6 +3,7 @@
 import Foundation
 import JSON
 import Model
+import PythonPeer
 import Testing
 
 @testable import Control
@@ -10,14 +11,9 @@ import Testing
 /// After any sequence of faults, the system converges: the node has exactly the declared resources, and nothing changes
 /// any more.
 ///
-/// `AETHER_SEED` repeats one seed, `AETHER_SEEDS` sets the number of seeds instead of 8.
+/// `AETHER_SEED` sets the first seed, `AETHER_SEEDS` sets the number of seeds instead of 8.
 @Suite struct SimulationTests {
-  static let seeds: [UInt64] = {
-    let environment = ProcessInfo.processInfo.environment
-    if let seed = environment["AETHER_SEED"].flatMap({ UInt64($0) }) { return [seed] }
-    let count = environment["AETHER_SEEDS"].flatMap { Int($0) } ?? 8
-    return (0..<max(1, count)).map { $0 == 0 ? 1 : UInt64.random(in: 1...1_000_000_000) }
-  }()
+  static let seeds = SeededNumbers.seeds(count: 8)
 
   @Test(arguments: [Simulation.Weather.storm, .fog], seeds)
   func convergesAfter(_ weather: Simulation.Weather, _ seed: UInt64) async throws {

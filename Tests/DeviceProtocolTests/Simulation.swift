@@ -10,10 +10,7 @@ import Testing
 /// `AETHER_SEEDS`, or 8.
 let seedCount = ProcessInfo.processInfo.environment["AETHER_SEEDS"].flatMap { Int($0) } ?? 8
 
-/// `AETHER_SEED` alone, or new ones.
-let seeds: [UInt64] =
-  ProcessInfo.processInfo.environment["AETHER_SEED"].flatMap { UInt64($0) }.map { [$0] }
-  ?? (0..<seedCount).map { _ in .random(in: 0...9_999_999) }
+let seeds = SeededNumbers.seeds(count: 8)
 
 /// The real cipher with repeatable random numbers.
 final class SeededCryptography: DeviceCryptography {

@@ -3,6 +3,7 @@ import JSON
 import PythonPeer
 import TestAuthority
 import Testing
+import Version
 
 /// Updates of the daemon: packages created by the command line, downloaded with TLS, into a daemon that starts with
 /// another version.
@@ -85,9 +86,9 @@ import Testing
     let site = try Site()
     defer { site.end() }
     let aether = site.aether
-    let url = try site.pack("0.2.0", program: Site.program)
+    let url = try site.pack("9.2.0", program: Site.program)
     try await site.start()
-    #expect(try site.state() == "0.1.0 idle")
+    #expect(try site.state() == "\(Version.current) idle")
     // Disabled without a key.
     let off = try aether.run("host", "update", "apply", url)
     #expect(off.status == 6 && off.errors.contains("has no key"), "\(off)")
@@ -107,28 +108,30 @@ import Testing
       "login", "--dev", "--admin", "--server", aether.server, "--ca", aether.authority, "--user", "ada")
 
     let applied = try aether.run("host", "update", "apply", url)
-    #expect(applied.output == "running 0.1.0; 0.2.0 is ready for the daemon's next start\n", "\(applied) \(aether.log)")
+    #expect(
+      applied.output == "running \(Version.current); 9.2.0 is ready for the daemon's next start\n",
+      "\(applied) \(aether.log)")
     #expect(try site.executable() == Site.program)
     try aether.apply("kind: Cell\nmetadata: {name: kept}\nspec: {}\n")
 
     aether.stop()
     try await site.start()
-    #expect(try site.state() == "0.2.0 onTrial")
+    #expect(try site.state() == "9.2.0 onTrial")
     #expect(try site.executable().hasPrefix(aether.root + "/host/versions/"))
     // It has the same state and the same address.
     #expect(try aether.run("get", "cell", "kept").status == 0)
     let confirmed = try aether.run("host", "update", "confirm")
-    #expect(confirmed.output == "running 0.2.0; 0.2.0 is confirmed\n", "\(confirmed)")
+    #expect(confirmed.output == "running 9.2.0; 9.2.0 is confirmed\n", "\(confirmed)")
 
     // Also after the process was killed.
     aether.kill()
     try await site.start()
-    #expect(try site.state() == "0.2.0 confirmed")
+    #expect(try site.state() == "9.2.0 confirmed")
     let back = try aether.run("host", "update", "rollback")
-    #expect(back.output == "running 0.2.0; 0.2.0 was rolled back: it was rolled back manually\n", "\(back)")
+    #expect(back.output == "running 9.2.0; 9.2.0 was rolled back: it was rolled back manually\n", "\(back)")
     aether.stop()
     try await site.start()
-    #expect(try site.state() == "0.1.0 rolledBack")
+    #expect(try site.state() == "\(Version.current) rolledBack")
     #expect(try site.executable() == Site.program)
     #expect(try aether.run("host", "update", "rollback").errors.contains("there is no previous version"))
     #expect(try FileManager.default.contentsOfDirectory(atPath: aether.root + "/host/versions").isEmpty)
@@ -141,22 +144,22 @@ import Testing
     try site.trustKey()
     try await site.start()
     // A version that exits immediately.
-    #expect(try aether.run("host", "update", "apply", try site.pack("0.2.0", program: "/bin/false")).status == 0)
+    #expect(try aether.run("host", "update", "apply", try site.pack("9.2.0", program: "/bin/false")).status == 0)
     aether.stop()
     let tried = try Installation.run(Site.program, ["run", "--root", aether.root])
     #expect(tried.status == 1 && tried.errors.isEmpty, "\(tried)")
     try await site.start()
-    #expect(try site.state() == "0.1.0 rolledBack")
-    #expect(try aether.run("host", "update", "status").output.contains("0.2.0 was rolled back: it was started but not"))
+    #expect(try site.state() == "\(Version.current) rolledBack")
+    #expect(try aether.run("host", "update", "status").output.contains("9.2.0 was rolled back: it was started but not"))
 
     // A version that works, but is killed before it was confirmed.
-    #expect(try aether.run("host", "update", "apply", try site.pack("0.3.0", program: Site.program)).status == 0)
+    #expect(try aether.run("host", "update", "apply", try site.pack("9.3.0", program: Site.program)).status == 0)
     aether.stop()
     try await site.start()
-    #expect(try site.state() == "0.3.0 onTrial")
+    #expect(try site.state() == "9.3.0 onTrial")
     aether.kill()
     try await site.start()
-    #expect(try site.state() == "0.1.0 rolledBack")
+    #expect(try site.state() == "\(Version.current) rolledBack")
   }
 
   @Test func aVersionThatWorksIsConfirmedByItself() async throws {
@@ -164,11 +167,11 @@ import Testing
     defer { site.end() }
     try site.trustKey()
     try await site.start()
-    let url = try site.pack("0.2.0", program: Site.program)
+    let url = try site.pack("9.2.0", program: Site.program)
     #expect(try site.aether.run("host", "update", "apply", url).status == 0)
     site.aether.stop()
     try await site.start()
-    try await site.aether.wait("it is confirmed") { try site.state() == "0.2.0 confirmed" }
+    try await site.aether.wait("it is confirmed") { try site.state() == "9.2.0 confirmed" }
   }
 
   @Test func whatMayNotRunIsRefused() async throws {
@@ -184,32 +187,32 @@ import Testing
     }
     _ = try aether.run("app", "keygen", site.folder + "/other.pem")
     #expect(
-      try refusal(try site.pack("0.2.0", program: Site.program, key: "other.pem")).contains("no trusted key made"))
+      try refusal(try site.pack("9.2.0", program: Site.program, key: "other.pem")).contains("no trusted key made"))
     // The same program for another architecture.
     let foreign = aether.root + "/foreign"
     var bytes = try Data(contentsOf: URL(fileURLWithPath: Site.program))
     bytes[18] = bytes[18] == 62 ? 183 : 62
     try bytes.write(to: URL(fileURLWithPath: foreign))
     try FileManager.default.setAttributes([.posixPermissions: 0o755], ofItemAtPath: foreign)
-    #expect(try refusal(try site.pack("0.2.1", program: foreign)).contains("this machine is"))
-    #expect(try refusal(try site.pack("0.0.9", program: Site.program)).contains("older than 0.1.0"))
+    #expect(try refusal(try site.pack("9.2.1", program: foreign)).contains("this machine is"))
+    #expect(try refusal(try site.pack("0.0.9", program: Site.program)).contains("older than \(Version.current)"))
     #expect(try refusal("\(site.server.address)/none").contains("status 404"))
     let plain = try aether.run("host", "update", "apply", "http://127.0.0.1/x")
     #expect(plain.status == 3 && plain.errors.contains("an https:// address"), "\(plain)")
-    #expect(try site.state() == "0.1.0 failed")
+    #expect(try site.state() == "\(Version.current) failed")
 
     // An interrupted download resumes where it ended, even in the next daemon.
-    let url = try site.pack("0.2.2", program: Site.program)
-    try "10000000".write(toFile: site.folder + "/0.2.2.cut", atomically: true, encoding: .utf8)
+    let url = try site.pack("9.2.2", program: Site.program)
+    try "10000000".write(toFile: site.folder + "/9.2.2.cut", atomically: true, encoding: .utf8)
     var requests: [String] = []
-    #expect(try refusal(url).contains("0.2.2"))
+    #expect(try refusal(url).contains("9.2.2"))
     aether.kill()
-    try FileManager.default.removeItem(atPath: site.folder + "/0.2.2.cut")
+    try FileManager.default.removeItem(atPath: site.folder + "/9.2.2.cut")
     try await site.start()
-    #expect(try aether.run("host", "update", "apply", url).output.contains("0.2.2 is ready"))
-    while requests.filter({ $0.hasPrefix("/0.2.2") }).count < 6 { requests.append(try site.server.request()) }
-    #expect(requests.last == "/0.2.2 bytes=10000000-", "\(requests)")
-    #expect(requests.filter { $0 == "/0.2.2 -" }.count == 1, "\(requests)")
+    #expect(try aether.run("host", "update", "apply", url).output.contains("9.2.2 is ready"))
+    while requests.filter({ $0.hasPrefix("/9.2.2") }).count < 6 { requests.append(try site.server.request()) }
+    #expect(requests.last == "/9.2.2 bytes=10000000-", "\(requests)")
+    #expect(requests.filter { $0 == "/9.2.2 -" }.count == 1, "\(requests)")
   }
 
   /// An app with the capability can do this, one without it cannot.
@@ -219,7 +222,7 @@ import Testing
     let aether = site.aether
     try site.trustKey()
     try await site.start()
-    let url = try site.pack("0.2.0", program: Site.program)
+    let url = try site.pack("9.2.0", program: Site.program)
     let source = """
       #define IMPORT(name) __attribute__((import_module("env"), import_name(name)))
       IMPORT("printf_native") int say(const char *text);

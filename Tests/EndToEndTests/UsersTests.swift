@@ -6,7 +6,7 @@ import Testing
 /// Users of one daemon cannot affect each other.
 @Suite(.serialized) struct UsersTests {
   /// An error about a quota names it; existing workloads keep running.
-  @Test func quotasAreNamed() async throws {
+  @Test(.enabled(if: geteuid() == 0, "needs root")) func quotasAreNamed() async throws {
     let aether = try Installation()
     defer { aether.remove() }
     try await aether.start(onExit: "keep")
@@ -50,7 +50,6 @@ import Testing
   /// Other accounts of the machine can read only certificates in the state directory.
   private func othersReadNothing(_ aether: Installation) throws {
     #expect(try aether.run("quota").status == 0)
-    guard geteuid() == 0 else { return }
     let found = try Installation.run(
       "/usr/bin/setpriv",
       ["--reuid=65534", "--regid=65534", "--clear-groups", "/usr/bin/find", aether.root, "-type", "f", "-readable"])

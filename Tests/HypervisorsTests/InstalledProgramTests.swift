@@ -26,7 +26,7 @@ import Testing
     }
   }
 
-  @Test(.enabled(if: Firecracker().path != nil)) func firecracker() throws {
+  @Test(.enabled(if: Firecracker().path != nil, "Firecracker is not installed")) func firecracker() throws {
     let driver = Firecracker()
     try run(driver) { sockets, moved in
       // The tap device would be opened at once, which needs privileges.
@@ -40,7 +40,9 @@ import Testing
   }
 
   /// It opens KVM before it serves its API.
-  @Test(.enabled(if: CloudHypervisor().path != nil && access("/dev/kvm", R_OK | W_OK) == 0))
+  @Test(
+    .enabled(
+      if: CloudHypervisor().path != nil && access("/dev/kvm", R_OK | W_OK) == 0, "needs Cloud Hypervisor and KVM"))
   func cloudHypervisor() throws {
     let driver = CloudHypervisor()
     try run(driver) { sockets, moved in

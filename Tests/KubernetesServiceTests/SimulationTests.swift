@@ -2,14 +2,13 @@ import Foundation
 import JSON
 import KubernetesClient
 import Model
+import PythonPeer
 import Testing
 
 @testable import KubernetesService
 
 @Suite struct SimulationTests {
-  static let seeds =
-    ProcessInfo.processInfo.environment["AETHER_SEED"].flatMap { UInt64($0) }.map { [$0] }
-    ?? (0..<8).map { _ in .random(in: 0..<1_000_000_000) }
+  static let seeds = SeededNumbers.seeds(count: 8)
 
   /// Users, kubelets and vandals act while watches lag, writes fail or lose their answers, and the daemon is killed.
   @Test(arguments: seeds) func whateverHappensItEndsAsDeclared(seed: UInt64) {

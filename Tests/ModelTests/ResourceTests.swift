@@ -1,4 +1,5 @@
 import JSON
+import PythonPeer
 import Testing
 
 @testable import Model
@@ -50,7 +51,7 @@ import Testing
     #expect(Timestamp(milliseconds: 0).description == "1970-01-01T00:00:00.000Z")
     #expect(Timestamp(milliseconds: 951_782_400_000).description == "2000-02-29T00:00:00.000Z")
     #expect(Timestamp(milliseconds: -1).description == "1969-12-31T23:59:59.999Z")
-    var generator = SystemRandomNumberGenerator()
+    var generator = SeededNumbers.forTest("timestamps")
     for _ in 0..<2000 {
       let time = Timestamp(milliseconds: Int64.random(in: -60_000_000_000_000...200_000_000_000_000, using: &generator))
       #expect(Timestamp(time.description) == time)

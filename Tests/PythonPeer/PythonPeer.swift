@@ -119,3 +119,12 @@ extension SeededNumbers {
     return bytes
   }
 }
+
+extension SeededNumbers {
+  /// Consecutive seeds from `AETHER_SEED` on, or from a new one: as many as `AETHER_SEEDS` says, otherwise `count`.
+  public static func seeds(count: Int) -> [UInt64] {
+    let environment = ProcessInfo.processInfo.environment
+    let first = environment["AETHER_SEED"].flatMap { UInt64($0) } ?? .random(in: 1...1_000_000_000)
+    return (0..<max(1, environment["AETHER_SEEDS"].flatMap { Int($0) } ?? count)).map { first &+ UInt64($0) }
+  }
+}

@@ -1,18 +1,14 @@
 import Foundation
 import JSON
 import Model
+import PythonPeer
 import Testing
 
 @testable import RolloutService
 
-/// `AETHER_SEED` repeats one seed, `AETHER_SEEDS` sets the number of seeds instead of 3.
+/// `AETHER_SEED` sets the first seed, `AETHER_SEEDS` sets the number of seeds instead of 3.
 @Suite struct SimulationTests {
-  static let seeds: [UInt64] = {
-    let environment = ProcessInfo.processInfo.environment
-    if let seed = environment["AETHER_SEED"].flatMap({ UInt64($0) }) { return [seed] }
-    return (0..<max(1, environment["AETHER_SEEDS"].flatMap { Int($0) } ?? 3)).map { _ in .random(in: 1...1_000_000_000)
-    }
-  }()
+  static let seeds = SeededNumbers.seeds(count: 3)
   private static let staged: JSON = ["stages": ["1%", "10%", "100%"]]
 
   /// One device in a hundred lies or is silent.

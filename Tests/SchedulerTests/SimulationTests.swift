@@ -2,6 +2,7 @@ import ClusterAPI
 import Foundation
 import JSON
 import Model
+import PythonPeer
 import Testing
 
 @testable import Scheduler
@@ -18,9 +19,7 @@ private struct Generator: RandomNumberGenerator {
 
 /// Random declarations, losses and drains, with steps that are late or fail, and changes of leader.
 @Suite struct SimulationTests {
-  static let seeds: [UInt64] =
-    ProcessInfo.processInfo.environment["AETHER_SEED"].flatMap { UInt64($0) }.map { [$0] }
-    ?? (0..<8).map { _ in .random(in: 0..<1_000_000_000) }
+  static let seeds = SeededNumbers.seeds(count: 8)
 
   @Test(arguments: seeds) func everythingEndsUpTogetherAndNoDataIsLeftBehind(seed: UInt64) {
     print("AETHER_SEED=\(seed)")

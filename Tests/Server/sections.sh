@@ -8,12 +8,17 @@ install_package() {
   check "members of the group need none, others do" '
     ! as user aether get cells && usermod -aG aether user && as user aether get cells && gpasswd -d user aether'
   check "a user comes in with a token, until it is revoked" '
-    aether user add ada && aether user token ada --for 30d >/srv/token
+    aether user add ada
+    aether user token ada --for 30d >/srv/token
     as user aether login --server https://127.0.0.1:7443 --token - </srv/token && as user aether get cells &&
       aether user revoke ada && ! as user aether get cells'
   rm -r /home/user/.aether
   # This package is made without the guest; Tests/Server/machines.sh has the whole one.
-  check "the server can do everything" '! aetherd features | grep -v "^machines .* no guest image" | grep -w no'
+  check "the server can do everything" '
+    features=$(aetherd features)
+    grep "^cgroups  *yes" <<<"$features"
+    ! grep -v "^machines .* no guest image" <<<"$features" | grep -w no'
+  check "aether doctor finds no fault" 'aether doctor >/srv/doctor; grep "^ok  *cgroups  *v2" /srv/doctor'
   check "the manual has both programs" 'man aether | grep -q "aether apply" && man aetherd | grep -q "aetherd backup"'
   check "bash completes commands" '
     . /usr/share/bash-completion/completions/aether
@@ -27,7 +32,8 @@ run_work() {
   check "a process runs" 'aether wait process hello/web --for phase=Running --timeout 60s'
   check "its port answers" 'curl -sS --retry 30 --retry-all-errors --retry-delay 1 http://127.0.0.1:8088/'
   check "exec gives output and status" '
-    output=$(aether exec hello -- sh -c "echo out; exit 3"); [ $? = 3 ] && [ "$output" = out ]'
+    output=$(aether exec hello -- sh -c "echo out; exit 3") || echo "$?" >/srv/status
+    [ "$(</srv/status)" = 3 ] && [ "$output" = out ]'
   check "exec with a terminal" 'script -qec "aether exec -it hello -- tty" /dev/null | grep /dev/pts'
   check "a cell has its limits" '[ "$(aether exec hello -- cat /sys/fs/cgroup/memory.max)" = 134217728 ]'
   check "a process that takes too much memory is ended" '
@@ -60,8 +66,10 @@ run_image() {
   check "it runs Redis with its data on a mount" 'run_redis && redis set answer 42 && grep -r answer /srv/redis'
   check "the kernel reports its events" '
     aether events -f --cell cache >/srv/events 2>&1 &
-    timeout 120 bash -c "until grep signals /srv/events; do sleep 0.5; done" && aether exec cache -- sh -c "kill -USR1 \$\$"
-    timeout 60 bash -c "until grep \"exit sh SIGUSR1\" /srv/events; do sleep 0.5; done"; kill $!
+    trap "kill $!" EXIT
+    eventually 120 "grep signals /srv/events"
+    fails aether exec cache -- sh -c "kill -USR1 \$\$"
+    eventually 60 "grep \"exit sh SIGUSR1\" /srv/events"
     grep "signal sh SIGUSR1" /srv/events'
   cache=$(pid cache/main)
 }
@@ -136,8 +144,10 @@ found_swarm() {
       aether swarm vote grants 1 approve && aether swarm vote grants 1 approve && aether swarm wait grants 1 --timeout 3m'
   # The members first have to find each other again.
   check "it signs a receipt after a restart" '
-    systemctl restart aetherd && for _ in {1..6}; do aether swarm receipt grants 1 >/srv/receipt && break; done &&
-      aether swarm verify - </srv/receipt | grep executed'
+    systemctl restart aetherd
+    eventually 120 "aether swarm status grants"
+    aether swarm receipt grants 1 >/srv/receipt
+    aether swarm verify - </srv/receipt | grep executed'
   aether delete swarm/grants cell/air automaton/grants-budget >/dev/null
 }
 
@@ -197,12 +207,14 @@ enrol_device() {
 keep_work() {
   # systemd rewrites the controllers of the cgroups that it manages.
   check "limits survive a reload of systemd" '
-    systemctl daemon-reload && systemd-run --quiet --wait -p MemoryMax=64M -p CPUQuota=50% true
+    systemctl daemon-reload
+    systemd-run --quiet --wait -p MemoryMax=64M -p CPUQuota=50% true
     [ "$(aether exec hello -- cat /sys/fs/cgroup/memory.max)" = 134217728 ]'
   check "work survives systemctl restart" 'systemctl restart aetherd && aether get cells && same'
   check "work survives kill -9" '
     kill -9 "$(systemctl show -p MainPID --value aetherd)"
-    until systemctl is-active aetherd && aether get cells; do sleep 0.5; done && same'
+    eventually 300 "systemctl is-active aetherd && aether get cells"
+    same'
   check "its port answers after that" 'curl -sS --retry 30 --retry-all-errors --retry-delay 1 http://127.0.0.1:8088/'
 }
 
@@ -230,6 +242,7 @@ ordinary_user() {
   check "the user's port answers" 'curl -sS --retry 30 --retry-all-errors --retry-delay 1 http://127.0.0.1:8089/'
   user_web=$(as user aether get processes | awk '$1 == "hello/web" {print $3}')
   check "the user's work survives a restart of his daemon" '
+    [ -n "$user_web" ]
     as user systemctl --user restart aetherd
     [ "$(as user aether get processes | awk "\$1 == \"hello/web\" {print \$3}")" = "$user_web" ]'
   check "the user deletes it" 'as user aether delete -f /home/user/rootless.yaml'
@@ -283,7 +296,8 @@ remove_package() {
     dpkg -i ./newer.deb && aether wait process hello/web --for phase=Running --timeout 60s'
   check "purge leaves nothing" '
     apt-get purge -qy aether
-    ! ls -d /var/lib/aether /run/aether /etc/aether /usr/lib/aether 2>/dev/null && ! getent group aether'
+    for folder in /var/lib/aether /run/aether /etc/aether /usr/lib/aether; do fails ls -d "$folder"; done
+    ! getent group aether'
 }
 
 # An orderly shutdown; the last lines come from a service that ends after aetherd.

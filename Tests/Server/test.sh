@@ -4,19 +4,7 @@
 cd "$(dirname "$0")" || exit 1
 export DEBIAN_FRONTEND=noninteractive
 examples=/usr/share/doc/aether/examples
-failed=0
-
-# check NAME COMMAND: prints the command's output if it fails.
-check() {
-  local output
-  if output=$(eval "$2" 2>&1); then
-    echo "ok    $1"
-  else
-    echo "FAIL  $1"
-    sed 's/^/      /' <<<"$output" | tail -n 20
-    failed=1
-  fi
-}
+. ./check.sh
 # The pid of a process on the node. If it does not change, the process was not restarted.
 pid() { aether get processes | awk -v name="$1" '$1 == name && $2 == "Running" {print $3}'; }
 same() { [ -n "$web" ] && [ "$(pid hello/web)" = "$web" ]; }

@@ -8,7 +8,7 @@ import Testing
 @testable import CellCommands
 @testable import NodeClient
 @testable import Client
-@testable import aether
+@testable import AetherCommands
 
 /// `aether automaton graph` and `analyze`, as the document shows them.
 @Suite struct AnalysisCommandTests {

@@ -8,7 +8,7 @@ import Testing
 @testable import CellCommands
 @testable import NodeClient
 @testable import Client
-@testable import aether
+@testable import AetherCommands
 
 /// `aether app`: from nothing to a signed package, and what is said when something is wrong.
 @Suite struct AppCommandTests {

@@ -7,7 +7,7 @@ import Testing
 @testable import CellCommands
 @testable import NodeClient
 @testable import Client
-@testable import aether
+@testable import AetherCommands
 
 /// `aether app` on a node: what is refused before any daemon is asked, and manifests with files. What daemons answer is in the
 /// tests from end to end.

@@ -8,7 +8,7 @@ import Testing
 @testable import CellCommands
 @testable import NodeClient
 @testable import Client
-@testable import aether
+@testable import AetherCommands
 
 /// `aether automaton compile` and `decompile`: what they refuse. What they write is looked at by `AutomatonFileTests`.
 @Suite struct ArtifactCommandTests {

@@ -11,7 +11,7 @@ import Testing
 @testable import CellCommands
 @testable import NodeClient
 @testable import Client
-@testable import aether
+@testable import AetherCommands
 
 /// The commands that check automata in files and turn one form into another.
 @Suite struct AutomatonFileTests {

@@ -9,7 +9,7 @@ import Testing
 @testable import CellCommands
 @testable import NodeClient
 @testable import Client
-@testable import aether
+@testable import AetherCommands
 
 /// Serialized, because the tests share the environment variable with the path of the file.
 @Suite(.serialized) struct ContextTests {

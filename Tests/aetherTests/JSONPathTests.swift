@@ -8,7 +8,7 @@ import Testing
 @testable import CellCommands
 @testable import NodeClient
 @testable import Client
-@testable import aether
+@testable import AetherCommands
 
 /// Paths and times as entered by users of kubectl and docker.
 @Suite struct JSONPathTests {

@@ -5,7 +5,7 @@ import Testing
 @testable import CellCommands
 @testable import NodeClient
 @testable import Client
-@testable import aether
+@testable import AetherCommands
 
 @Suite struct LogPositionTests {
   @Test func aNewConnectionGoesOnWhereTheLostOneWas() {

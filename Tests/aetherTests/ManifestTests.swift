@@ -12,7 +12,7 @@ import Testing
 @testable import CellCommands
 @testable import NodeClient
 @testable import Client
-@testable import aether
+@testable import AetherCommands
 
 @Suite struct ManifestTests {
   private let scratch: Scratch

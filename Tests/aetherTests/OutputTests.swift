@@ -9,7 +9,7 @@ import YAML
 @testable import CellCommands
 @testable import NodeClient
 @testable import Client
-@testable import aether
+@testable import AetherCommands
 
 @Suite struct OutputTests {
   static func kind() throws -> KindDescription {

@@ -1,3 +1,4 @@
+import PythonPeer
 import Testing
 
 @testable import AppCommands
@@ -5,7 +6,7 @@ import Testing
 @testable import CellCommands
 @testable import NodeClient
 @testable import Client
-@testable import aether
+@testable import AetherCommands
 
 /// Untrusted text on its way to a terminal.
 @Suite struct PlainStreamTests {
@@ -42,8 +43,8 @@ import Testing
 
   /// Any bytes, split anywhere.
   @Test func anyBytesGiveText() {
-    var state: UInt64 = .random(in: 1 ... .max)
-    print("anyBytesGiveText: \(state)")
+    var numbers = SeededNumbers.forTest("anyBytesGiveText")
+    var state = numbers.next() | 1
     func next(_ count: Int) -> Int {
       state ^= state << 13
       state ^= state >> 7

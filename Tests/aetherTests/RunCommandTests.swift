@@ -7,7 +7,7 @@ import Testing
 @testable import CellCommands
 @testable import NodeClient
 @testable import Client
-@testable import aether
+@testable import AetherCommands
 
 /// `aether automaton run`: each option, what it refuses, and how it ends.
 @Suite struct RunCommandTests {

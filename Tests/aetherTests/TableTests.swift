@@ -7,7 +7,7 @@ import Testing
 @testable import CellCommands
 @testable import NodeClient
 @testable import Client
-@testable import aether
+@testable import AetherCommands
 
 @Suite struct TableTests {
   @Test func columnsAreAsWideAsTheirWidestCell() {

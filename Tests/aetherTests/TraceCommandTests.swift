@@ -9,7 +9,7 @@ import Testing
 @testable import CellCommands
 @testable import NodeClient
 @testable import Client
-@testable import aether
+@testable import AetherCommands
 
 /// `aether automaton replay` and `diff`.
 @Suite struct TraceCommandTests {

@@ -65,6 +65,12 @@ export function toast(text: string, tone: Tone = "good"): void {
   if (tone !== "bad") setTimeout(() => dismiss(id), tone === "good" ? 4000 : 12_000);
 }
 
+/** A message that stays until the next one replaces it; `undefined` removes it. */
+export function showProgress(text: string | undefined): void {
+  const others = toasts.get().filter((each) => each.id !== 0);
+  toasts.set(text === undefined ? others : [...others, { id: 0, tone: "warn", text }]);
+}
+
 /** A change that waits for approval has not failed. */
 export function awaitsApproval(error: unknown): boolean {
   return error instanceof ApiError && error.status === 423;

@@ -195,3 +195,14 @@ final class Agent: Sendable {
     }
   }
 }
+
+extension Agent {
+  /// Whether the sandbox is a machine, which loses what it has not written when its hypervisor is killed.
+  var ownsDisk: Bool { configuration.json["ownsDisk"] == true }
+
+  /// Called before an answer, which must not outlast the files that it tells of. Does nothing on a shared disk, where it
+  /// would write everybody's files.
+  func syncOwnDisk() throws {
+    if ownsDisk { try record.syncFileSystem() }
+  }
+}

@@ -73,10 +73,7 @@ final class Worker {
     } catch {
       (result, isError) = ("\(error)", true)
     }
-    // A result must not outlast the files that it tells of. On a shared disk this would write everybody's files.
-    if agent.configuration.json["ownsDisk"] == true, Tool.writing.contains(call["name"].text) {
-      try agent.record.syncFileSystem()
-    }
+    if Tool.writing.contains(call["name"].text) { try agent.syncOwnDisk() }
     try complete(call, result, isError: isError)
   }
 

@@ -30,6 +30,8 @@ public struct AgentSettings: ServiceSettings {
 
   public init() {}
 
+  public var listeners: [ServiceListener] { [ServiceListener("agents.listen", listen)].compactMap { $0 } }
+
   public mutating func read(_ section: JSON) throws(APIError) {
     var reader = try FieldReader(section, path: Self.section)
     func amount(_ field: String, _ unit: Quantity.Unit?, _ range: ClosedRange<Int64>, _ accepted: String)

@@ -39,6 +39,10 @@ public struct ClusterSettings: ServiceSettings {
 
   public init() {}
 
+  public var listeners: [ServiceListener] {
+    [ServiceListener("cluster.listen", listen.flatMap { try? SocketAddress(parsing: $0) })].compactMap { $0 }
+  }
+
   public mutating func read(_ section: JSON) throws(APIError) {
     var reader = try FieldReader(section, path: Self.section)
     func duration(_ field: String, _ range: ClosedRange<Int64>, _ accepted: String) throws(APIError) -> Duration? {

@@ -25,6 +25,11 @@ public struct ConsoleSettings: ServiceSettings {
 
   public init() {}
 
+  public var listeners: [ServiceListener] {
+    guard case .address(let address) = listen else { return [] }
+    return [ServiceListener("console.listen", address)].compactMap { $0 }
+  }
+
   public mutating func read(_ section: JSON) throws(APIError) {
     var reader = try FieldReader(section, path: Self.section)
     isEnabled = try reader.optionalBool("enabled") ?? true

@@ -1,15 +1,14 @@
 import CConsoleSite
-import Compression
 import HTTP
 import HTTPServer
-import JSON
+import Linux
 import Model
-import Synchronization
+import System
 
 /// The console's files: those in the program, or those of a folder.
 final class Site: Sendable {
   static let prefix = "/console/"
-  private static let pieceBytes = 64 << 10
+  private static let enginePath = "toolchain.wasm"
   private static let headers: HTTPHeaders = [
     "content-security-policy":
       "default-src 'self'; script-src 'self' 'wasm-unsafe-eval'; img-src 'self' blob: data:; object-src 'none'; "
@@ -19,22 +18,11 @@ final class Site: Sendable {
   ]
 
   private let folder: String?
-  /// The first line of the pack: see scripts/pack-console.
-  private let index: JSON
-  private let indexBytes: Int
-  /// For clients that accept no compression; at most the whole site.
-  private let unpacked = Mutex<[String: [UInt8]]>([:])
+  private let pages = Pack { console_site($0) }
+  private let embeddedEngine = Pack { console_engine($0) }
 
   init(folder: String?) {
     self.folder = folder
-    let line = Site.pack.prefix { $0 != 0x0A }
-    (index, indexBytes) = ((try? JSON.parse(Array(line))) ?? [:], line.count + 1)
-  }
-
-  private static var pack: UnsafeBufferPointer<UInt8> {
-    var size = 0
-    let start = console_site(&size)
-    return UnsafeBufferPointer(start: start, count: size)
   }
 
   /// - Returns: `nil` for a request that is not about the site.
@@ -46,9 +34,12 @@ final class Site: Sendable {
     guard request.path.hasPrefix(Site.prefix) else { return nil }
     let rest = PercentCoding.decode(request.path.dropFirst(Site.prefix.count))
     var response: HTTPResponse
-    if folder == nil, index["index.html"] == nil {
+    if folder == nil, !pages.contains("index.html") {
       response = .text(
         "This aetherd was built without its console. Run `make build`, and start it again.\n", status: .notFound)
+    } else if rest == Site.enginePath {
+      response = engine(request)
+      response.headers.set("cache-control", "no-cache")
     } else if let path = rest.map({ $0.isEmpty ? "index.html" : $0 }), let found = file(path, request) {
       response = found
       // The names of assets contain a hash of their content.
@@ -62,50 +53,19 @@ final class Site: Sendable {
   }
 
   private func file(_ path: String, _ request: HTTPRequestHead) -> HTTPResponse? {
-    if let folder { return try? StaticFiles(root: folder).response(to: request, path: path) }
-    guard let entry = index[path] else { return nil }
-    let coding = ["br", "gzip"].first { entry[$0] != nil && Site.accepts($0, request) }
-    let tag = "\"\(entry["hash"].text)-\(coding ?? "identity")\""
-    var headers: HTTPHeaders = ["etag": tag, "vary": "accept-encoding"]
-    if request.headers.contains("if-none-match", token: tag) {
-      return HTTPResponse(status: .notModified, headers: headers)
-    }
-    headers.set("content-type", ContentType.of(path))
-    if let coding {
-      headers.set("content-encoding", coding)
-      let place = place(entry[coding])
-      return HTTPResponse(headers: headers, body: Site.body(of: place) { Array(Site.pack[$0]) })
-    }
-    let known = unpacked.withLock { $0[path] }
-    guard
-      let content = known
-        ?? (try? Compression.unpack(Array(Site.pack[place(entry["gzip"])]), from: .gzip, size: Int(entry["size"].whole)))
-    else { return nil }
-    unpacked.withLock { $0[path] = content }
-    return HTTPResponse(headers: headers, body: Site.body(of: content.indices) { Array(content[$0]) })
+    guard let folder else { return pages.file(path, request) }
+    return try? StaticFiles(root: folder).response(to: request, path: path)
   }
 
-  private func place(_ offsetAndLength: JSON?) -> Range<Int> {
-    let start = indexBytes + Int(offsetAndLength.items.first.whole)
-    return start..<start + Int(offsetAndLength.items.last.whole)
-  }
-
-  /// In pieces, so that a client that does not read holds little memory.
-  private static func body(of range: Range<Int>, _ read: @escaping @Sendable (Range<Int>) -> [UInt8])
-    -> HTTPResponse.Body
-  {
-    .stream(length: range.count) { writer in
-      for start in stride(from: range.lowerBound, to: range.upperBound, by: pieceBytes) {
-        try await writer.write(read(start..<min(start + pieceBytes, range.upperBound)))
-      }
+  /// A debug build reads it from a file, since compiling it takes longer than anything else.
+  private func engine(_ request: HTTPRequestHead) -> HTTPResponse {
+    if let found = file(Site.enginePath, request) ?? embeddedEngine.file(Site.enginePath, request) { return found }
+    if let progress = PendingBuild("engine").progress {
+      return APIError(.unavailable, "building the studio's engine: \(progress)", retryAfterSeconds: 2).response
     }
-  }
-
-  /// RFC 9110 section 12.5.3: a weight of 0 means no.
-  private static func accepts(_ coding: String, _ request: HTTPRequestHead) -> Bool {
-    request.headers.values(of: "accept-encoding").flatMap { $0.split(separator: ",") }.contains { offer in
-      let parts = offer.lowercased().split { $0 == ";" || $0 == " " || $0 == "\t" }
-      return parts.first == coding[...] && !parts.contains { $0.hasPrefix("q=") && Double($0.dropFirst(2)) == 0 }
-    }
+    let places = ["../../console", "../lib/aether"].lazy.map { "\(Files.programFolder)/\($0)/engine.pack" }
+    let built = places.compactMap { try? Files.read($0, limit: 64 << 20) }.first
+    return Pack(built ?? []).file(Site.enginePath, request)
+      ?? APIError(.notFound, "the studio's engine has not been built; run `make console`").response
   }
 }

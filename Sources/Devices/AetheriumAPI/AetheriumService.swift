@@ -22,6 +22,8 @@ public struct AetheriumService: Service {
 
     public init() {}
 
+    public var listeners: [ServiceListener] { [ServiceListener("aetherium.listen", listen)].compactMap { $0 } }
+
     public mutating func read(_ section: JSON) throws(APIError) {
       var reader = try FieldReader(section, path: Self.section)
       if let text = try reader.optionalString("listen") {

@@ -61,6 +61,13 @@ public struct DeviceSettings: ServiceSettings {
 
   public init() {}
 
+  public var listeners: [ServiceListener] {
+    [
+      ServiceListener("devices.udp", udp, isUDP: true), ServiceListener("devices.coap", coap, isUDP: true),
+      ServiceListener("devices.websocket", websocket), ServiceListener("devices.tcp", tcp),
+    ].compactMap { $0 }
+  }
+
   public mutating func read(_ section: JSON) throws(APIError) {
     var reader = try FieldReader(section, path: Self.section)
     func address(_ name: String) throws(APIError) -> SocketAddress? {

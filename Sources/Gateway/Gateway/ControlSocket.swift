@@ -41,6 +41,32 @@ public enum ControlSocket {
     return server
   }
 
+  public enum Daemon: Equatable, Sendable {
+    case none
+    /// It has a socket that the caller may not use.
+    case hidden
+    case running(pid: Int32)
+  }
+
+  /// Who serves the socket in the given runtime directory.
+  public static func daemon(in folder: String) -> Daemon {
+    let client = socket(AF_UNIX, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue | SOCK_NONBLOCK.rawValue), 0)
+    defer { close(client) }
+    var address = sockaddr_un()
+    address.sun_family = sa_family_t(AF_UNIX)
+    let name = path(folder).utf8.prefix(SocketAddress.unixPathBytesMax)
+    withUnsafeMutableBytes(of: &address.sun_path) { $0.copyBytes(from: name) }
+    let status = withUnsafeBytes(of: &address) {
+      connect(client, $0.baseAddress?.assumingMemoryBound(to: sockaddr.self), socklen_t($0.count))
+    }
+    guard status == 0 else { return errno == EACCES ? .hidden : .none }
+    // struct ucred: pid, user, group.
+    var credentials: [Int32] = [0, 0, 0]
+    var size: socklen_t = 12
+    return getsockopt(client, SOL_SOCKET, SO_PEERCRED, &credentials, &size) == 0
+      ? .running(pid: credentials[0]) : .hidden
+  }
+
   /// Requests a backup from the daemon with the given runtime directory.
   ///
   /// - Returns: the daemon's summary of the backup; `nil` when no daemon runs.

@@ -95,6 +95,10 @@ public protocol ServiceSettings: Sendable {
   var serverNames: [String] { get }
   /// `nil`: these settings do not make the daemon part of a cluster.
   var membership: Membership? { get }
+  /// The addresses that the service listens on with these settings.
+  var listeners: [ServiceListener] { get }
+  /// What `aetherd doctor` finds about the host, as far as this system depends on it. Changes nothing.
+  var diagnoses: [Diagnosis] { get }
 
   init()
   /// - Throws: an error for the first invalid field.
@@ -113,6 +117,8 @@ extension ServiceSettings {
   public static var options: [Option] { [] }
   public var serverNames: [String] { [] }
   public var membership: Membership? { nil }
+  public var listeners: [ServiceListener] { [] }
+  public var diagnoses: [Diagnosis] { [] }
   public mutating func take(_ arguments: ParsedArguments) {}
   public mutating func enter(
     _ arguments: [String], _ folders: ServiceFolders, _ say: @escaping @Sendable (String) -> Void
@@ -183,6 +189,8 @@ public protocol ServicePlan: Sendable {
   var options: [Option] { get }
   var serverNames: [String] { get }
   var membership: Membership? { get }
+  var listeners: [ServiceListener] { get }
+  var diagnoses: [Diagnosis] { get }
   var kinds: [ControlledKind] { get }
   var features: [ServiceFeature] { get }
   mutating func read(_ section: JSON) throws(APIError)
@@ -202,6 +210,8 @@ public struct Planned<S: Service>: ServicePlan {
   public var options: [Option] { S.Settings.options }
   public var serverNames: [String] { settings.serverNames }
   public var membership: Membership? { settings.membership }
+  public var listeners: [ServiceListener] { settings.listeners }
+  public var diagnoses: [Diagnosis] { settings.diagnoses }
   public var kinds: [ControlledKind] { S.kinds }
   public var features: [ServiceFeature] { S.features() }
   public mutating func read(_ section: JSON) throws(APIError) { try settings.read(section) }

@@ -10,7 +10,8 @@ import Version
 /// Commands to update the machine that a daemon runs on.
 public enum HostCommands {
   public static let all = CommandSet([
-    Command("host", "Update the machine that the daemon runs on", subcommands: [update, pack])
+    Command("host", "Update the machine that the daemon runs on", subcommands: [update, pack]),
+    DoctorCommand.command,
   ])
 
   private static let path = "/v1/host/update"

@@ -9,6 +9,7 @@
 #include <sched.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 struct job {
@@ -25,7 +26,8 @@ static int clone_root(struct job *job) {
     }
     if (errno != EINVAL) return -1;
   }
-  job->tree = open_tree(AT_FDCWD, "/", OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC | AT_RECURSIVE);
+  // By number, since glibc has functions for this and for move_mount only from 2.36 on.
+  job->tree = (int)syscall(SYS_open_tree, AT_FDCWD, "/", OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC | AT_RECURSIVE);
   return job->tree < 0 ? -1 : 0;
 }
 
@@ -34,7 +36,8 @@ static int change(struct job *job) {
   if (unshare(CLONE_FS) || (job->from >= 0 && clone_root(job)) || setns(job->to, CLONE_NEWNS) || chdir(job->folder))
     return -1;
   if (job->from < 0) return umount2(job->name, MNT_DETACH | UMOUNT_NOFOLLOW) ? -1 : rmdir(job->name);
-  return mkdir(job->name, 0755) ? -1 : move_mount(job->tree, "", AT_FDCWD, job->name, MOVE_MOUNT_F_EMPTY_PATH);
+  if (mkdir(job->name, 0755)) return -1;
+  return (int)syscall(SYS_move_mount, job->tree, "", AT_FDCWD, job->name, MOVE_MOUNT_F_EMPTY_PATH);
 }
 
 static void *work(void *argument) {

@@ -75,6 +75,7 @@ enum FirstProcess {
               try presence.take(new)
               if hasDaemon { GuestDaemon.want() }
             case .freeze: try Presence.setFrozen(true)
+            case .sync: sync()
             case .connect:
               relay.take()?.end()
               relay = try Relay(calls, token: order.token)

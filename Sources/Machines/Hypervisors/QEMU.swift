@@ -35,12 +35,14 @@ public struct QEMU: Hypervisor {
       }
     // An emulated guest has no clock without PIT, PIC and RTC, and Debian's kernel finds virtio devices by ACPI only.
     // Merged pages would tell one guest what another has in memory.
-    let machine = "microvm,acpi=on,pit=on,pic=on,rtc=on,x-option-roms=off,mem-merge=off,suppress-vmdesc=on"
+    // Option ROMs stay on: the firmware of QEMU 10 needs one to start the kernel.
+    let machine = "microvm,acpi=on,pit=on,pic=on,rtc=on,mem-merge=off,suppress-vmdesc=on"
     return [
       ("M", "\(machine),memory-backend=memory,pcie=\(hardware.isForeign ? "on" : "off")"),
       ("accel", hardware.usesKVM ? "kvm" : "tcg,tb-size=128"),
       // Emulated, five levels of page tables and copies by string instructions are slower than what they replace.
-      ("cpu", hardware.usesKVM ? "host,-vmx,-svm" : "max,-la57,-erms,-svm"),
+      // A kernel that finds FSRM without ERMS hangs.
+      ("cpu", hardware.usesKVM ? "host,-vmx,-svm" : "max,-la57,-erms,-fsrm,-svm"),
       ("smp", "\(hardware.cpuCount)"), ("m", "\(hardware.memoryBytes >> 20)M"),
       ("object", "memory-backend-\(memory),id=memory,size=\(hardware.memoryBytes)"),
       ("global", "virtio-mmio.force-legacy=false"), ("global", "migration.send-configuration=off"),

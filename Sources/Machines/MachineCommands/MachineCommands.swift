@@ -54,11 +54,25 @@ public enum MachineCommands {
     _ = try await client.call(
       "POST", list, body: ["kind": .string(kind), "metadata": ["name": .string(name)], "spec": spec])
     let path = "\(list)/\(APIClient.segment(name))"
-    do { return try await start(path) } catch {
+    do {
+      try await showBuild(of: path, client)
+      return try await start(path)
+    } catch {
       // The first error is the one to tell.
       _ = try? await client.call("DELETE", path)
       try? await Waiting.poll(.now + .seconds(10)) { (try await client.call("GET", path).isNull, "") }
       throw error
+    }
+  }
+
+  /// Shows the steps while `make run` builds what machines boot.
+  private static func showBuild(of path: String, _ client: APIClient) async throws {
+    var shown = ""
+    try await Waiting.poll(.now + .seconds(3600)) {
+      let message = (try await client.call("GET", path)["status"]?["message"]).text
+      guard message.hasPrefix("building the guest image") else { return (true, message) }
+      if exchange(&shown, with: message) != message { Output.error(message) }
+      return (false, message)
     }
   }
 

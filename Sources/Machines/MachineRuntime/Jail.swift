@@ -10,7 +10,7 @@ import System
 final class Jail: Sendable {
   static let hypervisor = "hypervisor"
   private static let nobody = GuestLink.user
-  private static let fileServers = ["/usr/libexec/virtiofsd", "/usr/lib/qemu/virtiofsd"]
+  static let fileServers = ["/usr/libexec/virtiofsd", "/usr/lib/qemu/virtiofsd"]
 
   let supervisorPid: Int32
   let pid: Int32
@@ -126,7 +126,7 @@ final class Jail: Sendable {
         "the driver \(driver.name) cannot share files of the node; use an image and disks, or the driver qemu")
     }
     guard let program = fileServers.first(where: Files.exists) else {
-      throw MachineError("the program virtiofsd is not installed")
+      throw MachineError("the program virtiofsd is not installed (package virtiofsd)")
     }
     var process = ProcessConfiguration(
       id: "files",

@@ -83,6 +83,8 @@ struct Layout {
       hardware.kernelArguments +=
         ["quiet", "cryptomgr.notests", "audit=0", "apparmor=0", "iomem=relaxed"]
         + (boot.usesKvm ? [] : ["mitigations=off"])
+      // Sandboxes are killed and booted again by their system. See guest-init/init.c.
+      if record.isSandbox { hardware.kernelArguments.append("aether_journal=data") }
       hardware.disks = ownDisks
       // A machine that is never saved keeps its memory, with a cell's secrets, off the disk.
       if driver.features.contains(.memoryFile), !record.isCell, shared.isEmpty {

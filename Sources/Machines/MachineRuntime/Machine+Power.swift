@@ -122,13 +122,15 @@ extension Machine {
     }.value
   }
 
-  /// Stops the processors. The work is frozen first, so that it goes on only when the guest knows where it is.
+  /// Stops the processors. The work is frozen first, so that it goes on only when the guest knows where it is. Its files
+  /// are written to the disk, so that losing the memory costs only processes.
   func halt() async throws {
     guard let up else { return }
     let isAsked = record.state == .running && !record.isForeign
     // A guest that does not answer must not prevent it.
     let isFrozen = try await blocking { [driver] in
       let isFrozen = isAsked && (try? up.control.order(.freeze(.init()), within: .seconds(10))) != nil
+      if isFrozen { _ = try? up.control.order(.sync(.init()), within: Machine.bootTime) }
       try driver.setPaused(true, up.jail.sockets)
       return isFrozen
     }

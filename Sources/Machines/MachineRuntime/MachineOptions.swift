@@ -1,6 +1,7 @@
 import CMachines
 import Glibc
 import Hypervisors
+import Linux
 import System
 
 /// How a node runs its machines.
@@ -16,9 +17,15 @@ public struct MachineOptions: Sendable {
 
   public init() {}
 
+  /// It includes installing the hypervisor.
+  public static let guestBuild = PendingBuild("guest")
+
+  /// What machines wait for; `nil`: the guest image is not being built.
+  public static var guestProgress: String? { guestBuild.progress.map { "building the guest image: \($0)" } }
+
   public func guestFolder() throws -> String {
-    let own = Files.runningExecutable() ?? ""
-    let folder = own[..<(own.lastIndex(of: "/") ?? own.startIndex)]
+    if let progress = Self.guestProgress { throw MachineError(progress) }
+    let folder = Files.programFolder
     // The last two for a daemon that has updated itself, and runs from its state.
     let places =
       guest.map { [$0] } ?? [
@@ -49,6 +56,7 @@ public struct MachineOptions: Sendable {
   /// - Throws: what the node lacks to run machines with that driver.
   public func check(driver name: String) throws {
     let driver = try Self.hypervisor(name)
+    if let progress = Self.guestProgress { throw MachineError(progress) }
     guard geteuid() == 0 else { throw MachineError("machines need a daemon that runs as root") }
     guard driver.path != nil else {
       throw MachineError(
@@ -59,6 +67,17 @@ public struct MachineOptions: Sendable {
       throw MachineError(
         "KVM is not available; only the driver qemu with machines.accelerator auto or emulation runs without it")
     }
+  }
+
+  /// The programs that machines need and the node lacks, with their Debian packages.
+  public var missingPrograms: [(name: String, package: String)] {
+    let hypervisor = try? Self.hypervisor(driver)
+    let programs = [
+      (hypervisor?.path != nil, hypervisor?.program ?? driver, driver == "qemu" ? "qemu-system-x86" : driver),
+      (Disks.formatter != nil, "mke2fs", "e2fsprogs"),
+      (Jail.fileServers.contains(where: Files.exists) || driver != "qemu", "virtiofsd", "virtiofsd"),
+    ]
+    return programs.filter { !$0.0 }.map { ($0.1, $0.2) }
   }
 
   /// An emulated guest reads the node's time stamp counter, and cannot measure its rate on a busy node.

@@ -33,6 +33,9 @@ public struct MachineSandboxes: MachineSandboxHost {
       + (try Files.text(options.guestFolder() + "/id"))
   }
 
+  public var buildProgress: String? { MachineOptions.guestProgress }
+  public func waitUntilBuilt() async throws { try await MachineOptions.guestBuild.wait() }
+
   public func state(_ id: String) async -> Sandbox.State? {
     guard let record = await fleet.machine(id)?.record else { return nil }
     if record.isUp { return .up(main: record.processes[Sandbox.process]?.state) }
@@ -52,6 +55,7 @@ public struct MachineSandboxes: MachineSandboxHost {
   public func start(_ id: String, _ size: Sandbox.Size, main: ProcessConfiguration) async throws {
     let machine = try machine(id)
     try await machine.wake()
+    if await machine.record.state == .stopped { try await waitUntilBuilt() }
     try await machine.boot(Wire.Boot(memoryBytes: size.memoryBytes, cpuCount: UInt32((size.millicores + 999) / 1000))) {
       // Half a core more for the devices.
       $0.limits.cpuQuotaMicroseconds = UInt64(size.millicores + 500) * $0.limits.cpuPeriodMicroseconds / 1000

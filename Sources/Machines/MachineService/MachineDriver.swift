@@ -32,8 +32,11 @@ struct MachineDriver: Driver {
   private func perform(_ step: MachineCommand.Step, _ id: WorkloadID) async throws {
     let machine = fleet.machine(id)
     switch step {
-    case .allocate(let key, let spec): if machine == nil { try await allocate(id, key, spec) }
+    case .allocate(let key, let spec):
+      try await MachineOptions.guestBuild.wait()
+      if machine == nil { try await allocate(id, key, spec) }
     case .boot(let key, let spec):
+      try await MachineOptions.guestBuild.wait()
       try await machine?.boot(spec.boot, labels: spec.labels) {
         ($0.mounts, $0.ports, $0.network) = (spec.mounts, spec.ports, spec.network?.network(of: key))
       }
@@ -147,6 +150,10 @@ struct MachineDriver: Driver {
     var live: [WorkloadID: JSONObject] = [:]
     for id in workloads where await fleet.snapshots.record(id) != nil {
       live[id] = ["spares": .integer(Int64(await fleet.snapshots.spareCount(id)))]
+    }
+    guard let progress = MachineOptions.guestProgress else { return live }
+    for id in workloads where live[id] == nil {
+      if await fleet.machine(id)?.record.state ?? .stopped == .stopped { live[id] = ["message": .string(progress)] }
     }
     return live
   }

@@ -19,6 +19,8 @@ public struct MachineService: Service {
 
     public init() {}
 
+    public var diagnoses: [Diagnosis] { options.diagnoses }
+
     public mutating func read(_ section: JSON) throws(APIError) {
       var reader = try FieldReader(section, path: Self.section)
       func choice(_ field: String, _ choices: [String]) throws(APIError) -> String? {

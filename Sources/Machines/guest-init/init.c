@@ -6,6 +6,7 @@
 #include <fcntl.h>
 #include <glob.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/mount.h>
 #include <sys/reboot.h>
@@ -75,7 +76,10 @@ int main(void) {
   attach("sysfs", "/sys", "sysfs", PLAIN, NULL);
   load_drivers();
   attach("/dev/vda", "/root", "ext4", MS_RDONLY, NULL);
-  attach("/dev/vdb", "/root/var", "ext4", MS_NOATIME, "noinit_itable,discard");
+  // By default ext4 may commit the new size of a file before the bytes that were appended to its last block, so that a
+  // crash leaves zeros in it. With data in the journal both are committed together, but everything is written twice.
+  const char *options = getenv("aether_journal") ? "noinit_itable,discard,data=journal" : "noinit_itable,discard";
+  attach("/dev/vdb", "/root/var", "ext4", MS_NOATIME, options);
   keep_reserve("/root/var/reserve");
   attach("/dev", "/root/dev", NULL, MS_MOVE, NULL);
   attach("/sys", "/root/sys", NULL, MS_MOVE, NULL);

@@ -16,6 +16,7 @@
 #include <sys/syscall.h>
 #include <sys/un.h>
 #include <sys/wait.h>
+#include <sys/timex.h>
 #include <unistd.h>
 
 #include "CLinux.h"
@@ -23,6 +24,12 @@
 #define P_PIDFD_TYPE 3
 
 static int result(long value) { return value < 0 ? -errno : (int)value; }
+
+int clinux_clock_is_synchronized(void) {
+  struct timex state = {0};
+  int status = adjtimex(&state);
+  return status >= 0 && status != TIME_ERROR;
+}
 
 int clinux_pidfd_open(pid_t pid) { return result(syscall(SYS_pidfd_open, pid, 0)); }
 

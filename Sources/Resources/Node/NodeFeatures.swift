@@ -49,7 +49,10 @@ public struct NodeFeatures: Sendable, Equatable {
         "cgroups.memory.high",
         groups
           ?? (hierarchy.unifiedControllers.contains("memory")
-            ? nil : "the memory controller is in use by cgroup v1; boot with cgroup_no_v1=all"))
+            ? nil
+            : hierarchy.offers("memory")
+              ? "the memory controller is in use by cgroup v1; boot with cgroup_no_v1=all"
+              : "the memory controller is off; boot with cgroup_enable=memory"))
     }
     let types = (try? Files.text("/proc/filesystems")) ?? ""
     add(
@@ -84,9 +87,12 @@ public struct NodeFeatures: Sendable, Equatable {
     if (try? Files.text("/proc/sys/kernel/unprivileged_userns_clone")) == "0" {
       return "kernel.unprivileged_userns_clone is 0"
     }
-    if (try? Files.text("/proc/sys/kernel/apparmor_restrict_unprivileged_userns")) == "1" {
-      return "kernel.apparmor_restrict_unprivileged_userns is 1"
-    }
-    return nil
+    return isRestrictedByAppArmor ? "kernel.apparmor_restrict_unprivileged_userns is 1" : nil
+  }
+
+  /// Whether this program may create user namespaces only as root, for want of the profile that `aether doctor` gives.
+  public static var isRestrictedByAppArmor: Bool {
+    (try? Files.text("/proc/sys/kernel/apparmor_restrict_unprivileged_userns")) == "1"
+      && (try? Files.text("/proc/self/attr/apparmor/current"))?.hasPrefix("aetherd ") != true
   }
 }

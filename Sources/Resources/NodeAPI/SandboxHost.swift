@@ -108,6 +108,9 @@ public protocol MachineSandboxHost: SandboxHost {
   ///
   /// - Throws: what the node lacks to run any.
   func edition() throws -> String
+  /// The progress of building what they boot; `nil`: no build is under way.
+  var buildProgress: String? { get }
+  func waitUntilBuilt() async throws
   /// Hibernates it so that its copies share its memory and disk, and take space only for what they change.
   func makeTemplate(_ id: String) async throws
   /// Checks the folder of a stopped or hibernated sandbox of another node, and makes it fit for this one.

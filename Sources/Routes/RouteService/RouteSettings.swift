@@ -30,6 +30,10 @@ public struct RouteSettings: ServiceSettings {
 
   public init() {}
 
+  public var listeners: [ServiceListener] {
+    http.compactMap { ServiceListener("routes.http", $0) } + https.compactMap { ServiceListener("routes.https", $0) }
+  }
+
   public mutating func read(_ section: JSON) throws(APIError) {
     var reader = try FieldReader(section, path: Self.section)
     http = try Self.addresses("http", &reader) ?? http

@@ -370,7 +370,7 @@ def convert(studio, node):
 @scenario
 def files(node):
     node.sh(
-        f"NODE_PATH=/usr/share/nodejs esbuild {FILES}/edits.ts --bundle --platform=node --outfile=edits.js"
+        f"NODE_PATH={PROJECT}/.build/debian/usr/share/nodejs esbuild {FILES}/edits.ts --bundle --platform=node --outfile=edits.js"
     )
     node.sh(
         f"aether automaton convert {EXAMPLES}/media-player.yaml -o json --output player.json"

@@ -5,6 +5,7 @@ import hashlib
 import hmac
 import itertools
 import json
+import os
 import random
 import time
 
@@ -223,8 +224,8 @@ def the_ide_deploys_watches_and_rewinds(node):
     until(lambda: "automata:control/create_automata" in node.sh("aether audit --user vic"))
 
     # Nothing that a client sends ends the daemon, or goes unanswered.
-    seed = random.randrange(10**7)
-    print(f"aetherium: seed {seed}")
+    seed = int(os.environ.get("AETHER_SEED", random.randrange(10**7)))
+    print(f"AETHER_SEED={seed}")
     chance = random.Random(seed)
     values = [None, -1, 2**63 - 1, -(2**63), 1e308, "", "pi", "aut_2", "x" * 300, [], [None], {}, {"a": [1]}, True]
     fields = [

@@ -110,8 +110,7 @@ def check(node, user, name, prompts, goal):
         )
     )
     user.control(name, "wake")
-    # A machine that is killed between an append and its sync may leave zeros in place of what was appended.
-    same(set(user.ask(name, f"run echo {user.name} >>file; tr -d '\\000' <file").split()), {user.name})
+    same(set(user.ask(name, f"run echo {user.name} >>file; cat file").split()), {user.name})
     record = [
         json.loads(line)
         for line in user.send("GET", f"/v1/agents/{name}/record").text.splitlines()

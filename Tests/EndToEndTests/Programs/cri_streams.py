@@ -15,7 +15,7 @@ import zlib
 
 from cri_client import runtime
 from forwarded import SERVER, ask, check_connections, descriptors, forwarding
-from node import free_port, main, same, scenario, until, write
+from node import Skipped, free_port, main, same, scenario, until, write
 from websockets.exceptions import InvalidStatus
 from websockets.sync.client import connect
 
@@ -242,8 +242,7 @@ def api_server(pod):
 @scenario
 def kubectl_runs_attaches_and_forwards(node):
     if not shutil.which("kubectl"):
-        print("kubectl is not installed: this scenario is left out")
-        return
+        raise Skipped("kubectl is not installed")
     pod = Pod(node)
     context = {"name": "own", "context": {"cluster": "own"}}
     cluster = {"name": "own", "cluster": {"server": api_server(pod)}}

@@ -36,6 +36,9 @@ def main():
     signal.signal(signal.SIGINT, signal.default_int_handler)
     signal.signal(signal.SIGALRM, lambda *_: sys.exit("the scenario hangs"))
     failed = False
+    names = [function.__name__ for function in scenarios]
+    if unknown := [name for name in sys.argv[1:] if name not in names]:
+        sys.exit(f"no scenario is called {unknown[0]}; accepted: {', '.join(names)}")
     for function in scenarios:
         if sys.argv[1:] and function.__name__ not in sys.argv[1:]:
             continue
@@ -81,10 +84,14 @@ def same(found, expected):
 
 
 def until(condition):
-    for _ in range(1200):
+    """Waits for at least a minute. Asks less and less often, since asking may take the processor from what is awaited."""
+    pause, waited = 0.02, 0
+    while waited < 60:
         if value := condition():
             return value
-        time.sleep(0.05)
+        time.sleep(pause)
+        waited += pause
+        pause = min(pause * 1.2, 0.25)
     raise TimeoutError("the condition never held")
 
 

@@ -63,7 +63,7 @@ extension Command {
   /// Sends its events until it has ended.
   ///
   /// - Parameter isStart: the deadline of this call ends the command, unless the client has left well before it.
-  func follow(_ call: EnvdCall, isStart: Bool) throws {
+  func follow(_ call: EnvdCall, isStart: Bool, of agent: Agent) throws {
     let wake = try Signal()
     let key = wake.descriptor.raw
     // Whoever talks to a command must not get old answers again. Others get all, since sent is not yet received.
@@ -102,6 +102,7 @@ extension Command {
         progress.raise()
         wake.raise()
       } else if let exit {
+        try agent.syncOwnDisk()
         try call.send(Self.event(exit).bytes())
         return try call.end()
       }

@@ -12,14 +12,15 @@ final class Commands: Sendable {
   /// In the order of their start.
   private let all = Mutex([Command]())
 
-  func start(_ call: EnvdCall, as account: Account, environment: [String: String]) throws {
+  func start(_ call: EnvdCall, as account: Account, of agent: Agent) throws {
     let (request, deadline) = (try call.message(), try call.deadline)
     guard all.withLock({ $0.count(where: \.isRunning) }) < Self.runningMax else {
       throw Failure(.resourceExhausted, "\(Self.runningMax) commands are running already")
     }
+    let environment = agent.configuration.environment
     let command = try Command(request, as: account, environment: environment, deadline: deadline, onEnd: forgetOld)
     all.withLock { $0.append(command) }
-    try command.follow(call, isStart: true)
+    try command.follow(call, isStart: true, of: agent)
   }
 
   @Sendable private func forgetOld() {
@@ -33,7 +34,9 @@ final class Commands: Sendable {
     }
   }
 
-  func connect(_ call: EnvdCall) throws { try find(call.message(), mayHaveEnded: true).follow(call, isStart: false) }
+  func connect(_ call: EnvdCall, of agent: Agent) throws {
+    try find(call.message(), mayHaveEnded: true).follow(call, isStart: false, of: agent)
+  }
 
   func list() -> JSON {
     let running = all.withLock { $0.filter(\.isRunning) }.map {

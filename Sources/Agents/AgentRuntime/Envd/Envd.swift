@@ -31,7 +31,7 @@ final class Envd: Sendable {
   private func route(_ call: EnvdCall) throws {
     var files: FileCalls { get throws { FileCalls(call: call, account: try account(call)) } }
     var transfer: FileTransfer {
-      get throws { FileTransfer(call: call, account: try account(call), staging: agent.directory) }
+      get throws { FileTransfer(call: call, account: try account(call), agent: agent) }
     }
     switch (call.head.method, call.path) {
     case (.get, "/health"): try call.begin(.noContent, [:], .asIs)
@@ -41,8 +41,8 @@ final class Envd: Sendable {
     case (.post, "/files"): try transfer.upload()
 
     case (.post, "/process.Process/Start"):
-      try commands.start(call, as: account(call), environment: agent.configuration.environment)
-    case (.post, "/process.Process/Connect"): try commands.connect(call)
+      try commands.start(call, as: account(call), of: agent)
+    case (.post, "/process.Process/Connect"): try commands.connect(call, of: agent)
     case (.post, "/process.Process/StreamInput"): try commands.streamInput(call)
     case (.post, "/process.Process/List"): try call.unary { _ in commands.list() }
     case (.post, "/process.Process/Update"): try call.unary(commands.update)
@@ -51,9 +51,9 @@ final class Envd: Sendable {
     case (.post, "/process.Process/CloseStdin"): try call.unary(commands.closeInput)
 
     case (.post, "/filesystem.Filesystem/Stat"): try call.unary(files.status)
-    case (.post, "/filesystem.Filesystem/MakeDir"): try call.unary(files.makeDirectory)
-    case (.post, "/filesystem.Filesystem/Move"): try call.unary(files.move)
-    case (.post, "/filesystem.Filesystem/Remove"): try call.unary(files.remove)
+    case (.post, "/filesystem.Filesystem/MakeDir"): try call.unary(durably(files.makeDirectory))
+    case (.post, "/filesystem.Filesystem/Move"): try call.unary(durably(files.move))
+    case (.post, "/filesystem.Filesystem/Remove"): try call.unary(durably(files.remove))
     case (.post, "/filesystem.Filesystem/ListDir"): try files.list()
     case (.post, "/filesystem.Filesystem/WatchDir"): try Watcher(call.message(), as: account(call)).stream(to: call)
     case (.post, "/filesystem.Filesystem/CreateWatcher"):
@@ -61,6 +61,14 @@ final class Envd: Sendable {
     case (.post, "/filesystem.Filesystem/GetWatcherEvents"): try call.unary(watchers.events)
     case (.post, "/filesystem.Filesystem/RemoveWatcher"): try call.unary(watchers.remove)
     default: throw Failure(.unimplemented, "\(call.head.method.name) \(call.path.prefix(200)) is not served here")
+    }
+  }
+
+  private func durably(_ change: @escaping (JSON) throws -> JSON) -> (JSON) throws -> JSON {
+    { [agent] request in
+      let answer = try change(request)
+      try agent.syncOwnDisk()
+      return answer
     }
   }
 

@@ -10,8 +10,7 @@ struct FileTransfer {
 
   let call: EnvdCall
   let account: Account
-  /// A directory on the sandbox's disk that no client watches.
-  let staging: String
+  let agent: Agent
 
   private var path: String? { call.head.query("path").first.flatMap { $0.isEmpty ? nil : $0 } }
 
@@ -71,6 +70,7 @@ struct FileTransfer {
     case let other:
       throw Failure("Content-Type is \"\(other.prefix(80))\"; accepted: application/octet-stream, multipart/form-data")
     }
+    try agent.syncOwnDisk()
     try call.respond(JSON.array(written).bytes())
   }
 
@@ -93,6 +93,8 @@ struct FileTransfer {
       // Some file systems have no owners.
       if isNew || status.st_uid != account.id { fchown(file.raw, account.id, account.groups[0]) }
       try metadata.replace(at: path)
+      // Files in /proc and /sys cannot be synced.
+      if !agent.ownsDisk, fsync(file.raw) != 0, errno != EINVAL { throw SystemError("write", path, errno: errno) }
     } catch {
       if isNew { unlink(Files.resolved(path)) }
       throw error
@@ -104,7 +106,8 @@ struct FileTransfer {
 
   /// Not by O_TMPFILE, which overlayfs lacks before Linux 6.10.
   private func unnamedFile() throws -> FileDescriptor {
-    let path = "\(staging)/upload-\(UInt64.random(in: 0 ... .max))"
+    // On the sandbox's disk, where no client watches.
+    let path = "\(agent.directory)/upload-\(UInt64.random(in: 0 ... .max))"
     defer { unlink(path) }
     return try FileDescriptor.open(path, O_RDWR | O_CREAT | O_EXCL, mode: 0o600)
   }

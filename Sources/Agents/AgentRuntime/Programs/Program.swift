@@ -58,7 +58,7 @@ final class Program {
       try agent.add(ending)
       throw error
     }
-    if agent.configuration.json["ownsDisk"] == true { try agent.record.syncFileSystem() }
+    try agent.syncOwnDisk()
     try agent.add(ending)
   }
 

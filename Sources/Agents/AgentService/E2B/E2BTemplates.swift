@@ -59,7 +59,8 @@ extension E2BAPI {
     if let image = settings.templates[name] { return settings.size.with(["image": .string(image)]) }
     if name == Self.base {
       // Its rights depend on that, so it is not left for later.
-      let isCell = settings.size["isolation"] ?? "auto" == "auto" && (try? fleet.machines.edition()) == nil
+      let hasMachines = fleet.machines.buildProgress != nil || (try? fleet.machines.edition()) != nil
+      let isCell = settings.size["isolation"] ?? "auto" == "auto" && !hasMachines
       return isCell ? settings.size.with(["isolation": "cell"]) : settings.size
     }
     // A name that was meant for E2B must not fetch whatever a registry has under it.

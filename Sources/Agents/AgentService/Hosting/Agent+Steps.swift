@@ -124,6 +124,7 @@ extension Agent {
     if let from = spec.json["from"] {
       (sandbox, lineage) = try await fleet.source(from, owner: key.owner).fork(from["checkpoint"]?.stringValue)
     } else {
+      if spec.json["isolation"] != "cell" { try await fleet.machines.waitUntilBuilt() }
       do { lineage.isMachine = try spec.json["isolation"] != "cell" && !fleet.machines.edition().isEmpty } catch
         where spec.json["isolation"] == "auto"
       {

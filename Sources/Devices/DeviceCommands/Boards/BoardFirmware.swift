@@ -4,6 +4,7 @@ import DeviceRuntime
 import FirmwareFiles
 import Flash
 import Glibc
+import Linux
 import Model
 import System
 import Update
@@ -65,14 +66,24 @@ struct BoardFirmware {
   }
 
   init(folder given: String?) throws(APIError) {
-    let program = Files.runningExecutable() ?? ""
-    let own = program[..<(program.lastIndex(of: "/") ?? program.startIndex)]
+    let own = Files.programFolder
+    if given == nil { try Self.buildOnFirstUse(in: Files.resolved("\(own)/../../..")) }
     let places = given.map { [$0] } ?? ["\(own)/../../board", "\(own)/../lib/aether/firmware", ".build/board"]
     guard let found = places.first(where: { Files.exists("\($0)/flash.bin") || Files.exists("\($0)/application.bin") })
     else {
       throw APIError(.invalid, "there is no firmware\(given.map { " in \($0)" } ?? ""); `make firmware` builds it")
     }
     folder = Files.resolved(found)
+  }
+
+  /// For a program that runs from the working copy in which it was built.
+  private static func buildOnFirstUse(in project: String) throws(APIError) {
+    guard Files.exists("\(project)/scripts/build-board"), !Files.exists("\(project)/.build/board/application.bin")
+    else { return }
+    Output.error("building the firmware, which takes some minutes the first time")
+    guard (try? runProgram(["make", "--silent", "--directory", project, "board"])) == 0 else {
+      throw APIError(.unavailable, "the firmware could not be built; `make firmware` in \(project) tries again")
+    }
   }
 
   /// The flash of a new board. Installed firmware is not signed, since its key would be known to all; it is signed here

@@ -23,6 +23,9 @@ int clinux_spawn_init(int executable, int control, const char *name, uint64_t na
 // Children of the calling thread start in the pid namespace of this descriptor from now on.
 int clinux_use_pid_namespace(int namespace_fd);
 
+// 1 if a time service keeps the clock in step, otherwise 0.
+int clinux_clock_is_synchronized(void);
+
 int clinux_pidfd_open(pid_t pid);
 int clinux_pidfd_signal(int pidfd, int signal);
 // The pid of a pidfd in the caller's pid namespace; 0 when the process has ended, -errno when the kernel does not

@@ -80,7 +80,7 @@ extension CellNetworks {
     }
     if let failure { throw failure }
     if member.resolver == nil { try startResolver(request, namespace, &state) }
-    request.onEvent(.advice(rules.hasEgress(member.rules) ? advice(&state) : nil))
+    request.onEvent(.advice(isForwarded(id, state) ? advice(&state) : nil))
   }
 
   /// Listing all links and routes takes time in proportion to the cells, so many that start together share one look.

@@ -293,9 +293,17 @@ final class CellNetworks: Sendable {
       let advice = ForeignFilter.advice(all, pools: [options.pool, options.pool6])
       if state.advice == .some(advice) { return }
       state.advice = .some(advice)
-      let rules = rules(state)
-      for member in state.members.values where rules.hasEgress(member.rules) { member.onEvent(.advice(advice)) }
+      for (id, member) in state.members where isForwarded(id, state) { member.onEvent(.advice(advice)) }
     }
+  }
+
+  /// Whether traffic of a cell passes the node's forward hook, where the firewalls of others see it.
+  func isForwarded(_ id: String, _ state: State) -> Bool {
+    guard let member = state.members[id]?.rules else { return false }
+    if rules(state).hasEgress(member) || state.direct[id] != nil { return true }
+    guard !member.network.keys.isEmpty else { return false }
+    // Docker loads the module that sends bridged packets there, too.
+    return member.group != nil || Surroundings.get("bridge/bridge-nf-call-iptables") == "1"
   }
 
   func advice(_ state: inout State) -> String? {

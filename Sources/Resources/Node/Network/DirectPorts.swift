@@ -53,6 +53,7 @@ extension CellNetworks {
       state.direct[id] = ports.isEmpty ? nil : ports
       // Without the rules, the supervisor serves the clients.
       if state.found == nil, state.members[id] != nil { try? update(&state, directRules(state)) }
+      state.members[id]?.onEvent(.advice(isForwarded(id, state) ? advice(&state) : nil))
     }
   }
 

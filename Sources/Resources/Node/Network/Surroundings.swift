@@ -86,32 +86,3 @@ struct Surroundings {
     return false
   }
 }
-
-/// Firewall rules of other programs that block traffic from cells.
-enum ForeignFilter {
-  /// How an administrator can allow cells in chains that drop all forwarded packets, as those of Docker and ufw do; nil
-  /// when nothing needs to be done. Existing rules that name links of cells or their pool count as the solution.
-  static func advice(_ rules: String, pools: [IPNetwork]) -> String? {
-    var table = ""
-    var chain = ""
-    var dropping: [(table: String, chain: String)] = []
-    for line in rules.split(separator: "\n") {
-      let words = line.split(whereSeparator: { $0 == " " || $0 == "\t" })
-      if words.first == "table", words.count > 2 { table = words[1...2].joined(separator: " ") }
-      if words.first == "chain", words.count > 1 { chain = String(words[1]) }
-      if table.hasPrefix("inet aether_") { continue }
-      if line.contains("ifname \"ae*\"") || pools.contains(where: { line.contains("addr \($0)") }) { return nil }
-      if line.contains("hook forward"), line.contains("policy drop") { dropping.append((table, chain)) }
-    }
-    guard let first = dropping.first(where: { !$0.table.hasPrefix("ip6 ") }) else { return nil }
-    let isTables = first.table == "ip filter" && first.chain == "FORWARD"
-    let chain2 = rules.contains("chain DOCKER-USER") ? "DOCKER-USER" : "FORWARD"
-    let commands =
-      isTables
-      ? "iptables -I \(chain2) -i ae+ -j ACCEPT; iptables -I \(chain2) -o ae+ -j ACCEPT"
-      : "nft insert rule \(first.table) \(first.chain) iifname 'ae*' accept; "
-        + "nft insert rule \(first.table) \(first.chain) oifname 'ae*' accept"
-    return "a firewall of the node (table \(first.table), chain \(first.chain)) drops the outgoing traffic of cells; "
-      + "allow it with: \(commands)"
-  }
-}

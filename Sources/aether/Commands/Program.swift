@@ -2,8 +2,8 @@ import Client
 import Arguments
 
 /// The command line program as data.
-enum Program {
-  static let root: Command = Command(
+public enum Program {
+  public static let root: Command = Command(
     "aether", "Runs work on machines you own, isolated.",
     discussion: """
       exit statuses: 0 done, 1 failed, 2 invalid usage, 3 rejected input, 4 not found, 5 conflict, 6 not allowed,

@@ -4,7 +4,7 @@ import JSON
 import Model
 
 /// Commands for shell completion.
-enum CompletionCommands {
+public enum CompletionCommands {
   static let all: [Command] = [completion]
 
   static let completion: Command = Command(
@@ -22,7 +22,7 @@ enum CompletionCommands {
 
   /// Prints candidates for the last word. Names of resources come from the daemon; if it cannot be reached, there are
   /// none.
-  static func answer(_ words: [String]) async -> Int32 {
+  public static func answer(_ words: [String]) async -> Int32 {
     let candidates = await Program.root.completions(for: words) { source, operands in
       (try? await Self.words(source, operands)) ?? []
     }

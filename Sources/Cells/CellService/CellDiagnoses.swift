@@ -1,0 +1,119 @@
+import Gateway
+import Glibc
+import Linux
+import Node
+import System
+
+/// What cells need of the host.
+struct CellDiagnoses {
+  let pools: [IPNetwork]
+  private let distribution = Distribution.current
+
+  init(pools: [IPNetwork]) {
+    self.pools = pools
+  }
+
+  var all: [Diagnosis] { [kernel, userNamespaces, cgroups] + firewall + [appArmor] }
+
+  private func setting(_ name: String) -> String? { try? Files.text("/proc/sys/\(name)") }
+
+  private var kernel: Diagnosis {
+    let release = setting("kernel/osrelease") ?? ""
+    let numbers = release.split { !$0.isNumber }.prefix(2).compactMap { Int($0) }
+    let fix = distribution.kernelUpgrade
+    if numbers.lexicographicallyPrecedes([5, 19]) {
+      return Diagnosis("kernel", "Linux \(release); container images need 5.19 or newer", .failed(fix: fix))
+    }
+    let features = NodeFeatures.probe()
+    if let reason = ["overlay", "seccomp"].compactMap({ features[$0]?.reason }).first {
+      return Diagnosis("kernel", "Linux \(release): \(reason)", .failed(fix: fix))
+    }
+    return Diagnosis("kernel", "Linux \(release)")
+  }
+
+  private var userNamespaces: Diagnosis {
+    func fix(_ setting: String) -> String { "echo \(setting) >>/etc/sysctl.d/60-aether.conf && sysctl --system" }
+    guard let count = setting("user/max_user_namespaces") else {
+      return Diagnosis("namespaces", "the kernel has no user namespaces", .failed(fix: distribution.kernelUpgrade))
+    }
+    if count == "0" {
+      return Diagnosis("namespaces", "user namespaces are off", .failed(fix: fix("user.max_user_namespaces=65536")))
+    }
+    if setting("kernel/unprivileged_userns_clone") == "0" {
+      return Diagnosis(
+        "namespaces", "only root may create user namespaces, so a daemon without root cannot run cells",
+        .warning(fix: fix("kernel.unprivileged_userns_clone=1")))
+    }
+    return Diagnosis("namespaces", "user namespaces are on")
+  }
+
+  private var cgroups: Diagnosis {
+    let unified = distribution.boot(with: "systemd.unified_cgroup_hierarchy=1")
+    guard let hierarchy = try? CgroupHierarchy.detect() else {
+      return Diagnosis("cgroups", "cgroup v2 is not mounted", .failed(fix: unified))
+    }
+    if geteuid() == 0, access(hierarchy.unified, W_OK) != 0 {
+      return Diagnosis(
+        "cgroups", "\(hierarchy.unified) is read-only, as in a container",
+        .failed(fix: "mount -o remount,bind,rw \(hierarchy.unified)"))
+    }
+    let missing = ["cpu", "memory", "pids"].filter { !hierarchy.offers($0) }
+    guard missing.isEmpty else {
+      let fix = distribution.boot(with: missing.map { "cgroup_enable=\($0)" }.joined(separator: " "))
+      return Diagnosis(
+        "cgroups", "controllers that limits need are off: \(missing.joined(separator: ", "))", .failed(fix: fix))
+    }
+    guard hierarchy.isHybrid else { return Diagnosis("cgroups", "v2") }
+    return Diagnosis("cgroups", "v1 beside v2: limits such as memoryHigh are not available", .warning(fix: unified))
+  }
+
+  private var firewall: [Diagnosis] {
+    guard PacketFilter.program != nil else {
+      let fix = distribution.install(["nftables"])
+      return [Diagnosis("firewall", "the program nft is missing, so cells have no network", .failed(fix: fix))]
+    }
+    let rules: String
+    do { rules = try PacketFilter.everything() } catch {
+      guard geteuid() == 0 else {
+        return [Diagnosis("firewall", "only root can read its rules", .warning(fix: "aether doctor"))]
+      }
+      return [Diagnosis("firewall", "its rules cannot be read: \(error)", .failed(fix: "modprobe nf_tables"))]
+    }
+    var found = ForeignFilter.blocks(rules, pools: pools).map {
+      let message = "\($0.firewall.rawValue) blocks the traffic of cells (table \($0.table), chain \($0.chain))"
+      return Diagnosis("firewall", message, .failed(fix: $0.command))
+    }
+    if ((try? Files.text("/proc/net/ip_tables_names")) ?? "").split(separator: "\n").contains("filter") {
+      let fix = "iptables-legacy -I FORWARD -i ae+ -j ACCEPT; iptables-legacy -I FORWARD -o ae+ -j ACCEPT"
+      let message = "iptables-legacy is in use, whose rules are not checked and may block cells"
+      found.append(Diagnosis("firewall", message, .warning(fix: fix)))
+    }
+    if found.isEmpty { found = [Diagnosis("firewall", "nothing blocks the traffic of cells")] }
+    return found + ForeignFilter.blocks(rules, hook: "input", pools: pools).prefix(1).map(incoming)
+  }
+
+  /// No fault: that is what a firewall is for.
+  private func incoming(_ block: ForeignFilter.Block) -> Diagnosis {
+    let command =
+      switch block.firewall {
+      case .ufw: "ufw allow PORT/tcp"
+      case .firewalld: "firewall-cmd --permanent --add-port=PORT/tcp && firewall-cmd --reload"
+      case .docker, .iptables: "iptables -I INPUT -p tcp --dport PORT -j ACCEPT"
+      case .nftables: "nft insert rule \(block.table) \(block.chain) tcp dport PORT accept"
+      }
+    return Diagnosis("firewall", "incoming connections are filtered; open a published port with: \(command)")
+  }
+
+  private var appArmor: Diagnosis {
+    guard (try? Files.text("/sys/module/apparmor/parameters/enabled")) == "Y" else {
+      return Diagnosis("apparmor", "off")
+    }
+    guard NodeFeatures.isRestrictedByAppArmor else { return Diagnosis("apparmor", "on, and does not restrict aetherd") }
+    // The supervisors of cells inherit the profile.
+    let profile = "abi <abi/4.0>, profile aetherd \"\(Files.runningExecutable() ?? "")\" flags=(unconfined) { userns, }"
+    let file = "/etc/apparmor.d/aetherd"
+    return Diagnosis(
+      "apparmor", "it restricts user namespaces, so a daemon without root cannot run cells",
+      .warning(fix: "echo '\(profile)' >\(file) && apparmor_parser --replace \(file)"))
+  }
+}

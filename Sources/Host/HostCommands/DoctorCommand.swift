@@ -1,0 +1,30 @@
+import Arguments
+import Linux
+import Model
+import System
+
+/// The checks belong to the daemon's program, which knows its configuration and what its systems need.
+enum DoctorCommand {
+  static let command = Command(
+    "doctor", "Check this host, and print the command that fixes each problem",
+    discussion: """
+      Checks the kernel, cgroups, firewall, AppArmor, the programs for machines, disk, clock and ports of the host on
+      which it runs. It changes nothing and needs no running daemon. Exits with status 1 if a check has failed; warnings
+      do not count.
+      """,
+    options: [
+      .value("root", nil, "DIR", "The --root of the daemon", completion: .directories),
+      .value("config", "c", "FILE", "The daemon's configuration file", completion: .files),
+      .value("output", "o", "FORMAT", "Output format", default: "text", choices: ["text", "json"]),
+    ]
+  ) { arguments in
+    if let option = ["server", "context"].first(where: arguments.isGiven) {
+      throw UsageError("--\(option) does not apply: run this command on the host to be checked", path: arguments.path)
+    }
+    let beside = Files.programFolder + "/aetherd"
+    let options = ["root", "config", "output"].compactMap { name in arguments.value(name).map { "--\(name)=\($0)" } }
+    do { return try runProgram([Files.exists(beside) ? beside : "aetherd", "doctor"] + options) } catch {
+      throw APIError(.notFound, "aetherd is not installed here (\(error)); run this command on the daemon's host")
+    }
+  }
+}

@@ -1,0 +1,39 @@
+import Gateway
+import Glibc
+import Hypervisors
+import Linux
+import MachineRuntime
+import System
+
+extension MachineOptions {
+  /// Only warnings, since everything else runs without machines.
+  var diagnoses: [Diagnosis] {
+    guard Distribution.architecture == "x86_64" else {
+      return [Diagnosis("machines", "none on this architecture; agents run in cells")]
+    }
+    if let progress = Self.guestProgress { return [Diagnosis("machines", progress)] }
+    let missing = missingPrograms
+    guard missing.isEmpty else {
+      let fix = Distribution.current.install(missing.map(\.package))
+      return [Diagnosis("machines", "missing: " + missing.map(\.name).joined(separator: ", "), .warning(fix: fix))]
+    }
+    do { _ = try guestFolder() } catch {
+      return [Diagnosis("machines", "\(error)", .warning(fix: "make guest-image"))]
+    }
+    return [Diagnosis("machines", "driver \(driver)"), kvm]
+  }
+
+  private var kvm: Diagnosis {
+    if Self.hasKVM { return Diagnosis("kvm", "available") }
+    let flags = ((try? Files.read("/proc/cpuinfo", limit: 8192)) ?? []).split { $0 <= 32 }
+    let module = ["vmx": "kvm_intel", "svm": "kvm_amd"].first { flag, _ in
+      flags.contains { $0.elementsEqual(flag.utf8) }
+    }
+    guard let module = module?.value else {
+      return Diagnosis(
+        "kvm", "machines are emulated: virtualization is off in the firmware or in this host's hypervisor")
+    }
+    if geteuid() != 0, Files.exists("/dev/kvm") { return Diagnosis("kvm", "available to root") }
+    return Diagnosis("kvm", "/dev/kvm is missing, so machines are emulated", .warning(fix: "modprobe \(module)"))
+  }
+}

@@ -1,0 +1,34 @@
+import Glibc
+import System
+
+/// A part that `make run` builds while the daemon is running already (scripts/build-later).
+public struct PendingBuild: Sendable {
+  private let file: String
+
+  /// - Parameter part: its name in `.build/pending`, two folders above the running program.
+  public init(_ part: String) {
+    file = "\(Files.programFolder)/../../pending/\(part)"
+  }
+
+  /// The step that the build is at; `nil` if none is under way. A build holds a lock on its file, so one that was killed
+  /// does not count.
+  public var progress: String? {
+    guard let descriptor = try? FileDescriptor.open(file), flock(descriptor.raw, LOCK_SH | LOCK_NB) != 0,
+      let bytes = try? descriptor.readAll()
+    else { return nil }
+    return bytes.split(separator: 0x0A).last.map { String(decoding: $0, as: UTF8.self) } ?? "waiting"
+  }
+
+  /// Returns when no build is under way.
+  public func wait() async throws {
+    while progress != nil { try await Task.sleep(for: .milliseconds(250)) }
+  }
+}
+
+extension Files {
+  /// The folder of the running program.
+  public static var programFolder: String {
+    let program = runningExecutable() ?? ""
+    return String(program[..<(program.lastIndex(of: "/") ?? program.startIndex)])
+  }
+}

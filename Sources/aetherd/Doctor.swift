@@ -1,0 +1,130 @@
+import Arguments
+import CLinux
+import Gateway
+import Glibc
+import JSON
+import Linux
+import Net
+import System
+
+/// `aetherd doctor`: what the daemon and its systems need of the host.
+struct Doctor {
+  static let command = Command(
+    "doctor", "Check this host, and print the command that fixes each problem",
+    discussion: """
+      Checks the kernel, cgroups, firewall, AppArmor, the programs for machines, disk, clock and ports. It changes
+      nothing and needs no running daemon. Exits with status 1 if a check has failed; warnings do not count.
+      """,
+    options: [.value("output", "o", "FORMAT", "Output format", default: "text", choices: ["text", "json"])]
+  ) { arguments in
+    let found = Doctor(configuration: try Configuration(arguments)).diagnoses
+    printOut(arguments.value("output") == "json" ? JSON.array(found.map(\.json)).text() : Doctor.text(found))
+    return found.contains { if case .failed = $0.verdict { true } else { false } } ? 1 : 0
+  }
+
+  /// 2026-12-01, before the release of this version.
+  private static let earliestSeconds: Int64 = 1_796_083_200
+  private static let freeBytesMin: UInt64 = 512 << 20
+  private static let freeBytesAdvised: UInt64 = 5 << 30
+
+  let configuration: Configuration
+
+  private var diagnoses: [Diagnosis] { configuration.services.flatMap(\.diagnoses) + [disk, clock] + ports }
+
+  private static func text(_ found: [Diagnosis]) -> String {
+    func padded(_ text: String, _ width: Int) -> String { text + String(repeating: " ", count: width - text.count) }
+    var lines = found.flatMap { diagnosis in
+      [padded(diagnosis.status, 9) + padded(diagnosis.subject, 12) + diagnosis.message]
+        + (diagnosis.fix.map { [padded("", 21) + "fix: " + $0] } ?? [])
+    }
+    if found.contains(where: { $0.fix != nil }) { lines.append("\nRun the fixes as root, then check again.") }
+    return lines.joined(separator: "\n")
+  }
+
+  private static func quoted(_ path: String) -> String {
+    let isPlain = path.allSatisfy { $0.isLetter || $0.isNumber || "/._-".contains($0) }
+    return isPlain ? path : "'" + path.replacing("'", with: #"'\''"#) + "'"
+  }
+
+  private var disk: Diagnosis {
+    // The daemon may not have made its folder yet.
+    var folder = configuration.paths.state
+    var disk = statvfs()
+    while statvfs(folder, &disk) != 0, folder != "/" {
+      folder = "/" + folder.split(separator: "/").dropLast().joined(separator: "/")
+    }
+    let path = Self.quoted(folder)
+    if disk.f_flag & UInt(ST_RDONLY) != 0 {
+      let fix = "mount -o remount,rw \"$(findmnt -no TARGET -T \(path))\""
+      return Diagnosis("disk", "\(folder) is on a read-only file system", .failed(fix: fix))
+    }
+    if disk.f_files > 0, disk.f_favail < 1000 {
+      let fix = "aether image prune; du --inodes -xd 2 \(path) | sort -n | tail"
+      return Diagnosis("disk", "\(folder) has room for only \(disk.f_favail) more files", .failed(fix: fix))
+    }
+    let free = UInt64(disk.f_bavail) * UInt64(disk.f_frsize)
+    let message =
+      "\(folder) has " + (free < Self.freeBytesAdvised ? "only \(free >> 20) MiB" : "\(free >> 30) GiB") + " free"
+    let fix = "aether image prune; du -xhd 2 \(path) | sort -h | tail"
+    if free < Self.freeBytesMin { return Diagnosis("disk", message, .failed(fix: fix)) }
+    return Diagnosis("disk", message, free < Self.freeBytesAdvised ? .warning(fix: fix) : .ok)
+  }
+
+  private var clock: Diagnosis {
+    let fix = "timedatectl set-ntp true || { \(Distribution.current.install(["chrony"])); }"
+    if SystemClock.wall / 1_000_000_000 < Self.earliestSeconds {
+      return Diagnosis("clock", "the date is in the past, so certificates and tokens are refused", .failed(fix: fix))
+    }
+    if clinux_clock_is_synchronized() == 1 { return Diagnosis("clock", "synchronized") }
+    return Diagnosis("clock", "not synchronized; schedules, tokens and certificates depend on it", .warning(fix: fix))
+  }
+
+  private var ports: [Diagnosis] {
+    let own = [ServiceListener("listen", try? configuration.listenAddress())].compactMap { $0 }
+    let listeners = own + configuration.services.flatMap(\.listeners)
+    let daemon = ControlSocket.daemon(in: configuration.paths.runtime)
+    let taken = listeners.compactMap { conflict(of: $0, daemon: daemon) }
+    guard taken.isEmpty else { return taken }
+    let numbers = listeners.map { "\($0.address.port)" }.joined(separator: ", ")
+    return [Diagnosis("ports", "\(numbers): free" + (daemon == .none ? "" : ", or in use by the daemon"))]
+  }
+
+  private func conflict(of listener: ServiceListener, daemon: ControlSocket.Daemon) -> Diagnosis? {
+    let wanted = listener.address.bytes
+    let other = ListeningSocket.all(isUDP: listener.isUDP).first { socket in
+      guard socket.port == listener.address.port else { return false }
+      let (shorter, longer) = socket.address.count <= wanted.count ? (socket.address, wanted) : (wanted, socket.address)
+      // The wildcard of IPv6 includes IPv4.
+      return shorter == longer || longer.allSatisfy { $0 == 0 }
+        || (shorter.count == longer.count && shorter.allSatisfy { $0 == 0 })
+    }
+    guard let other else { return nil }
+    let holder = other.holder
+    if let holder, daemon == .running(pid: holder.pid) { return nil }
+    // Without root, neither can be told.
+    if holder == nil, daemon != .none, geteuid() != 0 { return nil }
+    let name = holder.map { "\($0.name) (pid \($0.pid))" } ?? "another program"
+    let message =
+      "\(listener.address) is in use by \(name); stop it, or change `\(listener.field)` in \(configuration.paths.configuration)"
+    let fix = holder.map(Self.stopCommand) ?? "ss -lnp 'sport = :\(listener.address.port)'"
+    return Diagnosis("ports", message, .failed(fix: fix))
+  }
+
+  private static func stopCommand(_ holder: (pid: Int32, name: String)) -> String {
+    let groups = ((try? Files.text("/proc/\(holder.pid)/cgroup")) ?? "").split(separator: "\n")
+    let path = groups.first { $0.hasPrefix("0::/system.slice/") }?.split(separator: "/")
+    guard let unit = path?.last, unit.hasSuffix(".service") else { return "kill \(holder.pid)" }
+    return "systemctl stop \(quoted(String(unit)))"
+  }
+}
+
+extension SocketAddress {
+  /// The IP address in network byte order.
+  fileprivate var bytes: [UInt8] {
+    switch self {
+    case .ipv4(let address, _): withUnsafeBytes(of: address.bigEndian) { Array($0) }
+    case .ipv6(let high, let low, _, _): [high.bigEndian, low.bigEndian].withUnsafeBytes { Array($0) }
+    default: []
+    }
+  }
+}

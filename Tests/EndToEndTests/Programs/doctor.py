@@ -1,0 +1,118 @@
+"""`aether doctor`, and cells beside the firewalls of others. Each fault is made for real, in namespaces of the scenario."""
+
+import json
+import os
+import shlex
+import socket
+import sys
+
+from node import main, same, scenario, until, write
+
+# The scenarios change the rules of the network that they run in.
+if "OWN_NETWORK" not in os.environ:
+    os.execvp("unshare", ["unshare", "--net", "env", "OWN_NETWORK=1", sys.executable, "-B", *sys.argv])
+
+DOCKER = "iptables -N DOCKER-USER; iptables -A FORWARD -j DOCKER-USER; iptables -P FORWARD DROP"
+RED_HAT = "iptables -A FORWARD -j REJECT --reject-with icmp-host-prohibited"
+PLAIN = "nft 'add table inet own; add chain inet own pass { type filter hook forward priority 0; policy drop; }'"
+FIREWALLD = """nft 'add table inet firewalld
+    add chain inet firewalld filter_FORWARD { type filter hook forward priority 10; policy accept; }
+    add rule inet firewalld filter_FORWARD ct state established,related accept
+    add rule inet firewalld filter_FORWARD reject with icmpx admin-prohibited'"""
+
+
+def doctor(node, subject, faults="true", prefix=""):
+    """The first finding on a subject, after commands in a mount namespace of its own."""
+    script = f"{faults}; {prefix} aether doctor --root {node.root} -c aetherd.yaml -o json"
+    result = node.result(f"unshare --mount bash -ec {shlex.quote(script)}")
+    assert result.stdout, result
+    found = json.loads(result.stdout)
+    same(result.returncode, int(any(each["status"] == "failed" for each in found)))
+    assert all(("fix" in each) == (each["status"] != "ok") for each in found), found
+    return next(each for each in found if each["subject"] == subject)
+
+
+def showing(path, text):
+    return f"echo {text} >fake; mount --bind fake {path}"
+
+
+def fails(found, message, fix, status="failed"):
+    assert found["status"] == status and message in found["message"] and fix in found["fix"], found
+
+
+@scenario
+def each_fault_of_the_host_comes_with_its_fix(node):
+    node.sh("ip link set lo up")
+    text = node.sh(f"aether doctor --root {node.root}")
+    for subject in ["kernel", "cgroups", "firewall", "apparmor", "disk", "clock", "ports"]:
+        assert f" {subject} " in text, text
+    assert not os.path.exists(node.root)
+    node.refuses("aether --server https://127.0.0.1:1 doctor", "on the host to be checked")
+
+    jammy = "printf 'ID=ubuntu\\nVERSION_ID=\"22.04\"\\n' >release; mount --bind release /etc/os-release"
+    old = doctor(node, "kernel", f"{jammy}; {showing('/proc/sys/kernel/osrelease', '5.15.0-91-generic')}")
+    fails(old, "5.19", "linux-generic-hwe-22.04")
+    same(doctor(node, "kernel", showing("/proc/sys/kernel/osrelease", "5.19.0"))["status"], "ok")
+    fails(doctor(node, "namespaces", showing("/proc/sys/user/max_user_namespaces", 0)), "off", "max_user_namespaces")
+    fails(doctor(node, "cgroups", "umount -lR /sys/fs/cgroup"), "not mounted", "unified_cgroup_hierarchy=1")
+    restricted = """mount -t tmpfs none /sys/module; mkdir -p /sys/module/apparmor/parameters
+        echo Y >/sys/module/apparmor/parameters/enabled; mount -t tmpfs none /proc/sys/kernel
+        echo 1 >/proc/sys/kernel/apparmor_restrict_unprivileged_userns"""
+    fails(doctor(node, "apparmor", restricted), "user namespaces", "apparmor_parser", "warning")
+    disk = f"mkdir -p {node.root}; mount -t tmpfs none {node.root} -o"
+    fails(doctor(node, "disk", f"{disk} size=100m"), "only 100 MiB", "aether image prune")
+    fails(doctor(node, "disk", f"{disk} size=2g"), "only 2048 MiB", "aether image prune", "warning")
+    fails(doctor(node, "disk", f"{disk} ro"), "read-only", "remount,rw")
+    fails(doctor(node, "disk", f"{disk} nr_inodes=50"), "more files", "--inodes")
+    past = "LD_PRELOAD=$(echo /usr/lib/*/faketime/libfaketime.so.1) FAKETIME='@2001-01-01 00:00:00'"
+    fails(doctor(node, "clock", prefix=past), "in the past", "set-ntp")
+
+    write(node.folder + "/aetherd.yaml", json.dumps({"listen": f"127.0.0.1:{node.port}"}))
+    with socket.create_server(("127.0.0.2", node.port)):
+        same(doctor(node, "ports")["status"], "ok")
+    for port, field in [(node.port, "`listen`"), (7080, "`routes.http`")]:
+        with socket.create_server(("::", port), family=socket.AF_INET6, dualstack_ipv6=True):
+            found = doctor(node, "ports")
+            fails(found, field, "")
+            assert f"(pid {os.getpid()})" in found["message"], found
+    node.start()
+    assert "in use by the daemon" in doctor(node, "ports")["message"]
+
+
+@scenario
+def cells_say_which_firewall_blocks_them_and_the_fix_works(node):
+    node.sh("ip link set lo up")
+    node.start()
+    for name in ["db", "web"]:
+        node.apply("Cell", name, network={"name": "shop"})
+    node.apply("Cell", "alone")
+    node.apply("Process", "db/main", command=["/bin/busybox", "nc", "-ll", "-p", "8000", "-e", "/bin/echo", "reached"])
+
+    def reaches():
+        return "reached" in node.result("aether exec web -- timeout 2 bash -c 'cat </dev/tcp/db/8000'").stdout
+
+    def status(name="web"):
+        return json.dumps(node.get(f"cell {name}")["status"])
+
+    until(reaches)
+    # ufw keeps its rules in a copy of its folder, and leaves the kernel's settings alone.
+    node.sh("cp -a /etc/ufw .; : >ufw/sysctl.conf; sed -i 's/^LOGLEVEL=.*/LOGLEVEL=off/' ufw/ufw.conf")
+    firewalls = {"Docker": DOCKER, "iptables": RED_HAT, "nftables": PLAIN, "ufw": "ufw --force enable"}
+    for name, rules in [*firewalls.items(), ("Docker", f"{DOCKER}; {PLAIN}"), ("firewalld", FIREWALLD)]:
+        own = "unshare --mount bash -ec " + shlex.quote('mount --bind ufw /etc/ufw; eval "$0"')
+        node.sh(f"{own} {shlex.quote(rules)}")
+        until(lambda name=name: f"firewall of the node ({name}," in status())
+        assert not reaches() and "firewall" not in status("alone")
+        found = doctor(node, "firewall")
+        fails(found, name + " blocks", "ae")
+        if name == "firewalld":
+            assert "firewall-cmd --permanent" in found["fix"] and found["fix"] in status(), found
+        else:
+            node.sh(f"{own} {shlex.quote(node.get('cell web')['status']['message'].partition('allow it with: ')[2])}")
+            until(lambda: reaches() and "firewall" not in status())
+            same(doctor(node, "firewall")["status"], "ok")
+        node.sh("nft flush ruleset")
+        until(lambda: reaches() and "firewall" not in status())
+
+
+main()

@@ -1,0 +1,112 @@
+#!/bin/sh
+# Installs, upgrades or removes Aether from the archive that contains this script.
+set -eu
+usage() {
+  cat <<'END'
+usage: ./install.sh [--prefix DIR] [--no-start] [--uninstall] [--destdir DIR]
+
+  --prefix DIR    where to install [default: /usr/local]
+  --no-start      do not enable and start the service
+  --uninstall     remove what was installed; state and configuration stay
+  --destdir DIR   put DIR in front of all paths, and leave the system alone
+END
+}
+fail() {
+  echo "install.sh: $*" >&2
+  exit 1
+}
+
+prefix=/usr/local destination='' starts=yes action=install
+while [ $# -gt 0 ]; do
+  case $1 in
+  --prefix=* | --destdir=*)
+    option=$1
+    shift
+    set -- "${option%%=*}" "${option#*=}" "$@"
+    continue
+    ;;
+  --prefix | --destdir)
+    [ $# -gt 1 ] || fail "$1 needs a directory"
+    if [ "$1" = --prefix ]; then prefix=$2; else destination=$2; fi
+    shift
+    ;;
+  --no-start) starts=no ;;
+  --uninstall) action=uninstall ;;
+  -h | --help) usage && exit 0 ;;
+  *) usage >&2 && fail "unknown option $1" ;;
+  esac
+  shift
+done
+case $prefix in
+*[!A-Za-z0-9/._+-]* | [!/]* | '') fail "--prefix is \"$prefix\"; accepted: an absolute path of letters, digits and /._+-" ;;
+esac
+prefix=${prefix%/}
+here=$(cd "$(dirname "$0")" && pwd)
+target=$destination$prefix
+list=$target/lib/aether/installed
+# Whether this concerns the services of the running system.
+manages() { [ -z "$destination" ] && [ "$(id -u)" = 0 ] && [ -d /run/systemd/system ]; }
+# Whether the service aetherd is the one of this prefix.
+is_ours() { systemctl cat aetherd 2>/dev/null | grep -q "^ExecStart=$prefix/bin/aetherd "; }
+
+if [ "$action" = uninstall ]; then
+  [ -e "$list" ] || fail "nothing was installed in $target"
+  if manages && is_ours; then
+    systemctl disable --now aetherd
+    "$prefix/bin/aetherd" end-work
+  fi
+  while read -r file; do rm -f "$destination$file"; done <"$list"
+  rm -f "$list"
+  find "$target/share/doc/aether" "$target/lib/aether" -depth -type d -empty -delete
+  if manages; then systemctl daemon-reload; fi
+  echo "removed; state stays in /var/lib/aether, configuration in /etc/aether"
+  exit 0
+fi
+
+# Everything that can be checked is checked before anything is written.
+if [ -z "$destination" ]; then
+  [ "$(id -u)" = 0 ] || fail "run it as root"
+  [ ! -e /var/lib/dpkg/info/aether.list ] || [ ! -e /usr/bin/aetherd ] ||
+    fail "the package aether is installed; upgrade it with apt, or remove it first"
+  for program in aetherd aether; do
+    problem=$("$here/files/bin/$program" version --help 2>&1) ||
+      fail "$program does not run here; it needs glibc 2.35, OpenSSL 3, libstdc++, nghttp2, zlib and zstd: $problem"
+  done
+  for library in libcurl.so.4 libarchive.so.13; do
+    PATH=$PATH:/sbin:/usr/sbin ldconfig -p | grep -q "$library" || fail "$library is missing; install its package first"
+  done
+fi
+
+files=$(cd "$here/files" && find . -type f | sed 's|^\.||')
+umask 022
+for file in $files; do
+  mkdir -p "$target${file%/*}"
+  # Renamed into place, since the earlier version may be running.
+  case $file in
+  *.service) sed "s|@PREFIX@|$prefix|" "$here/files$file" >"$target$file.new" ;;
+  *) cp --preserve=mode "$here/files$file" "$target$file.new" ;;
+  esac
+  mv -f "$target$file.new" "$target$file"
+done
+for file in $files; do echo "$prefix$file"; done >"$list.new"
+if [ -e "$list" ]; then grep -vxFf "$list.new" "$list" | while read -r file; do rm -f "$destination$file"; done; fi
+mv "$list.new" "$list"
+if [ ! -e "$destination/etc/aether/aetherd.yaml" ]; then
+  mkdir -p "$destination/etc/aether"
+  cp "$here/aetherd.yaml" "$destination/etc/aether/"
+fi
+[ -z "$destination" ] || exit 0
+
+grep -q '^aether:' /etc/group || groupadd --system aether
+echo "Installed in $prefix. '$prefix/bin/aether doctor' checks this host."
+if ! manages; then
+  echo "systemd is not running here; start the daemon with: $prefix/bin/aetherd run"
+elif [ "$starts" = no ]; then
+  echo "To start it now and at boot: systemctl enable $prefix/lib/systemd/system/aetherd.service && systemctl restart aetherd"
+else
+  systemctl daemon-reload
+  systemctl enable "$prefix/lib/systemd/system/aetherd.service"
+  # Workloads of an earlier version keep running.
+  systemctl restart aetherd
+  echo "aetherd is running, and starts at boot."
+fi

@@ -1,0 +1,137 @@
+"""Runs commands that depend on each other, as many at a time as keep the processors busy."""
+
+import os
+import signal
+import subprocess
+import time
+from collections.abc import Callable
+from dataclasses import dataclass, field
+from pathlib import Path
+
+PROCESSORS = len(os.sched_getaffinity(0))
+
+
+@dataclass
+class Job:
+    name: str
+    command: list[str]
+    needs: list[str] = field(default_factory=list)
+    environment: dict[str, str] = field(default_factory=dict)
+    # Jobs with the same lock run one after the other.
+    lock: str | None = None
+    # Whether its failure ends the run.
+    is_gate: bool = True
+    seconds_max: int = 1800
+
+
+@dataclass
+class Ended:
+    job: Job
+    status: int
+    seconds: float
+    # Of the processes that were waited for, so without the workloads of daemons.
+    cpu_seconds: float
+    log: Path
+
+
+@dataclass
+class Running:
+    job: Job
+    process: subprocess.Popen[bytes]
+    begin: float
+    log: Path
+
+    def signal(self, number: int) -> None:
+        try:
+            os.killpg(self.process.pid, number)
+        except ProcessLookupError:
+            pass
+
+    def poll(self) -> Ended | None:
+        seconds = time.monotonic() - self.begin
+        pid, status, usage = os.wait4(self.process.pid, os.WNOHANG)
+        if pid == 0:
+            if seconds > self.job.seconds_max:
+                self.signal(signal.SIGKILL)
+            return None
+        self.process.returncode = os.waitstatus_to_exitcode(status)
+        return Ended(self.job, self.process.returncode, seconds, usage.ru_utime + usage.ru_stime, self.log)
+
+
+class Load:
+    """Tells whether the processors have had time to spare since the last question."""
+
+    def __init__(self) -> None:
+        self.idle, self.since = self.idle_seconds(), time.monotonic()
+
+    @staticmethod
+    def idle_seconds() -> float:
+        with open("/proc/stat") as file:
+            return sum(map(int, file.readline().split()[4:6])) / os.sysconf("SC_CLK_TCK")
+
+    def has_room(self) -> bool:
+        now = time.monotonic()
+        if now - self.since < 2:
+            return False
+        idle = self.idle_seconds()
+        spare = (idle - self.idle) / (now - self.since)
+        self.idle, self.since = idle, now
+        return spare > 0.4
+
+
+def start(job: Job, logs: Path) -> Running:
+    log = logs / f"{job.name}.log"
+    with open(log, "wb") as output:
+        process = subprocess.Popen(
+            job.command,
+            env=os.environ | job.environment,
+            stdin=subprocess.DEVNULL,
+            stdout=output,
+            stderr=output,
+            start_new_session=True,
+        )
+    return Running(job, process, time.monotonic(), log)
+
+
+def stop(running: list[Running]) -> None:
+    """Gives scenarios the time to remove their daemons."""
+    for each in running:
+        each.signal(signal.SIGINT)
+    for each in running:
+        try:
+            each.process.wait(30)
+        except subprocess.TimeoutExpired:
+            pass
+        each.signal(signal.SIGKILL)
+
+
+def run(jobs: list[Job], logs: Path, passes: Callable[[Ended], bool]) -> list[Job]:
+    """Starts jobs in their order, each when those that it needs have passed. Returns those that did not run to their end."""
+    waiting, load = list(jobs), Load()
+    running: list[Running] = []
+    passed: set[str] = set()
+    spoke = time.monotonic()
+    try:
+        while True:
+            locks = {each.job.lock for each in running} - {None}
+            ready = next((job for job in waiting if passed.issuperset(job.needs) and job.lock not in locks), None)
+            if ready and (len(running) < PROCESSORS or (load.has_room() and len(running) < 2 * PROCESSORS + 1)):
+                waiting.remove(ready)
+                running.append(start(ready, logs))
+                continue
+            if not running:
+                return waiting
+            time.sleep(0.05)
+            for each in list(running):
+                if ended := each.poll():
+                    running.remove(each)
+                    spoke = time.monotonic()
+                    if passes(ended):
+                        passed.add(each.job.name)
+                    elif each.job.is_gate:
+                        return waiting + [other.job for other in running]
+            if time.monotonic() - spoke > 60:
+                spoke = time.monotonic()
+                print(f"...   running: {', '.join(each.job.name for each in running)}; {len(waiting)} to go", flush=True)
+    finally:
+        stop(running)

@@ -1,0 +1,122 @@
+"""Turns Tests/plan.toml and the names that the user has given into jobs."""
+
+import os
+import re
+import shlex
+import sys
+import tomllib
+from pathlib import Path
+
+from jobs import Job
+
+PLAN = tomllib.loads(Path("Tests/plan.toml").read_text())
+SCENARIOS: dict[str, list[str]] = PLAN["scenarios"]
+LISTED = list(dict.fromkeys(entry for entries in SCENARIOS.values() for entry in entries))
+MODULES = sorted(folder.name.removesuffix("Tests") for folder in Path("Tests").glob("*Tests") if any(folder.glob("*.swift")))
+FILES = {file.name: file for name in ["EndToEnd", "Console"] for file in Path(f"Tests/{name}Tests/Programs").glob("*.py")}
+UNITS = [module for module in MODULES if module not in LISTED and module != "EndToEnd"]
+# The build folder of scripts/test-sanitize, or the usual one.
+BUILD = Path((re.findall(r"--scratch-path (\S+)", os.environ.get("AETHER_TEST_FLAGS", "")) or [".build"])[0]) / "debug"
+PROGRAMS = "aetherd,aether,aether-agent"
+# A network of its own, without a route out, so that no test takes another's port or sees its firewall rules.
+ISOLATED = ["unshare", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "-"] if os.geteuid() == 0 else []
+
+
+def problems() -> list[str]:
+    """Scenarios that would never run."""
+    found = [name for name, file in FILES.items() if re.search(r"^ *main\(\)$", file.read_text(), re.MULTILINE)]
+    for file in Path("Tests/EndToEndTests").glob("*.swift"):
+        found += ["EndToEnd." + name for name in re.findall(r"^@Suite.* (?:struct|class) (\w+)", file.read_text(), re.MULTILINE)]
+    return [f"Tests/plan.toml does not list {name}" for name in found if name not in LISTED + PLAN["order"]["others"]]
+
+
+def select(name: str) -> list[str]:
+    """The unit tests and scenarios of a system, a module, a suite or a file."""
+    if name == "--release":
+        return list(PLAN["order"]["release"])
+    # Names that modules of scenarios had.
+    name = {"Agent": "Agents", "Device": "Devices", "Machine": "Machines"}.get(name := name.removesuffix("Scenario"), name)
+    own = {name} | {folder.name for folder in Path("Sources", name).glob("*")}
+    entries = [module for module in UNITS if module in own] + SCENARIOS.get(name, [])
+    entries += [entry for entry in LISTED if own & {entry, entry.partition(".")[0]} and not entry.endswith(".py")]
+    entries += [name] if name in LISTED else []
+    if not entries:
+        systems = sorted(folder.name for folder in Path("Sources").iterdir() if folder.is_dir() and folder.name != "aetherd")
+        sys.exit(f"test: nothing is called {name}; accepted: a module with tests, an entry of Tests/plan.toml, or {', '.join(systems)}")
+    return entries
+
+
+def is_swift(entry: str) -> bool:
+    return entry.partition(".")[0] in MODULES
+
+
+def test_job(entry: str, logs: Path) -> Job:
+    systems = [system for system, entries in SCENARIOS.items() if entry in entries]
+    needs = [step for name in [entry, *systems] for step in PLAN["needs"].get(name, [])] + ["python"]
+    if entry == "server":
+        return Job(entry, ["scripts/test-server", "--short", str(BUILD)], [*needs, "programs"])
+    if not is_swift(entry):
+        return Job(entry, [*ISOLATED, os.environ["AETHER_PYTHON"], "-B", str(FILES[entry])], [*needs, "programs"])
+    module, _, suite = entry.partition(".")
+    # Started directly: `swift test` would load the package each time, and takes a lock that prevents parallel runs.
+    command = [*ISOLATED, str(BUILD / "aetherPackageTests.xctest"), "--testing-library", "swift-testing", "--no-parallel"]
+    command += ["--filter", rf"^{module}Tests\.{suite and suite + '/'}", "--xunit-output", str(logs / f"{entry}.xml")]
+    for other in LISTED if not suite else []:
+        if other.startswith(module + "."):
+            command += ["--skip", rf"^{module}Tests\.{other.partition('.')[2]}/"]
+    return Job(entry, command, needs + ["tests"] + (["programs"] if module == "EndToEnd" else []))
+
+
+def modules(entries: list[str]) -> str:
+    """What has to be built for them, as $AETHER_ONLY."""
+    names = {entry.partition(".")[0] for entry in entries if is_swift(entry)}
+    return ",".join(sorted(names) + [PROGRAMS] * ("EndToEnd" in names or not all(map(is_swift, entries))))
+
+
+def steps(entries: list[str], is_whole: bool) -> list[Job]:
+    """What is built for tests; each does nothing if its result is up to date."""
+    only = modules([entry for entry in entries if is_swift(entry)]) + ",aether-build-apps" * is_whole
+    tests = ["scripts/swift-build", "debug", "--build-tests", *shlex.split(os.environ.get("TEST_BUILD_FLAGS", ""))]
+    programs = ["scripts/only-setup"] * (is_whole and os.geteuid() == 0) + ["make", "--silent", "programs"]
+    built = [Job("programs", programs, lock="swift"), Job("tests", tests, ["helper"], {"AETHER_ONLY": only}, "swift")]
+    return [
+        Job("python", ["scripts/setup-python"]),
+        Job("check", ["scripts/check"], ["python"]),
+        Job("helper", ["scripts/build-init"], ["programs"] * is_whole),
+        *(built if is_whole else reversed(built)),
+        Job("apps", ["scripts/build-apps"], ["tests"] * is_whole, lock="swift"),
+        Job("engine", ["scripts/build-toolchain"]),
+        Job("board", ["scripts/build-board"]),
+        Job("embedded", ["scripts/check-embedded"], ["engine", "board"]),
+        Job("firmware", ["scripts/build-firmware"]),
+        Job("wasm", ["scripts/build-wasm"]),
+        Job("server-image", ["scripts/server-image"]),
+        Job("debian-image", ["scripts/debian-image"]),
+        Job("device-kernel", ["scripts/device-kernel"]),
+        Job("helm", ["scripts/setup-helm"]),
+        Job("guest", ["scripts/guest-image", str(BUILD)], ["programs"]),
+    ]
+
+
+def jobs(names: list[str], builds: bool, logs: Path) -> tuple[list[Job], list[str]]:
+    """All jobs in their order, and the names of those that are tests. Without names, everything but the release's."""
+    everything = UNITS + [entry for entry in LISTED if entry not in PLAN["order"]["release"]]
+    entries = list(dict.fromkeys(entry for name in names for entry in select(name))) or everything
+    is_whole = builds and not names
+    first = PLAN["order"]["first"]
+    entries.sort(key=lambda entry: (entry not in UNITS, first.index(entry) if entry in first else len(first)))
+    tests = [test_job(entry, logs) for entry in entries]
+    for job in tests:
+        job.is_gate = False
+        job.needs += ["check"] * is_whole + [entry for entry in entries if entry in UNITS and job.name not in UNITS]
+
+    available = steps(entries, is_whole)
+    wanted = {need for job in tests for need in job.needs} | ({"embedded"} if is_whole else set())
+    for step in reversed(available):
+        if step.name in wanted:
+            wanted.update(step.needs)
+    wanted -= set() if builds else {"programs", "tests"}
+    chosen = [step for step in available if step.name in wanted] + tests
+    for job in chosen:
+        job.needs = [need for need in job.needs if need in wanted]
+    return chosen, entries

@@ -1,0 +1,98 @@
+"""Reads what jobs have printed, and reports it."""
+
+import re
+import shutil
+from dataclasses import dataclass, field
+from xml.etree import ElementTree
+
+from jobs import Ended, Job
+from plan import PLAN, is_swift
+
+
+@dataclass
+class Outcome:
+    passed: int = 0
+    failed: list[str] = field(default_factory=list)
+    # Names with reasons.
+    skipped: list[tuple[str, str]] = field(default_factory=list)
+
+
+def swift_outcome(ended: Ended, text: str) -> Outcome:
+    outcome = Outcome()
+    try:
+        cases = list(ElementTree.parse(ended.log.with_suffix(".xml")).iter("testcase"))
+    except (OSError, ElementTree.ParseError):
+        # The process has ended early.
+        return outcome
+    for case in cases:
+        if case.find("failure") is not None:
+            outcome.failed.append(f"{case.get('classname')}/{case.get('name')}")
+        elif case.find("skipped") is None:
+            outcome.passed += 1
+    skips = re.findall(r'^\S+ +(Test|Suite) (\w+)\S* skipped(?:: "(.*)"|\.)', text, re.MULTILINE)
+    suites = tuple("." + name for kind, name, _ in skips if kind == "Suite")
+    # A suite that is skipped stands for its tests.
+    inside = {case.get("name", "").partition("(")[0] for case in cases if case.get("classname", "").endswith(suites)}
+    outcome.skipped = [(name, reason) for _, name, reason in skips if name not in inside]
+    return outcome
+
+
+def lines_outcome(text: str) -> Outcome:
+    """Of scenarios, and of the server's checks."""
+    return Outcome(
+        len(re.findall(r"^ok    ", text, re.MULTILINE)),
+        re.findall(r"^FAIL  (.*)", text, re.MULTILINE),
+        re.findall(r"^skip  (\w+): (.*)", text, re.MULTILINE),
+    )
+
+
+class Report:
+    def __init__(self, tests: list[str]) -> None:
+        self.tests = tests
+        self.passed = 0
+        self.failed: list[str] = []
+        self.skipped: list[str] = []
+        self.ended: list[Ended] = []
+        self.excerpts: list[str] = []
+
+    def passes(self, ended: Ended) -> bool:
+        name, text = ended.job.name, ended.log.read_text(errors="replace")
+        outcome = Outcome()
+        if name in self.tests:
+            outcome = swift_outcome(ended, text) if is_swift(name) else lines_outcome(text)
+        for test, reason in outcome.skipped:
+            expected = PLAN["skips"].get(f"{name}.{test}")
+            if expected and not ("unless" in expected and shutil.which(expected["unless"])):
+                self.skipped.append(f"{name}.{test}: {expected['reason']}")
+            else:
+                outcome.failed.append(f"{test} was skipped unexpectedly: {reason or 'no reason given'}")
+        if ended.status != 0 and not outcome.failed:
+            late = f", after its limit of {ended.job.seconds_max} s" if ended.seconds > ended.job.seconds_max else ""
+            outcome.failed.append(f"exited with status {ended.status}{late}")
+        if name in self.tests and outcome == Outcome():
+            outcome.failed.append("no test has run")
+
+        self.ended.append(ended)
+        self.passed += outcome.passed
+        self.failed += [f"{name}: {failure}" for failure in outcome.failed]
+        count = f"{outcome.passed} passed, " if name in self.tests else ""
+        print(f"{'FAIL' if outcome.failed else 'ok':6}{name}: {count}{ended.seconds:.0f} s", flush=True)
+        if outcome.failed:
+            lines = [line[:2000] for line in text.splitlines() if not line.startswith(("✔ ", "◇ ", "ok    "))]
+            started = re.findall(r"^◇ Test (?!run ).* started", text, re.MULTILINE)[-1:]
+            self.excerpts.append("\n".join([f"--- {ended.log}", *lines[-80:], *(f"last: {line}" for line in started)]))
+            print(self.excerpts[-1], flush=True)
+        return not outcome.failed
+
+    def summary(self, not_run: list[Job], seconds: float) -> str:
+        slowest = sorted(self.ended, key=lambda ended: -ended.seconds)[:12]
+        lines = ["", f"Slowest steps, of {seconds / 60:.1f} minutes in all:"]
+        lines += [f"  {ended.seconds:5.0f} s, {ended.cpu_seconds:4.0f} s of CPU  {ended.job.name}" for ended in slowest]
+        if self.skipped:
+            lines += ["Skipped:", *(f"  {skip}" for skip in self.skipped)]
+        if self.failed:
+            # Once more, since the end of a long log is what gets read.
+            lines += [*self.excerpts[:3], "Failed:", *(f"  {failure}" for failure in self.failed)]
+        if not_run:
+            lines.append(f"Stopped early: {len(not_run)} steps did not run.")
+        return "\n".join([*lines, f"{self.passed} passed, {len(self.failed)} failed, {len(self.skipped)} skipped"])
