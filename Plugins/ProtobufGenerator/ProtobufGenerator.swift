@@ -45,12 +45,17 @@ struct ProtobufGenerator: BuildToolPlugin {
       output.appending(path: schema.dropLast(".proto".count).replacing("/", with: "_") + ".pb.swift")
     }
     let arguments =
-      ["--plugin=protoc-gen-aether=\(tool.url.path)", "--aether_out=\(output.path)"]
+      ["--plugin=protoc-gen-aether=\(tool.url.path)", "--aether_out=\(output.path).new"]
       + ["--aether_opt=\(options.joined(separator: ","))"] + roots.map { "--proto_path=\($0.path)" } + schemas
+    // Files that have not changed keep their time: the generator is linked again whenever AETHER_ONLY changes.
+    let script = """
+      mkdir -p "$0.new" && /usr/bin/protoc "$@" || exit
+      for file in "$0.new"/*; do cmp -s "$file" "$0/${file##*/}" || cp "$file" "$0/" || exit; done
+      """
     return [
       .buildCommand(
         displayName: "Generating Swift for \(target.name) from \(schemas.count) schemas",
-        executable: URL(filePath: "/usr/bin/protoc"), arguments: arguments,
+        executable: URL(filePath: "/bin/sh"), arguments: ["-c", script, output.path] + arguments,
         inputFiles: [configuration, tool.url] + files + imported(roots), outputFiles: generated)
     ]
   }
