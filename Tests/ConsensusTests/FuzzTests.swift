@@ -105,6 +105,13 @@ private struct Forger {
     pick([list, list, [], list + list, list.reversed(), Array(list.dropFirst())])
   }
 
+  /// The samples are from another history: left whole, a checkpoint would be the work of a whole quorum of traitors.
+  private func withoutQuorum(_ old: StableCheckpoint) -> StableCheckpoint {
+    var checkpoint = old
+    checkpoint.certificate.votes.removeLast(2)
+    return checkpoint
+  }
+
   private mutating func request() -> Request {
     let proof = Statement(pick([.recovery, .ready, .commit]), cluster: cluster.id, epoch: 0).signed(by: member)
     let payloads = [[], proof.bytes + ID.zero.bytes, Evidence.equivocation(proof, proof).bytes]
@@ -134,7 +141,7 @@ private struct Forger {
       let suspects = pick([old.suspects, present!.viewChanges.first?.suspects ?? []])
       return .viewChange(
         ViewChange(
-          restate(old.signed.statement), checkpoint: pick([old.checkpoint, present!.stable, nil]),
+          restate(old.signed.statement), checkpoint: pick([old.checkpoint.map(withoutQuorum), present!.stable, nil]),
           entries: mangle(old.entries), suspects: mangle(suspects), in: cluster, by: signer))
     case .newView(let old):
       let basis = pick([old.basis, present!.viewChanges.map { $0.digest(in: cluster) }])
@@ -158,10 +165,7 @@ private struct Forger {
     case .fetchViewChanges(let digests): return .fetchViewChanges(mangle(digests))
     case .fetchHandovers(let epoch): return .fetchHandovers(since: number(epoch, near: 0))
     case .checkpoints(let old):
-      // The samples are from another history: left whole, they would be the work of a whole quorum of traitors.
-      var checkpoints = mangle(old)
-      for index in checkpoints.indices { checkpoints[index].certificate.votes.removeLast(2) }
-      return .checkpoints(checkpoints + mangle(present!.stable.map { [$0] } ?? []))
+      return .checkpoints(mangle(old).map(withoutQuorum) + mangle(present!.stable.map { [$0] } ?? []))
     case .fetchState(let root, let pages):
       return .fetchState(root: pick([root, present!.snapshots[0].root]), pages: mangle(pages))
     case .pageHashes(let hashes): return .pageHashes(mangle(hashes))

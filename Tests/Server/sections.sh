@@ -97,6 +97,9 @@ END
       printf "\0\0\0\0\7\n\5outer" | curl -sS -D - --cacert authority.pem --cert certificate.pem --key key.pem --data-binary @- \
         -H "content-type: application/grpc" --unix-socket /var/run/aurae/aurae.sock -o /dev/null \
         https://server.unsafe.aurae.io/aurae.cells.v0.CellService/Free && ! aether get cell outer/inner'
+}
+
+run_tenant() {
   check "a tenant has a daemon with cells of its own" '
     install -d -o 1000 -g 1000 /srv/team && aether apply -f $examples/tenant.yaml &&
       timeout 120 bash -c "until aether exec team -- aether apply -f $examples/rootless.yaml; do sleep 1; done" &&
@@ -302,7 +305,7 @@ remove_package() {
 
 # An orderly shutdown; the last lines come from a service that ends after aetherd.
 shut_down() {
-  dpkg -i ./newer.deb >/dev/null
+  [ -e /usr/bin/aetherd ] || dpkg -i ./newer.deb >/dev/null
   mkdir -p /srv/work
   aether apply -f - <<'END' >/dev/null
 apiVersion: aether/v1

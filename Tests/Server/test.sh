@@ -16,24 +16,25 @@ as() {
     runuser -u "$user" -- env -C "/home/$user" "HOME=/home/$user" "XDG_RUNTIME_DIR=/run/user/$(id -u "$user")" "$@"
   fi
 }
-# The short run leaves these sections out: scenarios on the host test their systems, without emulation.
+# The short run, which every change must pass, has only what needs systemd or cgroup v2. `make test-release` runs all.
 in_full() { [ "$(<scope)" = short ] || "$1"; }
 . ./sections.sh
 
 install_package
 run_work
-run_image
+in_full run_image
 nest_cells
+in_full run_tenant
 in_full serve_clients
 in_full found_swarm
 in_full deploy
 in_full enrol_device
 in_full open_shop
 keep_work
-upgrade
+in_full upgrade
 in_full roll_out
-ordinary_user
-in_container
+in_full ordinary_user
+in_full in_container
 in_full join_node
-remove_package
+in_full remove_package
 shut_down

@@ -59,7 +59,8 @@ def test_job(entry: str, logs: Path) -> Job:
         return Job(entry, [*ISOLATED, os.environ["AETHER_PYTHON"], "-B", str(FILES[entry])], [*needs, "programs"])
     module, _, suite = entry.partition(".")
     # Started directly: `swift test` would load the package each time, and takes a lock that prevents parallel runs.
-    command = [*ISOLATED, str(BUILD / "aetherPackageTests.xctest"), "--testing-library", "swift-testing", "--no-parallel"]
+    isolated = [] if entry in PLAN["order"]["shared-network"] else ISOLATED
+    command = [*isolated, str(BUILD / "aetherPackageTests.xctest"), "--testing-library", "swift-testing", "--no-parallel"]
     command += ["--filter", rf"^{module}Tests\.{suite and suite + '/'}", "--xunit-output", str(logs / f"{entry}.xml")]
     for other in LISTED if not suite else []:
         if other.startswith(module + "."):
