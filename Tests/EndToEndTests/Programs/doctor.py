@@ -19,6 +19,8 @@ FIREWALLD = """nft 'add table inet firewalld
     add chain inet firewalld filter_FORWARD { type filter hook forward priority 10; policy accept; }
     add rule inet firewalld filter_FORWARD ct state established,related accept
     add rule inet firewalld filter_FORWARD reject with icmpx admin-prohibited'"""
+# As on a board without a battery. With libfaketime, which changes the environment, Swift's runtime finds no arguments.
+PAST = "int clock_gettime(int clock, long *time) { return time[0] = time[1] = 0; }"
 
 
 def doctor(node, subject, faults="true", prefix=""):
@@ -64,8 +66,8 @@ def each_fault_of_the_host_comes_with_its_fix(node):
     fails(doctor(node, "disk", f"{disk} size=2g"), "only 2048 MiB", "aether image prune", "warning")
     fails(doctor(node, "disk", f"{disk} ro"), "read-only", "remount,rw")
     fails(doctor(node, "disk", f"{disk} nr_inodes=50"), "more files", "--inodes")
-    past = "LD_PRELOAD=$(echo /usr/lib/*/faketime/libfaketime.so.1) FAKETIME='@2001-01-01 00:00:00'"
-    fails(doctor(node, "clock", prefix=past), "in the past", "set-ntp")
+    node.sh("gcc -shared -o past.so -x c -", PAST)
+    fails(doctor(node, "clock", prefix="LD_PRELOAD=./past.so"), "in the past", "set-ntp")
 
     write(node.folder + "/aetherd.yaml", json.dumps({"listen": f"127.0.0.1:{node.port}"}))
     with socket.create_server(("127.0.0.2", node.port)):

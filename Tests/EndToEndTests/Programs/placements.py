@@ -296,9 +296,13 @@ def the_example_airs_each_house(node):
     def vents():
         return [each.get("state") for each in fleet.call("GET", "/v1/automata/greenhouse-vent/devices")["items"]]
 
+    def sources():
+        return {each["cause"].get("device") for each in events(fleet, "west", "input") if "cause" in each}
+
     until(lambda: vents()[0] == "airing")
-    sources = {each["cause"].get("device") for each in events(fleet, "west", "input") if "cause" in each}
-    same(sources, {"west", None})
+    # What the daemon's own automaton sends may still be on its way.
+    until(lambda: None in sources())
+    same(sources(), {"west", None})
     node.sh("aether automaton set greenhouse-watch storm=true")
     until(lambda: vents() == ["closed", "closed"])
 

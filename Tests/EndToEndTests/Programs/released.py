@@ -29,10 +29,13 @@ def everything_that_f7e59d1_stored_is_there(node):
     node.sh(f"tar -xzpf {PROJECT}/Tests/EndToEndTests/Releases/f7e59d1.tgz --numeric-owner --xattrs")
     node.environment |= {"HOME": node.folder + "/home", "HTTPS": str(free_port())}
     node.start(routes={"https": "127.0.0.1:" + node.environment["HTTPS"]})
+    # Everything belongs to this user.
+    node.environment["AETHER_TOKEN"] = node.sh("aether user add tester --role admin >&2; aether user token tester")
     for command, text in STORED.items():
         prints(node, command, text)
-    node.sh(f"""unset AETHER_SERVER; export AETHER_CONFIG=ada.yaml
-        aether login --server https://127.0.0.1:{node.port} --token - <home/ada.token; aether get cells""")
+    # The archive has the user, but her token was not saved with it.
+    prints(node, "aether user list", "ada")
+    node.sh('AETHER_TOKEN=$(aether user token ada) aether get cells')
     node.sh("aether agent rollback scout one")
     prints(node, "aether agent exec scout -- cat notes.txt", "first-4711")
     until(lambda: node.succeeds("aether swarm status grants"))
