@@ -82,7 +82,10 @@ let rocksDBLinker: [LinkerSetting] = {
   }
   guard hasArchive("rocksdb") else { return [.linkedLibrary("rocksdb")] }
   let archives = ["rocksdb", "gflags", "snappy", "lz4", "bz2", "uring", "numa"].filter(hasArchive)
+  // Hidden, so that libarchive and others keep their own versions of the compressors.
+  let hidden = ["-Xlinker", "--exclude-libs=" + archives.map { "lib\($0).a" }.joined(separator: ":")]
   return (archives.map { ":lib\($0).a" } + ["z", "zstd", "stdc++", "m"]).map { .linkedLibrary($0) }
+    + [.unsafeFlags(hidden)]
 }()
 
 // MARK: Core: the same source on Linux, Cortex-M and wasm32

@@ -26,7 +26,7 @@ while [ $# -gt 0 ]; do
     continue
     ;;
   --prefix | --destdir)
-    [ $# -gt 1 ] || fail "$1 needs a directory"
+    case ${2:-} in '' | -*) fail "$1 needs a directory" ;; esac
     if [ "$1" = --prefix ]; then prefix=$2; else destination=$2; fi
     shift
     ;;
@@ -40,8 +40,11 @@ done
 case $prefix in
 *[!A-Za-z0-9/._+-]* | [!/]* | '') fail "--prefix is \"$prefix\"; accepted: an absolute path of letters, digits and /._+-" ;;
 esac
+prefix=$(realpath --canonicalize-missing --no-symlinks "$prefix")
 prefix=${prefix%/}
-here=$(cd "$(dirname "$0")" && pwd)
+here=$(dirname "$(realpath "$0")")
+# After a plain `su` it lacks them.
+PATH=$PATH:/usr/sbin:/sbin
 target=$destination$prefix
 list=$target/lib/aether/installed
 # Whether this concerns the services of the running system.
@@ -57,7 +60,9 @@ if [ "$action" = uninstall ]; then
   fi
   while read -r file; do rm -f "$destination$file"; done <"$list"
   rm -f "$list"
-  find "$target/share/doc/aether" "$target/lib/aether" -depth -type d -empty -delete
+  for folder in "$target/share/doc/aether" "$target/lib/aether"; do
+    [ ! -d "$folder" ] || find "$folder" -depth -type d -empty -delete
+  done
   if manages; then systemctl daemon-reload; fi
   echo "removed; state stays in /var/lib/aether, configuration in /etc/aether"
   exit 0
@@ -68,32 +73,38 @@ if [ -z "$destination" ]; then
   [ "$(id -u)" = 0 ] || fail "run it as root"
   [ ! -e /var/lib/dpkg/info/aether.list ] || [ ! -e /usr/bin/aetherd ] ||
     fail "the package aether is installed; upgrade it with apt, or remove it first"
+  [ -x "$here/files/bin/aetherd" ] || fail "programs in $here cannot run; unpack the archive where it is not mounted noexec"
   for program in aetherd aether; do
     problem=$("$here/files/bin/$program" version --help 2>&1) ||
       fail "$program does not run here; it needs glibc 2.35, OpenSSL 3, libstdc++, nghttp2, zlib and zstd: $problem"
   done
   for library in libcurl.so.4 libarchive.so.13; do
-    PATH=$PATH:/sbin:/usr/sbin ldconfig -p | grep -q "$library" || fail "$library is missing; install its package first"
+    ldconfig -p | grep -q "$library" || fail "$library is missing; install its package first"
   done
 fi
 
 files=$(cd "$here/files" && find . -type f | sed 's|^\.||')
 umask 022
+# Listed first, so that --uninstall also removes an installation that has broken off.
+mkdir -p "${list%/*}"
+for file in $files; do echo "$prefix$file"; done >"$list.next"
+cat "$list.next" >>"$list"
+# All are copied before one is replaced, and then renamed, since the earlier version may be running.
+trap 'for file in $files; do rm -f "$target$file.new"; done; rm -f "$list.next"' EXIT
 for file in $files; do
   mkdir -p "$target${file%/*}"
-  # Renamed into place, since the earlier version may be running.
   case $file in
-  *.service) sed "s|@PREFIX@|$prefix|" "$here/files$file" >"$target$file.new" ;;
-  *) cp --preserve=mode "$here/files$file" "$target$file.new" ;;
-  esac
-  mv -f "$target$file.new" "$target$file"
+  *.service) sed "s|@PREFIX@|$prefix|" "$here/files$file" ;;
+  *) cat "$here/files$file" ;;
+  esac >"$target$file.new"
+  case $(stat -c %A "$here/files$file") in *x*) chmod 755 "$target$file.new" ;; esac
 done
-for file in $files; do echo "$prefix$file"; done >"$list.new"
-if [ -e "$list" ]; then grep -vxFf "$list.new" "$list" | while read -r file; do rm -f "$destination$file"; done; fi
-mv "$list.new" "$list"
+for file in $files; do mv -f "$target$file.new" "$target$file"; done
+grep -vxFf "$list.next" "$list" | while read -r file; do rm -f "$destination$file"; done
+mv "$list.next" "$list"
 if [ ! -e "$destination/etc/aether/aetherd.yaml" ]; then
   mkdir -p "$destination/etc/aether"
-  cp "$here/aetherd.yaml" "$destination/etc/aether/"
+  cat "$here/aetherd.yaml" >"$destination/etc/aether/aetherd.yaml"
 fi
 [ -z "$destination" ] || exit 0
 

@@ -83,10 +83,27 @@ struct Doctor {
     let own = [ServiceListener("listen", try? configuration.listenAddress())].compactMap { $0 }
     let listeners = own + configuration.services.flatMap(\.listeners)
     let daemon = ControlSocket.daemon(in: configuration.paths.runtime)
-    let taken = listeners.compactMap { conflict(of: $0, daemon: daemon) }
+    let taken = listeners.indices.compactMap { index in
+      conflict(of: listeners[index], daemon: daemon) ?? mistake(in: listeners[index], after: listeners[..<index])
+    }
     guard taken.isEmpty else { return taken }
     let numbers = listeners.map { "\($0.address.port)" }.joined(separator: ", ")
     return [Diagnosis("ports", "\(numbers): free" + (daemon == .none ? "" : ", or in use by the daemon"))]
+  }
+
+  private func mistake(in listener: ServiceListener, after earlier: ArraySlice<ServiceListener>) -> Diagnosis? {
+    let fix = "editor \(Self.quoted(configuration.paths.configuration))"
+    if let other = earlier.first(where: { $0.address == listener.address && $0.isUDP == listener.isUDP }) {
+      return Diagnosis(
+        "ports", "`\(other.field)` and `\(listener.field)` are both \(listener.address)", .failed(fix: fix))
+    }
+    // A port that is in use has been looked at. Only the address and the permission are tried here.
+    let isPrivileged = listener.address.port < 1024 && geteuid() != 0 && !listener.isUDP
+    guard let problem = Listener.problem(binding: isPrivileged ? listener.address : listener.address.with(port: 0))
+    else {
+      return nil
+    }
+    return Diagnosis("ports", "`\(listener.field)` is \(listener.address): \(problem)", .failed(fix: fix))
   }
 
   private func conflict(of listener: ServiceListener, daemon: ControlSocket.Daemon) -> Diagnosis? {

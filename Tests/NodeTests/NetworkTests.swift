@@ -87,6 +87,7 @@ import Testing
       	}
       	chain FORWARD {
       		type filter hook forward priority filter; policy drop;
+      		counter jump DOCKER-USER
       	}
       }
       """
@@ -95,5 +96,27 @@ import Testing
     let opened = docker.replacing("DOCKER-USER {\n", with: "DOCKER-USER {\n\t\tiifname \"ae*\" accept\n")
     #expect(ForeignFilter.advice(opened, pools: pools) == nil)
     #expect(ForeignFilter.advice(docker.replacing("policy drop", with: "policy accept"), pools: pools) == nil)
+    // A chain that is not reached neither helps nor tells whose firewall it is.
+    let cut = opened.replacing("counter jump DOCKER-USER", with: "")
+    #expect(ForeignFilter.advice(cut, pools: pools)?.contains("iptables -I FORWARD -i ae+") == true)
+    let both = opened + "\n" + docker.replacing("table ip ", with: "table ip6 ")
+    #expect(ForeignFilter.blocks(both, pools: pools).map { $0.command.prefix(24) } == ["ip6tables -I DOCKER-USER"])
+  }
+
+  @Test(arguments: [
+    ("accept", #"log prefix "do not accept " counter drop"#, true), ("accept", "counter jump rejects", true),
+    ("accept", "ct state invalid drop", false), ("accept", #"oifname "virbr0" counter reject"#, false),
+    ("accept", "ct state new drop", true), ("accept", #"iifname "ae*" tcp dport 25 drop"#, false),
+    ("drop", #"iifname { "ae*", "virbr0" } accept"#, false), ("drop", "ip saddr 10.0.0.0/8 counter accept", false),
+    ("drop", "ip saddr 10.1.0.0/16 accept", true), ("drop", #"iifname != "ae*" accept"#, true),
+    ("drop", #"iifname "ae*" oifname "eth0" goto opens"#, false), ("drop", "ct state established,related accept", true),
+    ("accept", "goto returns\ndrop", false), ("accept", "jump returns\ndrop", true), ("accept", "jump loops", false),
+  ]) func chainsAreFollowed(policy: String, rules: String, blocks: Bool) {
+    let chains = [
+      "opens": "accept", "rejects": "counter reject", "returns": "return\naccept", "loops": "jump loops\njump loops",
+      "main": "type filter hook forward priority filter; policy \(policy);\n\(rules)",
+    ]
+    let table = "table inet own {\n" + chains.map { "chain \($0) {\n\($1)\n}\n" }.joined() + "}"
+    #expect(ForeignFilter.blocks(table, pools: [IPNetwork([10, 203, 0, 0], length: 16)]).isEmpty != blocks)
   }
 }

@@ -33,13 +33,15 @@ check "nothing in it needs more than the glibc 2.35 and libstdc++ 12 of Ubuntu 2
   fails grep -a GLIBC_ABI_DT_RELR "${files[@]}"'
 daemon_works /usr
 
-tar -xzf aether-*.tar.gz
+# As an ordinary user with a strict umask would unpack it.
+(umask 077 && tar -xzf aether-*.tar.gz --no-same-permissions)
 check "the archive is refused beside the package" '
   fails ./aether-*/install.sh 2>/tmp/refusal
   grep "the package aether is installed" /tmp/refusal'
 check "without the package and the libraries that the archive brings, it installs" '
   apt-get purge -qy aether "libwslay*" "libmosquitto*" "libyaml-0*"
-  ./aether-*/install.sh
+  PATH=/usr/bin ./aether-*/install.sh
+  runuser -u nobody -- /usr/local/bin/aether --version
   getent group aether'
 hash -r
 daemon_works /usr/local

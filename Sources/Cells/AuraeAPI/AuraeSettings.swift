@@ -23,6 +23,10 @@ public struct AuraeSettings: ServiceSettings {
 
   public init() {}
 
+  public var listeners: [ServiceListener] {
+    ((try? addresses()) ?? []).compactMap { ServiceListener("aurae.listen", $0) }
+  }
+
   public mutating func read(_ section: JSON) throws(APIError) {
     var reader = try FieldReader(section, path: Self.section)
     if let value = reader.optional("listen") {

@@ -13,7 +13,7 @@ struct CellDiagnoses {
     self.pools = pools
   }
 
-  var all: [Diagnosis] { [kernel, userNamespaces, cgroups] + firewall + [appArmor] }
+  var all: [Diagnosis] { [kernel, userNamespaces, cgroups] + firewall + [appArmor] + supervisor }
 
   private func setting(_ name: String) -> String? { try? Files.text("/proc/sys/\(name)") }
 
@@ -29,6 +29,13 @@ struct CellDiagnoses {
       return Diagnosis("kernel", "Linux \(release): \(reason)", .failed(fix: fix))
     }
     return Diagnosis("kernel", "Linux \(release)")
+  }
+
+  private var supervisor: [Diagnosis] {
+    guard let reason = NodeFeatures.probe()["supervisor"]?.reason else { return [] }
+    return [
+      Diagnosis("programs", reason, .failed(fix: "apt-get install --reinstall aether  # or: install.sh, make helper"))
+    ]
   }
 
   private var userNamespaces: Diagnosis {
@@ -67,6 +74,12 @@ struct CellDiagnoses {
     return Diagnosis("cgroups", "v1 beside v2: limits such as memoryHigh are not available", .warning(fix: unified))
   }
 
+  /// nft does not see the rules of the older interface. Succeeds if they refuse something and do not name cells.
+  private static let legacyCheck = """
+    rules=$(PATH=$PATH:/usr/sbin:/sbin iptables-legacy -S 2>&1) || exit 0
+    case $rules in *"-i ae+ -j ACCEPT"*) exit 1 ;; *"FORWARD DROP"* | *"FORWARD -j REJECT"*) exit 0 ;; *) exit 1 ;; esac
+    """
+
   private var firewall: [Diagnosis] {
     guard PacketFilter.program != nil else {
       let fix = distribution.install(["nftables"])
@@ -83,9 +96,11 @@ struct CellDiagnoses {
       let message = "\($0.firewall.rawValue) blocks the traffic of cells (table \($0.table), chain \($0.chain))"
       return Diagnosis("firewall", message, .failed(fix: $0.command))
     }
-    if ((try? Files.text("/proc/net/ip_tables_names")) ?? "").split(separator: "\n").contains("filter") {
+    if ((try? Files.text("/proc/net/ip_tables_names")) ?? "").split(separator: "\n").contains("filter"),
+      (try? runProgram(["sh", "-c", Self.legacyCheck])) == 0
+    {
       let fix = "iptables-legacy -I FORWARD -i ae+ -j ACCEPT; iptables-legacy -I FORWARD -o ae+ -j ACCEPT"
-      let message = "iptables-legacy is in use, whose rules are not checked and may block cells"
+      let message = "rules of iptables-legacy may block the traffic of cells"
       found.append(Diagnosis("firewall", message, .warning(fix: fix)))
     }
     if found.isEmpty { found = [Diagnosis("firewall", "nothing blocks the traffic of cells")] }

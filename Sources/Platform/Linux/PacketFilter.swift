@@ -23,7 +23,9 @@ public enum PacketFilter {
 
   /// All tables of this machine as text, without the elements of sets.
   public static func everything() throws(SystemError) -> String {
-    try run(["-s", "-t", "list", "ruleset"], input: "", nil).1
+    let (status, output) = try run(["-s", "-t", "list", "ruleset"], input: "", nil)
+    guard status == 0 else { throw SystemError("nft", "list ruleset", errno: geteuid() == 0 ? EIO : EPERM) }
+    return output
   }
 
   private static func run(

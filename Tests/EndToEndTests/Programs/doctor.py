@@ -6,13 +6,13 @@ import shlex
 import socket
 import sys
 
-from node import main, same, scenario, until, write
+from node import PROGRAMS, PROJECT, main, same, scenario, until, write
 
 # The scenarios change the rules of the network that they run in.
 if "OWN_NETWORK" not in os.environ:
     os.execvp("unshare", ["unshare", "--net", "env", "OWN_NETWORK=1", sys.executable, "-B", *sys.argv])
 
-DOCKER = "iptables -N DOCKER-USER; iptables -A FORWARD -j DOCKER-USER; iptables -P FORWARD DROP"
+DOCKER = "for t in iptables ip6tables; do $t -N DOCKER-USER; $t -A FORWARD -j DOCKER-USER; $t -P FORWARD DROP; done"
 RED_HAT = "iptables -A FORWARD -j REJECT --reject-with icmp-host-prohibited"
 PLAIN = "nft 'add table inet own; add chain inet own pass { type filter hook forward priority 0; policy drop; }'"
 FIREWALLD = """nft 'add table inet firewalld
@@ -69,6 +69,14 @@ def each_fault_of_the_host_comes_with_its_fix(node):
     node.sh("gcc -shared -o past.so -x c -", PAST)
     fails(doctor(node, "clock", prefix="LD_PRELOAD=./past.so"), "in the past", "set-ntp")
 
+    fails(doctor(node, "programs", prefix="AETHER_INIT=/missing"), "/missing", "install")
+    node.sh(f"cp {PROGRAMS}/aetherd .")
+    user = f"setpriv --reuid 65534 --regid 65534 --clear-groups ./aetherd doctor --root {node.root}"
+    node.environment["LD_LIBRARY_PATH"] = node.sh(f"cp {PROJECT}/.build/wasmtime/lib/* .; pwd")
+    assert "warning  firewall    only root can read" in node.result(user).stdout
+    for listen, message in [("192.0.2.7:7443", "`listen` is 192.0.2.7:7443"), ("127.0.0.1:7080", "are both")]:
+        write(node.folder + "/aetherd.yaml", json.dumps({"listen": listen}))
+        fails(doctor(node, "ports"), message, "aetherd.yaml")
     write(node.folder + "/aetherd.yaml", json.dumps({"listen": f"127.0.0.1:{node.port}"}))
     with socket.create_server(("127.0.0.2", node.port)):
         same(doctor(node, "ports")["status"], "ok")
@@ -99,7 +107,7 @@ def cells_say_which_firewall_blocks_them_and_the_fix_works(node):
     until(reaches)
     # ufw keeps its rules in a copy of its folder, and leaves the kernel's settings alone.
     node.sh("cp -a /etc/ufw .; : >ufw/sysctl.conf; sed -i 's/^LOGLEVEL=.*/LOGLEVEL=off/' ufw/ufw.conf")
-    firewalls = {"Docker": DOCKER, "iptables": RED_HAT, "nftables": PLAIN, "ufw": "ufw --force enable"}
+    firewalls = {"Docker": DOCKER, "iptables": RED_HAT, "nftables": PLAIN, "ufw": "ufw --force enable; ufw allow in on ae+"}
     for name, rules in [*firewalls.items(), ("Docker", f"{DOCKER}; {PLAIN}"), ("firewalld", FIREWALLD)]:
         own = "unshare --mount bash -ec " + shlex.quote('mount --bind ufw /etc/ufw; eval "$0"')
         node.sh(f"{own} {shlex.quote(rules)}")
