@@ -24,13 +24,14 @@ check "apt installs the package with what it recommends" '
   apt-get -qq update
   apt-get install -qy curl procps ./aether_*.deb'
 check "nothing in it needs more than the glibc 2.35 and libstdc++ 12 of Ubuntu 22.04" '
-  mapfile -t files < <(dpkg -L aether | grep -E "^/usr/(bin|lib/aether)/.*(aether[^/]*|\.so)$")
-  [ "${#files[@]}" -ge 6 ]
+  mapfile -t files < <(dpkg -L aether | grep -E "^/usr/(bin|lib/aether)/.*(aether[^/]*|\.so)$" | grep -v aether-agent)
+  [ "${#files[@]}" = 5 ]
+  ldd /usr/lib/aether/aether-agent 2>&1 | grep -E "not a dynamic|statically"
   newest() { { grep -ahoP "\x00\K$1_[0-9.]+(?=\x00)" "${files[@]}"; echo "$1_$2"; } | sort -V | tail -n 1; }
   [ "$(newest GLIBC 2.35 | tee /dev/stderr)" = GLIBC_2.35 ]
   [ "$(newest GLIBCXX 3.4.30 | tee /dev/stderr)" = GLIBCXX_3.4.30 ]
   dpkg -s aether | grep "^Depends:.* libc6 (>= 2.3[0-5])"
-  fails grep -a GLIBC_ABI_DT_RELR "${files[@]}"'
+  fails grep -l GLIBC_ABI_DT_RELR "${files[@]}"'
 daemon_works /usr
 
 # As an ordinary user with a strict umask would unpack it.

@@ -23,5 +23,5 @@ console_works() {
   check "the console and its studio are served" '
     curl -fsSk --compressed https://127.0.0.1:7443/console/ | grep /console/assets/main-
     eventually 1800 "curl -fsk --compressed -o /tmp/engine https://127.0.0.1:7443/console/toolchain.wasm"
-    head -c 4 /tmp/engine | grep -a asm'
+    head -c 4 /tmp/engine | grep -qa asm'
 }
