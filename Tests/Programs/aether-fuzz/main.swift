@@ -54,6 +54,12 @@ func runFuzzer(
   _ test: @convention(c) (UnsafePointer<UInt8>?, Int) -> Int32
 ) -> Int32
 
+@_cdecl("LLVMFuzzerTestOneInput")
+func testOneInput(_ start: UnsafePointer<UInt8>?, _ count: Int) -> Int32 {
+  Targets.chosen?.run(Array(UnsafeBufferPointer(start: start, count: count)))
+  return 0
+}
+
 guard Targets.chosen != nil else {
   print(Targets.all.keys.sorted().joined(separator: "\n"))
   exit(getenv("TARGET") == nil ? 0 : 2)
@@ -64,8 +70,4 @@ if let folder = CommandLine.arguments.last, let file = fopen(folder + "/sample",
 }
 var count = CommandLine.argc
 var arguments = CommandLine.unsafeArgv
-let status = runFuzzer(&count, &arguments) { start, count in
-  Targets.chosen?.run(Array(UnsafeBufferPointer(start: start, count: count)))
-  return 0
-}
-exit(status)
+exit(runFuzzer(&count, &arguments, testOneInput))
