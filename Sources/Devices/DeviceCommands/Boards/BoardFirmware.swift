@@ -67,7 +67,9 @@ struct BoardFirmware {
 
   init(folder given: String?) throws(APIError) {
     let own = Files.programFolder
-    if given == nil { try Self.buildOnFirstUse(in: Files.resolved("\(own)/../../..")) }
+    let project = Files.resolved("\(own)/../../..")
+    // Elsewhere that folder may be one such as /tmp, where others can write a Makefile.
+    if given == nil, own.hasPrefix(project + "/.build/") { try Self.buildOnFirstUse(in: project) }
     let places = given.map { [$0] } ?? ["\(own)/../../board", "\(own)/../lib/aether/firmware", ".build/board"]
     guard let found = places.first(where: { Files.exists("\($0)/flash.bin") || Files.exists("\($0)/application.bin") })
     else {
