@@ -497,7 +497,7 @@ static int mount_layers(const struct ai_setup *setup, uint32_t count, int stage,
   const char *above = "";
   if (enter_workshop(stage)) return fail(failure, AI_STEP_ROOT, "overlay");
   for (uint32_t i = 0; i < count; i++) {
-    char name[8];
+    char name[sizeof "4294967295"];
     snprintf(name, sizeof name, "%u", i);
     int result = add_layer(&setup->mounts[i], name);
     if (result) return fail(failure, result == OWNERS_ARE_LOST ? AI_STEP_OWNERS : AI_STEP_ROOT, setup->mounts[i].source);
