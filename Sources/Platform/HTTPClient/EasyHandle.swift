@@ -79,11 +79,11 @@ final class EasyHandle {
     }
     switch options.version {
     case .automatic:
-      try set(CURLOPT_HTTP_VERSION, CURL_HTTP_VERSION_2TLS)
+      try set(CURLOPT_HTTP_VERSION, Int(CURL_HTTP_VERSION_2TLS))
       // Waits for the first connection's protocol negotiation instead of opening a second connection.
       try set(CURLOPT_PIPEWAIT, 1)
-    case .http1: try set(CURLOPT_HTTP_VERSION, CURL_HTTP_VERSION_1_1)
-    case .http2: try set(CURLOPT_HTTP_VERSION, CURL_HTTP_VERSION_2_PRIOR_KNOWLEDGE)
+    case .http1: try set(CURLOPT_HTTP_VERSION, Int(CURL_HTTP_VERSION_1_1))
+    case .http2: try set(CURLOPT_HTTP_VERSION, Int(CURL_HTTP_VERSION_2_PRIOR_KNOWLEDGE))
     }
     try configureTimeouts(options)
     try configureTLS(options.tls)
@@ -103,7 +103,7 @@ final class EasyHandle {
   }
 
   private func configureTLS(_ tls: HTTPClient.TLS) throws(HTTPClientError) {
-    try set(CURLOPT_SSLVERSION, CURL_SSLVERSION_TLSv1_2)
+    try set(CURLOPT_SSLVERSION, Int(CURL_SSLVERSION_TLSv1_2))
     try set(CURLOPT_SSL_VERIFYPEER, 1)
     try set(CURLOPT_SSL_VERIFYHOST, tls.verifiesHostName ? 2 : 0)
     try setPEM(tls.authority, file: CURLOPT_CAINFO, blob: CURLOPT_CAINFO_BLOB)
