@@ -602,7 +602,7 @@ let cluster: [Module] = [
       "NodeProtocol", "Scheduler", "Secrets", "Store", "System", "TarStreams", "Telemetry", "Tunnels", "Version",
       "WebSocket",
     ], resources: [.embedInCode("Contract")]),
-  tests("ClusterService", ["HTTP", "HTTPServer", "JSON", "Model", "PythonPeer", "Store", "System"]),
+  tests("ClusterService", ["HTTP", "HTTPServer", "JSON", "Model", "NodeProtocol", "PythonPeer", "Store", "System"]),
   library("ClusterCommands", in: "Sources/Cluster", ["Arguments", "Client", "JSON", "Model"]),
 ]
 

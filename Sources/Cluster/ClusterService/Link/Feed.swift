@@ -66,12 +66,15 @@ final class Feed: Sendable {
 
   /// See ``Recovery``. A full disk must not hold up the deletions that make room.
   private func raiseEpoch() async throws {
-    let epoch = try await gateway.store.get(NodeRecord.key(node)).status["epoch"].whole + 1
-    do { try await gateway.store.report(["epoch": .integer(epoch)], ofNode: node) } catch {
-      guard case .storageFull = error else { throw error }
+    do {
+      let epoch = try await gateway.store.get(NodeRecord.key(node)).status["epoch"].whole + 1
+      try await gateway.store.report(["epoch": .integer(epoch)], ofNode: node)
+      try await outbox.send(Link.Down(body: .epoch(epoch)))
+    } catch StoreError.storageFull {
       return
+    } catch StoreError.notFound {
+      throw NodeRecord.removed(node, .worker(node))
     }
-    try await outbox.send(Link.Down(body: .epoch(epoch)))
   }
 
   private func send(_ batch: Selection.Batch) async throws {

@@ -156,13 +156,13 @@ struct NodeServer: Link.ClusterService {
         told = try await greet()
       }
     }
-    guard isWorker else { return try await race([session.untilEnded, renew, { while try await receive() != nil {} }]) }
+    guard isWorker else { return try await session.run([renew, { while try await receive() != nil {} }]) }
     if session.awaitsRecovery {
-      return try await race([session.untilEnded, renew, { try await session.refuse(receive) }])
+      return try await session.run([renew, { try await session.refuse(receive) }])
     }
     let feed = Feed(node: session.name, gateway, content, to: session.outbox)
     let declarations = Declarations(node: session.name, gateway: gateway, audit: context.audit)
-    try await race([session.untilEnded, renew, feed.run, { try await session.take(receive, feed, declarations) }])
+    try await session.run([renew, feed.run, { try await session.take(receive, feed, declarations) }])
   }
 
   // MARK: Streams

@@ -21,7 +21,7 @@ final class NodeSession: StreamOpener {
   /// Those that the leader has opened, and those that the node has.
   let (opened, accepted): (StreamTable, StreamTable)
   private let timeout: Duration
-  private let ending = Monitor<APIError?>(nil)
+  private let hasEnded = Monitor(false)
 
   init(
     _ peer: Peer, of node: Resource, _ hello: Link.Hello, facts: JSONObject, outbox: Channel<Link.Down>,
@@ -34,14 +34,25 @@ final class NodeSession: StreamOpener {
 
   var awaitsRecovery: Bool { facts["awaitsRecovery"] == true }
 
+  /// The node is told the first reason, which the outbox keeps.
   func end(_ reason: APIError) {
-    ending.update { $0 = $0 ?? reason }
     outbox.finish(throwing: reason)
+    hasEnded.update { $0 = true }
     opened.closeAll()
     accepted.closeAll()
   }
 
-  @Sendable func untilEnded() async throws { throw try await ending.when { $0 } }
+  /// Runs the jobs until one of them or the session ends. A failure ends the session before the other jobs are
+  /// cancelled, so that their errors cannot take its place.
+  func run(_ jobs: [Job]) async throws {
+    let guarded = jobs.map { job -> Job in
+      { [self] in
+        do { try await job() } catch { end(Task.isCancelled ? peer.notConnected : APIError(link: error)) }
+      }
+    }
+    try await race(guarded + [{ [hasEnded] in try await hasEnded.wait { $0 } }])
+    if let reason = outbox.failure { throw reason }
+  }
 
   func open<Value: Sendable>(
     _ open: Link.Open, _ body: @Sendable (any Tunnel) async throws -> Value
