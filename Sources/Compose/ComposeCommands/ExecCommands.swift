@@ -59,7 +59,8 @@ enum ExecCommands {
     guard workload.services[0].name == service else {
       throw APIError(.invalid, "\(service) has the network of \(workload.services[0].name); use up, then exec")
     }
-    let message = try request(for: workload, arguments)
+    let volumes = RunVolumes(of: workload, in: application)
+    let message = try request(for: workload, mounts: volumes.mounts, arguments)
     try await preparation.createShared()
     if !workload.values.isEmpty { _ = try await application.apply(workload.values) }
     if !arguments.flag("no-deps") {
@@ -78,15 +79,19 @@ enum ExecCommands {
       var startup = Startup(application)
       try await startup.run(steps, goal: .started)
     }
-    let attachment = try await Attachment(
-      "/v1/runs", hasInput: true, wantsTerminal: wantsTerminal(arguments), arguments, application.client)
-    try await attachment.socket.send(message.text())
-    if let status = try await attachment.receive() { return status }
-    return try await attachment.run(forwardsSignals: true)
+    return try await volumes.provide {
+      let attachment = try await Attachment(
+        "/v1/runs", hasInput: true, wantsTerminal: wantsTerminal(arguments), arguments, application.client)
+      try await attachment.socket.send(message.text())
+      if let status = try await attachment.receive() { return status }
+      return try await attachment.run(forwardsSignals: true)
+    }
   }
 
   /// The pod and its first container as a cell with one command.
-  private static func request(for workload: Translation.Workload, _ arguments: ParsedArguments) throws -> JSON {
+  private static func request(for workload: Translation.Workload, mounts: [JSON], _ arguments: ParsedArguments) throws
+    -> JSON
+  {
     let spec = workload.pod["spec"] ?? [:]
     let container = spec["containers"].items.first ?? [:]
     var network = spec["network"]
@@ -103,7 +108,7 @@ enum ExecCommands {
     ])
     let cell = spec.with([
       "replicas": .none, "rollout": .none, "containers": .none, "services": .none, "autoRemove": true, "root": root,
-      "mounts": container["mounts"], "devices": container["devices"], "network": network,
+      "mounts": .array(mounts), "devices": container["devices"], "network": network,
       "ports": arguments.flag("service-ports") ? spec["ports"] : .none,
     ])
     var process = container.objectValue ?? [:]

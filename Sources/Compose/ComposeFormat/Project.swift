@@ -20,6 +20,8 @@ public struct Project: Sendable {
   /// Empty if there is neither a file nor a given name.
   public var name = ""
   public var directory = ""
+  /// Those that it was read from.
+  public var files: [String] = []
   /// The environment, and the values of env files.
   public var variables: [String: String] = [:]
   /// Those that are selected, each after those that it depends on.
@@ -51,6 +53,7 @@ public struct Project: Sendable {
       findings.error(nil, "there is no compose.yaml in \(start) or above it; name a file with -f")
       return
     }
+    self.files = files
     name = given ?? Self.normalized(String(directory.split(separator: "/").last ?? ""))
     variables["COMPOSE_PROJECT_NAME"] = name
     let before = loader

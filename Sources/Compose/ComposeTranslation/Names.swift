@@ -19,6 +19,11 @@ public enum Names {
     return (text.isEmpty ? "x" : String(text.prefix(54))) + "-" + String(hash(name), radix: 16)
   }
 
+  /// - Parameter use: where the pod mounts it.
+  public static func anonymousVolume(of pod: String, _ use: String) -> String {
+    resource("\(pod)-\(String(hash(use), radix: 16))")
+  }
+
   /// FNV-1a, which is the same in every run.
   static func hash(_ text: String) -> UInt32 { text.utf8.reduce(0x811C_9DC5) { ($0 ^ UInt32($1)) &* 0x0100_0193 } }
 

@@ -62,7 +62,7 @@ extension Translation {
 
   /// Its name follows from service and target, so that the next `up` finds it.
   private mutating func anonymous(_ target: String, of name: String, _ service: Value) -> JSON {
-    let volume = Names.resource("\(project.pod(of: name))-\(String(Names.hash(target), radix: 16))")
+    let volume = Names.anonymousVolume(of: project.pod(of: name), target)
     share("Volume", [:], service.bare, name: volume)
     return .string(volume)
   }
