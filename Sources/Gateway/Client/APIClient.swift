@@ -18,17 +18,21 @@ public struct APIClient: Sendable {
   public init(_ arguments: ParsedArguments) throws {
     var context = try APIClient.context(server: arguments.value("server"), name: arguments.value("context"))
     if let authority = arguments.value("ca") { context.authority = authority }
-    if let token = getenv("AETHER_TOKEN") {
+    // A token that is meant for AETHER_SERVER is not sent to another daemon.
+    let isElsewhere = arguments.isGiven("context") && !arguments.isGiven("server") && getenv("AETHER_SERVER") != nil
+    if !isElsewhere, let token = getenv("AETHER_TOKEN") {
       context.token = String(cString: token)
       context.developmentUser = nil
     }
     try self.init(context)
+    guard arguments.value("owner") != "" else { throw UsageError("--owner is empty", path: arguments.path) }
     owner = arguments.value("owner").map(APIClient.segment)
   }
 
-  /// The daemon to use: the given one, otherwise that of the selected context, otherwise that of this machine.
+  /// The daemon to use: that of an option, of `AETHER_SERVER`, of the current context, or of this machine.
   public static func context(server: String?, name: String?) throws -> Context {
-    if let server = server ?? getenv("AETHER_SERVER").map({ String(cString: $0) }) {
+    let inherited = name == nil ? getenv("AETHER_SERVER").map { String(cString: $0) } : nil
+    if let server = server ?? inherited {
       return Context(name: "command line", server: try APIClient.checked(server))
     }
     let file = try ContextFile.load()

@@ -49,11 +49,13 @@ public enum ResourceCommands {
         fileOption, selectorOption, .flag("all", nil, "All resources of that kind"),
         .flag("ignore-missing", nil, "Succeed if the resource does not exist"),
         .flag("with-data", nil, "With -f: also delete the volumes that the files declare"),
+        .flag("dry-run", nil, "Only print what would be deleted"),
         .flag("no-wait", nil, "Do not wait until the resources are gone"),
         .value("timeout", nil, "TIME", "How long to wait", default: "60s"),
       ] + Variables.options, operands: targetOperands
     ) { arguments in
       let deadline = try Waiting.deadline(arguments)
+      try checkSelection(arguments)
       let client = try APIClient(arguments)
       // Resources inside others are deleted first.
       var targets = try await declared(arguments, readers, client).sorted { $0.name.utf8.count > $1.name.utf8.count }
@@ -86,6 +88,11 @@ public enum ResourceCommands {
       var missing: APIError?
       for (kind, name) in targets {
         do {
+          guard !arguments.flag("dry-run") else {
+            _ = try await client.call("GET", kind.path(name))
+            try Output.write("\(kind.singular) \(name) would be deleted, with all that it holds\n")
+            continue
+          }
           let answer = try await client.call("DELETE", kind.path(name))
           waiting.append((kind, name, answer["metadata"]?["uid"]?.stringValue ?? ""))
         } catch let error as APIError where error.code == .notFound {
@@ -104,6 +111,17 @@ public enum ResourceCommands {
       if let missing { throw missing }
       return 0
     }
+  }
+
+  /// An unset shell variable must not widen a deletion.
+  private static func checkSelection(_ arguments: ParsedArguments) throws {
+    if let selector = arguments.value("selector"), try LabelSelector(selector).terms.isEmpty {
+      throw UsageError("--selector is empty; accepted: labels such as tier=web, or --all", path: arguments.path)
+    }
+    if arguments.isGiven("file"), arguments.isGiven("selector") {
+      throw UsageError("either -f or --selector", path: arguments.path)
+    }
+    if arguments.allOperands("NAME").contains("") { throw UsageError("NAME is empty", path: arguments.path) }
   }
 
   public static func wait(_ readers: [any ManifestReader]) -> Command {
