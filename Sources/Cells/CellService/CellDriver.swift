@@ -35,20 +35,28 @@ public struct CellDriver: Driver {
       let node = try host(for: command)
       switch command {
       case .createCell(let id, let key, let parent, let spec):
+        // Before it is supplied, which would take the files from one that exists.
+        if (try? await node.status(cell: id)) != nil { throw .cellExists(id) }
         var cell = try configuration(id, key, spec)
         cell.labels[Label.filesVersion] = spec.filesVersion.isEmpty ? nil : spec.filesVersion
         cell.ancestors = parent.map { [$0] } ?? []
         if let pod = await pod(parent) { cell.hostname = pod.hostname }
         let secrets: [SecretFiles]
+        var mayHaveFiles = true
         do throws(NodeFailure) {
           secrets = try await supplies.files(spec.mounts, owner: key.owner)
-          try await supplies.supply(&cell, spec)
+          mayHaveFiles = try await supplies.supply(&cell, spec)
           try await supplies.mountVolumes(of: spec, in: &cell)
         } catch {
+          supplies.release(id, keepsFiles: mayHaveFiles)
           return .failure(error)
         }
-        do throws(NodeError) { return .success(observation(try await node.createCell(cell, secrets: secrets))) } catch {
-          if error != .cellExists(id) { supplies.release(id) }
+        do throws(NodeError) {
+          let status = try await node.createCell(cell, secrets: secrets)
+          if cell.root.isDurable { await supplies.keepFiles(of: cell) }
+          return .success(observation(status))
+        } catch {
+          if error != .cellExists(id) { supplies.release(id, keepsFiles: mayHaveFiles) }
           throw error
         }
       case .updateCell(let id, let key, let spec):

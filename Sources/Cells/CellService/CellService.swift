@@ -49,8 +49,13 @@ public struct CellService: Service, NodeProvider {
       TenantDaemons(directory: context.folders.runtime + "/tenants", certificates: $0)
     }
     supplies.volumes = context.service((any VolumeProvider).self)
-    supplies.volumes?.adopt(await node.list().map(\.configuration))
-    supplies.keepOnly(Set(await node.list().map(\.configuration.id)))
+    let running = await node.list().map(\.configuration)
+    let declared = try await store.all(kind: "Cell").filter {
+      !$0.isDeleting && $0.spec["autoRemove"] != true && ($0.metadata.node == nil || context.membership.hosts($0))
+    }
+    supplies.volumes?.adopt(running)
+    supplies.keepOnly(Set(running.map(\.id)), declared: Set(declared.map(\.metadata.uid)))
+    for cell in running { await supplies.keepFiles(of: cell) }
     supplies.changes = try ValueChanges(store, key: context.folders.state + "/node/values.key")
     // With a key of its own, a new leader would take every secret for changed, and replace all pods that use one.
     context.membership.files.share("node/values.key", reload: nil)
@@ -105,7 +110,7 @@ public struct CellService: Service, NodeProvider {
     await node.endWork()
     await node.shutdown()
     let path = folders.state + "/store"
-    guard Files.isDirectory(path) else { return }
+    guard Files.exists(path + "/CURRENT") else { return }
     let store = try ResourceStore(path: path)
     defer { store.close() }
     try await ProcessHistory.noteOrderlyEnd(of: cells, in: store)

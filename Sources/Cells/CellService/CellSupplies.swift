@@ -3,6 +3,7 @@ import Control
 import Crypto
 import Images
 import Linux
+import Logging
 import Model
 import Node
 import Secrets
@@ -44,26 +45,37 @@ public struct CellSupplies: Sendable {
   }
 
   /// Fills in what an image or a daemon of its own gives a cell.
-  func supply(_ cell: inout CellConfiguration, _ spec: CellSpec) async throws(NodeFailure) {
+  ///
+  /// - Returns: whether the cell has files from before a reboot, or from before it was lost.
+  func supply(_ cell: inout CellConfiguration, _ spec: CellSpec) async throws(NodeFailure) -> Bool {
     if spec.hasDaemon {
       do { try tenants?.supply(&cell) } catch {
         throw NodeFailure(.node, code: "NoIdentity", message: "spec.daemon: \(error)")
       }
     }
     let owner = cell.owner
-    guard case .image(let name, let pull) = spec.root else { return }
+    guard case .image(let name, let pull) = spec.root else { return false }
     guard let images else { throw NodeFailure(.node, code: "NoImages", message: "this daemon has no images") }
     let id = cell.id
     awaited.names.withLock { $0[id] = (name, owner) }
     defer { awaited.names.withLock { _ = $0.removeValue(forKey: id) } }
     do throws(ImageError) {
-      let image = try await images.image(name, owner: owner, pull: pull)
-      try images.hold(image, by: id)
+      // Its files fit only the image that they were written over, whichever has the name now.
+      let kept = try images.keptImage(of: id, for: spec.fingerprint.text)
+      let image = if let kept { kept } else { try await images.image(name, owner: owner, pull: pull) }
+      if kept == nil {
+        images.release(id)
+        try images.hold(image, by: id)
+      }
       cell.root.layers = image.layers
       cell.root.isImage = true
-      if spec.rootMode == .overlay { cell.root.mode = .overlay(upper: try images.snapshot(for: id)) }
+      if spec.rootMode == .overlay {
+        cell.root.mode = .overlay(upper: try images.snapshot(for: id))
+        cell.root.isDurable = !spec.removesItself && !spec.isInMachine
+      }
       cell.defaults = ProcessDefaults(image.configuration)
       if let name = cell.hostname { cell.defaults.environment["HOSTNAME"] = name }
+      return kept != nil
     } catch {
       throw NodeFailure(.node, code: "ImageUnavailable", message: "spec.root.image: \(error)")
     }
@@ -87,7 +99,8 @@ public struct CellSupplies: Sendable {
     return variables
   }
 
-  func values(_ kind: ValueReference.Kind, _ name: String, owner: String) async throws(NodeFailure) -> [String: Secret]
+  func values(_ kind: ValueReference.Kind, _ name: String, owner: String) async throws(NodeFailure) -> [String: Crypto
+    .Secret]
   {
     guard let secrets else { throw NodeFailure(.node, code: "NoSecrets", message: "this daemon has no \(kind)s") }
     do throws(APIError) {
@@ -109,15 +122,30 @@ public struct CellSupplies: Sendable {
     return messages
   }
 
-  func release(_ cell: WorkloadID) {
-    images?.release(cell)
+  /// What the cell writes over its image is used again if it is created again with the same specification.
+  func keepFiles(of cell: CellConfiguration) async {
+    guard cell.root.isImage, case .overlay(upper: .some) = cell.root.mode,
+      let fingerprint = cell.labels[CellDriver.Label.fingerprint]
+    else { return }
+    do { try await images?.keepSnapshot(of: cell.id, for: fingerprint) } catch {
+      Logger("cells").error(
+        "the files of a cell will not outlast a reboot", ["cell": .string(cell.name), "error": .init(error)])
+    }
+  }
+
+  func release(_ cell: WorkloadID, keepsFiles: Bool = false) {
+    if !keepsFiles { images?.release(cell) }
     volumes?.release(cell)
     tenants?.release(cell)
   }
 
   /// Releases what cells had that no longer exist.
-  func keepOnly(_ cells: Set<WorkloadID>) {
+  ///
+  /// - Parameter declared: these keep their files.
+  func keepOnly(_ cells: Set<WorkloadID>, declared: Set<WorkloadID>) {
     for cell in (images?.holders ?? []).union(tenants?.cells ?? []).subtracting(cells)
-    where !cell.hasPrefix(Sandbox.prefix) && !cell.hasPrefix(ImageHolder.kubernetesPrefix) { release(cell) }
+    where !cell.hasPrefix(Sandbox.prefix) && !cell.hasPrefix(ImageHolder.kubernetesPrefix) {
+      release(cell, keepsFiles: declared.contains(cell))
+    }
   }
 }

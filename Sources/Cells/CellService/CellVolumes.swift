@@ -33,21 +33,16 @@ extension CellSpec {
 }
 
 extension CellSupplies {
-  /// - Parameter cell: has its image already. After a failure it holds nothing.
+  /// - Parameter cell: has its image already.
   func mountVolumes(of spec: CellSpec, in cell: inout CellConfiguration) async throws(NodeFailure) {
     // Those that the image fills come first: a `subPath` that is created would make the volume not empty.
     for mount in spec.volumes.filter(\.copies) + spec.volumes.filter({ !$0.copies }) {
-      do throws(NodeFailure) {
-        guard let volumes else {
-          throw NodeFailure(.node, code: CellSpec.noVolume, message: "this daemon has no volumes")
-        }
-        let directory = try await volumes.lend(mount, to: cell)
-        cell.lentDirectories.append(directory)
-        cell.mounts.append(mount.mount(from: directory))
-      } catch {
-        release(cell.id)
-        throw error
+      guard let volumes else {
+        throw NodeFailure(.node, code: CellSpec.noVolume, message: "this daemon has no volumes")
       }
+      let directory = try await volumes.lend(mount, to: cell)
+      cell.lentDirectories.append(directory)
+      cell.mounts.append(mount.mount(from: directory))
     }
   }
 }

@@ -36,9 +36,10 @@ struct Hold: Sendable, Hashable {
 extension StoreFolder {
   private func file(of hold: Hold) -> String { "\(holders)/\(Hex.encode(Digest.sha256(hold.record.bytes())))" }
 
-  /// Not synced: it outlives a killed daemon, and after a power cut nothing runs that holds an image.
-  func add(_ hold: Hold) throws(SystemError) {
-    try Files.replace(file(of: hold), with: CheckedDocument.encode(Hold.recordKind, hold.record), mode: 0o600)
+  /// - Parameter isDurable: otherwise it outlives a killed daemon, but perhaps not a power cut.
+  func add(_ hold: Hold, isDurable: Bool = false) throws(SystemError) {
+    try Files.replace(
+      file(of: hold), with: CheckedDocument.encode(Hold.recordKind, hold.record), mode: 0o600, durable: isDurable)
   }
 
   func remove(_ hold: Hold) { unlink(file(of: hold)) }
@@ -48,7 +49,8 @@ extension StoreFolder {
     var holds: Set<Hold> = []
     for name in try Files.names(in: holders) {
       let file = "\(holders)/\(name)"
-      if let bytes = try? Files.read(file), let hold = try? Hold(bytes), self.file(of: hold) == file {
+      let bytes = try Files.read(file)
+      if let hold = try? Hold(bytes), self.file(of: hold) == file {
         holds.insert(hold)
       } else {
         unlink(file)

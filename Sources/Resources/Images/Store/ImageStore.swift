@@ -68,9 +68,16 @@ public final class ImageStore: Sendable {
   {
     guard Files.exists(folder.index) else { return ImageCatalog() }
     let bytes = try withDisk { () throws(SystemError) in try Files.read(folder.index, limit: .max) }
+    // An image whose configuration cannot be read must not count as lost, since its layers would be deleted.
+    var configurations: [String: ImageConfiguration] = [:]
+    try withDisk { () throws(SystemError) in
+      for name in try Files.names(in: folder.configurations) {
+        configurations["sha256:" + name] = try folder.configuration("sha256:" + name)
+      }
+    }
     do throws(RecordError) {
       let (catalog, lost) = try ImageCatalog.decode(
-        bytes, layersPresent: layersPresent, configuration: folder.configuration)
+        bytes, layersPresent: layersPresent, configuration: { configurations[$0] })
       for name in lost {
         logger.error("files of an image are missing; pull or load it again", ["image": .string(name)])
       }

@@ -69,9 +69,15 @@ struct StoreFolder: Sendable {
     if !Files.exists(file) { try Files.replace(file, with: bytes, mode: 0o600, durable: true) }
   }
 
-  func configuration(_ digest: String) -> ImageConfiguration? {
+  /// `nil` if it is missing or damaged.
+  func configuration(_ digest: String) throws(SystemError) -> ImageConfiguration? {
     let file = "\(configurations)/\(Self.digits(digest))"
-    guard let bytes = try? Files.read(file, limit: Limits.configurationBytesMax), JSON.digest(bytes) == digest,
+    let bytes: [UInt8]
+    do { bytes = try Files.read(file, limit: Limits.configurationBytesMax) } catch {
+      guard error.errno == ENOENT else { throw error }
+      return nil
+    }
+    guard JSON.digest(bytes) == digest,
       let json = try? JSON.document(bytes, "configuration", sizeMax: bytes.count)
     else { return nil }
     return try? ImageConfiguration(image: json)
