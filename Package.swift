@@ -251,6 +251,7 @@ let fleet: [Module] = [
   tests("Store", ["Etcd", "EtcdStore", "JSON", "Model", "PythonPeer", "RocksDB", "aether-store-torture"]),
   executable("aether-store-torture", in: "Tests/Programs", ["JSON", "Model", "Store"]),
   library("EtcdStore", in: "Sources/Fleet", ["Bytes", "Etcd", "JSON", "Logging", "Model", "Net", "Store", "System"]),
+  library("DataRecords", in: "Sources/Fleet", ["Control", "JSON", "Logging", "Model", "Store", "System"]),
   library("Control", in: "Sources/Fleet", ["JSON", "Logging", "Model", "Net", "Store"]),
   tests(
     "Control",
@@ -796,7 +797,7 @@ let programs: [Module] = [
     "aetherd",
     [
       "AgentService", "AppService", "Arguments", "AuraeAPI", "AutomatonService", "CLinux", "CellService", "Control",
-      "Discovery",
+      "DataRecords", "Discovery",
       "Gateway", "Guest", "HTTPServer", "HostService", "Identity", "ImageService", "JSON", "Linux", "Logging",
       "MachineService", "Model", "Net", "SecretService", "Store", "SwarmService", "System",
       "Telemetry", "Version", "YAML", "AlertService", "JobService", "WireService", "ConsoleService",

@@ -403,6 +403,7 @@ paths:
       parameters:
         - {name: set, in: query, description: "The resources become members of this set", schema: {type: string, pattern: "^[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?$"}}
         - {name: prune, in: query, description: "Delete the other members of the set", schema: {type: boolean, default: false}}
+        - {name: withData, in: query, description: "Also prune members that hold data, and erase it", schema: {type: boolean, default: false}}
         - {$ref: "#/components/parameters/DryRun"}
       requestBody:
         required: true

@@ -10,6 +10,10 @@ extension Configuration {
   var storeName: String { etcd == nil ? store.own : "the store in etcd" }
 }
 
+let leftOutOfBackups =
+  "not in a backup: keys (without which secrets cannot be read), users, images, logs, and the data of volumes, "
+  + "machines, agents, apps, automata and swarms; see docs/guides/operate.md"
+
 /// While no daemon runs.
 func backUpStore(of configuration: Configuration, to directory: String) async throws {
   let location = configuration.store

@@ -102,6 +102,7 @@ extension Configuration {
         completion: .directories),
       .flag(
         "dev-issuer", nil, "Issue tokens to every client on loopback. For development only; prints a warning"),
+      .flag("new-store", nil, "Create an empty store although this node has data, which is kept"),
     ] + systems.flatMap(\.options) + [
       .value(
         "log-level", nil, "LEVEL", "Minimum level of messages", choices: ["debug", "info", "warning", "error"]),

@@ -1,6 +1,7 @@
 import System
 import CLinux
 import Control
+import DataRecords
 @preconcurrency import Dispatch
 import Etcd
 import Gateway
@@ -55,8 +56,12 @@ enum Daemon {
       let failure = ProcessImage.replace(by: Files.runningExecutable() ?? "", CommandLine.arguments)
       logger.error("cannot restart; aetherd must be restarted manually", ["error": .init(failure)])
     }
+    let records = try configuration.dataRecords()
+    try await configuration.refuseNewStore(beside: records)
     guard let store = try await openStore(configuration, options, signals, logger) else { return }
     defer { store.close() }
+    let recording = Task { await records.follow(store) }
+    defer { recording.cancel() }
     if let log = store.repairedLog {
       logger.warning(
         "removed an incomplete write after a power failure; nobody was told of it", ["file": .string(log + ".torn")])

@@ -54,11 +54,11 @@ enum Program {
         let directory = try Configuration.absolute(arguments.operand("DIR") ?? "")
         if let summary = try await ControlSocket.backup(to: directory, in: configuration.paths.runtime) {
           printOut("\(configuration.storeName) copied by its daemon: \(summary)")
-          try copyArtifacts(from: configuration.paths.state, to: directory)
-          return 0
+        } else {
+          try await backUpStore(of: configuration, to: directory)
         }
-        try await backUpStore(of: configuration, to: directory)
         try copyArtifacts(from: configuration.paths.state, to: directory)
+        printOut(leftOutOfBackups)
         return 0
       },
       Command(
@@ -71,7 +71,12 @@ enum Program {
         let result = try ResourceStore.restore(from: arguments.operand("DIR") ?? "", to: configuration.store.own)
         try copyArtifacts(from: arguments.operand("DIR") ?? "", to: configuration.paths.state)
         printOut("\(result.resources) resources restored to \(configuration.store.own)")
-        if configuration.etcd != nil { printOut("to bring them into etcd, run `aetherd migrate --to etcd`") }
+        printOut(leftOutOfBackups)
+        if configuration.etcd != nil {
+          printOut("to bring them into etcd, run `aetherd migrate --to etcd`")
+        } else if let table = try await DataCommands.table(configuration) {
+          printOut("the backup does not know this data, which is kept for `aetherd data adopt`:\n" + table)
+        }
         return 0
       },
       Command(
@@ -100,7 +105,7 @@ enum Program {
         try await Daemon.endWork(try Configuration(arguments))
         return 0
       },
-      SpawnCommand.command, Doctor.command,
+      SpawnCommand.command, Doctor.command, DataCommands.command,
       Command("version", "Print the version") { _ in
         printOut("aetherd \(Version.current)")
         return 0

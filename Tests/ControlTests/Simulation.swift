@@ -75,6 +75,8 @@ struct Simulation {
   private var reportAt = Timestamp(milliseconds: 0)
   private var lastPid: Int64 = 100
   private var appNumber: UInt64 = 0
+  /// Removed from the store without a deletion, of which a daemon that is down learns nothing.
+  var purged: Set<WorkloadID> = []
   private(set) var commandCount = 0
   private(set) var statusWriteCount = 0
   private(set) var userCount = 0
@@ -285,7 +287,10 @@ struct Simulation {
     case 9 where weather == .storm:
       // Removed from the store without finalizers: the node has an orphan.
       let key = [cell, process, app].randomElement(using: &random) ?? cell
-      if let resource = store.purge(key) { feed(.resourceRemoved(key, uid: resource.metadata.uid)) }
+      if let resource = store.purge(key) {
+        purged.insert(resource.metadata.uid)
+        feed(.resourceRemoved(key, uid: resource.metadata.uid))
+      }
     default: delete(process)
     }
   }
@@ -390,6 +395,10 @@ struct Simulation {
         workload: uid, fingerprint: spec.fingerprint, number: appNumber, state: .running,
         rollback: isRolledBack ? "it trapped" : nil)
     case AppCommand.removeApp(let uid): node[uid] = nil
+    case AppCommand.setAppAside(let uid):
+      guard var app = node[uid] as? AppObservation else { return }
+      app.isSetAside = true
+      reportApp(app, .stopped)
     default: violations.append("an unknown command, \(command.name)")
     }
   }

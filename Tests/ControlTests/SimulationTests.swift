@@ -92,8 +92,11 @@ import Testing
 
   private func checkOrphans(_ simulation: Simulation, _ seed: UInt64) {
     let declared = Set(simulation.store.sorted.map(\.metadata.uid))
-    #expect(Set(simulation.node.keys).subtracting(declared) == [], "orphans, seed \(seed)")
-    #expect(simulation.core.entries.count == declared.count, "seed \(seed)")
+    let kept = simulation.purged.filter { uid in
+      (simulation.node[uid] as? AppObservation).map { $0.isSetAside && $0.state == .stopped } ?? false
+    }
+    #expect(Set(simulation.node.keys).subtracting(declared) == kept, "orphans, seed \(seed)")
+    #expect(simulation.core.entries.count == declared.count + kept.count, "seed \(seed)")
     #expect(simulation.core.busyCount == 0, "seed \(seed)")
   }
 }

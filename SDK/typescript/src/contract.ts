@@ -401,7 +401,7 @@ export type DeploymentSpec = {
   /** The specification of each replica's cell. */ cell?: Record<string, unknown>;
   /** The specification of the process in it. */ process?: Record<string, unknown>;
   /** How a new revision replaces the one before. */ rollout?: {
-    /** How many more than replicas may exist meanwhile. 0: an old one ends before a new one starts. */ surge?: number;
+    /** How many more than replicas may exist meanwhile. 0: an old one ends before a new one starts. Absent: 0 if a replica can write to a volume or a folder of the node, otherwise 1. */ surge?: number;
     /** How long a new replica must stay ready before it replaces an old one. */ minReady?: string | number;
     /** How long a new replica may take to get ready. */ timeout?: string | number;
     /** rollback: return to the last revision that was complete. wait: keep trying. */ onFailure?: "rollback" | "wait";
@@ -833,8 +833,9 @@ export type SecretSpec = {
 };
 export type Secret = Resource<SecretSpec>;
 
-/** Members that agree though some of them lie, and the voters who decide through them. This is how it is founded: afterwards only initiatives change it, except for its sources. */
+/** Members that agree though some of them lie, and the voters who decide through them. This is how it is founded: afterwards only initiatives change it, except for sources and stopped. */
 export type SwarmSpec = {
+  /** Its members on this node do not run. They keep their keys and logs. */ stopped?: boolean;
   /** The founders, which run on this node. */ members?: Array<{
     /** Its name. */ name: string;
     /** Its weight among the members. */ stake?: number;
@@ -1298,7 +1299,7 @@ export interface Operations {
   "GET /v1/identities/daemon": { answer: Schemas["DaemonCertificates"] };
   "POST /v1/identities/daemon": { json: Schemas["Rotation"]; answer: Schemas["DaemonCertificates"] };
   "GET /v1/kinds": { answer: Schemas["KindList"] };
-  "POST /v1/apply": { query?: { set?: string; prune?: boolean; dryRun?: boolean }; json?: Schemas["Manifests"]; body?: Body; answer: Schemas["ApplyResults"] };
+  "POST /v1/apply": { query?: { set?: string; prune?: boolean; withData?: boolean; dryRun?: boolean }; json?: Schemas["Manifests"]; body?: Body; answer: Schemas["ApplyResults"] };
   "GET /v1/stats": { answer: Schemas["StatsList"] };
   "GET /v1/quota": { answer: Schemas["Quotas"] };
   "PUT /v1/quota": { json: Schemas["QuotaChanges"]; answer: Schemas["Quotas"] };

@@ -8,13 +8,22 @@ public enum AppCommand: NodeCommand, Equatable {
   case applyApp(WorkloadID, ResourceKey, AppSpec)
   /// Stops and uninstalls the app and deletes its data.
   case removeApp(WorkloadID)
+  /// Stops the app until it is applied again, and keeps its data.
+  case setAppAside(WorkloadID)
 
-  public var name: String { isRemoval ? "removeApp" : "applyApp" }
+  public var name: String {
+    switch self {
+    case .applyApp: "applyApp"
+    case .removeApp: "removeApp"
+    case .setAppAside: "setAppAside"
+    }
+  }
+
   public var isRemoval: Bool { if case .removeApp = self { true } else { false } }
 
   public var workload: WorkloadID {
     switch self {
-    case .applyApp(let id, _, _), .removeApp(let id): id
+    case .applyApp(let id, _, _), .removeApp(let id), .setAppAside(let id): id
     }
   }
 

@@ -42,7 +42,7 @@ struct AppControlCore: WorkloadCore {
       return Progress(phase: "Terminating", reason: "Deleted", message: view.failure?.failure.message ?? "")
     }
     guard let spec = declared.spec else { return declared.invalid }
-    guard let app, app.fingerprint == spec.fingerprint else {
+    guard let app, app.fingerprint == spec.fingerprint, !app.isSetAside else {
       plan.command = AppCommand.applyApp(declared.workload, declared.key, spec)
       plan.isTransient = true
       return Progress(

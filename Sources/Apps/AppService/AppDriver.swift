@@ -9,7 +9,9 @@ public struct AppDriver: Driver {
   public init(_ apps: NodeApps) { self.apps = apps }
 
   public static let kinds = [
-    ControlledKind(AppKind.definition, counters: PlacementObservation.counters.union(["restarts", "crashes"])) {
+    ControlledKind(
+      AppKind.definition, counters: PlacementObservation.counters.union(["restarts", "crashes"]), listsData: true
+    ) {
       PlaceableCore<AppControlCore>(resource: $0)
     }
   ]
@@ -18,6 +20,7 @@ public struct AppDriver: Driver {
     switch command {
     case .applyApp(let id, let key, let spec): await apps.apply(spec, id, key).map { $0 }
     case .removeApp(let id): await apps.remove(id).map { $0 }
+    case .setAppAside(let id): .success(await apps.setAside(id))
     }
   }
 

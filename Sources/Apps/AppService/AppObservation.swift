@@ -3,7 +3,7 @@ import JSON
 import Model
 
 /// An app as observed on the node.
-public struct AppObservation: WorkloadObservation, Equatable {
+public struct AppObservation: DataObservation, Equatable {
   public enum State: Sendable, Equatable {
     /// Installed and never started.
     case installed
@@ -32,6 +32,8 @@ public struct AppObservation: WorkloadObservation, Equatable {
   public var rollback: String?
   /// Further fields of the status: version, sha256, capabilities and so on.
   public var details: JSONObject
+  /// It was stopped because the store did not know it.
+  public var isSetAside = false
 
   public init(
     workload: WorkloadID, fingerprint: Fingerprint, number: UInt64, state: State, failure: String = "",
@@ -49,6 +51,8 @@ public struct AppObservation: WorkloadObservation, Equatable {
   public var isRunning: Bool { state == .running }
   public func isOlder(than other: AppObservation) -> Bool { number < other.number }
   public var removal: any NodeCommand { AppCommand.removeApp(workload) }
+  public var hasData: Bool { !fingerprint.text.isEmpty }
+  public var halting: (any NodeCommand)? { AppCommand.setAppAside(workload) }
 
   /// The phase of the resource in this state.
   var phase: String {

@@ -23,7 +23,12 @@ extension NodeApps {
       if let other = records.values.first(where: {
         $0.name == key.name && $0.workload != id && $0.owner.isExactly(key.owner)
       }) {
-        throw NodeFailure(.node, code: "NameTaken", message: "the previous app \(other.name) is still being removed")
+        let state =
+          aside.contains(other.workload) ? "has left its data; see `aetherd data list`" : "is still being removed"
+        throw NodeFailure(.node, code: "NameTaken", message: "the previous app \(other.name) \(state)")
+      }
+      if aside.remove(id) != nil, let record = records[id], !record.isHalted {
+        await tenant.manager.resume(record.name, starts: true)
       }
       var record = records[id] ?? Record(workload: id, owner: key.owner, name: key.name, isHalted: isHalted)
       if records[id] == nil { try write(record, tenant) }
@@ -46,6 +51,13 @@ extension NodeApps {
     } catch {
       return .failure(NodeFailure(apps: error))
     }
+  }
+
+  func setAside(_ id: WorkloadID) async -> AppObservation? {
+    guard let (tenant, name) = await find(id) else { return nil }
+    aside.insert(id)
+    await tenant.manager.halt(name)
+    return await observe(id)
   }
 
   /// Stops and uninstalls an app.
@@ -194,6 +206,7 @@ extension NodeApps {
 
   private func forget(_ record: Record, _ tenant: Tenant) {
     records[record.workload] = nil
+    aside.remove(record.workload)
     tenant.rules.setLocalAddresses(false, for: record.name)
     try? Files.removeTree("\(tenant.folder)/declared/\(record.workload).json")
   }

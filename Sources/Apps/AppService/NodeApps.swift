@@ -85,6 +85,8 @@ public actor NodeApps {
   public nonisolated let artifacts: ArtifactStore
   let log = Logger("apps")
   var records: [WorkloadID: Record] = [:]
+  /// Those that are stopped because the store does not know them.
+  var aside: Set<WorkloadID> = []
   private var tenants: [ExactString: Task<Tenant, any Error>] = [:]
   /// Managers by owner, for access without waiting for this actor.
   private nonisolated let managers = Mutex<[ExactString: AppManager]>([:])
@@ -319,13 +321,15 @@ public actor NodeApps {
       details["startedAt"] = .string(startedAt.description)
     }
     let isReplaced = record.version != info.versionID.hex && !record.fingerprint.isEmpty
-    return AppObservation(
+    var observation = AppObservation(
       workload: id, fingerprint: Fingerprint(text: record.fingerprint), number: number,
       state: AppObservation.State(info.state), failure: info.state.failure ?? "",
       rollback: isReplaced
         ? (record.rollback.isEmpty ? "the previous version runs" : "the previous version runs: \(record.rollback)")
         : nil,
       details: details)
+    observation.isSetAside = aside.contains(id)
+    return observation
   }
 }
 

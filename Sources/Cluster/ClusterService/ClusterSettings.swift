@@ -117,6 +117,11 @@ public struct ClusterSettings: ServiceSettings {
     do { try settle(in: folders) } catch { failure = error }
   }
 
+  /// The node that a daemon with this state has been; `nil`: it is in no cluster.
+  public static func savedNode(state: String) throws(APIError) -> (name: String, isWorker: Bool)? {
+    try SavedNode.read(in: state).map { ($0.name, $0.worker != nil) }
+  }
+
   private mutating func settle(in folders: ServiceFolders) throws(APIError) {
     try check()
     saved = try SavedNode.read(in: folders.state)

@@ -6,15 +6,18 @@ public struct ControlledKind: Sendable {
   public var definition: KindDefinition
   /// Status fields that are counters or change continuously: they may be stored with a short delay.
   public var counters: Set<String>
+  /// Its driver lists the data on the disk (``DataObservation``), so data that it does not list is missing.
+  public var listsData: Bool
   /// Creates the core that decides about one resource.
   public var makeCore: @Sendable (Resource) -> any WorkloadCore
 
   public init(
-    _ definition: KindDefinition, counters: Set<String> = [],
+    _ definition: KindDefinition, counters: Set<String> = [], listsData: Bool = false,
     makeCore: @escaping @Sendable (Resource) -> any WorkloadCore
   ) {
     self.definition = definition
     self.counters = counters
+    self.listsData = listsData
     self.makeCore = makeCore
   }
 }
@@ -22,6 +25,11 @@ public struct ControlledKind: Sendable {
 extension KindDefinition {
   /// The finalizer that keeps a resource until nothing of it is left on the node.
   public static let nodeFinalizer = "aether/node"
+
+  /// Whether the resource has data on its node that no file can declare again. An approver has its keys and its log.
+  public func keepsData(_ resource: Resource) -> Bool {
+    if case .node(let needs) = site { needs(resource).keepsData } else { approves }
+  }
 
   /// A kind whose schema is part of the program. A schema that cannot be loaded is a build error, which a test catches;
   /// no input can cause it.

@@ -90,7 +90,7 @@ public actor Controller {
       guard let (all, revision) = try? await stored() else { continue }
       (drivers, waitingDrivers, isLeading) = (drivers + waitingDrivers, [], true)
       step(.driversAdded)
-      step(.resourcesListed(all.filter(isResponsible)))
+      take(listed: all)
       return follow(reports, and: revision)
     } while (try? await Task.sleep(for: .milliseconds(200))) != nil
   }
@@ -124,8 +124,16 @@ public actor Controller {
   /// - Returns: the revision from which to watch for changes.
   private func listResources() async throws(StoreError) -> Int64 {
     let (all, revision) = try await stored()
-    step(.resourcesListed(all.filter(isResponsible)))
+    take(listed: all)
     return revision
+  }
+
+  private func take(listed all: [Resource]) {
+    step(.resourcesListed(all.filter(isResponsible)))
+    for resource in all where resource.metadata.node != nil && !isResponsible(for: resource) {
+      guard case .node(let needs) = sites[resource.kind], needs(resource).keepsData else { continue }
+      step(.resourceRemoved(resource.key, uid: resource.metadata.uid))
+    }
   }
 
   private func stored() async throws(StoreError) -> ([Resource], revision: Int64) {

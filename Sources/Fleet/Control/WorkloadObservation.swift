@@ -11,6 +11,14 @@ public protocol WorkloadObservation: Sendable {
   var removal: any NodeCommand { get }
 }
 
+/// Of a workload whose removal erases data. It is removed only when the store has recorded that.
+public protocol DataObservation: WorkloadObservation {
+  /// False until its data has been created, and when that is lost.
+  var hasData: Bool { get }
+  /// Stops it and keeps its data; `nil`: it never runs.
+  var halting: (any NodeCommand)? { get }
+}
+
 extension WorkloadObservation {
   public var host: WorkloadID? { nil }
 

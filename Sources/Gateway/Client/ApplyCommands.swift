@@ -10,6 +10,7 @@ enum ApplyCommands {
     [ResourceCommands.fileOption] + Variables.options + [
       .value("set", nil, "NAME", "Name for these resources together, by which --prune knows them later"),
       .flag("prune", nil, "Delete what earlier applies of the --set declared, and the files no longer do"),
+      .flag("with-data", nil, "With --prune: also delete what holds data, such as volumes, machines and agents"),
     ]
   // The shell expands -f *.yaml to -f FILE and further operands.
   private static let operands = [Operand("FILE", "more files", .any, completion: .files)]
@@ -94,6 +95,10 @@ enum ApplyCommands {
       throw UsageError(
         "--prune needs --set NAME: it deletes only what was applied with that name", path: arguments.path)
     }
+    if arguments.flag("with-data") {
+      guard arguments.flag("prune") else { throw UsageError("--with-data needs --prune", path: arguments.path) }
+      query.append("withData=true")
+    }
     var manifests = try Manifest.load(
       arguments.all("file") + arguments.allOperands("FILE"), readers, variables: try Variables(arguments))
     let client = try APIClient(arguments)
@@ -128,7 +133,8 @@ enum ApplyCommands {
         try Output.write("\(Difference.label(result["resource"])) \(action)\(notice)\n")
       }
       for member in answer["pruned"].items where member["action"] == "pruned" {
-        try Output.write("\(Difference.label(member)) \(isDryRun ? "would be pruned" : "pruned")\n")
+        let notice = member["notice"]?.stringValue.map { ": " + $0 } ?? ""
+        try Output.write("\(Difference.label(member)) \(isDryRun ? "would be pruned" : "pruned")\(notice)\n")
       }
     }
   }

@@ -30,8 +30,8 @@ enum Difference {
       }
     }
     for member in pruned {
-      lines.append(
-        member["action"] == "pruned" ? "- \(label(member))" : "  \(label(member)) is kept: \(member["notice"].text)")
+      let notice = member["notice"]?.stringValue.map { ": " + $0 } ?? ""
+      lines.append((member["action"] == "pruned" ? "- \(label(member))" : "  \(label(member)) is kept") + notice)
     }
     func count(_ action: JSON) -> Int { results.count { $0["planned"] == action } }
     let pruning = answer["pruned"] == nil ? "" : ", \(pruned.count { $0["action"] == "pruned" }) to prune"

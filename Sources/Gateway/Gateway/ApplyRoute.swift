@@ -13,16 +13,21 @@ extension Gateway {
 
   /// All documents are validated first, then written in one transaction. Pruning follows.
   @Sendable func apply(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
-    try request.checkQuery(["dryRun", "set", "prune"])
+    try request.checkQuery(["dryRun", "set", "prune", "withData"])
     try request.requireAccept("application/json")
     let (isDryRun, prunes) = (try request.queryFlag("dryRun"), try request.queryFlag("prune"))
     let set = try request.query("set").first.map { name throws(APIError) in try ResourceSet(name) }
     guard set != nil || !prunes else { throw APIError.invalid("prune", "needs the parameter set") }
+    let withData = try request.queryFlag("withData")
+    guard prunes || !withData else { throw APIError.invalid("withData", "needs the parameter prune") }
     let caller = try context.caller()
     let (resources, order) = try await request.withDocuments { [self] documents in
       try await checked(documents.flatMap { $0.arrayValue ?? [$0] }, into: set, by: caller)
     }
-    let pruning = if let set, prunes { try await self.pruning(set, keeping: resources, by: caller) } else { Pruning() }
+    let pruning =
+      if let set, prunes { try await self.pruning(set, keeping: resources, withData: withData, by: caller) } else {
+        Pruning()
+      }
     let size = Int(request.headers["content-length"] ?? "") ?? .max
     let effects = try await Share.work(on: size) { [self] in
       try await self.effects(of: resources, without: Set(pruning.removed.map(\.key)), isDryRun: isDryRun, by: caller)

@@ -1,3 +1,4 @@
+import Control
 import JSON
 import Model
 import Store
@@ -64,7 +65,9 @@ struct Pruning: Sendable {
 
 extension Gateway {
   /// Decides what to prune, and checks the rights for it, before anything is written.
-  func pruning(_ set: ResourceSet, keeping resources: [Resource], by caller: Caller) async throws -> Pruning {
+  func pruning(_ set: ResourceSet, keeping resources: [Resource], withData: Bool, by caller: Caller) async throws
+    -> Pruning
+  {
     let declared = Set(resources.map(\.key))
     let selector = LabelSelector(terms: [.equals(ResourceSet.label, set.name)])
     var members: [Resource] = []
@@ -84,8 +87,8 @@ extension Gateway {
     }
     for member in members {
       let key = member.key
-      if kinds[key.kind]?.holdsData == true {
-        pruning.kept.append((key, "it holds data; delete it by its name"))
+      if !withData, kinds[key.kind]?.keepsData(member) == true {
+        pruning.kept.append((key, "it holds data; delete it by its name, or prune with --with-data"))
         continue
       }
       var other = resources.map(\.key).first { isInside($0, key) }
@@ -152,6 +155,7 @@ extension Gateway {
       results.append(
         member.key.reference.with([
           "uid": .string(member.metadata.uid), "action": failure == nil ? "pruned" : "kept",
+          "notice": kinds[member.kind]?.keepsData(member) == true ? "its data is erased" : .none,
           "error": failure?.json()["error"],
         ]))
     }

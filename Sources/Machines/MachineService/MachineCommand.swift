@@ -1,5 +1,6 @@
 import Control
 import GuestProtocol
+import MachineRuntime
 import Model
 
 /// One step for a machine or a snapshot.
@@ -40,7 +41,7 @@ struct MachineCommand: NodeCommand {
   var starter: String? { if case .boot(let key, _) = step { key.owner } else { nil } }
 }
 
-struct MachineObservation: WorkloadObservation {
+struct MachineObservation: DataObservation {
   var record: Wire.Record
   /// By a monotonic clock.
   var time: Int64 = 0
@@ -51,14 +52,19 @@ struct MachineObservation: WorkloadObservation {
   var workload: WorkloadID { record.workload }
   var isRunning: Bool { pid != nil }
   var removal: any NodeCommand { MachineCommand(workload: workload, step: .free) }
+  var hasData: Bool { true }
+  /// One that is hibernated keeps its memory.
+  var halting: (any NodeCommand)? { record.isUp ? MachineCommand(workload: workload, step: .stop) : nil }
   func isOlder(than other: Self) -> Bool { time < other.time }
 }
 
-struct SnapshotObservation: WorkloadObservation {
+struct SnapshotObservation: DataObservation {
   var record: Wire.Record
 
   var workload: WorkloadID { record.workload }
   var isRunning: Bool { false }
   var removal: any NodeCommand { MachineCommand(workload: workload, step: .deleteSnapshot) }
+  var hasData: Bool { true }
+  var halting: (any NodeCommand)? { nil }
   func isOlder(than other: Self) -> Bool { false }
 }

@@ -13,7 +13,7 @@ import Store
 /// Carries out commands for machines and snapshots.
 struct MachineDriver: Driver {
   static let kinds = [
-    ControlledKind(MachineKind.definition) { MachineCore(resource: $0) },
+    ControlledKind(MachineKind.definition, listsData: true) { MachineCore(resource: $0) },
     ControlledKind(SnapshotCore.definition) { SnapshotCore(resource: $0) },
   ]
 

@@ -24,7 +24,7 @@ struct TemplateReader: ManifestReader {
 /// The commands of Aether Swarm, on our swarms.
 enum AetherSwarmCommands {
   static let all = [
-    initialize, spawn, list, stop, logs, validate, template, Demo.command, update, discoveries, analytics,
+    initialize, spawn, list, stop, start, logs, validate, template, Demo.command, update, discoveries, analytics,
   ]
 
   private static let config = Option.value("config", "c", "FILE", "A configuration of Aether Swarm", completion: .files)
@@ -70,10 +70,11 @@ enum AetherSwarmCommands {
       do {
         state = try await SwarmClient(arguments, name: (metadata?["name"]).text).call("GET", "state")
       } catch let error as APIError where [.unavailable, .notFound].contains(error.code) { state = [:] }
+      let absence: JSON = resource["spec"]?["stopped"] == true ? "stopped" : "unavailable"
       items.append(
         .fields([
           "name": metadata?["name"],
-          "status": state["quorum"].map { $0 == true ? "running" : "no quorum" } ?? "unavailable",
+          "status": state["quorum"].map { $0 == true ? "running" : "no quorum" } ?? absence,
           "members": state["members"]?.arrayValue.map { .count($0.count) },
           "voters": state["voters"]?.arrayValue.map { .count($0.count) }, "open": state["open"],
           "createdAt": metadata?["createdAt"],
@@ -89,13 +90,22 @@ enum AetherSwarmCommands {
   }
 
   private static let stop = Command(
-    "stop", "Delete a swarm from this node, with its members' keys and logs; this cannot be undone",
-    discussion: "The same as aether delete swarm. Members on other nodes and what tasks have created remain.",
+    "stop", "Stop the members of a swarm on this node; they keep their keys and logs",
+    discussion: "Changes that need its approval are refused meanwhile. `aether delete swarm` deletes it.",
     operands: [SwarmClient.operand]
-  ) { arguments in
+  ) { try await setStopped(true, $0) }
+
+  private static let start = Command("start", "Start a swarm that was stopped", operands: [SwarmClient.operand]) {
+    try await setStopped(false, $0)
+  }
+
+  private static func setStopped(_ isStopped: Bool, _ arguments: ParsedArguments) async throws -> Int32 {
     let swarm = try SwarmClient(arguments)
-    _ = try await swarm.client.call("DELETE", "/v1/swarms/" + APIClient.segment(swarm.name))
-    try Output.write("swarm \(swarm.name) stopped and deleted from this node, with its members' keys and logs\n")
+    let path = "/v1/swarms/" + APIClient.segment(swarm.name)
+    let resource = try await swarm.client.call("GET", path)
+    let spec = (resource["spec"] ?? [:]).with(["stopped": isStopped ? true : .none])
+    _ = try await swarm.client.call("PUT", path, body: resource.with(["spec": spec]))
+    try Output.write("swarm \(swarm.name) \(isStopped ? "stopped; its keys and logs are kept" : "started")\n")
     return 0
   }
 

@@ -69,15 +69,18 @@ extension SwarmRoutes {
   }
 
   private func perform(_ command: String, _ parameters: JSON, on name: JSON?, by caller: Caller) async throws -> JSON {
-    let swarm = try await swarm(name, to: command == "status" ? .get : command == "stop" ? .delete : .send, by: caller)
+    let swarm = try await swarm(name, to: command == "status" ? .get : command == "stop" ? .apply : .send, by: caller)
     switch command {
     case "status": return try await swarm.status()
     case "scout": return .array(try await swarm.scout().map(\.json))
     case "execute": return try await swarm.execute(ScoutingOrder(parameters), by: caller)
     case "propose": return try await swarm.propose(parameters.text(), by: caller).summary
     case "stop":
-      _ = try await gateway.delete(swarm.key, by: caller)
-      return ["deleted": true]
+      let previous = try await gateway.find(swarm.key)
+      var stopped = previous
+      stopped.spec = previous.spec.with(["stopped": true])
+      _ = try await gateway.replace(previous, with: stopped, by: caller)
+      return ["stopped": true, "deleted": false]
     default: throw APIError.invalid("command", "is not known", accepted: "status, scout, execute, propose, stop")
     }
   }
@@ -130,7 +133,7 @@ private actor SwarmFollower {
 
   private var swarms: [LocalSwarm] {
     routes.swarms.all(of: caller.user)
-      .filter { routes.gateway.allows(.logs, kind: SwarmKind.name, name: $0.key.name, by: caller) }
+      .filter { !$0.isSuspended && routes.gateway.allows(.logs, kind: SwarmKind.name, name: $0.key.name, by: caller) }
       .sorted { $0.key.name < $1.key.name }
   }
 

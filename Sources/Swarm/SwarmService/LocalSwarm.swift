@@ -1,4 +1,5 @@
 import Consensus
+import Control
 import Gateway
 import Governance
 import JSON
@@ -39,7 +40,8 @@ actor LocalSwarm {
   var scouting = Scouting()
   private(set) var startedAt = ContinuousClock.now
 
-  private let spec: JSON
+  /// As it is stored now.
+  private nonisolated let resource: Mutex<Resource>
   private let verifier = Verifier()
   private let executor = QueueExecutor("swarm")
   private let wakeups = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
@@ -49,19 +51,38 @@ actor LocalSwarm {
   private var worker: Task<Void, Never>?
   private var rejoining: Set<String> = []
   private var isStopped = false
+  /// The worker has stopped all members for `spec.stopped`.
+  private var areMembersDown = false
 
   nonisolated var unownedExecutor: UnownedSerialExecutor { executor.asUnownedSerialExecutor() }
 
   init(_ resource: Resource, folder: SwarmFolder) {
-    (key, spec, self.folder) = (resource.key, resource.spec, folder)
-    founders = spec["members"].items.count
+    key = resource.key
+    self.resource = Mutex(resource)
+    self.folder = folder
+    founders = resource.spec["members"].items.count
     logger = Logger("swarm").with("swarm", .init(resource.key))
+  }
+
+  /// By `spec.stopped`.
+  nonisolated var isSuspended: Bool { resource.withLock { $0.spec["stopped"] == true } }
+  private var wasFounded: Bool { resource.withLock { $0.status[DataLocation.statusField] != nil } }
+
+  /// Takes a newer version of its resource.
+  nonisolated func update(_ new: Resource) {
+    resource.withLock { if new.metadata.revision > $0.metadata.revision { $0 = new } }
   }
 
   // MARK: Life
 
-  func start(_ node: Node) {
-    guard worker == nil, !isStopped else { return }
+  func start(_ node: Node) async {
+    guard !isStopped else { return }
+    if worker == nil { startWorker(node) }
+    if areMembersDown, !isSuspended { startMembers() }
+    await noteFounding()
+  }
+
+  private func startWorker(_ node: Node) {
     (self.node, startedAt) = (node, .now)
     startMembers()
     // Detached, so that it inherits nothing from the request that happened to start it.
@@ -78,12 +99,38 @@ actor LocalSwarm {
     isStopped = true
     wakeups.continuation.finish()
     await worker?.value
+    await stopMembers()
+    node = nil
+    if erases { attempt("files") { try Files.removeTree(folder.path) } }
+  }
+
+  private func stopMembers() async {
     for job in jobs.values { job.cancel() }
     let hasOthers = record.map { $0.seats.count > $0.members.count } ?? false
     for name in hosts.keys { await hosts.removeValue(forKey: name)?.stop(abdicates: hasOthers) }
     for job in jobs.values { await job.value }
-    node = nil
-    if erases { attempt("files") { try Files.removeTree(folder.path) } }
+    attemptedAt = [:]
+  }
+
+  /// The store remembers that the swarm has files. Founded again, it would have its first voters back.
+  private func noteFounding() async {
+    guard record != nil, !wasFounded, let store = node?.gateway.store else { return }
+    let metadata = resource.withLock(\.metadata)
+    do {
+      let status = JSON.object([DataLocation.statusField: DataLocation(placing: metadata).json])
+      _ = try await store.updateStatus(key, uid: metadata.uid, expected: nil, status: status)
+      problems["store"] = nil
+    } catch { report("store", error) }
+  }
+
+  /// `nil` for one that is yet to be joined.
+  private func found() throws -> SwarmRecord? {
+    guard !wasFounded else {
+      throw APIError(
+        .failedPrecondition, "\(folder.path) is missing; put it back, or delete the swarm and found or join a new one")
+    }
+    let spec = resource.withLock(\.spec)
+    return spec["joined"] == nil ? try folder.found(spec) : nil
   }
 
   func join(_ token: JoinToken, listen: SocketAddress) throws {
@@ -116,9 +163,10 @@ actor LocalSwarm {
 
   private func startMembers() {
     if record == nil {
-      attempt("files") { record = try folder.read() ?? (spec["joined"] == nil ? folder.found(spec) : nil) }
+      attempt("files") { record = try folder.read() ?? found() }
     }
-    guard let record else { return }
+    guard let record, !isSuspended else { return }
+    areMembersDown = false
     let genesis = record.genesis
     for member in record.members where hosts[member.name] == nil {
       guard attemptedAt[member.name].map({ .now - $0 > Self.restartDelay }) ?? true else { continue }
@@ -140,9 +188,14 @@ actor LocalSwarm {
   }
 
   private func maintain() async {
+    await noteFounding()
+    if isSuspended, !areMembersDown {
+      await stopMembers()
+      areMembersDown = true
+    }
     let views = await views()
     latest.withLock { $0 = views.map { ($0.name, $0.status) } }
-    guard !isStopped else { return }
+    guard !isStopped, !isSuspended else { return }
     if let newest = views.max(by: { $0.state.height < $1.state.height }) {
       for view in views { await maintain(view, newest: newest) }
       let seats = newest.state.charter.seats
@@ -219,6 +272,7 @@ actor LocalSwarm {
   // MARK: Reading and writing
 
   func views() async -> [View] {
+    guard !isSuspended else { return [] }
     var views: [View] = []
     for member in record?.members ?? [] {
       guard let host = hosts[member.name] else { continue }
@@ -249,6 +303,9 @@ actor LocalSwarm {
   }
 
   private var absence: APIError {
+    if isSuspended {
+      return APIError(.unavailable, "swarm \(key.name) is stopped; start it with aether swarm start \(key.name)")
+    }
     let cause =
       problems.sorted { $0.key < $1.key }.first.map { "\($0): \($1)" }
       ?? (record == nil ? "delete it, and join with a new token" : "all have been removed")

@@ -43,10 +43,15 @@ enum SwarmKind {
       throw .invalid("metadata.name", "has a /", accepted: "up to 63 of a-z, A-Z, 0-9 and -")
     }
     try Source.check(resource)
+    if spec["stopped"] == true, resource.metadata.approval == "swarm/" + resource.metadata.name {
+      throw .invalid("spec.stopped", "cannot be set: the swarm would have to approve its own start")
+    }
     if let previous {
       let (old, new) = (definition.schema.fillingDefaults(previous.spec), definition.schema.fillingDefaults(spec))
       let fields = (old.objectValue?.names ?? []) + (new.objectValue?.names ?? [])
-      guard let field = fields.first(where: { $0 != "sources" && old[$0] != new[$0] }) else { return }
+      guard let field = fields.first(where: { !["sources", "stopped"].contains($0) && old[$0] != new[$0] }) else {
+        return
+      }
       throw .invalid(
         "spec.\(field)", "differs from how the swarm was founded", accepted: "changes by aether swarm propose")
     }

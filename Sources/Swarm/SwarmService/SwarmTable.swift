@@ -41,6 +41,7 @@ actor SwarmTable {
       try await reconcile()
     }
     guard let swarm = table.withLock({ $0[resource.metadata.uid] }) else { throw StoreError.notFound(resource.key) }
+    swarm.update(resource)
     if let node { await swarm.start(node) }
     return swarm
   }
@@ -111,6 +112,7 @@ actor SwarmTable {
     for resource in page.items {
       let uid = resource.metadata.uid
       now[uid] = before[uid] ?? LocalSwarm(resource, folder: SwarmFolder(path: "\(folder)/\(uid)"))
+      now[uid]?.update(resource)
     }
     table.withLock { [now] in $0 = now }
     hosted = Set(page.items.filter(membership.hosts).map(\.metadata.uid))

@@ -100,6 +100,8 @@ struct VolumeFolder: Sendable {
   var live: Storage { Storage(folder: path + "/live") }
   var new: Storage { Storage(folder: path + "/new") }
   var old: Storage { Storage(folder: path + "/old") }
+  /// The image of a volume with a size is checked when it is mounted.
+  var hasData: Bool { old.exists || Files.isDirectory(live.data) || Files.exists(live.folder + "/size") }
 
   /// Finishes or undoes what a daemon was killed in.
   func recover() throws(SystemError) {

@@ -13,6 +13,7 @@ actor Volume {
   struct State {
     var version = 0
     var sizeBytes: Int64?
+    var hasData = false
     var isReady = false
     var isClosed = false
     /// It is being copied to another node.
@@ -51,6 +52,7 @@ actor Volume {
 
   init(id: WorkloadID, key: ResourceKey, folder: VolumeFolder, reports: AsyncStream<NodeReport>.Continuation) {
     (self.id, self.key, self.folder, self.reports) = (id, key, folder, reports)
+    shared.withLock { $0.hasData = folder.hasData }
   }
 
   nonisolated var state: State { shared.withLock { $0 } }
@@ -58,8 +60,8 @@ actor Volume {
 
   private nonisolated func observation(_ state: State) -> VolumeObservation {
     VolumeObservation(
-      workload: id, version: state.version, sizeBytes: state.sizeBytes, isReady: state.isReady,
-      isClosed: state.isClosed, use: state.isClosed ? state.use : nil)
+      workload: id, version: state.version, sizeBytes: state.sizeBytes, hasData: state.hasData || state.isReady,
+      isReady: state.isReady, isClosed: state.isClosed, use: state.isClosed ? state.use : nil)
   }
 
   /// Tells the control loop, in the order of the changes.
@@ -199,6 +201,7 @@ actor Volume {
     try Storage.remove(folder.path)
     try makeFolder()
     try Files.move(arrived.folder, over: folder.live.folder)
+    change { $0.hasData = true }
   }
 
   // MARK: Backup and restore

@@ -3,11 +3,12 @@ import JSON
 import Model
 
 /// What the node has of a volume.
-struct VolumeObservation: WorkloadObservation {
+struct VolumeObservation: DataObservation {
   var workload: WorkloadID
   /// Counts its changes.
   var version: Int
   var sizeBytes: Int64?
+  var hasData: Bool
   /// Cells can mount it.
   var isReady: Bool
   /// It takes no new users.
@@ -18,6 +19,7 @@ struct VolumeObservation: WorkloadObservation {
   var isRunning: Bool { false }
   func isOlder(than other: VolumeObservation) -> Bool { version < other.version }
   var removal: any NodeCommand { VolumeCommand.remove(workload) }
+  var halting: (any NodeCommand)? { nil }
 }
 
 enum VolumeCommand: NodeCommand {

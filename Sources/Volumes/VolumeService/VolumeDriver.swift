@@ -9,7 +9,7 @@ import System
 
 /// The volumes of the node.
 final class VolumeDriver: Driver {
-  static let kinds = [ControlledKind(VolumeKind.definition) { VolumeCore(resource: $0) }]
+  static let kinds = [ControlledKind(VolumeKind.definition, listsData: true) { VolumeCore(resource: $0) }]
   static let stagingName = "arriving"
 
   private struct Index {
@@ -24,8 +24,7 @@ final class VolumeDriver: Driver {
   private let changes = AsyncStream<NodeReport>.makeStream()
   private let usage = VolumeUsage()
 
-  /// What no resource declares is kept and not reported, since the control loop would remove it: the store may be an
-  /// older backup, or lost.
+  /// What no resource declares is kept: the store may be an older backup, or lost.
   init(directory: String, declared: [Resource]) throws(SystemError) {
     try Files.makeDirectory(directory, mode: 0o700)
     // The paths that cells mount must not have links.

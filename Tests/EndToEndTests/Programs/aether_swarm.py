@@ -159,7 +159,9 @@ def commands(node):
     log.until(lambda line: "initiative 1 executed" in line)
     state = report(node, "status basic-swarm")
     same([state["voting"]["tally"], [one["stake"] for one in state["voters"]]], ["pbft", [7142] * 7])
-    assert "deleted from this node" in node.sh("aether swarm stop basic-swarm")
+    assert "keys and logs are kept" in node.sh("aether swarm stop basic-swarm")
+    assert "stopped" in node.sh("aether swarm list")
+    node.sh("aether delete swarm basic-swarm")
     node.refuses("aether swarm stop basic-swarm", "basic-swarm")
 
     node.sh("aether swarm init -t 'Find 007 sensors'; aether swarm spawn -c basic.json -n second")

@@ -260,7 +260,7 @@ def mistakes_can_be_repaired(node):
     for move in ["mv state/store saved", "rm -r state/store; mv saved state/store"]:
         node.kill()
         node.sh(move)
-        node.start()
+        node.start(options="--new-store")
     same(ada.ask("a", "history\nread file"), "write file kept\nkept")
 
 

@@ -131,11 +131,11 @@ class Node:
         write(self.folder + "/log", "")
         write(self.folder + "/aetherd.yaml", "")
 
-    def start(self, prefix="", **configuration):
+    def start(self, prefix="", options="", **configuration):
         if configuration:
             write(self.folder + "/aetherd.yaml", json.dumps(configuration))
         self.daemon = self.spawn(
-            f"{prefix} aetherd run --root {self.root} -c aetherd.yaml --listen 127.0.0.1:{self.port} >>log 2>&1"
+            f"{prefix} aetherd run --root {self.root} -c aetherd.yaml --listen 127.0.0.1:{self.port} {options} >>log 2>&1"
         )
         until(lambda: self.daemon.poll() is not None or self.succeeds("aether get cells"))
         same(self.daemon.poll(), None)

@@ -247,7 +247,7 @@ def data_is_not_deleted_by_surprise(node):
     # Neither by a daemon whose store is lost.
     node.kill()
     node.sh("mv state/store store")
-    node.start()
+    node.start(options="--new-store")
     node.sh("aether volume create data; aether delete volume data")
     node.kill()
     node.sh("rm -r state/store; mv store state/store")

@@ -33,7 +33,11 @@ struct DeploymentSpec<Template: ReplicaTemplate>: WorkloadSpec {
     ports = (parts.first?.resource.spec["ports"]).items.map(PublishedPort.init(spec:))
     references = parts.flatMap(\.references)
     let rollout = spec["rollout"] ?? [:]
-    surge = Int(rollout["surge"]?.integerValue ?? 1)
+    // Two versions of a database on the same files destroy them.
+    let sharesFiles = parts.flatMap { $0.resource.spec["mounts"].items }.contains { mount in
+      VolumeMount(mount)?.isWritable ?? (mount["source"] != nil && mount["mode"] == "readWrite")
+    }
+    surge = Int(rollout["surge"]?.integerValue ?? (sharesFiles ? 0 : 1))
     minReady = .milliseconds(rollout.quantity("minReady", .duration) ?? 0)
     timeout = .milliseconds(rollout.quantity("timeout", .duration) ?? 0)
     rollsBack = rollout["onFailure"] == "rollback" && !template.mayEnd
@@ -102,7 +106,9 @@ extension ReplicaTemplate {
     }
     if new.isStopped { return old.isStopped ? nil : "its replicas stop" }
     if old.isStopped { return "its replicas start" }
-    if new.template.fingerprint != old.template.fingerprint { return "a new revision replaces its replicas one by one" }
+    if new.template.fingerprint != old.template.fingerprint {
+      return "a new revision replaces its replicas one by one" + (new.surge == 0 ? "; each stops first" : "")
+    }
     return new.replicas == old.replicas ? nil : "it goes from \(old.replicas) to \(new.replicas) replicas"
   }
 }

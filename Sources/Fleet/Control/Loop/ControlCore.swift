@@ -6,7 +6,7 @@ import Model
 /// The loop does not know any kinds. Per resource it keeps the declared state, the observed state and the kind's core;
 /// after every event it plans again for the affected resources. It handles what all kinds need: one command at a time
 /// per resource, backoff after failures, few but complete status writes, finalizers, and removal of workloads that
-/// nobody declares.
+/// nobody declares. Their data it keeps, unless the store has recorded their deletion.
 public struct ControlCore: Sendable {
   /// A status that is about to change anyway is written only if it lasts this long.
   public static let transientDelay = Duration.milliseconds(250)
@@ -15,6 +15,7 @@ public struct ControlCore: Sendable {
   public enum Event: Sendable {
     /// A resource as it is stored now.
     case resource(Resource)
+    /// The store has recorded that it is deleted, or belongs to another node.
     case resourceRemoved(ResourceKey, uid: String)
     /// All resources of the handled kinds.
     case resourcesListed([Resource])
@@ -112,7 +113,11 @@ public struct ControlCore: Sendable {
   private mutating func take(_ event: Event, _ now: Timestamp, _ effects: inout [Effect]) {
     switch event {
     case .resource(let resource): takeResource(resource, now)
-    case .resourceRemoved(let key, let uid): forgetResource(key, uid)
+    case .resourceRemoved(let key, let uid):
+      guard kinds[key.kind] != nil else { return }
+      forgetResource(key, uid)
+      entries[uid, default: Entry()].orphanhood = .dismissed
+      queue.push(uid)
     case .resourcesListed(let resources):
       areResourcesKnown = true
       let listed = Set(resources.map(\.metadata.uid))
@@ -190,6 +195,8 @@ public struct ControlCore: Sendable {
     if entry.core == nil {
       entry.core = kind.makeCore(resource)
       entry.counters = kind.counters
+      entry.dataLocation = kind.listsData ? DataLocation(reportedBy: resource) : nil
+      entry.orphanhood = .unknown
       let parentKind = kind.definition.parentKind ?? (kind.definition.nests ? kind.definition.kind : nil)
       entry.parentKey = parentKind.flatMap { parentKind in
         ResourceName.parent(key.name).map { ResourceKey(owner: key.owner, kind: parentKind, name: $0) }
@@ -290,6 +297,9 @@ public struct ControlCore: Sendable {
     switch result {
     case .success(let observation):
       entries[uid]?.clearFailure()
+      if entries[uid]?.resource == nil, entries[uid]?.issuedFor == nil, entries[uid]?.orphanhood == .unknown {
+        entries[uid]?.orphanhood = .halted
+      }
       observe(uid, observation)
     case .failure(let failure)
     where failure.kind == .workload && entries[uid]?.core?.runFailed(failure, at: now) == true:
@@ -371,11 +381,12 @@ public struct ControlCore: Sendable {
       portHolder: ports.holder(before: uid).map { holder in
         PortHolder(port: holder.port, key: entries[holder.workload]?.resource?.key)
       }, values: entry.references.reduce(into: [:]) { $0[$1] = values[$1] })
-    let plan: Plan
+    var plan: Plan
     if let hold = holds[uid] {
       plan = entry.plan(view, under: hold)
     } else {
-      plan = core.plan(view)
+      plan = kinds[resource.kind].flatMap { entry.planForMissingData(view, $0) } ?? core.plan(view)
+      if let location = entry.dataLocation { plan.status[DataLocation.statusField] = location.json }
       entry.core = core
       entry.summary = core.summary
     }
@@ -415,7 +426,11 @@ public struct ControlCore: Sendable {
     // Removed together with its host if that is removed as well.
     let host = observation.host.flatMap { entries[$0] }
     let goesWithHost = host.map { $0.resource == nil && $0.observation != nil } ?? false
-    let wake = goesWithHost ? nil : entry.issue(observation.removal, listing.number, now, &effects)
+    var command = goesWithHost ? nil : observation.removal
+    if let data = observation as? any DataObservation, entry.orphanhood != .dismissed {
+      command = entry.orphanhood == .halted ? nil : data.halting
+    }
+    let wake = command.flatMap { entry.issue($0, listing.number, now, &effects) }
     entry.setTimer(uid, wake, &effects)
     entries[uid] = entry
   }

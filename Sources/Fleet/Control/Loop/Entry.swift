@@ -4,6 +4,16 @@ import Model
 /// What the control loop knows of one workload: its declared and observed state, and the command in progress. Without a
 /// resource it is an orphan.
 struct Entry: Sendable {
+  /// What is known about an orphan.
+  enum Orphanhood {
+    /// The store does not know it, and may be an older backup.
+    case unknown
+    /// The same, and it has been stopped.
+    case halted
+    /// The store has recorded that it is deleted, or belongs to another node.
+    case dismissed
+  }
+
   /// Delay before a failed write to the store is retried.
   static let writeRetryDelay = Duration.seconds(1)
 
@@ -15,6 +25,8 @@ struct Entry: Sendable {
   var counters: Set<String> = []
   /// As of the last plan.
   var summary: WorkloadSummary?
+  var dataLocation: DataLocation?
+  var orphanhood = Orphanhood.unknown
 
   private(set) var observation: (any WorkloadObservation)?
   /// The number of the latest node listing when this workload was last reported on or commanded.
@@ -46,6 +58,7 @@ struct Entry: Sendable {
   }
 
   mutating func forgetResource() {
+    if resource?.isDeleting == true { orphanhood = .dismissed }
     resource = nil
     core = nil
     parentKey = nil

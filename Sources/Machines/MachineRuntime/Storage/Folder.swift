@@ -39,8 +39,12 @@ struct Folder: Sendable {
 
   /// - Returns: `nil` for an incomplete folder.
   func read() throws -> Wire.Record? {
-    guard Files.exists(path + "/record") else { return nil }
-    let record = try Wire.Record(serialized: Files.read(path + "/record", limit: 256 << 20))
+    let bytes: [UInt8]
+    do { bytes = try Files.read(path + "/record", limit: 256 << 20) } catch {
+      guard error.errno == ENOENT else { throw error }
+      return nil
+    }
+    let record = try Wire.Record(serialized: bytes)
     guard record.version == Folder.version else {
       throw MachineError("its format is version \(record.version); this daemon reads version \(Folder.version)")
     }

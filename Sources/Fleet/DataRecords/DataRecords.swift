@@ -1,0 +1,145 @@
+import Control
+import JSON
+import Logging
+import Model
+import Store
+import System
+
+/// A copy of each resource that has data on this node, outside of the store. When the store is lost or an older backup,
+/// these say whose data the node has, and it can be declared again.
+///
+/// `declared/UID` follows the store; `orphaned/UID` is what the store lacked at the last ``review(_:)``.
+public actor DataRecords {
+  public struct Orphan: Sendable {
+    public var uid: String
+    /// `nil`: its record cannot be read.
+    public var resource: Resource?
+  }
+
+  private let declared: String
+  private let orphaned: String
+  private let kinds: [String: KindDefinition]
+  private let node: String?
+  /// Hashes of what the files in `declared` have, by uid.
+  private var written: [String: Int] = [:]
+  private let logger = Logger("data")
+
+  private nonisolated let executor = QueueExecutor("aether.records")
+  public nonisolated var unownedExecutor: UnownedSerialExecutor { executor.asUnownedSerialExecutor() }
+
+  /// - Parameter node: `nil` for a daemon that is in no cluster.
+  public init(state: String, kinds: [KindDefinition], node: String?) {
+    declared = state + "/records/declared"
+    orphaned = state + "/records/orphaned"
+    let withData = kinds.filter { $0.keepsData(Resource(kind: $0.kind, metadata: Metadata(name: "", owner: ""))) }
+    self.kinds = Dictionary(uniqueKeysWithValues: withData.map { ($0.kind, $0) })
+    self.node = node
+  }
+
+  /// How many resources with data the store had when a daemon last ran.
+  public func declaredCount() throws -> Int { try uids(in: declared).count }
+
+  /// - Parameter withoutStore: the store is lost, so that all are orphans.
+  public func orphans(withoutStore: Bool = false) throws -> [Orphan] {
+    try ([orphaned] + (withoutStore ? [declared] : [])).flatMap { folder in
+      try uids(in: folder).map { uid in
+        Orphan(uid: uid, resource: try? Resource(json: JSON.parse(Files.read("\(folder)/\(uid)", limit: .max))))
+      }
+    }
+  }
+
+  /// Compares all records with the store.
+  ///
+  /// - Returns: the revision of the store that they have reached.
+  @discardableResult
+  public func review(_ store: ResourceStore) async throws -> Int64 {
+    let revision = store.revision
+    for folder in [declared, orphaned] { try Files.makeDirectories(folder, mode: 0o700) }
+    var unknown = Set(try uids(in: declared))
+    for kind in kinds.keys {
+      for resource in try await store.all(kind: kind) {
+        unknown.remove(resource.metadata.uid)
+        try take(resource, isDeleted: false)
+      }
+    }
+    guard !unknown.isEmpty else { return revision }
+    // A daemon may have been killed between a deletion and the removal of its record.
+    let deleted = try await deletions(in: store)
+    for uid in unknown {
+      let path = "\(declared)/\(uid)"
+      if !deleted.contains(uid) {
+        try Files.replace("\(orphaned)/\(uid)", with: Files.read(path, limit: .max), mode: 0o600, durable: true)
+      }
+      try Files.removeTree(path)
+      written[uid] = nil
+    }
+    return revision
+  }
+
+  /// Keeps the records up to date until the task is cancelled.
+  public func follow(_ store: ResourceStore) async {
+    repeat {
+      do {
+        let revision = try await review(store)
+        for orphan in try orphans() {
+          logger.warning(
+            "the store does not know this data; it is kept, see `aetherd data list`",
+            ["resource": orphan.resource.map { .init($0.key) } ?? "unknown", "uid": .string(orphan.uid)])
+        }
+        var changes = try store.changes(since: revision).makeAsyncIterator()
+        while case let batch = try await changes.nextBatch(), !batch.isEmpty {
+          for change in batch { try take(change.resource, isDeleted: change.type == .deleted) }
+        }
+      } catch {
+        if !Task.isCancelled { logger.warning("cannot update the records of data", ["error": .init(error)]) }
+      }
+    } while (try? await Task.sleep(for: .seconds(10))) != nil
+  }
+
+  private func take(_ resource: Resource, isDeleted: Bool) throws {
+    guard let kind = kinds[resource.kind] else { return }
+    let uid = resource.metadata.uid
+    let path = "\(declared)/\(uid)"
+    if isDeleted || resource.isDeleting || !kind.keepsData(resource) || (resource.metadata.node ?? node) != node {
+      try Files.removeTree(path)
+      written[uid] = nil
+    } else {
+      var record = resource
+      record.metadata.revision = 0
+      // Whether its data exists, so that an adoption does not create it empty.
+      record.status = resource.status.members(DataLocation.statusField)
+      let bytes = record.json.bytes(.canonical)
+      let hash = bytes.withUnsafeBytes { buffer in
+        var hasher = Hasher()
+        hasher.combine(bytes: buffer)
+        return hasher.finalize()
+      }
+      guard written[uid] != hash else { return }
+      // Not synced: after a power cut the next review writes it again.
+      if (try? Files.read(path, limit: .max)) != bytes { try Files.replace(path, with: bytes, mode: 0o600) }
+      written[uid] = hash
+    }
+    try Files.removeTree("\(orphaned)/\(uid)")
+  }
+
+  /// The uids whose deletion is in the store's log of changes.
+  private func deletions(in store: ResourceStore, since start: Int64 = 0) async throws -> Set<String> {
+    var uids: Set<String> = []
+    let end = store.revision
+    do {
+      var changes = try store.changes(since: start).makeAsyncIterator()
+      while changes.position < end {
+        try Task.checkCancellation()
+        uids.formUnion(try await changes.nextBatch().filter { $0.type == .deleted }.map(\.resource.metadata.uid))
+      }
+    } catch StoreError.compacted(let oldest) where oldest > start {
+      return try await deletions(in: store, since: oldest)
+    }
+    return uids
+  }
+
+  /// Without the files of writes that were interrupted.
+  private func uids(in folder: String) throws -> [String] {
+    Files.exists(folder) ? try Files.names(in: folder).filter { !$0.hasSuffix(".new") }.sorted() : []
+  }
+}

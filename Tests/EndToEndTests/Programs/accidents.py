@@ -1,0 +1,255 @@
+"""Every kind that holds data, through accidents of the store and the disk, and through careless commands."""
+
+import base64
+import json
+import os
+
+import wasmtime
+from node import PROJECT, Node, main, read, same, scenario, until, write
+
+# Its first start leaves a setting, which later starts print.
+APP = """(module
+  (import "env" "settings_get" (func $get (param i32 i32 i32) (result i32)))
+  (import "env" "settings_set" (func $set (param i32 i32) (result i32)))
+  (import "env" "printf_native" (func $print (param i32) (result i32)))
+  (import "env" "delay" (func $delay (param i32) (result i32)))
+  (memory (export "memory") 1 1)
+  (data (i32.const 16) "note\\004711\\00")
+  (data (i32.const 64) "first\\00")
+  (func (export "main") (result i32)
+    (drop (call $get (i32.const 16) (i32.const 64) (i32.const 32)))
+    (drop (call $set (i32.const 16) (i32.const 21)))
+    (drop (call $print (i32.const 64)))
+    (loop (drop (call $delay (i32.const 500000))) (br 0))
+    (i32.const 0)))"""
+# For each resource, a command that prints 4711 only if it has its data.
+READERS = {
+    "agent/scout": "aether agent exec scout -- cat note",
+    "app/ledger": "aether app logs ledger",
+    "automaton/thermostat": "aether automaton state thermostat",
+    "machine/dev": "aether machine exec dev -- cat /root/note",
+    "machinesnapshot/base": "aether machine run --rm --from base -- cat /root/note",
+    "swarm/board": "aether swarm show board 1",
+    "volume/data": "aether run --rm -v data:/srv -- cat /srv/note",
+}
+WITHOUT_OWN_DATA = {"Cell", "Process", "Wire"}
+
+
+def document(kind, name, **spec):
+    return {"kind": kind, "metadata": {"name": name}, "spec": spec}
+
+
+def start(node):
+    node.environment["HOME"] = node.folder
+    node.start(apps={"allowUnsigned": True})
+
+
+def shut_down(node):
+    node.daemon.terminate()
+    node.daemon.wait()
+    node.sh("aetherd end-work --root state")
+
+
+def fill(node):
+    """Declares the resources of READERS as the set `all`, and returns their uids."""
+    module = base64.b64encode(wasmtime.wat2wasm(APP)).decode()
+    voter = {"name": "ada", "key": node.sh("aether swarm key ada")}
+    documents = [
+        document("Agent", "scout", isolation="cell"),
+        document("App", "ledger", source={"data": module}, capabilities=["settings"], autostart=True),
+        document("Machine", "dev", memory="128Mi"),
+        document("Swarm", "board", members=[{"name": f"m{n}"} for n in range(4)], voters=[voter]),
+        document("Volume", "data"),
+    ]
+    apply = "aether apply --set all --wait --timeout 170s -f -"
+    node.sh(f"{apply} -f {PROJECT}/Examples/automata/thermostat.yaml", json.dumps(documents))
+    until(lambda: "first" in node.sh("aether app logs ledger") and node.succeeds("aether swarm status board"))
+    node.sh("""aether agent exec scout -- sh -c 'echo 4711 >note'
+        aether automaton set thermostat temp=17.4711
+        aether machine exec dev -- sh -c 'echo 4711 >/root/note; sync'
+        aether swarm propose board -f - <<<'title: order 4711'
+        aether run --rm -v data:/srv -- sh -c 'echo 4711 >/srv/note'""")
+    node.sh(apply, json.dumps(document("MachineSnapshot", "base", machine="dev")))
+    return {name: node.get(name)["metadata"]["uid"] for name in READERS}
+
+
+def has_all_data(node):
+    node.sh("aether wait machine/dev agent/scout app/ledger automaton/thermostat --for ready --timeout 170s")
+    until(lambda: node.succeeds("aether swarm status board") and node.sh("aether app logs ledger"))
+    for command in READERS.values():
+        assert "4711" in node.sh(command), command
+
+
+def orphans(node):
+    return [line.split()[2] for line in node.sh("aetherd data list --root state").splitlines()[1:]]
+
+
+@scenario
+def no_accident_erases_data_or_replaces_it(node):
+    start(node)
+    kinds = json.loads(node.sh("curl -s --unix-socket state/run/aetherd.sock http://localhost/v1/kinds"))["items"]
+    on_nodes = {kind["singular"] for kind in kinds if kind["runsOnNodes"] and kind["kind"] not in WITHOUT_OWN_DATA}
+    same(on_nodes | {"swarm"}, {name.split("/")[0] for name in READERS})
+    assert "not in a backup" in node.sh("aetherd backup --root state early")
+    uids = fill(node)
+
+    # A file is forgotten.
+    rest = json.dumps(document("Config", "rest", data={}))
+    same(node.sh("aether apply --set all --prune -f - 2>&1", rest).count("it holds data"), len(READERS))
+    planned = node.sh("aether diff --set all --prune --with-data -f -", rest, status=1)
+    same(planned.count("its data is erased"), len(READERS))
+
+    # The store is lost.
+    node.daemon.terminate()
+    node.daemon.wait()
+    node.sh("rm -r state/store")
+    node.refuses(f"aetherd run --root state --listen 127.0.0.1:{node.port}", "this node has data")
+    same(orphans(node), list(READERS))
+
+    # The backup is older.
+    assert "machine/dev" in node.sh("aetherd restore --root state early")
+    start(node)
+    until(lambda: not any(uids["machine/dev"] in group for group in node.groups()))
+    same(orphans(node), list(READERS))
+    node.refuses("aetherd data adopt --root state --all", "stop it first")
+    shut_down(node)
+    node.refuses("aetherd data erase --root state ''", "is not in")
+    node.refuses("aetherd data erase --root state", "--all")
+    node.sh("aetherd data adopt --root state --all")
+    same(orphans(node), [])
+
+    # A disk is not mounted.
+    node.sh("mkdir disk; mv state/{volumes,machines,apps,swarms} disk")
+    start(node)
+    for name in ["volume/data", "machine/dev", "app/ledger"]:
+        until(lambda name=name: node.get(name)["status"].get("reason") == "DataMissing")
+    node.refuses("aether swarm status board", "is missing")
+    node.refuses(READERS["volume/data"], "missing")
+    shut_down(node)
+    node.sh("rm -rf state/{volumes,machines,apps,swarms}; mv disk/* state")
+    start(node)
+    has_all_data(node)
+
+    node.sh("aether swarm stop board")
+    node.refuses(READERS["swarm/board"], "is stopped")
+    node.sh("aether swarm start board")
+    until(lambda: "4711" in node.result(READERS["swarm/board"]).stdout)
+
+    # Only a command that names data erases it.
+    node.sh("aether delete swarm board")
+    shut_down(node)
+    node.sh("rm -r state/store; aetherd data erase --root state --all")
+    start(node)
+    for uid in uids.values():
+        until(lambda uid=uid: not node.result(f"find state -name '*{uid}*'").stdout)
+    same(orphans(node), [])
+
+
+@scenario
+def an_orphan_is_adopted_beside_its_successor(node):
+    node.start()
+    node.sh("aetherd backup --root state early; aether run --rm -v data:/srv -- touch /srv/old")
+    shut_down(node)
+    node.sh("rm -r state/store; aetherd restore --root state early")
+    node.start()
+    node.sh("aether run --rm -v data:/srv -- touch /srv/new")
+    shut_down(node)
+    node.refuses("aetherd data adopt --root state volume/data", "--as NAME")
+    node.sh("aetherd data adopt --root state volume/data --as earlier")
+    node.start()
+    same([node.sh(f"aether run --rm -v {name}:/srv -- ls /srv") for name in ["earlier", "data"]], ["old", "new"])
+
+    shut_down(node)
+    node.sh("rm -r state/volumes/*/live")
+    node.start()
+    until(lambda: node.get("volume data")["status"].get("reason") == "DataMissing")
+    same(node.sh("aether delete volume data >&2; aether run --rm -v data:/srv -- ls /srv"), "")
+
+
+@scenario
+def a_rollout_has_one_writer(node):
+    node.start()
+    node.sh("aether volume create data; mkdir folder")
+    for name, mount in [("a", {"volume": "data"}), ("b", {"source": node.folder + "/folder", "mode": "readWrite"})]:
+        for version in [1, 2]:
+            command = ["sh", "-c", f"while :; do echo {version} >>/srv/journal; sleep 0.02; done"]
+            container = {"name": "main", "command": command, "mounts": [mount | {"target": "/srv"}]}
+            node.sh("aether apply --wait -f -", json.dumps(document("Pod", name, containers=[container])))
+            until(lambda name=name, version=version: node.succeeds(f"aether exec {name} -- grep {version} /srv/journal"))
+        same(node.sh(f"aether exec {name} -- uniq /srv/journal; aether delete pod {name} >&2").split(), ["1", "2"])
+
+
+def import_box(node, version):
+    node.sh(f"""mkdir -p files/bin; cp /bin/busybox files/bin; chroot files /bin/busybox --install -s /bin
+        echo {version} >files/version; aether image import ./files --name box""")
+
+
+@scenario
+def a_container_keeps_its_files_and_its_image_through_a_reboot(node):
+    node.start()
+    import_box(node, "one")
+    node.sh("mkdir folder")
+    spec = {"root": {"image": "box"}, "mounts": [{"source": node.folder + "/folder", "target": "/mnt"}]}
+    node.apply("Cell", "db", **spec)
+    node.sh("aether exec db -- sh -c 'echo rows >/table'")
+    import_box(node, "two")
+    shut_down(node)
+
+    for folder in ["configurations", "holders"]:
+        path = node.sh(f"ls -d state/images/{folder}/*").split()[0]
+        node.sh(f"mv {path} saved; mkdir {path}")
+        node.refuses(f"aetherd run --root state --listen 127.0.0.1:{node.port}", path)
+        node.sh(f"rmdir {path}; mv saved {path}")
+
+    # A first attempt fails.
+    node.sh("rmdir folder")
+    node.start()
+    until(lambda: "createCell failed" in read(node.folder + "/log"))
+    node.sh("aether image prune; mkdir folder")
+    until(lambda: node.succeeds("aether exec db -- true"))
+    same(node.sh("aether exec db -- cat /table /version").split(), ["rows", "one"])
+
+    node.apply("Cell", "db", **spec, hostname="other")
+    same(node.sh("aether exec db -- cat /table /version", status=1), "two")
+    node.sh("aether delete cell db")
+    same(os.listdir(node.root + "/images/snapshots"), [])
+
+
+@scenario
+def compose_touches_only_what_its_file_declares(node):
+    node.start()
+    import_box(node, "one")
+    for file, name in [("compose.yaml", "db"), ("test.yaml", "tests")]:
+        service = {"image": "box", "command": "sleep 1000", "volumes": [f"{name}:/data", "/own"]}
+        write(f"{node.folder}/{file}", json.dumps({"name": "shop", "services": {name: service}, "volumes": {name: {}}}))
+    node.sh("aether compose up -d; aether compose exec db touch /data/table /own/lock")
+    volumes = node.sh("aether get volumes -o name")
+    same(node.sh("aether compose run db find /data /own -type f"), "/data/table")
+    node.sh("aether compose -f test.yaml up -d; aether compose -f test.yaml down -v")
+    node.sh("aether compose exec db ls /data/table /own/lock; aether compose down")
+    node.sh("aether compose -p shop -f test.yaml down -v --remove-orphans")
+    same(node.sh("aether get volumes -o name"), volumes)
+    node.sh("aether compose down -v")
+    same(node.get("volumes")["items"], [])
+
+
+@scenario
+def a_deletion_hits_only_its_target(node):
+    node.start()
+    node.sh("aether volume create data")
+    for words in ["-l ''", "-l ,", "--all -l ''", "data ''", "data --owner ''"]:
+        node.refuses(f"aether delete volumes {words}", "is empty")
+    assert "volume data would be deleted" in node.sh("aether delete volumes --all --dry-run")
+    staging = Node()
+    try:
+        staging.start()
+        token = staging.sh("aether user add ada >&2; aether user token ada")
+        node.sh(f"aether login --context staging --server https://127.0.0.1:{staging.port} --token -", token)
+        node.sh("export AETHER_TOKEN=other; aether volume create data --context staging")
+        node.sh("aether delete volume data --context staging")
+    finally:
+        staging.remove()
+    node.sh("aether get volume data")
+
+
+main()
