@@ -21,7 +21,9 @@ class Job:
     lock: str | None = None
     # Whether its failure ends the run.
     is_gate: bool = True
-    seconds_max: int = 1800
+    # It keeps a processor busy for minutes, so a moment without load is no reason to start it beside others.
+    is_heavy: bool = False
+    seconds_max: int = 3600
 
 
 @dataclass
@@ -114,8 +116,10 @@ def run(jobs: list[Job], logs: Path, passes: Callable[[Ended], bool]) -> list[Jo
     try:
         while True:
             locks = {each.job.lock for each in running} - {None}
-            ready = next((job for job in waiting if passed.issuperset(job.needs) and job.lock not in locks), None)
-            if ready and (len(running) < PROCESSORS or (load.has_room() and len(running) < 2 * PROCESSORS + 1)):
+            is_full = len(running) >= PROCESSORS
+            possible = (job for job in waiting if passed.issuperset(job.needs) and job.lock not in locks)
+            ready = next((job for job in possible if not (is_full and job.is_heavy)), None)
+            if ready and (not is_full or (load.has_room() and len(running) < 2 * PROCESSORS + 1)):
                 waiting.remove(ready)
                 running.append(start(ready, logs))
                 continue

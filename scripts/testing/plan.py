@@ -109,6 +109,7 @@ def jobs(names: list[str], builds: bool, logs: Path) -> tuple[list[Job], list[st
     tests = [test_job(entry, logs) for entry in entries]
     for job in tests:
         job.is_gate = False
+        job.is_heavy = job.name in first and job.name not in UNITS
         job.needs += ["check"] * is_whole + [entry for entry in entries if entry in UNITS and job.name not in UNITS]
 
     available = steps(entries, is_whole)
