@@ -3,34 +3,31 @@ import Client
 import ComposeFormat
 import ComposeTranslation
 import JSON
+import Model
 
 /// `aether compose down`
 enum DownCommand {
   static let command = Command(
     "down", "Delete the services, in the reverse order of depends_on, and their networks",
     options: [
-      .flag("volumes", "v", "Also delete the volumes that the file declares, with their data"),
+      .flag("volumes", "v", "Also delete the volumes of these services, with their data"),
       .flag("remove-orphans", nil, "Also delete services of the project that the file does not have"),
     ], operands: [ComposeCommands.services]
   ) { arguments in
-    let isByName = arguments.isGiven("project-name") && !arguments.isGiven("file")
-    let project = isByName ? nil : try Project.identified(arguments)
-    let application = try await Application(try project?.name ?? Project.name(arguments), arguments)
-    // Several files can share the name of a project. Without any file, the name is all that says what is meant.
-    let file = project?.files.isEmpty == false ? project : nil
+    // Read only once, since it may be standard input.
+    let file = try file(arguments)
+    let application = try await Application(try file?.name ?? Project.name(arguments), arguments)
     let named = arguments.allOperands("SERVICE")
     var pods = try await application.pods(of: named)
-    if let file, named.isEmpty {
-      if file.allServices.isEmpty {
-        Progress.print("note: `aether compose -p \(file.name) down` deletes the whole project without reading a file")
-        try file.findings.check()
+    if !named.isEmpty, let host = pods.compactMap(\.services.first).first(where: { !named.contains($0) }) {
+      throw APIError(
+        .failedPrecondition, "service \(host) is in the same pod and would be deleted; name it too, or use stop")
+    }
+    if let file, named.isEmpty, !arguments.flag("remove-orphans") {
+      for pod in pods where !file.declares(pod) {
+        Progress.print("pod \(pod.name) is kept: the file does not have it; --remove-orphans deletes it")
       }
-      if !arguments.flag("remove-orphans") {
-        for pod in pods where !file.declares(pod) {
-          Progress.print("pod \(pod.name) is kept: the file does not have it; --remove-orphans deletes it")
-        }
-        pods.removeAll { !file.declares($0) }
-      }
+      pods.removeAll { !file.declares($0) }
     }
     for wave in pods.waves { try await application.delete(wave.map(\.resource)) }
     var declared: [JSON] = []
@@ -43,8 +40,8 @@ enum DownCommand {
       declared.removeAll { !own.contains($0.identity) }
     }
     if let file {
-      let foreign = declared.filter { $0["kind"] == "Volume" && !file.declares(volume: $0.name, deleting: pods) }
-      for volume in foreign { Progress.print("\(volume.identity) is kept: the file does not declare it") }
+      let foreign = declared.filter { $0["kind"] == "Volume" && !file.declares(volume: $0.name) }
+      for volume in foreign { Progress.print("\(volume.identity) is kept: no active service of the file uses it") }
       declared.removeAll(where: foreign.contains)
     }
     var users: [String: String] = [:]
@@ -63,6 +60,19 @@ enum DownCommand {
     return 0
   }
 
+  /// Several files can share the name of a project. `nil`: only that name is given, which means the whole project.
+  private static func file(_ arguments: ParsedArguments) throws -> Project? {
+    let project = try Project(arguments, services: arguments.allOperands("SERVICE"))
+    let isChosen =
+      ["file", "project-directory"].contains(where: arguments.isGiven) || project.variables["COMPOSE_FILE"] != nil
+    guard isChosen || !arguments.isGiven("project-name") && !project.files.isEmpty else { return nil }
+    if !project.findings.errors.isEmpty, project.allServices.isEmpty || arguments.flag("volumes") {
+      Progress.print("note: `aether compose -p NAME down` deletes a whole project without a file")
+      try project.findings.check()
+    }
+    return project
+  }
+
   /// What a cell or pod refers to, such as `volume shop-data`.
   private static func uses(of spec: JSON?) -> [String] {
     let parts: [JSON] = (spec?["containers"]).items + (spec?["initContainers"]).items + [spec ?? [:]]
@@ -78,16 +88,13 @@ enum DownCommand {
 extension Project {
   fileprivate func declares(_ pod: Pod) -> Bool { allServices.contains { pod.services.contains($0.name) } }
 
-  /// By name, or as an anonymous volume of one of its services or of these pods.
-  fileprivate func declares(volume: String, deleting pods: [Pod]) -> Bool {
+  /// By name, or as an anonymous volume of one of the selected services.
+  fileprivate func declares(volume: String) -> Bool {
     let named = (declarations["volumes"]?.members ?? []).map(\.value)
     if let declaration = named.first(where: { Names.resource($0["name"]?.text ?? "") == volume }) {
       return declaration["external"]?.flag != true
     }
-    guard let dash = volume.lastIndex(of: "-") else { return false }
-    let hash = volume[dash...].dropFirst()
-    let owners = (allServices.map(\.name) + pods.flatMap(\.services)).map(pod(of:))
-    return hash.count > 5 && UInt32(hash, radix: 16) != nil && owners.contains(String(volume[..<dash]))
+    return services.contains { Names.isAnonymous(volume, of: pod(of: $0.name)) }
   }
 }
 

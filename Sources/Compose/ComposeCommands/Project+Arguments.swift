@@ -8,11 +8,11 @@ import System
 
 extension Project {
   /// - Parameter services: only these, with what they depend on.
-  init(_ arguments: ParsedArguments, services: [String] = [], profiles: [String]? = nil) throws {
+  init(_ arguments: ParsedArguments, services: [String] = []) throws {
     var selection = Selection()
     (selection.files, selection.envFiles) = (arguments.all("file"), arguments.all("env-file"))
     (selection.name, selection.directory) = (arguments.value("project-name"), arguments.value("project-directory"))
-    (selection.profiles, selection.services) = (profiles ?? arguments.all("profile"), services)
+    (selection.profiles, selection.services) = (arguments.all("profile"), services)
     var environment: [String: String] = [:]
     var entry = environ
     while let text = entry.pointee.map({ String(cString: $0) }) {
@@ -35,18 +35,13 @@ extension Project {
   /// For commands about what runs, which work although the file has a fault.
   static func name(_ arguments: ParsedArguments) throws -> String {
     if let name = arguments.value("project-name") { return name }
-    return try identified(arguments).name
-  }
-
-  /// The same, with the services of all profiles as far as they can be read.
-  static func identified(_ arguments: ParsedArguments) throws -> Project {
-    let project = try Project(arguments, profiles: ["*"])
+    let project = try Project(arguments)
     if project.allServices.isEmpty,
       project.name.isEmpty || project.variables["COMPOSE_FILE"] != nil || arguments.isGiven("file")
     {
       try project.findings.check()
     }
-    return project
+    return project.name
   }
 }
 

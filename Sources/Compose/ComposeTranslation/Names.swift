@@ -24,6 +24,13 @@ public enum Names {
     resource("\(pod)-\(String(hash(use), radix: 16))")
   }
 
+  /// By the form of its name, since the image that asked for it may be gone.
+  public static func isAnonymous(_ volume: String, of pod: String) -> Bool {
+    guard let dash = volume.lastIndex(of: "-") else { return false }
+    let hash = volume[dash...].dropFirst()
+    return hash.count > 5 && UInt32(hash, radix: 16) != nil && [pod[...], pod.prefix(54)].contains(volume[..<dash])
+  }
+
   /// FNV-1a, which is the same in every run.
   static func hash(_ text: String) -> UInt32 { text.utf8.reduce(0x811C_9DC5) { ($0 ^ UInt32($1)) &* 0x0100_0193 } }
 
