@@ -107,6 +107,10 @@ enum DataCommands {
       }
       change(&resource.metadata)
       resource.metadata.node = node
+      guard resource.kind != "App" || resource.isDeleting || resource.key == orphan.resource?.key else {
+        throw APIError(
+          .failedPrecondition, "an app has its data under its name; delete the new app and adopt without --as")
+      }
       guard !resource.isDeleting || !resource.metadata.finalizers.isEmpty else {
         throw APIError(.failedPrecondition, "\(orphan.title) cannot be erased here; adopt it, then use `aether delete`")
       }
@@ -128,7 +132,7 @@ enum DataCommands {
     }
     for (orphan, resource) in zip(orphans, resources) {
       _ = try await store.transaction([.mirror(resource)])
-      printOut("\(orphan.title) \(outcome)")
+      printOut("\(orphan.title) of \(resource.metadata.owner) \(outcome)")
     }
     try await configuration.dataRecords().review(store)
   }

@@ -20,7 +20,7 @@ public struct AppDriver: Driver {
     switch command {
     case .applyApp(let id, let key, let spec): await apps.apply(spec, id, key).map { $0 }
     case .removeApp(let id): await apps.remove(id).map { $0 }
-    case .setAppAside(let id): .success(await apps.setAside(id))
+    case .setAppAside(let id): await apps.setAside(id).map { $0 }
     }
   }
 

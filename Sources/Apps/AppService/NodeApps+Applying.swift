@@ -24,11 +24,12 @@ extension NodeApps {
         $0.name == key.name && $0.workload != id && $0.owner.isExactly(key.owner)
       }) {
         let state =
-          aside.contains(other.workload) ? "has left its data; see `aetherd data list`" : "is still being removed"
+          other.isSetAside ? "has left its data; see `aetherd data list`" : "is still being removed"
         throw NodeFailure(.node, code: "NameTaken", message: "the previous app \(other.name) \(state)")
       }
-      if aside.remove(id) != nil, let record = records[id], !record.isHalted {
-        await tenant.manager.resume(record.name, starts: true)
+      if let record = records[id], record.isSetAside {
+        records[id]?.isSetAside = false
+        if !record.isHalted { await tenant.manager.resume(record.name, starts: true) }
       }
       var record = records[id] ?? Record(workload: id, owner: key.owner, name: key.name, isHalted: isHalted)
       if records[id] == nil { try write(record, tenant) }
@@ -53,11 +54,12 @@ extension NodeApps {
     }
   }
 
-  func setAside(_ id: WorkloadID) async -> AppObservation? {
-    guard let (tenant, name) = await find(id) else { return nil }
-    aside.insert(id)
+  func setAside(_ id: WorkloadID) async -> Result<AppObservation?, NodeFailure> {
+    guard let (tenant, name) = await find(id) else { return .success(nil) }
+    records[id]?.isSetAside = true
     await tenant.manager.halt(name)
-    return await observe(id)
+    do { if let record = records[id] { try write(record, tenant) } } catch { return .failure(NodeFailure(apps: error)) }
+    return .success(await observe(id))
   }
 
   /// Stops and uninstalls an app.
@@ -206,7 +208,6 @@ extension NodeApps {
 
   private func forget(_ record: Record, _ tenant: Tenant) {
     records[record.workload] = nil
-    aside.remove(record.workload)
     tenant.rules.setLocalAddresses(false, for: record.name)
     try? Files.removeTree("\(tenant.folder)/declared/\(record.workload).json")
   }
@@ -218,6 +219,7 @@ extension NodeApps.Record {
       "uid": .string(workload), "name": .string(name), "fingerprint": .string(fingerprint), "source": .string(source),
       "version": .string(version), "rollback": .string(rollback), "allowsLocalAddresses": .bool(allowsLocalAddresses),
       "ceiling": ceiling.map { .string(String($0.mask, radix: 16)) } ?? .null, "halted": .bool(isHalted),
+      "setAside": .bool(isSetAside),
     ]
   }
 
@@ -230,6 +232,7 @@ extension NodeApps.Record {
     rollback = json["rollback"]?.stringValue ?? ""
     allowsLocalAddresses = json["allowsLocalAddresses"]?.boolValue ?? false
     isHalted = json["halted"] == true
+    isSetAside = json["setAside"] == true
     ceiling = UInt64(json["ceiling"].text, radix: 16).map(CapabilitySet.init(mask:))
   }
 }

@@ -77,6 +77,8 @@ public actor NodeApps {
     var ceiling: CapabilitySet?
     /// It moves between nodes, and does not start, not with the next daemon either.
     var isHalted = false
+    /// The store does not know it. It does not start until it is applied again.
+    var isSetAside = false
     /// The last start, if it happened since the daemon started.
     var startedAt: Timestamp?
   }
@@ -85,8 +87,6 @@ public actor NodeApps {
   public nonisolated let artifacts: ArtifactStore
   let log = Logger("apps")
   var records: [WorkloadID: Record] = [:]
-  /// Those that are stopped because the store does not know them.
-  var aside: Set<WorkloadID> = []
   private var tenants: [ExactString: Task<Tenant, any Error>] = [:]
   /// Managers by owner, for access without waiting for this actor.
   private nonisolated let managers = Mutex<[ExactString: AppManager]>([:])
@@ -186,7 +186,7 @@ public actor NodeApps {
           continue
         }
         records[record.workload] = record
-        if record.isHalted { await tenant.manager.halt(record.name) }
+        if record.isHalted || record.isSetAside { await tenant.manager.halt(record.name) }
         tenant.rules.setLocalAddresses(record.allowsLocalAddresses, for: record.name)
         names.insert(record.name)
       } catch {
@@ -328,7 +328,7 @@ public actor NodeApps {
         ? (record.rollback.isEmpty ? "the previous version runs" : "the previous version runs: \(record.rollback)")
         : nil,
       details: details)
-    observation.isSetAside = aside.contains(id)
+    observation.isSetAside = record.isSetAside
     return observation
   }
 }

@@ -39,9 +39,11 @@ public struct CellService: Service, NodeProvider {
   private let cells: CellDriver
   private let metrics: CellMetrics
   private let store: ResourceStore
+  private let startRevision: Int64
 
   public init(_ settings: Settings, _ context: ServiceContext) async throws {
     store = context.store
+    startRevision = store.revision
     node = try await NodeRuntime.start(CellService.options(settings, context.folders))
     var supplies = CellSupplies(
       images: context.service((any ImageProvider).self), secrets: context.service((any SecretSource).self))
@@ -87,9 +89,24 @@ public struct CellService: Service, NodeProvider {
     try await CellRoutes(gateway: gateway, driver: cells).finishInterruptedRuns()
     let renewal = Task { await cells.supplies.tenants?.keepValid() }
     let figures = Task { await metrics.follow(gateway.controller) }
+    let cleaning = Task { await releaseFilesOfDeletedCells() }
     return {
+      cleaning.cancel()
       renewal.cancel()
       figures.cancel()
+    }
+  }
+
+  /// A cell that waits to be created again has files, but nothing on the node that the control loop would remove.
+  private func releaseFilesOfDeletedCells() async {
+    do {
+      for try await change in try store.changes(since: startRevision, filter: ChangeFilter(kind: "Cell"))
+      where change.type == .deleted && change.resource.isDeleting {
+        let uid = change.resource.metadata.uid
+        if (try? await node.host(of: uid).status(cell: uid)) == nil { cells.supplies.release(uid) }
+      }
+    } catch {
+      Logger("cells").warning("files of deleted cells may stay until the next start", ["error": .init(error)])
     }
   }
 

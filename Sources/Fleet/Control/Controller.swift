@@ -197,7 +197,10 @@ public actor Controller {
     switch effect {
     case .command(let command): if starts.begin(command) { carryOut(command) }
     case .listNode(let number):
-      Task { step(.nodeListed(number, await listNode())) }
+      Task {
+        step(.nodeListed(number, await listNode()))
+        if number == 1 { await finishRemovals() }
+      }
     case .writeStatus(let key, let uid, let status):
       Task { step(.statusWritten(uid, await write(status, key, uid))) }
     case .removeFinalizer(let key, let uid, let finalizer):
@@ -227,6 +230,19 @@ public actor Controller {
     case .setTimer(let key, let time): set(key, time)
     case .record(let record): keep(record)
     }
+  }
+
+  /// An earlier daemon may have ended before it had erased the data of what was taken from this node.
+  private func finishRemovals() async {
+    let orphans = core.entries.filter { $0.value.resource == nil && $0.value.observation is any DataObservation }
+    guard !orphans.isEmpty else { return }
+    do {
+      // A deletion waits for the erasure. If it has left data, that was missing then, and is kept.
+      for (uid, resource) in try await store.lastRemovals(of: Set(orphans.keys))
+      where !resource.isDeleting && core.entries[uid]?.resource == nil {
+        step(.resourceRemoved(resource.key, uid: uid))
+      }
+    } catch { logger.warning("cannot read the log of changes; unknown data is kept", ["error": .init(error)]) }
   }
 
   private func listNode() async -> Result<[any WorkloadObservation], NodeFailure> {

@@ -59,20 +59,14 @@ public actor DataRecords {
     for kind in kinds.keys {
       for resource in try await store.all(kind: kind) {
         unknown.remove(resource.metadata.uid)
+        try Files.removeTree("\(orphaned)/\(resource.metadata.uid)")
         try take(resource, isDeleted: false)
       }
     }
     guard !unknown.isEmpty else { return revision }
     // A daemon may have been killed between a deletion and the removal of its record.
-    let deleted = try await deletions(in: store)
-    for uid in unknown {
-      let path = "\(declared)/\(uid)"
-      if !deleted.contains(uid) {
-        try Files.replace("\(orphaned)/\(uid)", with: Files.read(path, limit: .max), mode: 0o600, durable: true)
-      }
-      try Files.removeTree(path)
-      written[uid] = nil
-    }
+    let deleted = try await store.lastRemovals(of: unknown)
+    for uid in unknown { try forget(uid, asOrphan: deleted[uid] == nil) }
     return revision
   }
 
@@ -100,9 +94,10 @@ public actor DataRecords {
     guard let kind = kinds[resource.kind] else { return }
     let uid = resource.metadata.uid
     let path = "\(declared)/\(uid)"
-    if isDeleted || resource.isDeleting || !kind.keepsData(resource) || (resource.metadata.node ?? node) != node {
-      try Files.removeTree(path)
-      written[uid] = nil
+    let isElsewhere = node != nil && resource.metadata.node ?? node != node
+    if isDeleted || resource.isDeleting || !kind.keepsData(resource) || isElsewhere {
+      // Data that is missing cannot be erased, and its disk may come back.
+      try forget(uid, asOrphan: resource.status["reason"].text == DataLocation.missingReason)
     } else {
       var record = resource
       record.metadata.revision = 0
@@ -118,24 +113,17 @@ public actor DataRecords {
       // Not synced: after a power cut the next review writes it again.
       if (try? Files.read(path, limit: .max)) != bytes { try Files.replace(path, with: bytes, mode: 0o600) }
       written[uid] = hash
+      try Files.removeTree("\(orphaned)/\(uid)")
     }
-    try Files.removeTree("\(orphaned)/\(uid)")
   }
 
-  /// The uids whose deletion is in the store's log of changes.
-  private func deletions(in store: ResourceStore, since start: Int64 = 0) async throws -> Set<String> {
-    var uids: Set<String> = []
-    let end = store.revision
-    do {
-      var changes = try store.changes(since: start).makeAsyncIterator()
-      while changes.position < end {
-        try Task.checkCancellation()
-        uids.formUnion(try await changes.nextBatch().filter { $0.type == .deleted }.map(\.resource.metadata.uid))
-      }
-    } catch StoreError.compacted(let oldest) where oldest > start {
-      return try await deletions(in: store, since: oldest)
+  private func forget(_ uid: String, asOrphan: Bool) throws {
+    let path = "\(declared)/\(uid)"
+    if asOrphan, Files.exists(path) {
+      try Files.replace("\(orphaned)/\(uid)", with: Files.read(path, limit: .max), mode: 0o600, durable: true)
     }
-    return uids
+    try Files.removeTree(path)
+    written[uid] = nil
   }
 
   /// Without the files of writes that were interrupted.

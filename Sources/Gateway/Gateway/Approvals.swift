@@ -89,6 +89,11 @@ extension Gateway {
     {
       throw APIError(.forbidden, "\(rule) relies on \(kind.singular) \(key.name), so only an administrator creates it")
     }
+    if kind.approves, resource.spec["stopped"] == true,
+      resource.metadata.approval ?? policy.approval(of: key) == "\(kind.singular)/\(key.name)"
+    {
+      throw APIError.invalid("spec.stopped", "cannot be set: the \(kind.singular) would have to approve its own start")
+    }
     guard let approval = resource.metadata.approval else { return }
     if let required = policy.approval(of: key), required != approval {
       throw APIError.invalid("metadata.approval", "contradicts policy.approvals of the daemon", accepted: required)

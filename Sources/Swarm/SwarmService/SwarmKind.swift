@@ -43,9 +43,6 @@ enum SwarmKind {
       throw .invalid("metadata.name", "has a /", accepted: "up to 63 of a-z, A-Z, 0-9 and -")
     }
     try Source.check(resource)
-    if spec["stopped"] == true, resource.metadata.approval == "swarm/" + resource.metadata.name {
-      throw .invalid("spec.stopped", "cannot be set: the swarm would have to approve its own start")
-    }
     if let previous {
       let (old, new) = (definition.schema.fillingDefaults(previous.spec), definition.schema.fillingDefaults(spec))
       let fields = (old.objectValue?.names ?? []) + (new.objectValue?.names ?? [])

@@ -1,7 +1,9 @@
 import Archive
 import Glibc
 import Linux
+import Model
 import Node
+import NodeAPI
 import System
 
 /// The contents of a volume on the disk. Every call blocks.
@@ -102,6 +104,12 @@ struct VolumeFolder: Sendable {
   var old: Storage { Storage(folder: path + "/old") }
   /// The image of a volume with a size is checked when it is mounted.
   var hasData: Bool { old.exists || Files.isDirectory(live.data) || Files.exists(live.folder + "/size") }
+
+  /// The volume that it was created for; `nil` if that cannot be read.
+  var key: ResourceKey? {
+    guard let text = try? Files.text(path + "/name"), let space = text.lastIndex(of: " ") else { return nil }
+    return ResourceKey(owner: String(text[..<space]), kind: VolumeMount.kind, name: String(text[space...].dropFirst()))
+  }
 
   /// Finishes or undoes what a daemon was killed in.
   func recover() throws(SystemError) {

@@ -185,7 +185,7 @@ actor Volume {
   func halt() throws -> Storage? {
     if let use = state.use { throw APIError(.failedPrecondition, "volume \(key.name): \(use)") }
     change { $0.isHalted = true }
-    guard folder.live.exists || folder.old.exists else { return nil }
+    guard folder.hasData else { return nil }
     if !state.isReady { try open(sizeBytes: nil) }
     return folder.live
   }

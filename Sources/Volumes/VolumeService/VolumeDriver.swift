@@ -36,12 +36,20 @@ final class VolumeDriver: Driver {
     for name in found.sorted() where !["lost+found", Self.stagingName].contains(name) {
       Logger("volumes").warning(
         "no volume is declared for this data; it is kept", ["path": .init("\(directory)/\(name)")])
+      // A worker that has lost its store gets it from its control plane later.
+      let folder = VolumeFolder(path: "\(self.directory)/\(name)")
+      guard let key = folder.key else { continue }
+      let volume = Volume(id: name, key: key, folder: folder, reports: changes.continuation)
+      index.withLock { $0.byID[name] = volume }
     }
   }
 
   func volume(_ id: WorkloadID, _ key: ResourceKey) -> Volume {
     index.withLock { index in
-      if let known = index.byID[id] { return known }
+      if let known = index.byID[id], known.key == key {
+        index.byKey[key] = known
+        return known
+      }
       let folder = VolumeFolder(path: "\(directory)/\(id)")
       let volume = Volume(id: id, key: key, folder: folder, reports: changes.continuation)
       (index.byID[id], index.byKey[key]) = (volume, volume)

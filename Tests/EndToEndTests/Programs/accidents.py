@@ -5,6 +5,7 @@ import json
 import os
 
 import wasmtime
+from cluster import clustered
 from node import PROJECT, Node, main, read, same, scenario, until, write
 
 # Its first start leaves a setting, which later starts print.
@@ -74,8 +75,10 @@ def fill(node):
 
 
 def has_all_data(node):
+    # The statuses are at first those of the last daemon.
+    until(lambda: all(node.get(name)["status"]["phase"] not in ["Failed", "Error"] for name in READERS))
     node.sh("aether wait machine/dev agent/scout app/ledger automaton/thermostat --for ready --timeout 170s")
-    until(lambda: node.succeeds("aether swarm status board") and node.sh("aether app logs ledger"))
+    until(lambda: node.succeeds("aether swarm status board") and "4711" in node.sh("aether app logs ledger"))
     for command in READERS.values():
         assert "4711" in node.sh(command), command
 
@@ -115,6 +118,7 @@ def no_accident_erases_data_or_replaces_it(node):
     shut_down(node)
     node.refuses("aetherd data erase --root state ''", "is not in")
     node.refuses("aetherd data erase --root state", "--all")
+    node.refuses("aetherd data adopt --root state app/ledger --as other", "under its name")
     node.sh("aetherd data adopt --root state --all")
     same(orphans(node), [])
 
@@ -131,6 +135,9 @@ def no_accident_erases_data_or_replaces_it(node):
     has_all_data(node)
 
     node.sh("aether swarm stop board")
+    board = node.get("swarm board")
+    board["metadata"]["approval"] = "swarm/board"
+    node.refuses("aether apply -f -", "approve its own start", json.dumps(board))
     node.refuses(READERS["swarm/board"], "is stopped")
     node.sh("aether swarm start board")
     until(lambda: "4711" in node.result(READERS["swarm/board"]).stdout)
@@ -157,13 +164,33 @@ def an_orphan_is_adopted_beside_its_successor(node):
     node.refuses("aetherd data adopt --root state volume/data", "--as NAME")
     node.sh("aetherd data adopt --root state volume/data --as earlier")
     node.start()
-    same([node.sh(f"aether run --rm -v {name}:/srv -- ls /srv") for name in ["earlier", "data"]], ["old", "new"])
+    node.apply("Cell", "both", mounts=[{"volume": "earlier", "target": "/mnt"}, {"volume": "data", "target": "/srv"}])
+    same(node.sh("aether exec both -- find /mnt /srv -type f").split(), ["/mnt/old", "/srv/new"])
+    node.sh("aether delete cell both")
 
     shut_down(node)
     node.sh("rm -r state/volumes/*/live")
     node.start()
     until(lambda: node.get("volume data")["status"].get("reason") == "DataMissing")
     same(node.sh("aether delete volume data >&2; aether run --rm -v data:/srv -- ls /srv"), "")
+    until(lambda: orphans(node) == ["volume/data"])
+
+
+@clustered(workers=1)
+def a_worker_keeps_its_volume_without_its_store_and_does_not_move_a_missing_one(cluster):
+    leader, worker = cluster.leader, cluster["w1"]
+    leader.sh("aether node cordon c1; aether run --rm -v data:/srv -- touch /srv/rows; aether node uncordon c1")
+    shut_down(worker)
+    worker.sh("rm -r state/store")
+    worker.start()
+    until(lambda: leader.result("aether run --rm -v data:/srv -- ls /srv").stdout == "rows\n")
+    shut_down(worker)
+    worker.sh("mv state/volumes disk")
+    worker.start()
+    until(lambda: leader.get("volume data")["status"].get("reason") == "DataMissing")
+    leader.spawn("aether node drain w1 >drain 2>&1")
+    until(lambda: "the data of volume data is missing on its node" in leader.log())
+    same(cluster.node_of("volume data"), "w1")
 
 
 @scenario
@@ -211,8 +238,11 @@ def a_container_keeps_its_files_and_its_image_through_a_reboot(node):
 
     node.apply("Cell", "db", **spec, hostname="other")
     same(node.sh("aether exec db -- cat /table /version", status=1), "two")
+    shut_down(node)
+    node.sh("rmdir folder")
+    node.start()
     node.sh("aether delete cell db")
-    same(os.listdir(node.root + "/images/snapshots"), [])
+    until(lambda: not os.listdir(node.root + "/images/snapshots"))
 
 
 @scenario
@@ -228,6 +258,12 @@ def compose_touches_only_what_its_file_declares(node):
     node.sh("aether compose -f test.yaml up -d; aether compose -f test.yaml down -v")
     node.sh("aether compose exec db ls /data/table /own/lock; aether compose down")
     node.sh("aether compose -p shop -f test.yaml down -v --remove-orphans")
+    node.sh("COMPOSE_FILE=test.yaml aether compose -p shop down -v")
+    node.refuses("aether compose -f compose.yaml -f - down -v", "parsing", "a: [")
+    node.sh("aether compose -f compose.yaml -f test.yaml -f - down -v", "services: {db: {profiles: [other]}}")
+    write(node.folder + "/compose.override.yaml", "services: {side: {image: box, command: sleep 1000, network_mode: 'service:db'}}")
+    node.sh("aether compose up -d")
+    node.refuses("aether compose down -v side", "service db is in the same pod")
     same(node.sh("aether get volumes -o name"), volumes)
     node.sh("aether compose down -v")
     same(node.get("volumes")["items"], [])

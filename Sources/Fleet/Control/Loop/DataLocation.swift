@@ -5,6 +5,7 @@ import Model
 /// replaced by empty data.
 public struct DataLocation: Sendable, Equatable {
   public static let statusField = "dataOn"
+  public static let missingReason = "DataMissing"
   /// Stands for a daemon that is in no cluster.
   private static let single = "local"
 
@@ -26,7 +27,17 @@ public struct DataLocation: Sendable, Equatable {
     node = Self.single
   }
 
+  /// Whether its status says that it has data on the node where it is placed.
+  public static func isHere(_ resource: Resource) -> Bool {
+    DataLocation(reportedBy: resource)?.isSameHost(as: DataLocation(placing: resource.metadata)) == true
+  }
+
   public var json: JSON { .string(node) }
+
+  /// A daemon may have become a control plane, or a single daemon again.
+  fileprivate func isSameHost(as other: DataLocation) -> Bool {
+    self == other || [node, other.node].contains(Self.single)
+  }
 }
 
 extension Entry {
@@ -45,9 +56,9 @@ extension Entry {
       return nil
     }
     // It has been placed here without its data, which its placement allows after the loss of a node.
-    if dataLocation != here { dataLocation = nil }
+    dataLocation = dataLocation?.isSameHost(as: here) == true ? here : nil
     guard dataLocation != nil else { return nil }
-    let reason = "DataMissing"
+    let reason = DataLocation.missingReason
     let message =
       "its data is missing or unreadable; put it back into the daemon's state and restart the daemon, or delete the "
       + "\(kind.definition.singular) and create it again to start empty"

@@ -1,5 +1,6 @@
 import Archive
 import ClusterAPI
+import Control
 import Glibc
 import JSON
 import Model
@@ -62,6 +63,11 @@ extension NodeMoves {
       var present: [Resource] = []
       for resource in group { present.append(try await hosted(resource.key, resource.metadata.uid) ?? resource) }
       parts.merge(try await kinds.keepers[kind]?.halt(present) ?? [:]) { $1 }
+      // It would start empty there.
+      for resource in present where parts[resource.metadata.uid, default: [:]].isEmpty && DataLocation.isHere(resource)
+      {
+        throw APIError(.failedPrecondition, "the data of \(resource.title) is missing on its node")
+      }
     }
     for entry in entries where entry.keepsData {
       let own = (parts[entry.uid] ?? [:]).sorted { $0.key < $1.key }

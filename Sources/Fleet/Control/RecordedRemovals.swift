@@ -1,0 +1,22 @@
+import Model
+import Store
+
+extension ResourceStore {
+  /// Those of the resources whose last change in the log is their removal, by uid. Reads the whole log.
+  public func lastRemovals(of uids: Set<String>, since start: Int64 = 0) async throws -> [String: Resource] {
+    var removed: [String: Resource] = [:]
+    let end = revision
+    do {
+      var changes = try changes(since: start).makeAsyncIterator()
+      while changes.position < end {
+        try Task.checkCancellation()
+        for change in try await changes.nextBatch() where uids.contains(change.resource.metadata.uid) {
+          removed[change.resource.metadata.uid] = change.type == .deleted ? change.resource : nil
+        }
+      }
+    } catch StoreError.compacted(let oldest) where oldest > start {
+      return try await lastRemovals(of: uids, since: oldest)
+    }
+    return removed
+  }
+}
