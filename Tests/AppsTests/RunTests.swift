@@ -1,6 +1,8 @@
 import AppABI
 import AppFormat
 import AppManager
+import Glibc
+import Synchronization
 import Testing
 import Wasmtime
 
@@ -90,6 +92,25 @@ import Wasmtime
     #expect((2...4).contains(apps.count) && apps.count + refused == 6)
     for app in apps { await app.stop(timeout: .seconds(5)) }
     _ = try await runtime.start(try folder.launch("g", Self.sleeper)) { _ in }.stop(timeout: .seconds(5))
+  }
+
+  @Test func theSlotOfAnAppIsFreeWhenItsEndIsReported() async throws {
+    let folder = try Bench()
+    let runtime = try AppRuntime(
+      AppRuntime.Options(
+        cacheFolder: folder.folder + "/cache", dataFolder: folder.folder + "/data",
+        pool: EngineOptions.Pool(instances: 1, memoryBytesMax: 1 << 20)))
+    let isOver = Atomic(false)
+    defer { isOver.store(true, ordering: .relaxed) }
+    // Three apps for the two slots of both compilers. Each thread stays in its report.
+    for name in ["a", "b", "c"] {
+      let exits = Exits()
+      _ = try await runtime.start(try folder.launch(name, #"(module (func (export "main")))"#)) { exit in
+        exits.set(exit)
+        while !isOver.load(ordering: .relaxed) { usleep(1000) }
+      }
+      #expect(await exits.first() == .exited(code: 0))
+    }
   }
 
   static let sleeper = """

@@ -69,11 +69,12 @@ final class AppThread: RunningApp, @unchecked Sendable {
 
   /// Ends an app whose start failed.
   private func giveUp(_ error: AppStartError) {
-    let waiting = phase.withLock { phase in
-      guard case .loading(let waiting) = phase else { return [CheckedContinuation<AppStartError?, Never>]() }
+    let waiting: [CheckedContinuation<AppStartError?, Never>]? = phase.withLock { phase in
+      guard case .loading(let waiting) = phase else { return nil }
       phase = .failed(error)
       return waiting
     }
+    guard let waiting else { return }
     interrupt()
     for continuation in waiting { continuation.resume(returning: error) }
   }
@@ -91,11 +92,19 @@ final class AppThread: RunningApp, @unchecked Sendable {
 
   // MARK: Running
 
+  /// Reports only when the instance is freed: whoever hears of the end may need its slot and its memory at once.
   private func run() {
+    do throws(AppStartError) {
+      if let exit = try runInstance() { end(exit) }
+    } catch { giveUp(error) }
+  }
+
+  /// Returns nil if the start was abandoned.
+  private func runInstance() throws(AppStartError) -> AppExit? {
     let began = SystemClock.monotonic
     let log = runtime.log(of: launch.name)
     let linked: LinkedModule<AppHost>
-    do throws(WasmtimeError) { linked = try runtime.link(launch) } catch { return giveUp(.module("\(error)")) }
+    do throws(WasmtimeError) { linked = try runtime.link(launch) } catch { throw .module("\(error)") }
     noteAbsent(linked, log)
     let interrupter = Interrupter(engine: linked.module.engine)
     self.interrupter.withLock { $0 = interrupter }
@@ -107,12 +116,18 @@ final class AppThread: RunningApp, @unchecked Sendable {
       waker: waker, services: runtime.services, watch: watch, folder: launch.dataDirectory,
       heapBytesMax: launch.manifest.memoryQuota > 0 ? Int(launch.manifest.memoryQuota) : nil,
       hasFirstResults: launch.wantsFirstResults)
-    defer { host.close() }
     host.arguments = launch.arguments
     host.environment = launch.environment
     host.network.rules = NetworkRules(launch)
     host.network.allowance = ByteAllowance(bytesPerSecond: launch.quotas.networkBytesPerSecondMax)
-    do throws(SystemError) { try runtime.began(self) } catch { return giveUp(.host("\(error)")) }
+    do throws(SystemError) { try runtime.began(self) } catch {
+      host.close()
+      throw .host("\(error)")
+    }
+    defer {
+      host.close()
+      runtime.ended(self)
+    }
     var options = InstanceOptions(
       memoryBytesMax: host.memory.bytesMax, held: host.memory.held, deadline: AppRuntime.ticks(launch.startTimeout),
       fuel: launch.quotas.fuelMax, interrupter: interrupter, permissions: permissions,
@@ -125,13 +140,11 @@ final class AppThread: RunningApp, @unchecked Sendable {
     do throws(WasmtimeError) {
       instance = try Instance(linked, host: host, options: options)
     } catch {
-      host.close()
-      runtime.ended(self)
       switch error {
-      case .trap(let trap): return giveUp(.trapped(AppTrap(trap)))
-      case .limit(let text): return giveUp(.outOfMemory(text))
-      case .outOfMemory: return giveUp(.outOfMemory("\(error)"))
-      default: return giveUp(.module("\(error)"))
+      case .trap(let trap): throw .trapped(AppTrap(trap))
+      case .limit(let text): throw .outOfMemory(text)
+      case .outOfMemory: throw .outOfMemory("\(error)")
+      default: throw .module("\(error)")
       }
     }
     host.instance = instance
@@ -139,13 +152,11 @@ final class AppThread: RunningApp, @unchecked Sendable {
     runtime.audit.note(
       .appLoaded, app: name, detail: "\(launch.module.count) bytes, SHA-256 \(Hex.encode(launch.sha256))")
     counters.loadNanoseconds.store(SystemClock.monotonic - began, ordering: .relaxed)
-    guard cameUp() else { return runtime.ended(self) }
+    guard cameUp() else { return nil }
     noteStart()
     let exit = call(instance, host)
-    host.close()
     runtime.audit.note(.appStopped, app: name, detail: "\(exit)")
-    runtime.ended(self)
-    end(exit)
+    return exit
   }
 
   /// Logs the module's imports that this host does not offer; they end the app only when called.
