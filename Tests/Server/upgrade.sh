@@ -7,6 +7,7 @@ pid() { aether get processes | awk '$1 == "hello/web" && $2 == "Running" {print 
 
 check "version 0.1.0 is installed, and runs a cell, an automaton and a volume" '
   dpkg -i released.deb
+  rm released.deb
   aetherd version | grep -F 0.1.0
   for file in hello automata/thermostat; do aether apply --wait -f "/usr/share/doc/aether/examples/$file.yaml"; done
   aether delete process hello/worker
