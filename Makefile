@@ -80,8 +80,12 @@ package: guest-image board ## Write the .deb, and the .tar.gz for other distribu
 	@scripts/package $(BIN)
 	@scripts/archive $(BIN)
 
-install: ## Install the built programs to PREFIX (/usr/local); for packages below DESTDIR
-	@[ -x $(BIN)/aether ] && [ -x $(BIN)/aetherd ] || $(MAKE) --no-print-directory guest-image
+install: ## Build what is out of date, and install to PREFIX (/usr/local); for packages below DESTDIR
+	@[ -x $(BIN)/aether ] && [ -x $(BIN)/aetherd ] && \
+		[ -z "$$(find Package.swift Sources Console/src -type f -newer $(BIN)/aether -newer $(BIN)/aetherd)" ] || \
+		$(MAKE) --no-print-directory build
+	@[ $(BIN)/guest/id -nt $(BIN)/aetherd ] || { scripts/setup machines && scripts/guest-image $(BIN); } || \
+		echo "install: the guest of machines is missing or old; run make guest-image, and install again" >&2
 	@scripts/install $(BIN) "$(PREFIX)" "$(DESTDIR)"
 
 uninstall: ## Remove what make install installed; state and configuration stay
