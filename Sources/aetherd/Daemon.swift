@@ -30,6 +30,7 @@ enum Daemon {
     signal(SIGXFSZ, SIG_IGN)
     try configureLogging(configuration.log)
     let logger = Logger("aetherd")
+    if let problem = ControlSocket.problem(in: configuration.paths.runtime) { throw APIError(.invalid, problem) }
     try makeDirectory(configuration.paths.state, mode: 0o711)
     try makeDirectory(configuration.paths.runtime, mode: 0o711)
 

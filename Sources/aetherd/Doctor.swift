@@ -29,7 +29,7 @@ struct Doctor {
 
   let configuration: Configuration
 
-  private var diagnoses: [Diagnosis] { configuration.services.flatMap(\.diagnoses) + [disk, clock] + ports }
+  private var diagnoses: [Diagnosis] { configuration.services.flatMap(\.diagnoses) + [disk] + folder + [clock] + ports }
 
   private static func text(_ found: [Diagnosis]) -> String {
     func padded(_ text: String, _ width: Int) -> String { text + String(repeating: " ", count: width - text.count) }
@@ -46,13 +46,34 @@ struct Doctor {
     return isPlain ? path : "'" + path.replacing("'", with: #"'\''"#) + "'"
   }
 
-  private var disk: Diagnosis {
-    // The daemon may not have made its folder yet.
+  /// The daemon may not have made its folder yet.
+  private var existingFolder: String {
     var folder = configuration.paths.state
-    var disk = statvfs()
-    while statvfs(folder, &disk) != 0, folder != "/" {
+    while access(folder, F_OK) != 0, folder != "/" {
       folder = "/" + folder.split(separator: "/").dropLast().joined(separator: "/")
     }
+    return folder
+  }
+
+  private var folder: [Diagnosis] {
+    let state = configuration.paths.state
+    let elsewhere = "aetherd run --root /srv/aether"
+    if let problem = ControlSocket.problem(in: configuration.paths.runtime) {
+      return [Diagnosis("folder", problem, .failed(fix: elsewhere))]
+    }
+    if state.contains(",") {
+      return [Diagnosis("folder", "images cannot run from \(state), which has a comma", .warning(fix: elsewhere))]
+    }
+    let isOverlay = #"[ "$(stat -f -c %T "$0")" = overlayfs ]"#
+    guard (try? runProgram(["sh", "-c", isOverlay, existingFolder])) == 0 else { return [] }
+    let fix = "mount --mkdir --bind FOLDER-ON-A-DISK \(Self.quoted(state))  # for a container: a volume there"
+    return [Diagnosis("folder", "images cannot run from \(state), which is on overlayfs", .warning(fix: fix))]
+  }
+
+  private var disk: Diagnosis {
+    let folder = existingFolder
+    var disk = statvfs()
+    statvfs(folder, &disk)
     let path = Self.quoted(folder)
     if disk.f_flag & UInt(ST_RDONLY) != 0 {
       let fix = "mount -o remount,rw \"$(findmnt -no TARGET -T \(path))\""

@@ -93,14 +93,19 @@ import Testing
       """
     let pools = [IPNetwork([10, 203, 0, 0], length: 16)]
     #expect(ForeignFilter.advice(docker, pools: pools)?.contains("iptables -I DOCKER-USER -i ae+ -j ACCEPT") == true)
-    let opened = docker.replacing("DOCKER-USER {\n", with: "DOCKER-USER {\n\t\tiifname \"ae*\" accept\n")
+    let oneWay = docker.replacing("DOCKER-USER {\n", with: "DOCKER-USER {\n\t\tiifname \"ae*\" accept\n")
+    #expect(ForeignFilter.advice(oneWay, pools: pools) != nil)
+    let opened = oneWay.replacing("DOCKER-USER {\n", with: "DOCKER-USER {\n\t\toifname \"ae*\" accept\n")
     #expect(ForeignFilter.advice(opened, pools: pools) == nil)
     #expect(ForeignFilter.advice(docker.replacing("policy drop", with: "policy accept"), pools: pools) == nil)
     // A chain that is not reached neither helps nor tells whose firewall it is.
     let cut = opened.replacing("counter jump DOCKER-USER", with: "")
     #expect(ForeignFilter.advice(cut, pools: pools)?.contains("iptables -I FORWARD -i ae+") == true)
     let both = opened + "\n" + docker.replacing("table ip ", with: "table ip6 ")
-    #expect(ForeignFilter.blocks(both, pools: pools).map { $0.command.prefix(24) } == ["ip6tables -I DOCKER-USER"])
+    let dual = pools + [NetworkOptions().pool6]
+    let blocks = ForeignFilter.blocks(both, pools: dual, in: Surroundings(exit6: "eth0"))
+    #expect(blocks.map { $0.command.prefix(24) } == ["ip6tables -I DOCKER-USER"])
+    #expect(ForeignFilter.blocks(both, pools: dual, in: Surroundings()).isEmpty)
   }
 
   @Test(arguments: [
@@ -109,14 +114,21 @@ import Testing
     ("accept", "ct state new drop", true), ("accept", #"iifname "ae*" tcp dport 25 drop"#, false),
     ("drop", #"iifname { "ae*", "virbr0" } accept"#, false), ("drop", "ip saddr 10.0.0.0/8 counter accept", false),
     ("drop", "ip saddr 10.1.0.0/16 accept", true), ("drop", #"iifname != "ae*" accept"#, true),
-    ("drop", #"iifname "ae*" oifname "eth0" goto opens"#, false), ("drop", "ct state established,related accept", true),
+    ("drop", #"iifname "ae*" oifname "eth0" goto opens"#, true), ("drop", #"iifname "ae*" goto opens"#, false),
+    ("drop", "ip saddr 10.203.0.0/16 accept", true), ("drop", #"iifname "ae*" meta mark 1 accept"#, false),
+    ("accept", #"iifname "eth0" ip saddr != 192.168.77.9 drop"#, true), ("accept", #"iifname "eth1" drop"#, false),
+    ("accept", #"iifname "eth*" ct state new drop"#, false), ("accept", "ip saddr @banned drop", false),
+    ("accept", "ip daddr 169.254.169.254 drop", false), ("accept", "ip6 saddr != fd00::/8 drop", false),
+    ("drop", "ct state established,related accept", true),
     ("accept", "goto returns\ndrop", false), ("accept", "jump returns\ndrop", true), ("accept", "jump loops", false),
   ]) func chainsAreFollowed(policy: String, rules: String, blocks: Bool) {
+    let replies = policy == "drop" ? "ct state vmap { invalid : drop, established : accept }" : ""
     let chains = [
       "opens": "accept", "rejects": "counter reject", "returns": "return\naccept", "loops": "jump loops\njump loops",
-      "main": "type filter hook forward priority filter; policy \(policy);\n\(rules)",
+      "main": "type filter hook forward priority filter; policy \(policy);\n\(replies)\n\(rules)",
     ]
     let table = "table inet own {\n" + chains.map { "chain \($0) {\n\($1)\n}\n" }.joined() + "}"
-    #expect(ForeignFilter.blocks(table, pools: [IPNetwork([10, 203, 0, 0], length: 16)]).isEmpty != blocks)
+    let node = Surroundings(exit: "eth0", bridges: [(IPNetwork([10, 208, 4, 0], length: 22), "aemain-n1")])
+    #expect(ForeignFilter.blocks(table, pools: [IPNetwork([10, 203, 0, 0], length: 16)], in: node).isEmpty != blocks)
   }
 }

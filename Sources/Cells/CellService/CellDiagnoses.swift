@@ -13,7 +13,7 @@ struct CellDiagnoses {
     self.pools = pools
   }
 
-  var all: [Diagnosis] { [kernel, userNamespaces, cgroups] + firewall + [appArmor] + supervisor }
+  var all: [Diagnosis] { [kernel, userNamespaces, cgroups] + firewall + addresses + [appArmor] + supervisor }
 
   private func setting(_ name: String) -> String? { try? Files.text("/proc/sys/\(name)") }
 
@@ -74,34 +74,36 @@ struct CellDiagnoses {
     return Diagnosis("cgroups", "v1 beside v2: limits such as memoryHigh are not available", .warning(fix: unified))
   }
 
-  /// nft does not see the rules of the older interface. Succeeds if they refuse something and do not name cells.
-  private static let legacyCheck = """
-    rules=$(PATH=$PATH:/usr/sbin:/sbin iptables-legacy -S 2>&1) || exit 0
-    case $rules in *"-i ae+ -j ACCEPT"*) exit 1 ;; *"FORWARD DROP"* | *"FORWARD -j REJECT"*) exit 0 ;; *) exit 1 ;; esac
-    """
+  private var addresses: [Diagnosis] {
+    pools.compactMap { pool in
+      guard let route = pool.overlappingRoute else { return nil }
+      let field = pool.isIPv6 ? "network.pool6" : "network.pool"
+      return Diagnosis(
+        "addresses", "the address pool of cells, \(pool), overlaps the route to \(route)",
+        .failed(fix: "editor /etc/aether/aetherd.yaml  # set \(field) to a range that is free"))
+    }
+  }
 
   private var firewall: [Diagnosis] {
     guard PacketFilter.program != nil else {
       let fix = distribution.install(["nftables"])
       return [Diagnosis("firewall", "the program nft is missing, so cells have no network", .failed(fix: fix))]
     }
-    let rules: String
+    var rules: String
     do { rules = try PacketFilter.everything() } catch {
       guard geteuid() == 0 else {
         return [Diagnosis("firewall", "only root can read its rules", .warning(fix: "aether doctor"))]
       }
       return [Diagnosis("firewall", "its rules cannot be read: \(error)", .failed(fix: "modprobe nf_tables"))]
     }
-    var found = ForeignFilter.blocks(rules, pools: pools).map {
+    var found: [Diagnosis] = []
+    do { rules += try ForeignFilter.legacyRules() } catch {
+      let message = "there are rules of iptables-legacy that cannot be read: \(error)"
+      found = [Diagnosis("firewall", message, .warning(fix: distribution.install(["iptables"])))]
+    }
+    found += ForeignFilter.blocks(rules, pools: pools).map {
       let message = "\($0.firewall.rawValue) blocks the traffic of cells (table \($0.table), chain \($0.chain))"
       return Diagnosis("firewall", message, .failed(fix: $0.command))
-    }
-    if ((try? Files.text("/proc/net/ip_tables_names")) ?? "").split(separator: "\n").contains("filter"),
-      (try? runProgram(["sh", "-c", Self.legacyCheck])) == 0
-    {
-      let fix = "iptables-legacy -I FORWARD -i ae+ -j ACCEPT; iptables-legacy -I FORWARD -o ae+ -j ACCEPT"
-      let message = "rules of iptables-legacy may block the traffic of cells"
-      found.append(Diagnosis("firewall", message, .warning(fix: fix)))
     }
     if found.isEmpty { found = [Diagnosis("firewall", "nothing blocks the traffic of cells")] }
     return found + ForeignFilter.blocks(rules, hook: "input", pools: pools).prefix(1).map(incoming)
@@ -113,7 +115,7 @@ struct CellDiagnoses {
       switch block.firewall {
       case .ufw: "ufw allow PORT/tcp"
       case .firewalld: "firewall-cmd --permanent --add-port=PORT/tcp && firewall-cmd --reload"
-      case .docker, .iptables: "iptables -I INPUT -p tcp --dport PORT -j ACCEPT"
+      case .docker, .iptables: "\(block.iptables) -I INPUT -p tcp --dport PORT -j ACCEPT"
       case .nftables: "nft insert rule \(block.table) \(block.chain) tcp dport PORT accept"
       }
     return Diagnosis("firewall", "incoming connections are filtered; open a published port with: \(command)")

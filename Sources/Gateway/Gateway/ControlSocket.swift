@@ -13,6 +13,13 @@ public enum ControlSocket {
 
   private static func path(_ folder: String) -> String { folder + "/aetherd.sock" }
 
+  /// Why the socket cannot be in that runtime directory.
+  public static func problem(in folder: String) -> String? {
+    let excess = path(folder).utf8.count - SocketAddress.unixPathBytesMax
+    guard excess > 0 else { return nil }
+    return "\(path(folder)) is too long for a socket; choose a --root that is at least \(excess) bytes shorter"
+  }
+
   /// Starts serving.
   ///
   /// - Parameter folder: the runtime directory.

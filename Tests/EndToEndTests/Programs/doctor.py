@@ -13,6 +13,9 @@ if "OWN_NETWORK" not in os.environ:
     os.execvp("unshare", ["unshare", "--net", "env", "OWN_NETWORK=1", sys.executable, "-B", *sys.argv])
 
 DOCKER = "for t in iptables ip6tables; do $t -N DOCKER-USER; $t -A FORWARD -j DOCKER-USER; $t -P FORWARD DROP; done"
+LEGACY = DOCKER.replace("tables", "tables-legacy")
+ONE_WAY = "iptables -P FORWARD DROP; iptables -A FORWARD -i ae+ -j ACCEPT"
+ONE_CLIENT = "{0} -N DOCKER-USER; {0} -A FORWARD -j DOCKER-USER; {0} -A DOCKER-USER -i up0 ! -s 192.0.2.9 -j DROP"
 RED_HAT = "iptables -A FORWARD -j REJECT --reject-with icmp-host-prohibited"
 PLAIN = "nft 'add table inet own; add chain inet own pass { type filter hook forward priority 0; policy drop; }'"
 FIREWALLD = """nft 'add table inet firewalld
@@ -66,6 +69,9 @@ def each_fault_of_the_host_comes_with_its_fix(node):
     fails(doctor(node, "disk", f"{disk} size=2g"), "only 2048 MiB", "aether image prune", "warning")
     fails(doctor(node, "disk", f"{disk} ro"), "read-only", "remount,rw")
     fails(doctor(node, "disk", f"{disk} nr_inodes=50"), "more files", "--inodes")
+    overlay = f"mount -t tmpfs none {node.root}; (cd {node.root}; mkdir a b c; mount -t overlay -o lowerdir=a,upperdir=b,workdir=c none .)"
+    fails(doctor(node, "folder", overlay), "overlayfs", "--bind", "warning")
+    node.refuses(f"aetherd run --root {node.root}/{'long' * 25}", "too long for a socket")
     node.sh("gcc -shared -o past.so -x c -", PAST)
     fails(doctor(node, "clock", prefix="LD_PRELOAD=./past.so"), "in the past", "set-ntp")
 
@@ -107,8 +113,9 @@ def cells_say_which_firewall_blocks_them_and_the_fix_works(node):
     until(reaches)
     # ufw keeps its rules in a copy of its folder, and leaves the kernel's settings alone.
     node.sh("cp -a /etc/ufw .; : >ufw/sysctl.conf; sed -i 's/^LOGLEVEL=.*/LOGLEVEL=off/' ufw/ufw.conf")
-    firewalls = {"Docker": DOCKER, "iptables": RED_HAT, "nftables": PLAIN, "ufw": "ufw --force enable; ufw allow in on ae+"}
-    for name, rules in [*firewalls.items(), ("Docker", f"{DOCKER}; {PLAIN}"), ("firewalld", FIREWALLD)]:
+    ufw = "ufw route deny from any to any; ufw --force enable; ufw allow in on ae+"
+    firewalls = {"Docker": DOCKER, "iptables": RED_HAT, "nftables": PLAIN, "ufw": ufw}
+    for name, rules in [*firewalls.items(), ("Docker", f"{DOCKER}; {PLAIN}"), ("firewalld", FIREWALLD), ("Docker", LEGACY)]:
         own = "unshare --mount bash -ec " + shlex.quote('mount --bind ufw /etc/ufw; eval "$0"')
         node.sh(f"{own} {shlex.quote(rules)}")
         until(lambda name=name: f"firewall of the node ({name}," in status())
@@ -123,6 +130,24 @@ def cells_say_which_firewall_blocks_them_and_the_fix_works(node):
             same(doctor(node, "firewall")["status"], "ok")
         node.sh("nft flush ruleset")
         until(lambda: reaches() and "firewall" not in status())
+
+
+@scenario
+def replies_and_addresses_are_checked_against_the_routes_of_the_host(node):
+    def on_host(commands, subject="firewall"):
+        uplink = "ip link add up0 up type veth; ip address add 192.0.2.2/24 dev up0; ip route add default via 192.0.2.1"
+        script = f'ip link set lo up; {uplink}; {commands}; exec "$@"'
+        return doctor(node, subject, prefix=f"unshare --net bash -ec {shlex.quote(script)} -")
+
+    for rules in [ONE_WAY, ONE_CLIENT.format("iptables"), ONE_CLIENT.format("iptables-legacy")]:
+        found = on_host(rules)
+        fails(found, "blocks", "-o ae+")
+        same(on_host(f"{rules}; {found['fix']}")["status"], "ok")
+        replies = f"{rules.split()[0]} -I FORWARD -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT"
+        same(on_host(f"{rules}; {replies}")["status"], "ok")
+    same(on_host("ip6tables -P FORWARD DROP")["status"], "ok")
+    fails(on_host("ip6tables -P FORWARD DROP; ip -6 route add default dev up0"), "blocks", "ip6tables")
+    fails(on_host("ip address add 10.0.0.2/8 dev up0", "addresses"), "10.0.0.0/8 through up0", "network.pool")
 
 
 main()

@@ -248,6 +248,7 @@ final class CellNetworks: Sendable {
     let loop = try EventLoop(name: "node-names")
     let watch = RulesWatch(try PacketFilterChanges())
     loop.execute { [weak self] in
+      self?.pollLegacyRules(on: loop, last: "")
       // Lives as long as the loop.
       watch.watch = try? loop.register(watch.changes.descriptor.raw, .readable) { _ in
         guard watch.changes.read(), !watch.isWaiting else { return }
@@ -262,6 +263,16 @@ final class CellNetworks: Sendable {
     return loop
   }
 
+  /// The kernel does not report their changes. On a node without such rules this reads two empty files.
+  private func pollLegacyRules(on loop: EventLoop, last: String) {
+    loop.schedule(after: .seconds(15)) { [weak self, weak loop] in
+      guard let self, let loop else { return }
+      let rules = (try? LegacyTables.read()) ?? last
+      if rules != last { lookAtRules() }
+      pollLegacyRules(on: loop, last: rules)
+    }
+  }
+
   private final class RulesWatch: @unchecked Sendable {
     // Sendable: after initialization only its loop uses it.
     let changes: PacketFilterChanges
@@ -274,6 +285,7 @@ final class CellNetworks: Sendable {
   /// Firewalls often start by flushing all rules, including ours: those of the cells are restored immediately.
   private func lookAtRules() {
     state.withLock { state in
+      if state.members.isEmpty { state.advice = nil }
       guard state.found == nil, !state.members.isEmpty, let all = try? PacketFilter.everything() else { return }
       var tables = ["inet \(table)"] + (state.hasBridgeTable ? ["bridge \(table)"] : [])
       if state.forwarding != .init() { tables.append("inet \(Forwarding.table)") }

@@ -1,4 +1,4 @@
-/// A table as `nft list ruleset` prints it, and what it does with the first packet of a connection.
+/// A table as `nft list ruleset` prints it, and what it does with a packet.
 struct ForeignTable {
   private struct Rule {
     /// What comes before the verdict, without counters and logging; a set is one word.
@@ -33,33 +33,45 @@ struct ForeignTable {
         if let ended = chain.take(), !tables.isEmpty { tables[tables.count - 1].chains.append(ended) }
       } else if words.first == "type" {
         chain?.head = line
-      } else if chain != nil, let rule = rule(line) {
-        chain?.rules.append(rule)
+      } else if chain != nil {
+        chain?.rules += read(Self.words(line))
       }
     }
     return tables
   }
 
-  /// - Returns: `nil` for a rule without a verdict.
-  private static func rule(_ line: Substring) -> Rule? {
+  /// Text in quotes or braces is one word.
+  static func words(_ line: Substring) -> [Substring] {
     var closing: Character?
-    let words = line.split { character in
+    return line.split { character in
       if closing == nil { closing = ["\"": "\"", "{": "}"][character] } else if character == closing { closing = nil }
       return character == " " && closing == nil
     }
-    let verdicts: [Substring] = ["accept", "drop", "reject", "return", "jump", "goto"]
-    guard let end = words.firstIndex(where: verdicts.contains) else { return nil }
-    let conditions = words[..<end].prefix { $0 != "counter" && $0 != "log" }
-    return Rule(
-      conditions: Array(conditions), verdict: words[end], target: String(words.dropFirst(end + 1).first ?? ""))
   }
 
-  /// - Parameter cells: their addresses, for a packet between two of them; `nil` for a packet of a stranger.
-  func blockingChains(hook: String, cells: [IPNetwork]?) -> [String] {
-    chains.filter { chain in
+  /// - Returns: none for a rule without a verdict, and one for each entry of a verdict map.
+  private static func read(_ words: [Substring]) -> [Rule] {
+    if let map = words.dropLast().firstIndex(of: "vmap") {
+      return words[map + 1].split { "{},".contains($0) }.flatMap { entry in
+        read(Array(words[..<map]) + entry.split(separator: " ").filter { $0 != ":" })
+      }
+    }
+    let verdicts: [Substring] = ["accept", "drop", "reject", "return", "jump", "goto"]
+    guard let end = words.firstIndex(where: verdicts.contains) else { return [] }
+    let conditions = words[..<end].prefix { $0 != "counter" && $0 != "log" }
+    let target = String(words.dropFirst(end + 1).first ?? "")
+    return [Rule(conditions: Array(conditions), verdict: words[end], target: target)]
+  }
+
+  /// The chains that refuse one of the packets.
+  func blockingChains(hook: String, packets: [SamplePacket]) -> [String] {
+    let seen = packets.filter { name.hasPrefix("inet ") || name.hasPrefix($0.isIPv6 ? "ip6 " : "ip ") }
+    return chains.filter { chain in
       guard chain.head.contains(" hook \(hook) ") else { return false }
-      var budget = 100_000
-      return !(accepts(chain, cells, depth: 0, &budget) ?? !chain.head.contains("policy drop"))
+      return seen.contains { packet in
+        var budget = 100_000
+        return !(accepts(chain, packet, depth: 0, &budget) ?? !chain.head.contains("policy drop"))
+      }
     }.map(\.name)
   }
 
@@ -74,8 +86,8 @@ struct ForeignTable {
   }
 
   /// - Returns: `nil` if the packet returns to the calling chain.
-  private func accepts(_ chain: Chain, _ cells: [IPNetwork]?, depth: Int, _ budget: inout Int) -> Bool? {
-    for rule in chain.rules where Self.matches(rule, cells) {
+  private func accepts(_ chain: Chain, _ packet: SamplePacket, depth: Int, _ budget: inout Int) -> Bool? {
+    for rule in chain.rules where packet.meets(rule.conditions, ofRefusal: ["drop", "reject"].contains(rule.verdict)) {
       switch rule.verdict {
       case "accept": return true
       case "drop", "reject": return false
@@ -84,26 +96,10 @@ struct ForeignTable {
         budget -= 1
         // The kernel allows 16 levels.
         guard depth < 16, budget > 0, let next = chains.first(where: { $0.name == rule.target }) else { continue }
-        let verdict = accepts(next, cells, depth: depth + 1, &budget)
+        let verdict = accepts(next, packet, depth: depth + 1, &budget)
         if verdict != nil || rule.verdict == "goto" { return verdict }
       }
     }
     return nil
-  }
-
-  /// A condition that is not understood does not hold, except in a rule that an administrator has written to let cells pass.
-  private static func matches(_ rule: Rule, _ cells: [IPNetwork]?) -> Bool {
-    let words = rule.conditions
-    if words.isEmpty || (words.count == 3 && words[0...1] == ["ct", "state"] && words[2].contains("new")) {
-      return true
-    }
-    guard let cells else { return false }
-    let namesCells = zip(words, words.dropFirst()).contains { subject, value in
-      let values = value.split { "{}, \"".contains($0) }
-      if subject.hasSuffix("ifname") { return values.contains { ["ae*", "a*"].contains($0) } }
-      return subject == "saddr"
-        && values.compactMap { IPNetwork(String($0)) }.contains { cells.contains(where: $0.contains) }
-    }
-    return namesCells && (words.count <= 3 || !["drop", "reject"].contains(rule.verdict))
   }
 }

@@ -6,7 +6,10 @@ import Linux
 struct Surroundings {
   /// The largest packet that leaves without fragmentation (MTU).
   var mtu: UInt32 = 1500
-  var hasIPv6 = false
+  /// The links of the default routes.
+  var exit: String?
+  var exit6: String?
+  var hasIPv6: Bool { exit6 != nil }
   /// Links on which replies from outside arrive.
   var uplinks: [String] = []
   var networks: [(network: IPNetwork, link: String)] = []
@@ -36,7 +39,7 @@ struct Surroundings {
         // Some VPNs replace the default route by two routes with prefix length 1.
         if route.length <= 1 {
           mtus.append(link.mtu)
-          if isIPv6 { found.hasIPv6 = true }
+          if isIPv6 { found.exit6 = found.exit6 ?? link.name } else { found.exit = found.exit ?? link.name }
         } else if !route.destination.isEmpty {
           found.networks.append((IPNetwork(route.destination, length: route.length), link.name))
         }
@@ -85,4 +88,9 @@ struct Surroundings {
     }
     return false
   }
+}
+
+extension IPNetwork {
+  /// A route of the node to some of these addresses, other than those to cells.
+  public var overlappingRoute: String? { (try? Surroundings.look())?.collision(with: self) }
 }
