@@ -45,6 +45,9 @@ check "without the package and the libraries that the archive brings, it install
   runuser -u nobody -- /usr/local/bin/aether --version
   getent group aether'
 hash -r
+# An initrd of this size reaches the very end of the guest's memory, where some firmware has its tables.
+truncate --size %4096 /usr/local/lib/aether/guest/initrd
+truncate --size +4092 /usr/local/lib/aether/guest/initrd
 daemon_works /usr/local
 check "it installs over itself, and is removed" '
   ./aether-*/install.sh

@@ -35,10 +35,11 @@ public struct QEMU: Hypervisor {
       }
     // An emulated guest has no clock without PIT, PIC and RTC, and Debian's kernel finds virtio devices by ACPI only.
     // Merged pages would tell one guest what another has in memory.
-    // Option ROMs stay on: the firmware of QEMU 10 needs one to start the kernel.
     let machine = "microvm,acpi=on,pit=on,pic=on,rtc=on,mem-merge=off,suppress-vmdesc=on"
     return [
       ("M", "\(machine),memory-backend=memory,pcie=\(hardware.isForeign ? "on" : "off")"),
+      // SeaBIOS, the default of most distributions, keeps its ACPI tables where QEMU loads the end of the initrd.
+      ("bios", "qboot.rom"),
       ("accel", hardware.usesKVM ? "kvm" : "tcg,tb-size=128"),
       // Emulated, five levels of page tables and copies by string instructions are slower than what they replace.
       // A kernel that finds FSRM without ERMS hangs.
