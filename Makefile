@@ -51,9 +51,11 @@ programs:
 	@scripts/build-init $(HELPER) & scripts/build-console && wait $$!
 	@echo "==> Step 3 of 3: aetherd, aether and aether-agent"
 	@AETHER_ONLY=$(PROGRAMS) scripts/swift-build debug
+	@ln -sf ../../libexec/aether-init .build/debug/
 
 build: setup helper console ## Build everything (CONFIGURATION=release or debug)
 	AETHER_ONLY=$(PROGRAMS) scripts/swift-build $(CONFIGURATION)
+	@ln -sf ../../libexec/aether-init $(BIN)/
 
 guest-image: build ## Build what machines boot, from Debian's cloud kernel and the built aetherd
 	@scripts/setup machines

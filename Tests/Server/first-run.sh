@@ -43,7 +43,7 @@ check "who asks for a machine meanwhile sees progress, and gets it" '
 machines_work
 console_works
 echo "note  the guest image and the studio were ready after $SECONDS s"
-check "aether doctor finds no fault" 'aether doctor'
+check "aether doctor finds no fault, from any folder" 'cd / && aether doctor'
 check "Ctrl-C stops everything" '
   kill -INT -- "-$run"
   eventually 120 "! pgrep -x aetherd"
