@@ -48,6 +48,7 @@ hash -r
 # An initrd of this size reaches the very end of the guest's memory, where some firmware has its tables.
 truncate --size %4096 /usr/local/lib/aether/guest/initrd
 truncate --size +4092 /usr/local/lib/aether/guest/initrd
+echo padded >/usr/local/lib/aether/guest/id
 daemon_works /usr/local
 check "it installs over itself, and is removed" '
   ./aether-*/install.sh
