@@ -79,7 +79,7 @@ sdk: setup-test ## Write the packages of the TypeScript and Python SDKs to .buil
 
 package: guest-image board ## Write the .deb, and the .tar.gz for other distributions, to .build/package
 	@scripts/setup package
-	@scripts/package $(BIN)
+	@scripts/package $(BIN) -Zzstd -z12
 	@scripts/archive $(BIN)
 
 install: ## Build what is out of date, and install to PREFIX (/usr/local); for packages below DESTDIR
@@ -133,7 +133,7 @@ test-server: setup-test programs ## Install a package of the debug programs on a
 	scripts/test-server
 
 test-server-machines: setup-test guest-image ## The same for machines, with KVM on the emulated processor
-	LIMIT=3600 scripts/server-machine Tests/Server/machines.sh "$$(scripts/package $(BIN) -Znone)"
+	PROCESSORS=1 LIMIT=3600 scripts/server-machine Tests/Server/machines.sh "$$(scripts/package $(BIN) -Znone)"
 
 check: setup-test ## Formatting, linters, type checkers and the rule of layers
 	scripts/check
