@@ -133,7 +133,7 @@ test-server: setup-test programs ## Install a package of the debug programs on a
 	scripts/test-server
 
 test-server-machines: setup-test guest-image ## The same for machines, with KVM on the emulated processor
-	PROCESSORS=1 LIMIT=3600 scripts/server-machine Tests/Server/machines.sh "$$(scripts/package $(BIN) -Znone)"
+	KVM=yes LIMIT=3600 scripts/server-machine Tests/Server/machines.sh "$$(scripts/package $(BIN) -Znone)"
 
 check: setup-test ## Formatting, linters, type checkers and the rule of layers
 	scripts/check
