@@ -186,6 +186,18 @@ private final class PlacedNoteDriver: Driver {
     await controller.stop()
   }
 
+  @Test func aChangeDuringACommandIsListedAfterIt() {
+    var core = ControlCore(kinds: NoteDriver.kinds)
+    let note = Resource(kind: "Note", metadata: Metadata(name: "n", owner: "o", uid: "u"), spec: ["text": "one"])
+    let written = NoteObservation<NoteDriver>(workload: "u", text: "one")
+    let events: [ControlCore.Event] = [
+      .resourcesListed([note]), .nodeListed(1, .success([])), .nodeStale, .nodeListed(2, .success([])),
+      .commandFinished("u", .success(written)), .nodeListed(3, .success([])),
+    ]
+    let effects = events.flatMap { core.step($0, at: Timestamp(milliseconds: 0)) }
+    #expect(effects.count { if case .command = $0 { true } else { false } } == 2)
+  }
+
   @Test func aFollowerKeepsToItsNodeUntilItLeads() async throws {
     let folder = FileManager.default.temporaryDirectory.appendingPathComponent("aether-notes-\(UUID().uuidString)")
     let notes = folder.appendingPathComponent("notes")

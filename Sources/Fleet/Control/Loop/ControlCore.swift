@@ -144,7 +144,10 @@ public struct ControlCore: Sendable {
         queue.push(uid)
       }
     case .released(let uids): release(uids, &effects)
-    case .nodeStale: requestListing(&effects)
+    case .nodeStale:
+      // The result of a command in progress overrides the listing, but may be older than what was missed.
+      for uid in entries.filter({ $0.value.inFlight != nil }).keys { entries[uid]?.touchedBy = -1 }
+      requestListing(&effects)
     case .driversAdded:
       (isNodeKnown, firstCompleteListing) = (false, listing.number + 1)
       requestListing(&effects)
@@ -293,7 +296,9 @@ public struct ControlCore: Sendable {
   ) {
     guard let command = entries[uid]?.inFlight else { return }
     entries[uid]?.inFlight = nil
+    let mayBeStale = entries[uid]?.touchedBy == -1
     entries[uid]?.touchedBy = listing.number
+    if mayBeStale { requestListing(&effects) }
     switch result {
     case .success(let observation):
       entries[uid]?.clearFailure()

@@ -29,7 +29,7 @@ struct Entry: Sendable {
   var orphanhood = Orphanhood.unknown
 
   private(set) var observation: (any WorkloadObservation)?
-  /// The number of the latest node listing when this workload was last reported on or commanded.
+  /// The number of the latest node listing when this workload was last reported on or commanded; -1: list it again.
   var touchedBy = 0
   var inFlight: (any NodeCommand)?
   /// The generation for which the last command was issued.
