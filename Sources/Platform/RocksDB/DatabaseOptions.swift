@@ -42,7 +42,8 @@ public struct DatabaseOptions: Sendable {
     rocksdb_options_set_max_background_jobs(options, backgroundJobs)
     rocksdb_options_set_max_log_file_size(options, messageFileBytes)
     rocksdb_options_set_keep_log_file_num(options, messageFiles)
-    rocksdb_options_set_info_log_level(options, 2)
+    // Only fatal messages: Debian's build aborts when it cannot write a warning, such as one about the full disk.
+    rocksdb_options_set_info_log_level(options, 4)
     rocksdb_options_set_stats_dump_period_sec(options, 0)
     rocksdb_options_set_stats_persist_period_sec(options, 0)
     rocksdb_options_set_compression(options, Int32(rocksdb_lz4_compression))
