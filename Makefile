@@ -101,10 +101,11 @@ test-release: ## Test what is shipped, on bare systems and servers; PARTS="serve
 	@scripts/setup test
 	@$(AETHER_PYTHON) scripts/test-release $(PARTS)
 
-soak: ## Run the random tests for about an hour: new seeds, more of them, more operations
+soak: ## Run the random tests for about two hours: new seeds, more of them, more operations
 	@scripts/setup test
 	AETHER_SEED=$$SRANDOM $(AETHER_PYTHON) -B scripts/test --build
 	AETHER_SEED=$$SRANDOM AETHER_SEEDS=500 AETHER_OPERATIONS=2000 $(AETHER_PYTHON) -B scripts/test --build Control EndToEnd.KillTests
+	AETHER_OPERATIONS=1000 AETHER_PROGRAMS=.build/debug $(AETHER_PYTHON) -B Tests/EndToEndTests/Programs/database.py
 
 fuzz: setup ## Run the coverage-guided fuzz targets: [SECONDS=60 TARGETS="json yaml"]
 	@scripts/fuzz $(or $(SECONDS),60) $(TARGETS)

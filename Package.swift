@@ -237,6 +237,7 @@ let resources: [Module] = [
     ]),
   library("Containerfile", in: "Sources/Resources", ["JSON"]), tests("Containerfile", ["JSON", "PythonPeer"]),
   library("Tunnels", in: "Sources/Resources", ["Net", "WebSocket"]),
+  library("Schedules", in: "Sources/Resources", ["Calendar", "Model"]),
   library("Packages", in: "Sources/Resources"),
   library("TarStreams", in: "Sources/Resources", ["Archive", "System"]),
   library("Records", in: "Sources/Resources", ["Bytes", "Crypto", "JSON", "System"]),
@@ -271,7 +272,7 @@ let gateway: [Module] = [
     "Gateway", in: "Sources/Gateway",
     [
       "Arguments", "Bytes", "Control", "Crypto", "HTTP", "HTTPClient", "HTTPServer", "Identity", "JSON", "Logging",
-      "Model", "Net", "Store", "Telemetry", "WebSocket", "YAML",
+      "Model", "Net", "Store", "System", "Telemetry", "WebSocket", "YAML",
     ],
     resources: [.embedInCode("Contract")]),
   tests(
@@ -396,7 +397,7 @@ let swarm: [Module] = [
       "Bytes", "Consensus", "Control", "Crypto", "Gateway", "Governance", "HTTP", "HTTPServer", "JSON", "Logging",
       "Model",
       "Net", "Replication", "Store", "System", "Telemetry",
-      "HTTPClient", "SwarmFormats", "WebSocket",
+      "ClusterAPI", "HTTPClient", "SwarmFormats", "WebSocket",
     ], resources: [.embedInCode("Contract")]),
   library("SwarmFormats", in: "Sources/Swarm", ["JSON", "Model"]),
   tests("SwarmFormats", ["JSON", "Model", "PythonPeer"]),
@@ -667,6 +668,28 @@ let secrets: [Module] = [
   library("SecretCommands", in: "Sources/Secrets", ["Arguments", "Client", "JSON", "Secrets"]),
 ]
 
+// MARK: Recovery: the trash and backups
+
+let recovery: [Module] = [
+  library(
+    "TrashService", in: "Sources/Recovery",
+    [
+      "Archive", "ClusterAPI", "Control", "Gateway", "HTTP", "HTTPServer", "JSON", "Logging", "Model", "Net", "Store",
+      "System",
+    ], resources: [.embedInCode("Contract")]),
+  library(
+    "BackupFormat", in: "Sources/Recovery",
+    ["Archive", "Bytes", "Crypto", "JSON", "Linux", "Model", "Node", "Store", "System"]),
+  library(
+    "BackupService", in: "Sources/Recovery",
+    [
+      "Archive", "BackupFormat", "Bytes", "Calendar", "ClusterAPI", "Control", "Gateway", "HTTP", "HTTPServer", "JSON",
+      "Logging", "Model", "Net", "Node", "Schedules", "Secrets", "Store", "System", "TimeZones", "TrashService",
+    ], resources: [.embedInCode("Contract")]),
+  tests("TrashService", ["JSON", "Model"]),
+  library("RecoveryCommands", in: "Sources/Recovery", ["Arguments", "Client", "JSON", "Model"]),
+]
+
 // MARK: Jobs: programs that run to their end, once or on a schedule
 
 let jobs: [Module] = [
@@ -674,9 +697,9 @@ let jobs: [Module] = [
     "JobService", in: "Sources/Jobs",
     [
       "Calendar", "Control", "Gateway", "HTTP", "HTTPServer", "JSON", "Logging", "Model", "Net", "Store", "Telemetry",
-      "TimeZones",
+      "Schedules", "TimeZones",
     ], resources: [.embedInCode("Contract")]),
-  tests("JobService", ["JSON", "Model", "PythonPeer", "TimeZones"]),
+  tests("JobService", ["JSON", "Model", "PythonPeer", "Schedules", "TimeZones"]),
   library("JobCommands", in: "Sources/Jobs", ["Arguments", "Client", "HTTPClient", "JSON", "Model", "NodeClient"]),
 ]
 
@@ -734,7 +757,7 @@ let devices: [Module] = [
   tests("DeviceService", ["CoAP", "DataItems", "JSON", "Model"]),
   library("CoAP", in: "Sources/Devices", ["Bytes"]),
   library(
-    "DeviceTelemetry", in: "Sources/Devices", deviceServing + ["HTTPClient", "Mosquitto", "RocksDB"],
+    "DeviceTelemetry", in: "Sources/Devices", deviceServing + ["ClusterAPI", "HTTPClient", "Mosquitto", "RocksDB"],
     resources: [.embedInCode("Contract")]),
   library(
     "PlacementService", in: "Sources/Devices",
@@ -803,7 +826,7 @@ let programs: [Module] = [
       "Telemetry", "Version", "YAML", "AlertService", "JobService", "WireService", "ConsoleService",
       "AetheriumAPI", "DeviceService", "DeviceTelemetry", "PlacementService", "RolloutService", "Artifacts",
       "MCPService", "BuildService", "CRIService", "RouteService", "VolumeService", "ClusterService",
-      "KubernetesService", "Etcd", "EtcdStore",
+      "KubernetesService", "Etcd", "EtcdStore", "Archive", "BackupFormat", "BackupService", "Node", "TrashService",
     ]),
   program(
     "aether", ["AetherCommands", "Arguments", "Client", "HTTPClient", "JSON", "Model", "Version"], exclude: ["Commands"]
@@ -814,7 +837,7 @@ let programs: [Module] = [
       + [
         "AgentCommands", "AppCommands", "AutomatonCommands", "CellCommands", "HostCommands", "ImageCommands",
         "MachineCommands", "SecretCommands", "SwarmCommands", "AlertCommands", "JobCommands", "ConsoleCommands",
-        "DeviceCommands", "MCPCommands", "ComposeCommands", "VolumeCommands", "ClusterCommands",
+        "DeviceCommands", "MCPCommands", "ComposeCommands", "VolumeCommands", "ClusterCommands", "RecoveryCommands",
       ]),
   Module(
     name: "aetherTests", path: "Tests/aetherTests", kind: .test,
@@ -866,7 +889,7 @@ let tools: [Module] = [
 let modules =
   core + base + platform + resources + fleet + gateway + cells + machines + agents + swarm + automata + apps + host
   + images + volumes + routes + compose + cri + cluster + kubernetes
-  + secrets + jobs + alerts + wires + devices + console + mcp
+  + recovery + secrets + jobs + alerts + wires + devices + console + mcp
   + programs
   + tools
   // Only scripts/fuzz links libFuzzer.

@@ -56,7 +56,10 @@ paths:
       tags: [service]
       summary: "Readiness check"
       security: []
+      parameters:
+        - {name: ignoreDisk, in: query, description: "Report ready also when the disk is full", schema: {type: boolean}}
       responses:
+        "507": {$ref: "#/components/responses/StorageFull"}
         "200":
           description: "The daemon accepts requests"
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
@@ -569,6 +572,7 @@ paths:
         - {$ref: "#/components/parameters/Kinds"}
         - {$ref: "#/components/parameters/Name"}
         - {$ref: "#/components/parameters/IfMatch"}
+        - {name: purge, in: query, description: "Erase its data at once, instead of moving it to the trash", schema: {type: boolean}}
       responses:
         "200":
           description: "The resource has been removed"

@@ -12,7 +12,7 @@ extension Configuration {
 
 let leftOutOfBackups =
   "not in a backup: keys (without which secrets cannot be read), users, images, logs, and the data of volumes, "
-  + "machines, agents, apps, automata and swarms; see docs/guides/operate.md"
+  + "machines, agents, apps, automata and swarms; for a backup of everything, see docs/guides/backup.md"
 
 /// While no daemon runs.
 func backUpStore(of configuration: Configuration, to directory: String) async throws {

@@ -1,4 +1,5 @@
 import System
+import BackupFormat
 import CLinux
 import Control
 import DataRecords
@@ -33,6 +34,9 @@ enum Daemon {
     if let problem = ControlSocket.problem(in: configuration.paths.runtime) { throw APIError(.invalid, problem) }
     try makeDirectory(configuration.paths.state, mode: 0o711)
     try makeDirectory(configuration.paths.runtime, mode: 0o711)
+    try StateRestore.refuseUnfinished(in: configuration.paths.state)
+    let watching = FullDisk.watch(configuration)
+    defer { watching?.cancel() }
 
     let certificates = try certificates(configuration)
     let development = try configuration.usesDevelopmentIssuer ? DevelopmentIssuer.open(configuration.paths.issuer) : nil
@@ -73,11 +77,13 @@ enum Daemon {
       folders: configuration.paths.services, store: store,
       audit: try AuditLog(directory: configuration.paths.audit), metrics: metrics)
     context.certificates = certificates
+    context.configurationFile = configuration.paths.configuration
     context.membership = configuration.services.compactMap(\.membership).first ?? Membership()
     access.share(by: context.membership.files)
     for service in configuration.services { context.services.append(try await service.start(context)) }
     let controller = Controller(
-      store: store, drivers: context.services.compactMap(\.driver), membership: context.membership)
+      store: store, drivers: context.services.compactMap(\.driver), membership: context.membership,
+      trash: context.service((any DataTrash).self))
     try await controller.start()
 
     let gateway = Gateway(
@@ -141,7 +147,11 @@ enum Daemon {
         "store.etcd", "needs the section cluster of a control plane", accepted: "cluster: {name: NAME} beside it")
     }
     repeat {
-      do { return try await configuration.store.open(name: name, options: options) } catch let error as EtcdError {
+      do {
+        return try await FullDisk.withRoom(configuration) {
+          try await configuration.store.open(name: name, options: options)
+        }
+      } catch let error as EtcdError {
         guard case .unavailable = error else { throw error }
         logger.warning("waiting for etcd", ["error": .init(error)])
       }
@@ -154,7 +164,7 @@ enum Daemon {
     LogSystem.shared.configure(levels: levels, format: format, output: .standardError)
   }
 
-  private static func makeDirectory(_ path: String, mode: mode_t) throws {
+  static func makeDirectory(_ path: String, mode: mode_t) throws {
     var partial = ""
     for component in path.split(separator: "/") {
       partial += "/\(component)"

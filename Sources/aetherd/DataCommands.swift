@@ -1,5 +1,6 @@
 import Arguments
 import ClusterService
+import Control
 import DataRecords
 import EtcdStore
 import Gateway
@@ -47,6 +48,7 @@ enum DataCommands {
       // Another resource may have its name by now.
       metadata.name = "erased-" + metadata.uid
       metadata.deletedAt = .now()
+      metadata.skipsTrash = true
     }
     return 0
   }

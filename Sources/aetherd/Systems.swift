@@ -6,6 +6,7 @@ import Guest
 import AppService
 import AuraeAPI
 import AutomatonService
+import BackupService
 import BuildService
 import CRIService
 import CellService
@@ -25,6 +26,7 @@ import RolloutService
 import RouteService
 import SecretService
 import SwarmService
+import TrashService
 import VolumeService
 import WireService
 
@@ -41,6 +43,8 @@ let systems: [any ServicePlan] = [
   Planned<AetheriumService>(), Planned<MCPService>(),
   // Stopped before those above: wires deliver safe values to apps and cells that still run.
   Planned<WireService>(),
+  // After all that have data.
+  Planned<TrashService>(), Planned<BackupService>(),
   // Last: a node offers and mirrors the kinds of the systems before it.
   Planned<ClusterService>(),
 ]

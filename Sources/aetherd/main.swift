@@ -62,11 +62,19 @@ enum Program {
         return 0
       },
       Command(
-        "restore", "Restore the store from a backup",
-        discussion:
-          "The store must not exist; move the old one away first. Every file is verified against the backup's list.",
-        operands: [Operand("DIR", "the backup", completion: .directories)]
+        "restore", "Restore this node, or only its store, from a backup",
+        discussion: """
+          From the repository of a Backup resource, it restores everything: resources, data, keys and the configuration.
+          From a directory of `aetherd backup`, it restores the store, which must not exist; move the old one away first.
+          """, options: RepositoryRestore.options,
+        operands: [
+          Operand("DIR", "the repository, such as s3:https://HOST/BUCKET, or the directory", completion: .directories)
+        ]
       ) { arguments in
+        if RepositoryRestore.isMeant(arguments) {
+          try await RepositoryRestore.run(arguments)
+          return 0
+        }
         let configuration = try Configuration(arguments)
         let result = try ResourceStore.restore(from: arguments.operand("DIR") ?? "", to: configuration.store.own)
         try copyArtifacts(from: arguments.operand("DIR") ?? "", to: configuration.paths.state)

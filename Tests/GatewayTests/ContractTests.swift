@@ -19,7 +19,7 @@ import YAML
     ("Agents/AgentService", "agents"), ("Swarm/SwarmService", "swarms"),
     ("Jobs/JobService", "jobs"), ("Alerts/AlertService", "alerts"), ("Wires/WireService", "wires"),
     ("Devices/RolloutService", "rollouts"), ("Images/BuildService", "builds"),
-    ("Console/ConsoleService", "console"),
+    ("Console/ConsoleService", "console"), ("Recovery/TrashService", "trash"), ("Recovery/BackupService", "backups"),
     ("Devices/DeviceService", "devices"),
     ("Devices/DeviceTelemetry", "device-telemetry"),
     ("Devices/PlacementService", "placements"), ("Devices/AetheriumAPI", "aetherium"),

@@ -1,5 +1,6 @@
 import JSON
 import Model
+import Schedules
 import Testing
 
 @testable import JobService

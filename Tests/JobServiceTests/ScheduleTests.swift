@@ -1,4 +1,5 @@
 import Model
+import Schedules
 import PythonPeer
 import Testing
 import TimeZones

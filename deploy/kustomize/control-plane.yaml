@@ -107,7 +107,7 @@ spec:
             httpGet: {scheme: HTTPS, port: api, path: /healthz}
             timeoutSeconds: 10
           readinessProbe:
-            httpGet: {scheme: HTTPS, port: api, path: /readyz}
+            httpGet: {scheme: HTTPS, port: api, path: "/readyz?ignoreDisk=true"}
             periodSeconds: 5
             timeoutSeconds: 5
           resources: {limits: {memory: 2Gi}, requests: {cpu: 250m, memory: 256Mi}}

@@ -95,6 +95,7 @@ def steps(entries: list[str], is_whole: bool) -> list[Job]:
         Job("debian-image", ["scripts/debian-image"]),
         Job("device-kernel", ["scripts/device-kernel"]),
         Job("helm", ["scripts/setup-helm"]),
+        Job("rclone", ["scripts/setup-rclone"]),
         Job("guest", ["scripts/guest-image", str(BUILD)], ["programs"]),
     ]
 

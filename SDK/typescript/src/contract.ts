@@ -246,6 +246,34 @@ export type AutomatonSpec = {
 };
 export type Automaton = Resource<AutomatonSpec>;
 
+/** Encrypted, incremental backups of all nodes, stored by restic. Only administrators can declare one. */
+export type BackupSpec = {
+  /** /FOLDER, sftp:USER@HOST:/FOLDER or s3:https://HOST/BUCKET. The first backup creates it. */ repository: string;
+  /** A secret with RESTIC_PASSWORD, and for S3 with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. */ secret: string;
+  /** Extended options of restic, such as s3.region=eu-west-1. */ options?: Array<string>;
+  /** As for jobs, such as "0 2 * * *" or @daily. Absent: only on request. */ schedule?: string;
+  /** The time zone of the schedule. */ timeZone?: string;
+  /** Which complete backups stay in the repository. */ keep?: {
+    /** The latest ones. */ last?: number;
+    /** The last one of each of so many hours. */ hourly?: number;
+    /** The last one of each of so many days. */ daily?: number;
+    /** The last one of each of so many weeks. */ weekly?: number;
+    /** The last one of each of so many months. */ monthly?: number;
+    /** The last one of each of so many years. */ yearly?: number;
+  };
+  /** How much of the repository's data is read back after each backup. Its structure is always checked. */ verifyPercent?: number;
+  /** How long a workload may be frozen while its changed files are copied. If that is not enough, it continues, and the backup is incomplete. */ pauseLimit?: string | number;
+  /** A scheduled backup that has not finished this long after it was due counts as failed, for alerts. */ lateAfter?: string | number;
+  /** Commands that run in workloads, such as a dump of a database to its volume. */ hooks?: Array<{
+    /** A cell, a deployment, a pod, or POD/CONTAINER. */ in: string;
+    /** Whose workload it is. Absent: the backup's owner. */ owner?: string;
+    /** Runs before the backup. If it fails, the backup is incomplete. */ before?: Array<string>;
+    /** Runs afterwards, also when the backup has failed. */ after?: Array<string>;
+    /** For each command. */ timeout?: string | number;
+  }>;
+};
+export type Backup = Resource<BackupSpec>;
+
 /** An isolated environment on a node: namespaces, a root file system and limits that its processes share. */
 export type CellSpec = {
   /** Limits for all processes of the cell together. Absent: no limits. */ limits?: {
@@ -894,6 +922,7 @@ export type Swarm = Resource<SwarmSpec>;
 /** A directory that outlives the cells that mount it. */
 export type VolumeSpec = {
   /** Size of a file system of its own, from 16Mi; it can be raised later. Needs a daemon that runs as root. Absent: it shares the disk of the daemon's state. */ size?: string | number;
+  /** Whether several workloads may mount it for writing at once. Otherwise the second one waits. Volumes from version 0.1.0 are shared unless this is false. */ shared?: boolean;
 };
 export type Volume = Resource<VolumeSpec>;
 
@@ -1005,6 +1034,7 @@ export interface Kinds {
   alerts: Alert;
   apps: App;
   automata: Automaton;
+  backups: Backup;
   cells: Cell;
   configs: Config;
   deployments: Deployment;
@@ -1030,6 +1060,7 @@ export interface Specs {
   Alert: AlertSpec;
   App: AppSpec;
   Automaton: AutomatonSpec;
+  Backup: BackupSpec;
   Cell: CellSpec;
   Config: ConfigSpec;
   Deployment: DeploymentSpec;
@@ -1089,6 +1120,9 @@ export interface Schemas {
   TraceRun: { run: number; current: boolean; whole: boolean; files: number; bytes: number; writtenAt: string };
   AutomatonValues: Record<string, unknown>;
   AutomatonControl: { action: "pause" | "resume" | "step" | "stop" | "start" | "reset" | "force" | "raise"; count?: number; state?: string; event?: string };
+  BackupProgress: { progress?: string; result?: Record<string, unknown>; error?: Record<string, unknown> };
+  BackupRuns: { items: Array<{ id: string; complete: boolean; node?: string }>; problems: Array<string> };
+  BackupRestore: { kind: "Volume" | "Machine" | "MachineSnapshot" | "Agent"; name: string; owner?: string; as?: string; from?: string; node?: string };
   ClusterPlace: { clustered: boolean; role: "single" | "leader" | "follower" | "worker"; node?: string; leader?: string; connected?: boolean; problem?: string };
   JoinTokenRequest: { lifetimeSeconds?: number | null; uses?: number | null; labels?: Record<string, string> | null; controlPlane?: boolean | null };
   JoinToken: { id: string; token?: string; uses: number; expiresAt: string; labels: Schemas["Labels"]; controlPlane: boolean; createdBy: string };
@@ -1178,6 +1212,7 @@ export interface Schemas {
   Initiative: { id: number; title: string; phase: "validating" | "voting" | "approved" | "executing" | "executed" | "failed" | "rejected" | "expired" | "withdrawn"; proposer: string; proposal: string; swarm: string; tally?: Record<string, unknown>; votes: Array<Schemas["Ballot"]>; attestations: Array<Schemas["Ballot"]>; tasks: Array<Record<string, unknown>> };
   Ballot: { text: string; signature: string };
   Receipt: { format: string; fingerprint: string; initiative: Record<string, unknown>; proposal: string; certificate: string };
+  Trash: { items: Array<{ id: string; kind: string; name: string; owner: string; node?: string; bytes: number; deletedAt: string; expiresAt: string }>; unreachable: Array<string> };
   WireValue: { value: unknown };
 }
 
@@ -1235,6 +1270,7 @@ export interface Operations {
   "POST /v1/automata/{name}/inputs": { params: { name: string }; query?: { device?: string }; json: Schemas["AutomatonValues"]; answer: Schemas["AutomatonState"] };
   "POST /v1/automata/{name}/variables": { params: { name: string }; query?: { device?: string }; json: Schemas["AutomatonValues"]; answer: Schemas["AutomatonState"] };
   "POST /v1/automata/{name}/control": { params: { name: string }; query?: { device?: string }; json: Schemas["AutomatonControl"]; answer: Schemas["AutomatonState"] };
+  "GET /v1/backups/{name}/runs": { params: { name: string }; answer: Schemas["BackupRuns"] };
   "POST /v1/processes/{name}/control": { params: { name: string }; json: { action: "start" | "stop" | "restart" | "reload" }; answer: Record<string, unknown> };
   "POST /v1/deployments/{name}/control": { params: { name: string }; json: { action: "start" | "stop" | "restart" | "reload" }; answer: Record<string, unknown> };
   "POST /v1/pods/{name}/control": { params: { name: string }; json: { action: "start" | "stop" | "restart" | "reload" }; answer: Record<string, unknown> };
@@ -1307,7 +1343,7 @@ export interface Operations {
   "POST /v1/{kinds}": { params: { kinds: string }; query?: { dryRun?: boolean }; json?: Manifest; body?: Body; answer: Resource };
   "GET /v1/{kinds}/{name}": { params: { kinds: string; name: string }; answer: Resource };
   "PUT /v1/{kinds}/{name}": { params: { kinds: string; name: string }; query?: { dryRun?: boolean }; json?: Manifest; body?: Body; answer: Resource };
-  "DELETE /v1/{kinds}/{name}": { params: { kinds: string; name: string }; answer: Resource };
+  "DELETE /v1/{kinds}/{name}": { params: { kinds: string; name: string }; query?: { purge?: boolean }; answer: Resource };
   "GET /v1/{kinds}/{name}/events": { params: { kinds: string; name: string }; answer: Schemas["EventList"] };
   "POST /v1/dev/token": { json: Schemas["TokenRequest"]; answer: Schemas["Token"] };
   "GET /v1/automata/{name}/devices": { params: { name: string }; answer: Schemas["PlacementList"] };
@@ -1337,6 +1373,9 @@ export interface Operations {
   "POST /v1/swarms/{name}/control": { params: { name: string }; json: { action: "suspect" | "rejoin"; member?: string }; answer: Schemas["SwarmState"] };
   "GET /v1/swarms/{name}/discoveries": { params: { name: string }; query?: { limit?: number }; answer: Schemas["SwarmList"] };
   "POST /v1/swarms/{name}/discoveries": { params: { name: string }; answer: Schemas["SwarmList"] };
+  "GET /v1/trash": { answer: Schemas["Trash"] };
+  "DELETE /v1/trash/{id}": { params: { id: string }; answer: undefined };
+  "POST /v1/trash/{id}/restore": { params: { id: string }; query?: { name?: string }; answer: Resource };
   "PUT /v1/volumes/{name}/files": { params: { name: string }; body?: Body; answer: undefined };
   "POST /v1/wires/{name}/values": { params: { name: string }; json?: unknown; body?: Body; answer: Schemas["WireValue"] };
 }

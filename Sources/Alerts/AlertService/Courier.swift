@@ -19,7 +19,7 @@ struct Courier: Sendable {
   /// Of the API.
   let url: String
 
-  private static var hostName: String {
+  static var hostName: String {
     var bytes = [CChar](repeating: 0, count: 256)
     _ = gethostname(&bytes, bytes.count - 1)
     let name = String(decoding: bytes.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)

@@ -14,6 +14,7 @@ enum Rule: String, Sendable, CaseIterable {
   case outOfMemory = "OutOfMemory"
   case rolledBack = "RolledBack"
   case phase = "Phase"
+  case diskPressure = "DiskPressure"
   /// Of `aether alert test`.
   case test = "Test"
 }
@@ -114,6 +115,18 @@ struct Symptoms: Sendable {
     (known.count, known.times) = (count, (known.times + repeatElement(now, count: added)).suffix(kept))
     restarts[subject] = count == 0 ? nil : known
     return added > 0 ? known.times : nil
+  }
+
+  /// - Parameter pressure: how full the disk of that node is; `nil`: it has enough space.
+  /// - Returns: whether that is news.
+  @discardableResult
+  mutating func observeDisk(of node: String, pressure: String?, at now: Timestamp) -> Bool {
+    let subject = Subject(kind: "Node", name: node)
+    let isWatched = spec.failed && spec.watches(Resource(kind: subject.kind, metadata: Metadata(name: node, owner: "")))
+    let symptom = pressure.map { Symptom(since: now, firesAt: now, message: "is low on disk space: \($0)") }
+    guard isWatched, (symptom == nil) != (all[subject]?[.diskPressure] == nil) else { return false }
+    all[subject, default: [:]][.diskPressure] = symptom
+    return true
   }
 
   mutating func forget(_ subject: Subject) { (all[subject], restarts[subject]) = (nil, nil) }

@@ -3,6 +3,7 @@ import JSON
 import Logging
 import Model
 import Store
+import System
 
 /// Runs one alert: feeds its core with the changes of its owner's resources, sends what is due, and stores the status.
 actor Watcher {
@@ -33,6 +34,10 @@ actor Watcher {
   /// Until the alert is deleted, or the task is cancelled.
   func run() async {
     async let following: Void = follow()
+    let measuring = Task {
+      while (try? await Task.sleep(for: Watcher.sleepMax)) != nil { observeDisk() }
+    }
+    defer { measuring.cancel() }
     var timer: Task<Void, Never>?
     for await _ in signals where !Task.isCancelled {
       let wakeAt = await step()
@@ -50,6 +55,11 @@ actor Watcher {
     await following
     // What was accepted in the last moment must not be sent again.
     await save(at: .now())
+  }
+
+  private func observeDisk() {
+    let pressure = DiskSpace(at: store.path).flatMap { $0.isUnderPressure ? $0.summary : nil }
+    if core?.symptoms.observeDisk(of: Courier.hostName, pressure: pressure, at: .now()) == true { signal.yield() }
   }
 
   /// - Returns: when to call it again at the latest.
@@ -123,6 +133,7 @@ actor Watcher {
     }
     core?.symptoms.keepOnly(Set(resources.map { Subject(kind: $0.kind, name: $0.metadata.name) }))
     for resource in resources { core?.symptoms.observe(resource, isListed: true, at: now) }
+    observeDisk()
     signal.yield()
     return Dictionary(
       resources.filter { $0.metadata.revision > start }.map { ($0.key, $0.metadata.revision) }, uniquingKeysWith: max)

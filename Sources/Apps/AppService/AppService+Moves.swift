@@ -24,6 +24,14 @@ extension AppService: DataKeeper {
     return parts
   }
 
+  public func files(of resource: Resource) async -> [String: String] {
+    var files = await apps.parts(of: resource.metadata.uid)
+    files["record/record"] = files.removeValue(forKey: "record")
+    return files
+  }
+
+  public func retire(_ resource: Resource) async throws { try await apps.setHalted(resource.metadata.uid, true) }
+
   public func release(_ uid: String, hasLeft: Bool) async throws {
     if !hasLeft { try await apps.setHalted(uid, false) }
   }

@@ -229,6 +229,20 @@ public actor AutomatonHost {
     }
   }
 
+  /// Writes the snapshot of an automaton that is about to be removed.
+  public func save(_ id: String) async throws {
+    guard let files, let bytes = await shard(of: id).record(of: id) else { return }
+    guard await files.write([(id, bytes)]) else { throw HostError.refused("its snapshot cannot be written") }
+  }
+
+  /// Whether ``apply(_:)`` would keep the state of an automaton.
+  public func hasState(of id: String) async -> Bool {
+    if specs[id] != nil || unsaved[id] != nil { return true }
+    return await files?.read(id) != nil
+  }
+
+  public nonisolated func hasSnapshot(of id: String) -> Bool { files.map { Files.exists($0.path(id)) } ?? false }
+
   /// Where an automaton has its snapshot, and the folder of its traces.
   public nonisolated func paths(of id: String) -> (snapshot: String, traces: String)? {
     guard let files, let traces else { return nil }
@@ -438,7 +452,12 @@ public actor AutomatonHost {
         // Automata removed in the meantime must not reappear.
         let present = records.filter { specs[$0.id] != nil }
         written += records.count
+        let first = present.map(\.id).filter { !hasSnapshot(of: $0) }
         await files.write(present)
+        // The control loop records that they have data.
+        for status in first.isEmpty ? [] : await statuses(of: first) {
+          for listener in listeners.values { listener.yield(.changed(status)) }
+        }
       }
       for status in await shard.takeChanged(max: AutomatonHost.reportsPerRound) {
         for listener in listeners.values { listener.yield(.changed(status)) }

@@ -126,6 +126,9 @@ actor Shard {
     }
   }
 
+  /// `nil` if it is not here, or its state cannot be saved.
+  func record(of id: String) -> [UInt8]? { turn { core, _ in try? core[id]?.record().bytes } }
+
   /// - Parameter offset: how far the wall clock is ahead of the host's clock.
   func followWallClock(_ offset: Int64) {
     guard !isStopped, abs(offset - core.wallOffset) > Shard.wallTolerance else { return }

@@ -22,9 +22,9 @@ final class SnapshotFiles: Sendable {
       guard Files.exists(path(id)) else { return nil }
       do throws(SystemError) {
         if let record = SnapshotRecord(try Files.read(path(id), limit: SnapshotFiles.sizeMax)) { return record }
-        logger.warning("snapshot is damaged: the automaton starts from the beginning", ["file": .string(path(id))])
+        logger.warning("snapshot is damaged", ["file": .string(path(id))])
       } catch {
-        logger.warning("snapshot cannot be read: the automaton starts from the beginning", ["error": .init(error)])
+        logger.warning("snapshot cannot be read", ["error": .init(error)])
       }
       return nil
     }
@@ -36,10 +36,12 @@ final class SnapshotFiles: Sendable {
     guard !records.isEmpty else { return true }
     return await queue.writing { [self] in
       var isComplete = true
+      // A status will say that these exist.
+      let lastNew = records.last { !Files.exists(path($0.id)) }?.id
       for (id, bytes) in records {
         do throws(SystemError) {
           // After a power failure, the snapshot before is as good.
-          try Files.replace(path(id), with: bytes, mode: 0o600, durable: true, syncsDirectory: false)
+          try Files.replace(path(id), with: bytes, mode: 0o600, durable: true, syncsDirectory: id == lastNew)
         } catch {
           logger.error("snapshot cannot be written", ["automaton": .string(id), "error": .init(error)])
           isComplete = false

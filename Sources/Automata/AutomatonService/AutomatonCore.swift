@@ -12,6 +12,7 @@ struct AutomatonCore: WorkloadCore {
   private var declared: Declared<AutomatonSpec>
   private let createdAt: Timestamp
   private var isRunning = false
+  private var hasState: Bool
   private var history: AutomatonHistory
   /// The latest script error with its source position, cached because the lookup parses the source.
   private var placed: (failure: ScriptFailure, text: String)?
@@ -19,6 +20,7 @@ struct AutomatonCore: WorkloadCore {
   init(resource: Resource) {
     declared = Declared(resource)
     createdAt = resource.metadata.createdAt
+    hasState = resource.status[DataLocation.statusField] != nil && DataLocation.isHere(resource)
     history = AutomatonHistory(status: resource.status)
   }
 
@@ -36,6 +38,7 @@ struct AutomatonCore: WorkloadCore {
   mutating func plan(_ view: WorkloadView) -> Plan {
     let automaton = view.observation as? AutomatonObservation
     isRunning = automaton?.execution == .running
+    hasState = hasState || automaton?.hasSnapshot == true
     if let automaton, let spec = declared.spec { history.absorb(automaton, spec) }
     var plan = Plan()
     var progress = decide(automaton, view, &plan)
@@ -59,6 +62,7 @@ struct AutomatonCore: WorkloadCore {
     guard let automaton, automaton.fingerprint == spec.fingerprint, automaton.liveFingerprint == spec.liveFingerprint
     else {
       var spec = spec
+      spec.hasState = hasState
       if spec.isInLockstep { spec.createdAt = createdAt }
       plan.command = AutomatonCommand.applyAutomaton(declared.workload, declared.key, spec)
       plan.isTransient = true
@@ -129,6 +133,7 @@ struct AutomatonCore: WorkloadCore {
     if progress.phase == "BackOff", let next = history.nextRestartAt {
       members["nextRestartAt"] = .string(next.description)
     }
+    if hasState { members[DataLocation.statusField] = DataLocation(placing: view.resource.metadata).json }
     members["history"] = history.json
     return declared.status(progress, isReady: progress.phase == "Running", view, members: members)
   }

@@ -17,13 +17,21 @@ public struct AutomatonDriver: Driver {
   public static let kinds = [
     ControlledKind(
       AutomatonKind.definition,
-      counters: PlacementObservation.counters.union(["restarts", "states", "ticks", "lastError"])
+      counters: PlacementObservation.counters.union([
+        "restarts", "states", "ticks", "lastError", DataLocation.statusField,
+      ])
     ) { PlaceableCore<AutomatonCore>(resource: $0) }
   ]
 
   public func perform(_ command: AutomatonCommand) async -> Result<(any WorkloadObservation)?, NodeFailure> {
     switch command {
     case .applyAutomaton(let id, let key, let spec):
+      if spec.hasState, await !host.hasState(of: id) {
+        let message =
+          "its snapshot \(host.paths(of: id)?.snapshot ?? "") is missing or unreadable; put it back, or delete the automaton "
+          + "and create it again to start from the initial state"
+        return .failure(NodeFailure(.node, code: DataLocation.missingReason, message: message))
+      }
       let hosted: HostedSpec
       do throws(APIError) { hosted = try spec.hosted(id, key, compile: host.compiled) } catch {
         return .failure(NodeFailure(.node, code: "InvalidSpec", message: error.message))
@@ -31,14 +39,14 @@ public struct AutomatonDriver: Driver {
       do throws(HostError) {
         let status = try await host.apply(hosted)
         await placements?.connect(key, spec.connections(to: hosted.automaton.model))
-        return .success(AutomatonObservation(status))
+        return .success(AutomatonObservation(status, on: host))
       } catch {
         return .failure(NodeFailure(.node, code: error.code, message: error.description))
       }
     case .restartAutomaton(let id):
       do throws(HostError) {
         let status = try await host.status(id)
-        guard status.execution == .error else { return .success(AutomatonObservation(status)) }
+        guard status.execution == .error else { return .success(AutomatonObservation(status, on: host)) }
         return .success(AutomatonObservation(try await host.perform(.start, on: id)))
       } catch {
         // It was removed or restarted in the meantime: observe again.
@@ -58,7 +66,7 @@ public struct AutomatonDriver: Driver {
   }
 
   public func list() async -> Result<[any WorkloadObservation], NodeFailure> {
-    .success(await host.statuses().map { AutomatonObservation($0) })
+    .success(await host.statuses().map { AutomatonObservation($0, on: host) })
   }
 
   public func reports() -> AsyncStream<NodeReport> {
@@ -67,7 +75,7 @@ public struct AutomatonDriver: Driver {
       let task = Task {
         for await report in await host.reports() {
           switch report {
-          case .changed(let status): continuation.yield(.observed(AutomatonObservation(status)))
+          case .changed(let status): continuation.yield(.observed(AutomatonObservation(status, on: host)))
           case .removed(let id): continuation.yield(.vanished(id))
           }
         }

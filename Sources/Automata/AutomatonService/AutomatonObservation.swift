@@ -33,6 +33,7 @@ public struct AutomatonObservation: WorkloadObservation, Equatable {
   public var linkProblems: [String]
   /// Whether ticks are skipped because the automata of its owner exceed their share of CPU time.
   public var isSlowed: Bool
+  var hasSnapshot = false
 
   public init(
     workload: WorkloadID, fingerprint: Fingerprint, liveFingerprint: Fingerprint, execution: Execution,
@@ -73,6 +74,11 @@ public struct AutomatonObservation: WorkloadObservation, Equatable {
 }
 
 extension AutomatonObservation {
+  init(_ status: AutomatonStatus, on host: AutomatonHost) {
+    self.init(status)
+    hasSnapshot = host.hasSnapshot(of: status.id)
+  }
+
   init(_ status: AutomatonStatus) {
     let execution: Execution =
       switch status.execution {

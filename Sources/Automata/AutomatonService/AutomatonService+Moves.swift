@@ -13,6 +13,12 @@ extension AutomatonService: DataKeeper {
     }
   }
 
+  public func files(of resource: Resource) -> [String: String] {
+    host.paths(of: resource.metadata.uid).map { ["snapshot" + $0.snapshot.suffix(fromLast: "/"): $0.snapshot] } ?? [:]
+  }
+
+  public func retire(_ resource: Resource) async throws { try await host.save(resource.metadata.uid) }
+
   /// The host does not list a suspended automaton, so the control loop would leave its files.
   public func release(_ uid: String, hasLeft: Bool) async throws { if hasLeft { try await host.remove(uid) } }
 

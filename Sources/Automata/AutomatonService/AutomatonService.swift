@@ -43,10 +43,6 @@ public struct AutomatonService: Service {
     store = context.store
     staging = context.folders.state + "/automata/arriving"
     placements = context.service((any Placements).self)
-    // The host does not list what it has never run, so the control loop would leave their files.
-    for deleted in try await store.all(kind: AutomatonKind.definition.kind) where deleted.isDeleting {
-      try await host.remove(deleted.metadata.uid)
-    }
     await host.start()
     context.metrics.addAutomata(host)
     placements?.register(automata: self)

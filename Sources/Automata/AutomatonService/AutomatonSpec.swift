@@ -38,6 +38,8 @@ public struct AutomatonSpec: WorkloadSpec, Equatable {
   public var isInLockstep: Bool
   /// When the resource was created; not part of the declared specification.
   var createdAt: Timestamp?
+  /// It has written a snapshot on this node, and must not start without it.
+  var hasState = false
   /// Fingerprint of everything that requires a new run when it changes.
   public var fingerprint: Fingerprint
   /// Fingerprint of what can change while the automaton runs: inputs, connections, trace and whether it is suspended.

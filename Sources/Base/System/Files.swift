@@ -51,7 +51,21 @@ public enum Files {
     _ path: String, with bytes: UnsafeRawBufferPointer, mode: UInt32, durable: Bool, syncsDirectory: Bool = true,
     suffix: String = ".new"
   ) throws(SystemError) {
-    let temporary = path + suffix
+    do {
+      try write(bytes, over: path, by: path + suffix, mode: mode, durable: durable, syncsDirectory: syncsDirectory)
+    } catch {
+      // The last quarter is for the store.
+      guard error.errno == ENOSPC, bytes.count <= 64 << 10, DiskReserve.level > 0.25 else { throw error }
+      let giveBack = DiskReserve.borrow(128 << 10)
+      defer { giveBack() }
+      try write(bytes, over: path, by: path + suffix, mode: mode, durable: durable, syncsDirectory: syncsDirectory)
+    }
+  }
+
+  private static func write(
+    _ bytes: UnsafeRawBufferPointer, over path: String, by temporary: String, mode: UInt32, durable: Bool,
+    syncsDirectory: Bool
+  ) throws(SystemError) {
     let file = try FileDescriptor.open(temporary, O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW, mode: 0o600)
     do throws(SystemError) {
       if fchmod(file.raw, mode) != 0 { throw SystemError("chmod", path, errno: errno) }

@@ -29,6 +29,13 @@ public struct Thread: @unchecked Sendable {
     }
   }
 
+  /// The same for work that throws.
+  public static func attempt<Value: Sendable>(name: String, _ work: @escaping @Sendable () throws -> Value) async throws
+    -> Value
+  {
+    try await run(name: name) { Result(catching: work) }.get()
+  }
+
   /// Starts a thread that must be joined.
   public init(
     name: String, stackBytes: Int = 8 << 20, takesSignals: Bool = true, _ body: sending @escaping () -> Void

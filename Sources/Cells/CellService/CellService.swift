@@ -1,11 +1,13 @@
 import NodeAPI
 import Bytes
+import ClusterAPI
 import Control
 import Crypto
 import Gateway
 import HTTPServer
 import Images
 import JSON
+import Linux
 import Logging
 import Model
 import Net
@@ -39,10 +41,12 @@ public struct CellService: Service, NodeProvider {
   private let cells: CellDriver
   private let metrics: CellMetrics
   private let store: ResourceStore
+  private let folder: String
   private let startRevision: Int64
 
   public init(_ settings: Settings, _ context: ServiceContext) async throws {
     store = context.store
+    folder = context.folders.state + "/node"
     startRevision = store.revision
     node = try await NodeRuntime.start(CellService.options(settings, context.folders))
     var supplies = CellSupplies(
@@ -139,8 +143,22 @@ public struct CellService: Service, NodeProvider {
       instance: instance(of: folders), network: settings.network, hidden: [folders.state])
   }
 
+  /// Freezes all workloads that an earlier daemon has left running.
+  public static func freezeWork(_ folders: ServiceFolders) throws -> Freeze {
+    try Freeze(["\(CgroupHierarchy.detect().unified)/aether-\(instance(of: folders))"])
+  }
+
   /// Names the control groups of this daemon: daemons with other data directories must not share them.
   private static func instance(of folders: ServiceFolders) -> String {
     folders.state == "/var/lib/aether" ? "main" : Hex.encode(Digest.sha256(folders.state.utf8).prefix(6))
+  }
+}
+
+extension CellService: BackupParticipant {
+  public func scratchFiles(in folder: String) async -> [String] {
+    guard folder == self.folder else { return [] }
+    return await node.list().map(\.configuration).filter { !$0.emptyDirs.isEmpty }.map {
+      "\(folder)/cells/\($0.id)/emptyDirs"
+    }
   }
 }

@@ -13,6 +13,9 @@ extension CellSpec {
   func waitForVolumes(_ view: WorkloadView) -> Progress? {
     for mount in volumes {
       let access = VolumeAccess(values(of: mount, view))
+      if let conflict = VolumeAccess.conflict(of: mount, in: view.resource.metadata.name, values(of: mount, view)) {
+        return Progress(phase: "Pending", reason: VolumeAccess.conflictReason, message: conflict, isUpdated: false)
+      }
       if access == .open { continue }
       let message =
         access.map { "waits for the \($0) of volume \(mount.name)" }

@@ -87,6 +87,8 @@ final class Prober: Sendable {
     var pause = isEarly ? Prober.earlyPauses.lowerBound : probe.interval
     while (try? await Task.sleep(for: pause)) != nil {
       let problem = await check.problem()
+      // A backup must not get a healthy process restarted.
+      if problem != nil, await node.isFrozen(cell: cell) { continue }
       let hasChanged = state.withLock { state in
         guard !Task.isCancelled, let before = state.watches[process.id]?.health.state else { return false }
         state.watches[process.id]?.health.take(problem, of: role, elapsed: .now - begin)

@@ -21,7 +21,9 @@ struct RunVolumes {
       let name = JSON.string(Names.anonymousVolume(of: workload.name, "\(target) \(run)"))
       let labels = JSON.object([Names.projectLabel: .string(application.name)])
       mounts.append(mount.with(["volume": name]))
-      volumes.append(["kind": "Volume", "metadata": ["name": name, "labels": labels]])
+      volumes.append([
+        "kind": "Volume", "metadata": ["name": name, "labels": labels, "annotations": ["aether/purge": "true"]],
+      ])
     }
   }
 

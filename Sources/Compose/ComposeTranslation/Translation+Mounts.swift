@@ -24,7 +24,8 @@ extension Translation {
           "is not offered, except size and o: bind; mount the storage on the node and write its path, or use tmpfs")
       }
     }
-    share("Volume", .some(of: ["size": size]), volume)
+    // As with Docker, all services and `compose run` may write to it.
+    share("Volume", .some(of: ["size": size, "shared": true]), volume)
   }
 
   /// The folder that a volume stands for with `o: bind`.
@@ -63,7 +64,7 @@ extension Translation {
   /// Its name follows from service and target, so that the next `up` finds it.
   private mutating func anonymous(_ target: String, of name: String, _ service: Value) -> JSON {
     let volume = Names.anonymousVolume(of: project.pod(of: name), target)
-    share("Volume", [:], service.bare, name: volume)
+    share("Volume", ["shared": true], service.bare, name: volume)
     return .string(volume)
   }
 

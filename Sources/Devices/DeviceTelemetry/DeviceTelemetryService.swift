@@ -1,3 +1,4 @@
+import ClusterAPI
 import DeviceModel
 import Gateway
 import HTTPServer
@@ -107,4 +108,9 @@ public struct DeviceTelemetryService: Service, DeviceHistory {
       }
     }
   }
+}
+
+extension DeviceTelemetryService: BackupParticipant {
+  public var database: String? { "device-telemetry" }
+  public func checkpoint(to folder: String) async throws { try await recorder.store.checkpoint(to: folder) }
 }

@@ -48,6 +48,7 @@ actor SeriesStore {
   private let retention: Retention
   private var opened: Opened?
   private var isClosed = false
+  private var cursorAtOpening: Int64 = 0
   private var sizes: [[UInt8]: Int] = [:]
 
   init(path: String, retention: Retention) {
@@ -57,8 +58,13 @@ actor SeriesStore {
 
   /// - Returns: the highest cursor that was stored.
   func load() throws -> Int64 {
-    guard Files.exists(path) else { return 0 }
-    let store = try open()
+    // On a full disk the daemon starts without it, and it is opened when it is first used.
+    guard Files.exists(path), DiskSpace(at: path)?.isFull != true else { return 0 }
+    _ = try open()
+    return cursorAtOpening
+  }
+
+  private func readSizes(_ store: Opened) throws -> Int64 {
     var cursor = try Cursor(store.database, store.sizes)
     var last: Int64 = 0
     while cursor.next() {
@@ -110,7 +116,8 @@ actor SeriesStore {
 
   /// The newest records that fit, in the order of their arrival.
   func records(of device: ResourceKey, _ query: RecordQuery) throws -> [DeviceRecord] {
-    guard let store = opened, query.limit > 0 else { return [] }
+    guard !isClosed, opened != nil || Files.exists(path), query.limit > 0 else { return [] }
+    let store = try open()
     var all: [DeviceRecord] = []
     for series in query.series {
       let key = Self.key(device, series)
@@ -165,15 +172,19 @@ actor SeriesStore {
     sizes[series] = size > 0 ? size : nil
   }
 
+  func checkpoint(to folder: String) throws { if Files.exists(path) { try open().database.checkpoint(to: folder) } }
+
   private func open() throws -> Opened {
     if let opened { return opened }
     guard !isClosed else { throw APIError(.unavailable, "the daemon is stopping") }
     try Files.makeDirectories(path, mode: 0o700)
+    guard DiskSpace(at: path)?.isFull != true else { throw APIError(.storageFull, "the disk is full") }
     var options = DatabaseOptions(columnFamilies: ["sizes"])
     (options.blockCacheBytes, options.writeBufferTotalBytes) = (8 << 20, 16 << 20)
     let database = try Database(path: path, options: options)
     let store = Opened(
       database: database, records: try database.columnFamily("default"), sizes: try database.columnFamily("sizes"))
+    cursorAtOpening = try readSizes(store)
     opened = store
     return store
   }

@@ -13,6 +13,7 @@ public actor Controller {
 
   private let store: ResourceStore
   private let membership: Membership
+  private let trash: (any DataTrash)?
   /// Those that take part: drivers of the control plane only once this daemon leads.
   private var drivers: [any Driver]
   private var waitingDrivers: [any Driver]
@@ -42,7 +43,10 @@ public actor Controller {
     var cpuMillicores: Int64?
   }
 
-  public init(store: ResourceStore, drivers: [any Driver], membership: Membership = Membership()) {
+  public init(
+    store: ResourceStore, drivers: [any Driver], membership: Membership = Membership(), trash: (any DataTrash)? = nil
+  ) {
+    self.trash = trash
     self.store = store
     self.membership = membership
     let isLeader = membership.isLeader
@@ -267,13 +271,30 @@ public actor Controller {
     commandCount += 1
     Task {
       defer { commandCount -= 1 }
-      var result: Result<(any WorkloadObservation)?, NodeFailure>?
+      var result: Result<(any WorkloadObservation)?, NodeFailure>? = await saveData(before: command).map {
+        .failure($0)
+      }
       for driver in drivers where result == nil { result = await driver.take(command) }
       step(
         .commandFinished(
           command.workload,
           result ?? .failure(NodeFailure(.node, code: "NoDriver", message: "no driver handles \(command.name)"))))
       if let next = starts.finish(command), !isStopping { carryOut(next) }
+    }
+  }
+
+  /// - Returns: why the command must not be carried out.
+  private func saveData(before command: any NodeCommand) async -> NodeFailure? {
+    guard command.isRemoval, let resource = core.entries[command.workload]?.resource, resource.isDeleting else {
+      return nil
+    }
+    do {
+      if try await trash?.take(resource) == true { hold([command.workload: .trash]) }
+      return nil
+    } catch {
+      let cause = (error as? APIError)?.message ?? "\(error)"
+      return NodeFailure(
+        .node, code: "NotTrashed", message: "its data cannot be moved to the trash: \(cause); --purge erases it")
     }
   }
 

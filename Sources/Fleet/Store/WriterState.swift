@@ -1,6 +1,7 @@
 import Glibc
 import Model
 import RocksDB
+import System
 
 /// The state of the writer's thread.
 final class WriterState {
@@ -126,6 +127,9 @@ final class WriterState {
     if !changes.isEmpty { batch.put(engine.keys.meta, StoreKeys.revision, StoreKeys.bigEndian(newRevision)) }
     if let newPosition { batch.put(engine.keys.meta, StoreKeys.position, newPosition) }
     guard !batch.isEmpty else { return }
+    // A resource is written twice: as it is now, and into the log of changes.
+    let giveBack = isFull ? DiskReserve.borrow(writes.reduce(64 << 10) { $0 + 3 * Int64($1.bytes.count) }) : nil
+    defer { giveBack?() }
     do { try engine.database.write(batch, synced: shared == nil) } catch {
       let reason = StoreError(error)
       use.forget()
@@ -141,6 +145,8 @@ final class WriterState {
   }
 
   private func diskTakesWrites() -> Bool {
+    let giveBack = DiskReserve.borrow(2 << 20)
+    defer { giveBack() }
     let file = engine.database.path + "/probe"
     let descriptor = open(file, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
     guard descriptor >= 0 else { return false }
@@ -181,9 +187,11 @@ final class WriterState {
       case .put(let new): (resource, isRemoval) = (new, false)
       case .remove(let last): (resource, isRemoval) = (last, true)
       }
-      if isFull, !isRemoval, !resource.isDeleting { throw .storageFull(options.fullMessage) }
       resource.metadata.revision = revision + Int64(group.count + planned.count) + 1
       let bytes = ResourceCodec.encode(resource)
+      if isFull, !isRemoval, !resource.isDeleting, !fitsReserve(write, byteCount: bytes.count, after: previous) {
+        throw .storageFull(options.fullMessage)
+      }
       // Deleting a resource, or marking it as deleted, is always allowed.
       let isSpared = resource.isDeleting && (shared == nil || bytes.count <= StoreLimits.deletingBytesMax)
       guard bytes.count <= StoreLimits.resourceBytesMax || isSpared || isRemoval else {
@@ -202,6 +210,12 @@ final class WriterState {
     group += planned
     pending.merge(local) { _, new in new }
     return outcomes
+  }
+
+  /// On a full disk, small changes such as a stop are accepted. Statuses leave room for those, and both for deletions.
+  private func fitsReserve(_ write: Write, byteCount: Int, after previous: StoredResource?) -> Bool {
+    guard let previous, byteCount <= previous.byteCount + 4096 else { return false }
+    return DiskReserve.level > (write.isDeclaration ? 0.25 : 0.5)
   }
 
   /// The last revision that retention removes. The newest change is always kept.
@@ -253,7 +267,7 @@ extension WriterState: StoreCache {
       pending[key] = .some(write.result)
     }
     try use.take(writes, nil, engine.amounts)
-    try store(writes, position: position)
+    try store(writes, isFull: isNearlyFull(), position: position)
   }
 
   func replace(

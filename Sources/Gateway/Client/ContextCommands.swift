@@ -55,6 +55,8 @@ public enum ContextCommands {
       do {
         _ = try await APIClient(candidate).open("GET", "/readyz", headers: ["accept": "*/*"])
         return (true, "")
+      } catch let error as APIError where error.code == .storageFull {
+        return (true, "")
       } catch let error as APIError where error.code == .unavailable {
         if candidate.server.hasPrefix("http:") {
           throw APIError(.unavailable, "\(candidate.server): \(error.message); aetherd speaks https")

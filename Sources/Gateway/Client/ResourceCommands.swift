@@ -44,11 +44,13 @@ public enum ResourceCommands {
           aether delete -f Examples/hello.yaml
           aether delete cell hello
           aether delete processes -l tier=test
+        The data of volumes, machines, snapshots, apps, automata and swarms moves to the trash; see `aether trash`.
         """,
       options: [
         fileOption, selectorOption, .flag("all", nil, "All resources of that kind"),
         .flag("ignore-missing", nil, "Succeed if the resource does not exist"),
         .flag("with-data", nil, "With -f: also delete the volumes that the files declare"),
+        .flag("purge", nil, "Erase data at once, instead of moving it to the trash"),
         .flag("dry-run", nil, "Only print what would be deleted"),
         .flag("no-wait", nil, "Do not wait until the resources are gone"),
         .value("timeout", nil, "TIME", "How long to wait", default: "60s"),
@@ -93,7 +95,7 @@ public enum ResourceCommands {
             try Output.write("\(kind.singular) \(name) would be deleted, with all that it holds\n")
             continue
           }
-          let answer = try await client.call("DELETE", kind.path(name))
+          let answer = try await client.call("DELETE", kind.path(name) + (arguments.flag("purge") ? "?purge=true" : ""))
           waiting.append((kind, name, answer["metadata"]?["uid"]?.stringValue ?? ""))
         } catch let error as APIError where error.code == .notFound {
           if arguments.flag("ignore-missing") { continue }

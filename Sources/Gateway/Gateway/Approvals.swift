@@ -67,6 +67,18 @@ extension Gateway {
     try await require(.delete(key), approval, owner: key.owner, by: caller)
   }
 
+  /// Bringing back data is guarded like access to it, under its old name and its new one.
+  func requireApproval(toRedeclare resource: Resource, from original: ResourceKey, by caller: Caller) async throws {
+    let policy = configuration.policy.approvals
+    let own = kinds[resource.kind].map { "\($0.singular)/\(resource.metadata.name)" }
+    for case let approval? in Set([
+      resource.metadata.approval, policy.approval(of: original), policy.approval(of: resource.key),
+    ])
+    where approval != own {
+      try await require(.access(original), approval, owner: original.owner, by: caller)
+    }
+  }
+
   /// The route, with the check for commands inside a resource.
   func guarded(_ route: Route) -> Route {
     guard case (.resource(let action), let kind?)? = RouteAccess.of(route, kinds.kinds),

@@ -52,6 +52,9 @@ extension Gateway {
     _ resource: Resource, _ kind: KindDefinition, previous: Resource?, by caller: Caller
   ) throws(APIError) {
     guard !caller.isAdministrator else { return }
+    if services.contains(where: { type(of: $0).administratorKinds.contains(kind.kind) }) {
+      try caller.requireAdministrator()
+    }
     if let previous, kind.schema.fillingDefaults(previous.spec) == kind.schema.fillingDefaults(resource.spec) { return }
     for access in services.flatMap({ type(of: $0).accesses(of: resource, previous: previous) }) {
       try authorize(access.action, kind: access.kind, name: access.name, by: caller)

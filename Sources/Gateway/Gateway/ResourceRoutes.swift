@@ -1,8 +1,10 @@
+import Control
 import HTTP
 import HTTPServer
 import JSON
 import Model
 import Store
+import System
 
 /// Reading and declaring resources. Every key contains the caller's name as owner, so nobody can access the resources
 /// of others.
@@ -208,15 +210,16 @@ extension Gateway {
 
   @Sendable private func delete(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     let key = try key(context)
-    try request.checkQuery([])
+    try request.checkQuery(["purge"])
     try request.requireAccept("application/json")
+    let purges = try request.queryFlag("purge")
     let expected = try request.expectedRevision()
     // Read before anything inside it is deleted.
     let present = try await find(key)
     if let expected, expected != 0, expected != present.metadata.revision {
       throw StoreError.conflict(key, expected: expected, current: present.metadata.revision)
     }
-    let outcome = try await delete(key, expected: expected, by: try context.caller())
+    let outcome = try await delete(key, expected: expected, purges: purges, by: try context.caller())
     return .resource(outcome.resource ?? present, status: outcome.action == .removed ? .ok : .accepted)
   }
 
@@ -224,12 +227,14 @@ extension Gateway {
   ///
   /// - Throws: ``StoreError`` `notFound`.
   @discardableResult
-  public func delete(_ key: ResourceKey, expected: Int64? = nil, by caller: Caller) async throws -> WriteOutcome {
+  public func delete(_ key: ResourceKey, expected: Int64? = nil, purges: Bool = false, by caller: Caller) async throws
+    -> WriteOutcome
+  {
     let kind = try kinds.require(key.kind)
     try await requireApproval(toDelete: key, by: caller)
     while true {
       do {
-        return try await delete(key, kind, expected: expected)
+        return try await delete(key, kind, expected: expected, purges: purges)
       } catch StoreError.notFound(let missing) where missing != key {
         // The resource has been removed in the meantime.
         continue
@@ -237,7 +242,9 @@ extension Gateway {
     }
   }
 
-  private func delete(_ key: ResourceKey, _ kind: KindDefinition, expected: Int64?) async throws -> WriteOutcome {
+  private func delete(_ key: ResourceKey, _ kind: KindDefinition, expected: Int64?, purges: Bool) async throws
+    -> WriteOutcome
+  {
     var alike: [ResourceKey] = []
     // What another resource has made only has a name below this one.
     var spared: Set<String> = []
@@ -248,7 +255,7 @@ extension Gateway {
         spared.insert(inner.name)
       }
     }
-    let insideMax = Gateway.applyCountMax - 1
+    let insideMax = Gateway.applyCountMax - (purges ? 2 : 1)
     while alike.count > insideMax {
       _ = try await store.transaction(alike.suffix(insideMax).map { .delete($0) })
       alike.removeLast(insideMax)
@@ -260,7 +267,18 @@ extension Gateway {
     inside.removeAll { ResourceName.parent($0.name).map(spared.contains) ?? false }
     // The control loop deletes the resources that exceed the limit, since their parent is being deleted.
     var writes: [Write] = (alike.reversed() + inside).prefix(insideMax).map { .delete($0) }
-    writes.append(.delete(key, expected: expected == 0 ? nil : expected))
+    let expected = expected == 0 ? nil : expected
+    if purges, var marked = try await present(key), kind.keepsData(marked) {
+      marked.metadata.skipsTrash = true
+      // The control loop sees the two writes one after the other, so the mark comes first. A full store may accept it only
+      // after the deletion; but then the trash keeps nothing anyway.
+      let marksLast = !marked.metadata.finalizers.isEmpty && DiskSpace(at: store.path)?.isFull == true
+      writes +=
+        marksLast
+        ? [.delete(key, expected: expected), .update(marked)] : [.update(marked, expected: expected), .delete(key)]
+    } else {
+      writes.append(.delete(key, expected: expected))
+    }
     let outcome = try await store.transaction(writes).last
     guard let outcome, outcome.resource != nil else { throw StoreError.notFound(key) }
     return outcome

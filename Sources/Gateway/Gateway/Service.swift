@@ -16,6 +16,8 @@ public protocol Service: Sendable {
 
   /// Its kinds: those that its driver handles, and those that are only stored (``ControlledKind/stored(_:)``).
   static var kinds: [ControlledKind] { get }
+  /// Those of its kinds that only administrators may declare.
+  static var administratorKinds: [String] { get }
   /// Its part of the OpenAPI description: `paths`, and the `components` that they refer to.
   static var contract: [UInt8] { get }
   /// The features of the system, with the reasons why some are not available on this machine or to this user.
@@ -58,6 +60,7 @@ public protocol Service: Sendable {
 
 extension Service {
   public static var kinds: [ControlledKind] { [] }
+  public static var administratorKinds: [String] { [] }
   public static func features() -> [ServiceFeature] { [] }
   public static func endWork(_ settings: Settings, _ folders: ServiceFolders) async throws {}
   public var driver: (any Driver)? { nil }
@@ -146,6 +149,8 @@ public struct ServiceContext: Sendable {
   /// Issues identities to workloads.
   public var certificates: CertificateIssuer?
   public var membership = Membership()
+  /// It need not exist.
+  public var configurationFile: String?
   /// The services that were started before.
   public var services: [any Service] = []
 

@@ -4,6 +4,7 @@ import Identity
 import JSON
 import Model
 import Net
+import System
 import Telemetry
 import YAML
 
@@ -39,8 +40,13 @@ extension Gateway {
   }
 
   @Sendable private func ready(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
-    try request.checkQuery([])
+    try request.checkQuery(["ignoreDisk"])
+    let ignoresDisk = try request.queryFlag("ignoreDisk")
     guard isServing else { throw APIError(.unavailable, "the daemon is starting or stopping") }
+    if !ignoresDisk, let space = DiskSpace(at: store.path), space.isUnderPressure {
+      guard space.isFull else { return .text("ready, but the disk is nearly full\n") }
+      throw APIError(.storageFull, "the disk is full; workloads can be stopped and deleted, but not created")
+    }
     return .text("ready\n")
   }
 

@@ -1,6 +1,7 @@
 import Control
 import JSON
 import Model
+import Schedules
 
 /// Decides about one job: a value without I/O, clock or randomness, read from the job's status and written back to it.
 ///

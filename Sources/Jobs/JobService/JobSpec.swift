@@ -2,6 +2,7 @@ import Calendar
 import Control
 import JSON
 import Model
+import Schedules
 import TimeZones
 
 /// The specification of a job, with every default filled in (schemas/job.json).

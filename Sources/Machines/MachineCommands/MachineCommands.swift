@@ -48,18 +48,20 @@ public enum MachineCommands {
 
   /// Creates a resource, and deletes it again if `start` fails.
   static func create<Value>(
-    _ kind: String, _ name: String, _ spec: JSON, _ client: APIClient, start: (_ path: String) async throws -> Value
+    _ kind: String, _ name: String, _ spec: JSON, _ client: APIClient, skipsTrash: Bool = false,
+    start: (_ path: String) async throws -> Value
   ) async throws -> Value {
     let list = "/v1/\(kind.lowercased())s"
+    let metadata: JSON = ["name": .string(name), "annotations": skipsTrash ? ["aether/purge": "true"] : [:]]
     _ = try await client.call(
-      "POST", list, body: ["kind": .string(kind), "metadata": ["name": .string(name)], "spec": spec])
+      "POST", list, body: ["kind": .string(kind), "metadata": metadata, "spec": spec])
     let path = "\(list)/\(APIClient.segment(name))"
     do {
       try await showBuild(of: path, client)
       return try await start(path)
     } catch {
       // The first error is the one to tell.
-      _ = try? await client.call("DELETE", path)
+      _ = try? await client.call("DELETE", path + "?purge=true")
       try? await Waiting.poll(.now + .seconds(10)) { (try await client.call("GET", path).isNull, "") }
       throw error
     }

@@ -59,7 +59,8 @@ enum MachineRun {
       try Attachment.query(ofCommand: arguments) + [
         "entrypoint=\(!arguments.isGiven("entrypoint"))", "remove=\(arguments.flag("rm"))",
       ]
-    return try await MachineCommands.create("Machine", options.name, spec, client) { path in
+    return try await MachineCommands.create("Machine", options.name, spec, client, skipsTrash: arguments.flag("rm")) {
+      path in
       let attachment = try await Attachment(
         path + "/exec", query: query, hasInput: options.hasInput || isInteractive, wantsTerminal: isInteractive,
         arguments, client)

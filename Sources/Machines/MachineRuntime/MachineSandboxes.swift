@@ -81,6 +81,10 @@ public struct MachineSandboxes: MachineSandboxHost {
     try await fleet.accept(folder, as: id, owner: owner, name: Self.name(id))
   }
 
+  public func reassign(_ folder: String, to id: String) throws {
+    try MachineFleet.reassign(folder, to: id, name: Self.name(id))
+  }
+
   public func adopt(_ folder: String, as id: String) async throws { try await fleet.adopt(folder, as: id) }
 
   public func remove(_ id: String) async throws {

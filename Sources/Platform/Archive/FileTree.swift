@@ -205,7 +205,7 @@ public final class FileTree {
   }
 
   /// - Returns: `nil` and sets `errno` if there is no link.
-  static func target(of name: UnsafePointer<CChar>, in folder: Int32) -> [UInt8]? {
+  public static func target(of name: UnsafePointer<CChar>, in folder: Int32) -> [UInt8]? {
     var target = [CChar](repeating: 0, count: Int(PATH_MAX))
     let count = readlinkat(folder, name, &target, target.count)
     return count < 0 ? nil : target.prefix(count).map { UInt8(bitPattern: $0) }

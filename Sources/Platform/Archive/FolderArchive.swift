@@ -4,9 +4,13 @@ import System
 
 /// Makes a tar archive of a folder. Equal folders give equal archives: entries are in the order of their names.
 public final class FolderArchive {
+  /// Gets an entry with its status and the descriptor of its folder; false leaves it out.
+  public typealias Selection = (TreePath, stat, _ folder: Int32) throws -> Bool
+
   private let writer: TarWriter
   private let device: dev_t
   private let includes: (TreePath) -> Bool
+  private var select: Selection?
   /// The first name of each file that has several, by its number on the file system.
   private var linked: [ino_t: TreePath] = [:]
 
@@ -24,6 +28,22 @@ public final class FolderArchive {
     let archive = FolderArchive(writer: try TarWriter(output), device: status(of: top).st_dev, includes: includes)
     try archive.add(top, .top)
     try archive.writer.finish()
+  }
+
+  /// Writes the selected entries below `folder`, on all file systems. An entry that cannot be read is an error.
+  public static func write(
+    _ folder: String, selecting select: @escaping Selection, to output: @escaping (UnsafeRawBufferPointer) -> Bool
+  ) throws(TarError) {
+    let top = try reading { () throws(SystemError) in try FileDescriptor.directory(folder) }
+    let archive = FolderArchive(writer: try TarWriter(output), device: 0) { _ in true }
+    archive.select = select
+    try archive.add(top, .top)
+    try archive.writer.finish()
+  }
+
+  /// Visits the entries below `folder` in the order of an archive; false skips the contents of a folder.
+  public static func walk(_ folder: String, _ visit: @escaping Selection) throws(TarError) {
+    try write(folder, selecting: { try visit($0, $1, $2) && $1.st_mode & S_IFMT == S_IFDIR }, to: { _ in true })
   }
 
   /// Writes the file, link or folder `name` of `folder`, under that name.
@@ -63,7 +83,7 @@ public final class FolderArchive {
   private func add(_ folder: borrowing FileDescriptor, _ path: TreePath) throws(TarError) {
     let name = path.isTop ? [UInt8(ascii: ".")] : Array(path.bytes)
     try writer.add(TarEntry(name: name, kind: .folder, attributes: try attributes(of: folder, path)))
-    if Self.status(of: folder).st_dev != device { return }
+    if select == nil, Self.status(of: folder).st_dev != device { return }
     for name in try names(in: folder, path) {
       if let path = path.appending(name[...]), includes(path) { try add(path, in: folder) }
     }
@@ -99,7 +119,11 @@ public final class FolderArchive {
     guard path.bytes.count < PATH_MAX else { throw TarError("the path \(path) has \(PATH_MAX) bytes or more") }
     var status = stat()
     // What was removed meanwhile is left out.
-    guard path.withName({ fstatat(folder.raw, $0, &status, AT_SYMLINK_NOFOLLOW) }) == 0 else { return }
+    guard path.withName({ fstatat(folder.raw, $0, &status, AT_SYMLINK_NOFOLLOW) }) == 0 else {
+      if errno == ENOENT || select == nil { return }
+      throw TarError("\(SystemError("stat", path.description, errno: errno))")
+    }
+    do { if try select?(path, status, folder.raw) == false { return } } catch { throw TarError("\(error)") }
     var entry = TarEntry(name: Array(path.bytes), kind: .file, attributes: FileAttributes(status))
     let type = status.st_mode & S_IFMT
     if type != S_IFDIR, status.st_nlink > 1 {

@@ -97,7 +97,7 @@ public struct TreePath: Sendable, Hashable, CustomStringConvertible {
   public var description: String { isTop ? "/" : String(showing: bytes) }
 
   /// Calls `body` with the last part, for system calls that take a folder and a name; with `.` for the top.
-  func withName<Result>(_ body: (UnsafePointer<CChar>) -> Result) -> Result {
+  public func withName<Result>(_ body: (UnsafePointer<CChar>) -> Result) -> Result {
     isTop ? body(".") : Self.call(terminated, nameStart, body)
   }
 

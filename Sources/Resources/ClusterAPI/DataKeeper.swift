@@ -7,10 +7,7 @@ import System
 /// A service whose resources have data on their node (``NodeNeeds/keepsData``), which a move takes along.
 ///
 /// The control loop sends no commands for a resource meanwhile. After a crash, every call may be repeated.
-public protocol DataKeeper: Service {
-  /// Where data waits until its resource is placed here: a folder on the file system of the service's data.
-  var staging: String { get }
-
+public protocol DataKeeper: DataOwner {
   /// On the node that it is to move to, before anything is stopped.
   ///
   /// - Throws: why it cannot move here.
@@ -21,15 +18,11 @@ public protocol DataKeeper: Service {
   /// - Returns: the files and folders of each resource by its uid, under names that ``receive(_:_:into:)`` knows.
   /// - Throws: why one cannot move.
   func halt(_ resources: [Resource]) async throws -> [String: [String: String]]
-  /// Ends a halt, or an arrival. The control loop removes what its driver lists of a resource that has left.
-  func release(_ uid: String, hasLeft: Bool) async throws
 
   /// Unpacks the parts, in their order, and checks them: the other node is not trusted.
   ///
   /// - Parameter folder: an empty one in ``staging``, which is renamed afterwards.
   func receive(_ resource: Resource, _ parts: [ArrivingPart], into folder: String) async throws
-  /// Moves received data into place, instead of any earlier copy.
-  func adopt(_ resource: Resource, from folder: String) async throws
   /// Removes a folder of ``staging``. Blocks.
   func discard(_ folder: String) throws
 }

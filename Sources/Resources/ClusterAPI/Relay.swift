@@ -17,6 +17,8 @@ public protocol Relay: Sendable {
   /// The same for a request without a caller, whose proof only the node can check. No header is left out in either
   /// direction.
   func pass(_ request: HTTPRequest, from peer: HTTPPeer, to resource: Resource) async throws -> HTTPResponse
+  /// Sends a request of this daemon itself, for ``NodeCall``.
+  func ask(_ node: String, _ request: HTTPRequest) async throws -> HTTPResponse
   /// Waits briefly for the scheduler.
   ///
   /// - Throws: ``APIError`` that says why the resource is on no node.

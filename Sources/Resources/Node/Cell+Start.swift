@@ -193,6 +193,8 @@ extension Cell {
   /// Takes over a cell whose supervisor still runs. Throws when it no longer does.
   func adopt() async throws(NodeError) {
     group = groups?.find(configuration.groupPath)
+    // In case the watchdog of a freeze was killed together with the daemon.
+    try? group?.setFrozen(false)
     do {
       let run = try FileDescriptor.directory(context.directories.runCell(id))
       let socket = try MessageSocket.connected(in: run, name: "init.sock")

@@ -115,6 +115,8 @@ public protocol MachineSandboxHost: SandboxHost {
   func makeTemplate(_ id: String) async throws
   /// Checks the folder of a stopped or hibernated sandbox of another node, and makes it fit for this one.
   func accept(_ folder: String, as id: String, owner: String) async throws
+  /// The same for a folder from a backup of this node.
+  func reassign(_ folder: String, to id: String) throws
   /// Takes an accepted folder in place of the sandbox with that id.
   func adopt(_ folder: String, as id: String) async throws
 }

@@ -74,8 +74,26 @@ public enum VolumeAccess: String, Sendable {
     self.init(rawValue: text)
   }
 
-  /// - Parameter transfer: identifies the backup or restore.
-  public func values(transfer: String) -> ValueDigests { ["access": rawValue, "transfer": transfer] }
+  public static let conflictReason = "VolumeInUse"
+
+  /// - Parameters:
+  ///   - transfer: identifies the backup or restore.
+  ///   - writer: the only workload that may write to it at present.
+  public func values(transfer: String, writer: String? = nil) -> ValueDigests {
+    var values = ["access": rawValue, "transfer": transfer]
+    values["writer"] = writer
+    return values
+  }
+
+  /// The pod, deployment or outermost cell that a cell belongs to.
+  public static func workload(ofCell name: String) -> String { String(name.prefix { $0 != "/" }) }
+
+  /// Why the cell of that name must wait for another writer; `nil`: it need not.
+  public static func conflict(of mount: VolumeMount, in cell: String, _ values: ValueDigests?) -> String? {
+    guard mount.isWritable, let writer = values?["writer"], writer != workload(ofCell: cell) else { return nil }
+    return "volume \(mount.name) is mounted for writing by \(writer); stop or delete that, mount the volume read-only, "
+      + "or set its spec.shared"
+  }
 
   /// The backup that asks for a pause. A cell that is paused lists it in `status.backups`.
   public static func backup(in values: ValueDigests?) -> String? {

@@ -9,10 +9,13 @@ public struct NamedVolume {
 
   public init(_ name: String, _ client: APIClient) { (self.name, self.client) = (name, client) }
 
-  public func create(size: JSON? = nil) async throws {
+  public func create(size: JSON? = nil, isShared: Bool = false) async throws {
     let spec: JSON = size.map { ["size": $0] } ?? [:]
     _ = try await client.call(
-      "POST", "/v1/volumes", body: ["kind": "Volume", "metadata": ["name": .string(name)], "spec": spec])
+      "POST", "/v1/volumes",
+      body: [
+        "kind": "Volume", "metadata": ["name": .string(name)], "spec": isShared ? spec.with(["shared": true]) : spec,
+      ])
   }
 
   public func untilReady() async throws {

@@ -95,13 +95,12 @@ actor LocalSwarm {
     }
   }
 
-  func stop(erases: Bool) async {
+  func stop() async {
     isStopped = true
     wakeups.continuation.finish()
     await worker?.value
     await stopMembers()
     node = nil
-    if erases { attempt("files") { try Files.removeTree(folder.path) } }
   }
 
   private func stopMembers() async {

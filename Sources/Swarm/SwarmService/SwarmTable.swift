@@ -10,7 +10,7 @@ import System
 /// In a cluster, its members run on the control plane that has founded or joined it, whoever leads: their logs are there,
 /// and a second copy of a member would vote twice.
 actor SwarmTable {
-  private let folder: String
+  nonisolated let folder: String
   private let store: ResourceStore
   private let membership: Membership
   private nonisolated let table = Mutex<[String: LocalSwarm]>([:])
@@ -47,6 +47,7 @@ actor SwarmTable {
   }
 
   func start(_ node: Node) async {
+    await finishDeletions(node)
     self.node = node
     await startHosted()
     follower = Task {
@@ -89,10 +90,11 @@ actor SwarmTable {
   }
 
   func stop() async {
-    node = nil
+    let last = node.take()
     follower?.cancel()
     await follower?.value
-    for swarm in all() { await swarm.stop(erases: false) }
+    for swarm in all() { await swarm.stop() }
+    if let last { await finishDeletions(last) }
   }
 
   /// Folders of swarms that the store does not know are left alone: it may have been restored from an older backup.
@@ -106,7 +108,7 @@ actor SwarmTable {
     for swarm in free { _ = try await claim(swarm) }
     if !free.isEmpty { page = try await store.list(kind: SwarmKind.name) }
     guard page.revision > revision else { return }
-    revision = page.revision
+    let since = exchange(&revision, with: page.revision)
     let before = table.withLock { $0 }
     var now: [String: LocalSwarm] = [:]
     for resource in page.items {
@@ -116,7 +118,30 @@ actor SwarmTable {
     }
     table.withLock { [now] in $0 = now }
     hosted = Set(page.items.filter(membership.hosts).map(\.metadata.uid))
-    for (uid, swarm) in before where now[uid] == nil { await swarm.stop(erases: true) }
+    let gone = before.filter { now[$0.key] == nil }
+    for swarm in gone.values { await swarm.stop() }
+    if let node { await removeFiles(of: Set(gone.keys), deletedAfter: since, node) }
     await startHosted()
+  }
+
+  /// A swarm has no finalizer, so the daemon may end between its deletion and the removal of its files.
+  private func finishDeletions(_ node: Node) async {
+    guard let names = try? Files.names(in: folder), let stored = try? await store.all(kind: SwarmKind.name) else {
+      return
+    }
+    await removeFiles(of: Set(names).subtracting(stored.map(\.metadata.uid) + ["trash"]), deletedAfter: 0, node)
+  }
+
+  /// Only of those whose deletion the store has recorded.
+  private func removeFiles(of uids: Set<String>, deletedAfter revision: Int64, _ node: Node) async {
+    guard !uids.isEmpty else { return }
+    do {
+      for (uid, deleted) in try await store.lastRemovals(of: uids, since: revision)
+      where try await node.gateway.service((any DataTrash).self)?.take(deleted) != true {
+        try Files.removeTree("\(folder)/\(uid)")
+      }
+    } catch {
+      if !Task.isCancelled { Logger("swarm").warning("the files of a deleted swarm are kept", ["error": .init(error)]) }
+    }
   }
 }

@@ -24,15 +24,18 @@ public enum VolumeCommands {
       examples:
         aether volume create data --size 10Gi
         aether run -v data:/var/lib/postgresql/data postgres:16
-      `aether get volumes` lists them, and `aether delete volume NAME` deletes one with its data.
+      `aether get volumes` lists them, and `aether delete volume NAME` moves one to the trash.
       """,
-    options: [.value("size", nil, "SIZE", "Limit it to this size, such as 10Gi")],
+    options: [
+      .value("size", nil, "SIZE", "Limit it to this size, such as 10Gi"),
+      .flag("shared", nil, "Let several workloads write to it at once"),
+    ],
     operands: [Operand("VOLUME", "such as data")]
   ) { arguments in
     let name = arguments.operand("VOLUME") ?? ""
     let size = try arguments.value("size").map { try RunOptions.size($0, option: "size", arguments) }
     let volume = NamedVolume(name, try APIClient(arguments))
-    try await volume.create(size: size)
+    try await volume.create(size: size, isShared: arguments.flag("shared"))
     try await volume.untilReady()
     try Output.write("volume \(name) created\n")
     return 0

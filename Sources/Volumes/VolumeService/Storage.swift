@@ -118,6 +118,19 @@ struct VolumeFolder: Sendable {
     try old.remove()
   }
 
+  /// A backup brings back the files of a volume with a size, but not its image.
+  func packRestoredFiles() throws(SystemError) {
+    guard let bytes = try live.size(), !Files.exists(live.sized.image), !live.sized.isMounted,
+      Files.isDirectory(live.data)
+    else { return }
+    try new.create(sizeBytes: bytes)
+    try SystemProgram.run(["cp", "-aT", "--sparse=always", live.files, new.files], input: try .open("/dev/null"))
+    if live.isFilled { try new.markFilled() }
+    try FileTree.syncFileSystem(of: new.files)
+    try commit()
+    try recover()
+  }
+
   /// Makes `new` the contents. Once `live` has become `old`, ``recover()`` does the rest.
   func commit() throws(SystemError) {
     if live.exists { try move(live, to: old) }

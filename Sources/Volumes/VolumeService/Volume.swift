@@ -16,6 +16,7 @@ actor Volume {
     var hasData = false
     var isReady = false
     var isClosed = false
+    var isShared = false
     /// It is being copied to another node.
     var isHalted = false
     /// The names of the cells that have it mounted, by id.
@@ -34,8 +35,11 @@ actor Volume {
       return "used by cell\(users.count > 1 ? "s" : "") \(userNames.prefix(5).joined(separator: ", "))\(more)"
     }
 
+    /// The workload that keeps others from writing to it.
+    var soleWriter: String? { isShared ? nil : writers.compactMap { users[$0] }.map(VolumeAccess.workload).min() }
+
     fileprivate var values: ValueDigests? {
-      isReady && (!isClosed || access == .backup) ? access.values(transfer: transfer ?? "") : nil
+      isReady && (!isClosed || access == .backup) ? access.values(transfer: transfer ?? "", writer: soleWriter) : nil
     }
   }
 
@@ -61,7 +65,7 @@ actor Volume {
   private nonisolated func observation(_ state: State) -> VolumeObservation {
     VolumeObservation(
       workload: id, version: state.version, sizeBytes: state.sizeBytes, hasData: state.hasData || state.isReady,
-      isReady: state.isReady, isClosed: state.isClosed, use: state.isClosed ? state.use : nil)
+      isReady: state.isReady, isClosed: state.isClosed, use: state.isClosed ? state.use : nil, isShared: state.isShared)
   }
 
   /// Tells the control loop, in the order of the changes.
@@ -77,9 +81,9 @@ actor Volume {
 
   // MARK: Life
 
-  func prepare(sizeBytes: Int64?) throws(NodeFailure) {
+  func prepare(sizeBytes: Int64?, isShared: Bool) throws(NodeFailure) {
     // From now on a deletion has something to remove.
-    change { _ in }
+    change { $0.isShared = isShared }
     do throws(SystemError) {
       if !state.isReady { try open(sizeBytes: sizeBytes) }
     } catch {
@@ -105,6 +109,7 @@ actor Volume {
       try folder.commit()
       try Files.sync(directory: folder.path + "/..")
     }
+    try folder.packRestoredFiles()
     try folder.live.mount()
     try folder.live.finishFilling()
     let size = try folder.live.size()
@@ -130,6 +135,13 @@ actor Volume {
 
   func close() { change { $0.isClosed = true } }
 
+  /// Before its contents move to the trash.
+  func retire() throws {
+    if let use = state.use { throw APIError(.failedPrecondition, use) }
+    try folder.recover()
+    try folder.unmount()
+  }
+
   /// - Parameter hasSuccessor: another volume has its name by now, and has reported for that.
   func remove(hasSuccessor: Bool = false) throws(NodeFailure) {
     if let use = state.use { throw NodeFailure(.node, code: "InUse", message: use) }
@@ -150,6 +162,9 @@ actor Volume {
     }
     guard VolumeAccess(state.values) == .open, !state.isHalted else {
       throw failure("NoVolume", "it is not available at present")
+    }
+    if let conflict = VolumeAccess.conflict(of: mount, in: cell.name, state.values) {
+      throw NodeFailure(.node, code: VolumeAccess.conflictReason, message: conflict)
     }
     // The only moment without users when its one cell is created anew. A failure is in the volume's status.
     if state.use == nil { try? grow() }

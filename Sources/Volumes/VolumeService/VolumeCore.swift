@@ -15,6 +15,7 @@ struct VolumeObservation: DataObservation {
   var isClosed: Bool
   /// What keeps it from being deleted, as in `used by cell db`; `nil`: nothing.
   var use: String?
+  var isShared = false
 
   var isRunning: Bool { false }
   func isOlder(than other: VolumeObservation) -> Bool { version < other.version }
@@ -24,13 +25,13 @@ struct VolumeObservation: DataObservation {
 
 enum VolumeCommand: NodeCommand {
   /// Creates, mounts and grows it, as far as is needed.
-  case prepare(WorkloadID, ResourceKey, sizeBytes: Int64?)
+  case prepare(WorkloadID, ResourceKey, sizeBytes: Int64?, isShared: Bool)
   case close(WorkloadID)
   case remove(WorkloadID)
 
   var workload: WorkloadID {
     switch self {
-    case .prepare(let id, _, _), .close(let id), .remove(let id): id
+    case .prepare(let id, _, _, _), .close(let id), .remove(let id): id
     }
   }
 
@@ -43,7 +44,7 @@ enum VolumeCommand: NodeCommand {
   }
 
   var isRemoval: Bool { if case .remove = self { true } else { false } }
-  var starter: String? { if case .prepare(_, let key, _) = self { key.owner } else { nil } }
+  var starter: String? { if case .prepare(_, let key, _, _) = self { key.owner } else { nil } }
 }
 
 /// Decides the next step for one volume.
@@ -54,8 +55,16 @@ struct VolumeCore: WorkloadCore {
   static let notCreated = "NotCreated"
 
   private var declared: Declared<VolumeSpec>
+  /// Version 0.1.0 shared every volume, and wrote no `dataOn`.
+  private let isSharedByDefault: Bool
 
-  init(resource: Resource) { declared = Declared(resource) }
+  init(resource: Resource) {
+    declared = Declared(resource)
+    isSharedByDefault =
+      resource.status["sharedByDefault"] == true
+      || ["Ready", "Degraded"].contains(resource.phase) && resource.status[DataLocation.statusField] == nil
+  }
+
   mutating func update(_ resource: Resource) { declared.update(resource) }
 
   var summary: WorkloadSummary {
@@ -68,6 +77,7 @@ struct VolumeCore: WorkloadCore {
     let progress = decide(volume, view, &plan)
     var members: JSONObject = [:]
     members["size"] = volume?.sizeBytes.map(JSON.integer)
+    if isSharedByDefault { members["sharedByDefault"] = true }
     let isReady = volume?.isReady == true && !declared.isDeleting
     plan.status = declared.status(progress, isReady: isReady, view, members: members)
     return plan
@@ -84,8 +94,11 @@ struct VolumeCore: WorkloadCore {
     }
     guard let spec = declared.spec else { return declared.invalid }
     let isReady = volume?.isReady == true
-    if isReady, volume?.sizeBytes == spec.sizeBytes { return Progress(phase: "Ready", reason: "Ready") }
-    plan.command = VolumeCommand.prepare(declared.workload, declared.key, sizeBytes: spec.sizeBytes)
+    let isShared = spec.isShared ?? isSharedByDefault
+    if isReady, volume?.sizeBytes == spec.sizeBytes, volume?.isShared == isShared {
+      return Progress(phase: "Ready", reason: "Ready")
+    }
+    plan.command = VolumeCommand.prepare(declared.workload, declared.key, sizeBytes: spec.sizeBytes, isShared: isShared)
     if let failure = view.failure { return Progress(phase: isReady ? "Degraded" : "Failed", failure) }
     plan.isTransient = true
     return Progress(phase: "Pending", reason: "Preparing", message: "the node is preparing it", isUpdated: false)

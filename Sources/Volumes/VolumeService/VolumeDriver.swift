@@ -33,7 +33,7 @@ final class VolumeDriver: Driver {
     for resource in declared where found.remove(resource.metadata.uid) != nil {
       _ = volume(resource.metadata.uid, resource.key)
     }
-    for name in found.sorted() where !["lost+found", Self.stagingName].contains(name) {
+    for name in found.sorted() where !["lost+found", "trash", Self.stagingName].contains(name) {
       Logger("volumes").warning(
         "no volume is declared for this data; it is kept", ["path": .init("\(directory)/\(name)")])
       // A worker that has lost its store gets it from its control plane later.
@@ -64,7 +64,8 @@ final class VolumeDriver: Driver {
   func perform(_ command: VolumeCommand) async -> Result<(any WorkloadObservation)?, NodeFailure> {
     do throws(NodeFailure) {
       switch command {
-      case .prepare(let id, let key, let size): try await volume(id, key).prepare(sizeBytes: size)
+      case .prepare(let id, let key, let size, let isShared):
+        try await volume(id, key).prepare(sizeBytes: size, isShared: isShared)
       case .close(let id): await self[id]?.close()
       case .remove(let id):
         guard let volume = self[id] else { break }
@@ -88,7 +89,9 @@ final class VolumeDriver: Driver {
   func liveStatus(of workloads: [WorkloadID]) async -> [WorkloadID: JSONObject] {
     let volumes = workloads.compactMap { self[$0] }
     var statuses = await usage.statuses(of: volumes.filter(\.state.isReady))
+    let space = DiskSpace(at: directory)
     for volume in volumes {
+      if let space, space.isUnderPressure { statuses[volume.id, default: [:]]["diskPressure"] = .string(space.summary) }
       statuses[volume.id, default: [:]]["users"] = .array(volume.state.userNames.map { .string($0) })
     }
     return statuses

@@ -8,10 +8,12 @@ import NodeAPI
 struct VolumeSpec: WorkloadSpec {
   /// `nil`: unlimited.
   var sizeBytes: Int64?
+  var isShared: Bool?
 
   init(_ json: JSON) throws(APIError) {
     try VolumeKind.definition.schema.validate(json, path: "spec")
     sizeBytes = json.quantity("size", .bytes)
+    isShared = json.flag("shared")
   }
 }
 

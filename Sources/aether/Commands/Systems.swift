@@ -13,6 +13,7 @@ import HostCommands
 import ImageCommands
 import JobCommands
 import MCPCommands
+import RecoveryCommands
 import SecretCommands
 import SwarmCommands
 import VolumeCommands
@@ -22,4 +23,5 @@ let systems: [CommandSet] = [
   CellCommands.all, MachineCommands.all, AgentCommands.all, AutomatonCommands.all, AppCommands.all, ImageCommands.all,
   SwarmCommands.all, SecretCommands.all, HostCommands.all, JobCommands.all, AlertCommands.all, ConsoleCommands.all,
   DeviceCommands.all, MCPCommands.all, VolumeCommands.all, ComposeCommands.all, ClusterCommands.all,
+  RecoveryCommands.all,
 ]

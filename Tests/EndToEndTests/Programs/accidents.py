@@ -1,86 +1,20 @@
 """Every kind that holds data, through accidents of the store and the disk, and through careless commands."""
 
-import base64
 import json
 import os
 
-import wasmtime
 from cluster import clustered
-from node import PROJECT, Node, main, read, same, scenario, until, write
-
-# Its first start leaves a setting, which later starts print.
-APP = """(module
-  (import "env" "settings_get" (func $get (param i32 i32 i32) (result i32)))
-  (import "env" "settings_set" (func $set (param i32 i32) (result i32)))
-  (import "env" "printf_native" (func $print (param i32) (result i32)))
-  (import "env" "delay" (func $delay (param i32) (result i32)))
-  (memory (export "memory") 1 1)
-  (data (i32.const 16) "note\\004711\\00")
-  (data (i32.const 64) "first\\00")
-  (func (export "main") (result i32)
-    (drop (call $get (i32.const 16) (i32.const 64) (i32.const 32)))
-    (drop (call $set (i32.const 16) (i32.const 21)))
-    (drop (call $print (i32.const 64)))
-    (loop (drop (call $delay (i32.const 500000))) (br 0))
-    (i32.const 0)))"""
-# For each resource, a command that prints 4711 only if it has its data.
-READERS = {
-    "agent/scout": "aether agent exec scout -- cat note",
-    "app/ledger": "aether app logs ledger",
-    "automaton/thermostat": "aether automaton state thermostat",
-    "machine/dev": "aether machine exec dev -- cat /root/note",
-    "machinesnapshot/base": "aether machine run --rm --from base -- cat /root/note",
-    "swarm/board": "aether swarm show board 1",
-    "volume/data": "aether run --rm -v data:/srv -- cat /srv/note",
-}
-WITHOUT_OWN_DATA = {"Cell", "Process", "Wire"}
-
-
-def document(kind, name, **spec):
-    return {"kind": kind, "metadata": {"name": name}, "spec": spec}
-
-
-def start(node):
-    node.environment["HOME"] = node.folder
-    node.start(apps={"allowUnsigned": True})
-
-
-def shut_down(node):
-    node.daemon.terminate()
-    node.daemon.wait()
-    node.sh("aetherd end-work --root state")
-
-
-def fill(node):
-    """Declares the resources of READERS as the set `all`, and returns their uids."""
-    module = base64.b64encode(wasmtime.wat2wasm(APP)).decode()
-    voter = {"name": "ada", "key": node.sh("aether swarm key ada")}
-    documents = [
-        document("Agent", "scout", isolation="cell"),
-        document("App", "ledger", source={"data": module}, capabilities=["settings"], autostart=True),
-        document("Machine", "dev", memory="128Mi"),
-        document("Swarm", "board", members=[{"name": f"m{n}"} for n in range(4)], voters=[voter]),
-        document("Volume", "data"),
-    ]
-    apply = "aether apply --set all --wait --timeout 170s -f -"
-    node.sh(f"{apply} -f {PROJECT}/Examples/automata/thermostat.yaml", json.dumps(documents))
-    until(lambda: "first" in node.sh("aether app logs ledger") and node.succeeds("aether swarm status board"))
-    node.sh("""aether agent exec scout -- sh -c 'echo 4711 >note'
-        aether automaton set thermostat temp=17.4711
-        aether machine exec dev -- sh -c 'echo 4711 >/root/note; sync'
-        aether swarm propose board -f - <<<'title: order 4711'
-        aether run --rm -v data:/srv -- sh -c 'echo 4711 >/srv/note'""")
-    node.sh(apply, json.dumps(document("MachineSnapshot", "base", machine="dev")))
-    return {name: node.get(name)["metadata"]["uid"] for name in READERS}
-
-
-def has_all_data(node):
-    # The statuses are at first those of the last daemon.
-    until(lambda: all(node.get(name)["status"]["phase"] not in ["Failed", "Error"] for name in READERS))
-    node.sh("aether wait machine/dev agent/scout app/ledger automaton/thermostat --for ready --timeout 170s")
-    until(lambda: node.succeeds("aether swarm status board") and "4711" in node.sh("aether app logs ledger"))
-    for command in READERS.values():
-        assert "4711" in node.sh(command), command
+from holders import (
+    READERS,
+    WITHOUT_OWN_DATA,
+    document,
+    fill,
+    has_all_data,
+    import_box,
+    shut_down,
+    start,
+)
+from node import Node, main, read, same, scenario, until, write
 
 
 def orphans(node):
@@ -123,14 +57,14 @@ def no_accident_erases_data_or_replaces_it(node):
     same(orphans(node), [])
 
     # A disk is not mounted.
-    node.sh("mkdir disk; mv state/{volumes,machines,apps,swarms} disk")
+    node.sh("mkdir disk; mv state/{volumes,machines,apps,swarms,automata} disk")
     start(node)
-    for name in ["volume/data", "machine/dev", "app/ledger"]:
+    for name in ["volume/data", "machine/dev", "app/ledger", "automaton/thermostat"]:
         until(lambda name=name: node.get(name)["status"].get("reason") == "DataMissing")
     node.refuses("aether swarm status board", "is missing")
     node.refuses(READERS["volume/data"], "missing")
     shut_down(node)
-    node.sh("rm -rf state/{volumes,machines,apps,swarms}; mv disk/* state")
+    node.sh("rm -rf state/{volumes,machines,apps,swarms,automata}; mv disk/* state")
     start(node)
     has_all_data(node)
 
@@ -143,7 +77,7 @@ def no_accident_erases_data_or_replaces_it(node):
     until(lambda: "4711" in node.result(READERS["swarm/board"]).stdout)
 
     # Only a command that names data erases it.
-    node.sh("aether delete swarm board")
+    node.sh("aether delete swarm board --purge")
     shut_down(node)
     node.sh("rm -r state/store; aetherd data erase --root state --all")
     start(node)
@@ -206,9 +140,21 @@ def a_rollout_has_one_writer(node):
         same(node.sh(f"aether exec {name} -- uniq /srv/journal; aether delete pod {name} >&2").split(), ["1", "2"])
 
 
-def import_box(node, version):
-    node.sh(f"""mkdir -p files/bin; cp /bin/busybox files/bin; chroot files /bin/busybox --install -s /bin
-        echo {version} >files/version; aether image import ./files --name box""")
+@scenario
+def a_volume_has_one_writer_unless_it_is_shared(node):
+    node.start()
+    node.sh("aether volume create data")
+    mounts = [{"volume": "data", "target": "/srv"}]
+    node.apply("Cell", "first", mounts=mounts)
+    node.kill()
+    node.start()
+    node.apply("Cell", "second", wait=None, mounts=mounts)
+    until(lambda: node.get("cell second")["status"].get("reason") == "VolumeInUse")
+    node.refuses("aether run --rm -v data:/srv -- true", "for writing by first")
+    node.refuses("aether run -d -v data:/srv -- true", "for writing by first")
+    node.sh("aether run --rm -v data:/srv:ro -- true; aether delete cell first; aether wait cell second")
+    node.sh("aether apply --wait -f -", json.dumps(document("Volume", "data", shared=True)))
+    node.sh("aether run --rm -v data:/srv -- true")
 
 
 @scenario

@@ -346,8 +346,12 @@ def deleting_makes_room_on_a_worker(cluster):
         (folder,) = data_of(worker)
         worker.refuses(f"cat /dev/zero >{folder}/filler", "No space")
         declare(leader, [document("Volume", "next", "w1")])
-        until(lambda: "cannot save this node's place" in worker.log())
-        leader.sh("aether delete volume big")
+        # In its next session the store tries to compact, and fails every second.
+        until(lambda: worker.log().count("cannot store a resource") >= 2)
+        time.sleep(8)
+        same(worker.daemon.poll(), None)
+        assert "cannot save this node's place" not in worker.log()
+        leader.sh("aether delete volume big --purge")
         assert not os.path.exists(folder)
     finally:
         worker.kill()

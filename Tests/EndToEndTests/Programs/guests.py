@@ -28,7 +28,8 @@ def status(node, machine):
 def nothing_is_left(node):
     for kind in ["machines", "snapshots", "cells"]:
         for item in node.get(kind)["items"]:
-            node.sh(f"aether delete {kind} {item['metadata']['name']}")
+            node.sh(f"aether delete {kind} {item['metadata']['name']} --purge")
+    node.sh("aether trash purge --all")
     until(lambda: not node.groups())
     for folder in ["machines/machines", "machines/snapshots", "node/cells", "run/cells"]:
         until(lambda folder=folder: not os.listdir(f"{node.root}/{folder}"))

@@ -192,7 +192,7 @@ def a_pod_in_a_machine_is_a_pod(node):
     same(node.sh("aether exec shop/web -- sh -c 'cat /tmp/given/file; ls /old /usr; true'"), "given")
     node.refuses("aether exec shop/web -- touch /x", "Read-only")
     node.refuses("aether exec shop/side -- cat /etc/shadow", "Permission denied")
-    same(node.sh("aether run --rm -v data:/data box stat -c %U /data/file"), "web")
+    same(node.sh("aether run --rm -v data:/data:ro box stat -c %U /data/file"), "web")
     # The guest sees no file of the node's kernel.
     jail = next(path for path in node.groups() if path.endswith("/hypervisor"))
     shared = f"/proc/{read(jail + '/cgroup.procs').split()[0]}/root/share"

@@ -76,7 +76,7 @@ def the_example_from_proposal_to_receipt(node):
     all_vote(node, 4, "grants")
     same(status(node, "grants")["epoch"], 1)
     node.sh(f"aether swarm receipt grants 1 | {verify}")
-    node.sh("aether delete swarm grants")
+    node.sh("aether delete swarm grants --purge")
     until(lambda: os.listdir(node.root + "/swarms") == [])
 
 

@@ -48,6 +48,11 @@ def data(node, name):
     return f"{node.root}/volumes/{node.get('volume ' + name)['metadata']['uid']}/live/files/data"
 
 
+def left_after_purge(node):
+    node.sh("aether trash purge --all; rmdir state/volumes/trash")
+    return os.listdir(node.root + "/volumes")
+
+
 def loops(node):
     """Other programs detach theirs at any moment."""
     files = node.result("cat /dev/null /sys/block/loop*/loop/backing_file").stdout
@@ -89,7 +94,7 @@ def filled_once_from_the_image(node):
     until(lambda: "waits for volume site" in status(node, "cell c0").get("message", ""))
     for command in ["exec c0 -- true", "cp c0:/www out"]:
         node.refuses(f"aether {command}", "cell c0 is not running: waits for volume site")
-    node.sh("aether volume create site; aether wait cells c0 c1 c2 c3")
+    node.sh("aether volume create site --shared; aether wait cells c0 c1 c2 c3")
     same(
         inside(node, "cd /www; find . | sort | xargs", "c3"),
         ". ./index ./page ./replaced ./replaced/new ./same",
@@ -122,6 +127,7 @@ def filled_once_from_the_image(node):
 def nested_mounts_and_sub_paths(node):
     start(node)
     write(node.folder + "/secret", "of the node")
+    node.sh("aether volume create data --shared")
     run(
         node,
         f"cd /data; echo file >file; ln -s {node.folder} out; ln -s {node.folder} \u0301; chown 33 .",
@@ -228,7 +234,7 @@ def size_survives_and_grows(node):
     same(inside(node, "cat /other/file"), "kept")
     node.sh("aether delete cell box; aether wait volume data --for deleted")
     until(lambda: not loops(node))
-    same(len(os.listdir(node.root + "/volumes")), 1)
+    same(len(left_after_purge(node)), 1)
 
 
 @scenario
@@ -263,7 +269,7 @@ def data_is_not_deleted_by_surprise(node):
     until(lambda: "512 parts" in read(node.folder + "/log"))
     same(glob.glob(node.folder + "/deep*"), [])
     node.sh("aether delete -f a.yaml --with-data")
-    same(os.listdir(node.root + "/volumes"), [])
+    same(left_after_purge(node), [])
 
 
 @scenario
@@ -342,7 +348,7 @@ def backup_and_restore(node):
 @scenario
 def copies_as_docker_does(node):
     start(node)
-    node.sh("aether volume create data")
+    node.sh("aether volume create data --shared")
     cell(
         node,
         "box",
@@ -590,7 +596,7 @@ def without_root(node):
     )
     same(node.sh("aether volume backup data - | tar t | xargs"), "./ d/ d/f page")
     node.sh("aether delete volume data")
-    same(os.listdir(node.root + "/volumes"), [])
+    same(left_after_purge(node), [])
 
 
 if __name__ == "__main__":

@@ -41,6 +41,9 @@ AutomatonSpecRestart = TypedDict("AutomatonSpecRestart", {"policy": Literal["nev
 AutomatonSpecTrace = TypedDict("AutomatonSpecTrace", {"enabled": bool, "maxSize": str | int, "maxFiles": int}, total=False)
 AutomatonSpecConnectionsItem = TypedDict("AutomatonSpecConnectionsItem", {"from": Required[str], "to": Required[str], "transform": Literal["none", "negate", "invert", "double", "half", "to_string", "scale", "offset"], "amount": float, "delayed": bool}, total=False)
 AutomatonSpec = TypedDict("AutomatonSpec", {"source": Required[str | dict[str, Any]], "onChange": Literal["keep", "restart", "reset"], "lockstep": bool, "inputs": dict[str, bool | float | str], "semantics": Literal["strict", "compat"], "tick": str | float, "seed": int, "node": Literal["local"], "device": AppSpecDevice, "suspended": bool, "budget": AutomatonSpecBudget, "errorPolicy": AutomatonSpecErrorPolicy, "restart": AutomatonSpecRestart, "trace": AutomatonSpecTrace, "connections": list[AutomatonSpecConnectionsItem]}, total=False)
+BackupSpecKeep = TypedDict("BackupSpecKeep", {"last": int, "hourly": int, "daily": int, "weekly": int, "monthly": int, "yearly": int}, total=False)
+BackupSpecHooksItem = TypedDict("BackupSpecHooksItem", {"in": Required[str], "owner": str, "before": list[str], "after": list[str], "timeout": str | float}, total=False)
+BackupSpec = TypedDict("BackupSpec", {"repository": Required[str], "secret": Required[str], "options": list[str], "schedule": str, "timeZone": str, "keep": BackupSpecKeep, "verifyPercent": int, "pauseLimit": str | float, "lateAfter": str | float, "hooks": list[BackupSpecHooksItem]}, total=False)
 CellSpecLimitsIoItem = TypedDict("CellSpecLimitsIoItem", {"device": Required[str], "readBytes": str | int, "writeBytes": str | int, "reads": int, "writes": int}, total=False)
 CellSpecLimits = TypedDict("CellSpecLimits", {"cpu": str | float, "cpuQuota": int, "cpuPeriod": int, "cpuWeight": int, "cpus": str, "memoryNodes": str, "memory": str | int, "memoryHigh": str | int, "memoryLow": str | int, "memoryMin": str | int, "swap": str | int, "hugePages": dict[str, str | int], "ioWeight": int, "io": list[CellSpecLimitsIoItem], "processes": int}, total=False)
 CellSpecNamespaces = TypedDict("CellSpecNamespaces", {"mount": bool, "pid": bool, "network": bool, "ipc": bool, "uts": bool, "cgroup": bool, "user": bool}, total=False)
@@ -119,7 +122,7 @@ SwarmSpecExecution = TypedDict("SwarmSpecExecution", {"lease": str | float, "att
 SwarmSpecStake = TypedDict("SwarmSpecStake", {"deposit": int, "penalty": int, "allowDominant": bool}, total=False)
 SwarmSpecSourcesItem = TypedDict("SwarmSpecSourcesItem", {"name": Required[str], "url": Required[str], "category": str, "every": str | float, "proposeFrom": int}, total=False)
 SwarmSpec = TypedDict("SwarmSpec", {"stopped": bool, "members": list[SwarmSpecMembersItem], "voters": list[SwarmSpecVotersItem], "validators": list[InitiativeSpecValidatorsItem], "validation": SwarmSpecValidation, "voting": SwarmSpecVoting, "execution": SwarmSpecExecution, "stake": SwarmSpecStake, "network": Literal["lan", "wan"], "sources": list[SwarmSpecSourcesItem], "joined": str}, total=False)
-VolumeSpec = TypedDict("VolumeSpec", {"size": str | int}, total=False)
+VolumeSpec = TypedDict("VolumeSpec", {"size": str | int, "shared": bool}, total=False)
 WireSpecFromMqttHomeAssistant = TypedDict("WireSpecFromMqttHomeAssistant", {"name": str, "id": str, "prefix": str, "deviceClass": str, "unit": str, "min": float, "max": float, "step": float}, total=False)
 WireSpecFromMqtt = TypedDict("WireSpecFromMqtt", {"broker": Required[str], "topic": Required[str], "secret": str, "qos": int, "retain": bool, "homeAssistant": WireSpecFromMqttHomeAssistant}, total=False)
 WireSpecFromHttp = TypedDict("WireSpecFromHttp", {"url": Required[str], "method": Literal["GET", "POST"], "headers": dict[str, str], "secret": str}, total=False)
@@ -144,6 +147,8 @@ App: TypeAlias = ResourceOf[AppSpec]
 AppManifest = TypedDict("AppManifest", {"apiVersion": str, "kind": Required[Literal["App"]], "metadata": Required[DeclaredMetadata], "spec": AppSpec}, total=False)
 Automaton: TypeAlias = ResourceOf[AutomatonSpec]
 AutomatonManifest = TypedDict("AutomatonManifest", {"apiVersion": str, "kind": Required[Literal["Automaton"]], "metadata": Required[DeclaredMetadata], "spec": AutomatonSpec}, total=False)
+Backup: TypeAlias = ResourceOf[BackupSpec]
+BackupManifest = TypedDict("BackupManifest", {"apiVersion": str, "kind": Required[Literal["Backup"]], "metadata": Required[DeclaredMetadata], "spec": BackupSpec}, total=False)
 Cell: TypeAlias = ResourceOf[CellSpec]
 CellManifest = TypedDict("CellManifest", {"apiVersion": str, "kind": Required[Literal["Cell"]], "metadata": Required[DeclaredMetadata], "spec": CellSpec}, total=False)
 Config: TypeAlias = ResourceOf[ConfigSpec]
@@ -180,7 +185,7 @@ Volume: TypeAlias = ResourceOf[VolumeSpec]
 VolumeManifest = TypedDict("VolumeManifest", {"apiVersion": str, "kind": Required[Literal["Volume"]], "metadata": Required[DeclaredMetadata], "spec": VolumeSpec}, total=False)
 Wire: TypeAlias = ResourceOf[WireSpec]
 WireManifest = TypedDict("WireManifest", {"apiVersion": str, "kind": Required[Literal["Wire"]], "metadata": Required[DeclaredMetadata], "spec": WireSpec}, total=False)
-Manifest: TypeAlias = AgentManifest | AlertManifest | AppManifest | AutomatonManifest | CellManifest | ConfigManifest | DeploymentManifest | DeviceManifest | FirmwareManifest | JobManifest | MachineSnapshotManifest | MachineManifest | NetworkManifest | NodeManifest | PodManifest | ProcessManifest | RolloutManifest | RouteManifest | SecretManifest | SwarmManifest | VolumeManifest | WireManifest
+Manifest: TypeAlias = AgentManifest | AlertManifest | AppManifest | AutomatonManifest | BackupManifest | CellManifest | ConfigManifest | DeploymentManifest | DeviceManifest | FirmwareManifest | JobManifest | MachineSnapshotManifest | MachineManifest | NetworkManifest | NodeManifest | PodManifest | ProcessManifest | RolloutManifest | RouteManifest | SecretManifest | SwarmManifest | VolumeManifest | WireManifest
 AgentState: TypeAlias = Literal["provisioning", "running", "idle", "hibernating", "stopping", "stopped", "error"]
 AgentSizeFields = TypedDict("AgentSizeFields", {"cpu_millicores": Required[int], "memory_mb": Required[int], "runtime_version": Required[str], "isolation": Literal["container", "micro_v_m", "microvm"] | None}, total=False)
 AgentSize: TypeAlias = AgentSizeFields | None
@@ -225,6 +230,10 @@ TraceRun = TypedDict("TraceRun", {"run": Required[int], "current": Required[bool
 TraceRunList = TypedDict("TraceRunList", {"items": Required[list[TraceRun]]}, total=False)
 AutomatonValues: TypeAlias = dict[str, Any]
 AutomatonControl = TypedDict("AutomatonControl", {"action": Required[Literal["pause", "resume", "step", "stop", "start", "reset", "force", "raise"]], "count": int, "state": str, "event": str}, total=False)
+BackupProgress = TypedDict("BackupProgress", {"progress": str, "result": dict[str, Any], "error": dict[str, Any]}, total=False)
+BackupRunsItemsItem = TypedDict("BackupRunsItemsItem", {"id": Required[str], "complete": Required[bool], "node": str}, total=False)
+BackupRuns = TypedDict("BackupRuns", {"items": Required[list[BackupRunsItemsItem]], "problems": Required[list[str]]}, total=False)
+BackupRestore = TypedDict("BackupRestore", {"kind": Required[Literal["Volume", "Machine", "MachineSnapshot", "Agent"]], "name": Required[str], "owner": str, "as": str, "from": str, "node": str}, total=False)
 ClusterPlace = TypedDict("ClusterPlace", {"clustered": Required[bool], "role": Required[Literal["single", "leader", "follower", "worker"]], "node": str, "leader": str, "connected": bool, "problem": str}, total=False)
 JoinTokenRequest = TypedDict("JoinTokenRequest", {"lifetimeSeconds": int | None, "uses": int | None, "labels": dict[str, str] | None, "controlPlane": bool | None}, total=False)
 Labels: TypeAlias = dict[str, str]
@@ -331,6 +340,8 @@ SwarmList = TypedDict("SwarmList", {"items": Required[list[dict[str, Any]]], "he
 Ballot = TypedDict("Ballot", {"text": Required[str], "signature": Required[str]}, total=False)
 Initiative = TypedDict("Initiative", {"id": Required[int], "title": Required[str], "phase": Required[Literal["validating", "voting", "approved", "executing", "executed", "failed", "rejected", "expired", "withdrawn"]], "proposer": Required[str], "proposal": Required[str], "swarm": Required[str], "tally": dict[str, Any], "votes": Required[list[Ballot]], "attestations": Required[list[Ballot]], "tasks": Required[list[dict[str, Any]]]}, total=False)
 Receipt = TypedDict("Receipt", {"format": Required[str], "fingerprint": Required[str], "initiative": Required[dict[str, Any]], "proposal": Required[str], "certificate": Required[str]}, total=False)
+TrashItemsItem = TypedDict("TrashItemsItem", {"id": Required[str], "kind": Required[str], "name": Required[str], "owner": Required[str], "node": str, "bytes": Required[int], "deletedAt": Required[str], "expiresAt": Required[str]}, total=False)
+Trash = TypedDict("Trash", {"items": Required[list[TrashItemsItem]], "unreachable": Required[list[str]]}, total=False)
 WireValue = TypedDict("WireValue", {"value": Required[Any]}, total=False)
 ListAgentsAnswer = TypedDict("ListAgentsAnswer", {"agents": Required[list[AgentView]]}, total=False)
 CreateAgentJson = TypedDict("CreateAgentJson", {"name": Required[str], "spec": AgentSize}, total=False)
@@ -391,6 +402,7 @@ SearchAuditQuery = TypedDict("SearchAuditQuery", {"limit": int, "before": str, "
 ApplyQuery = TypedDict("ApplyQuery", {"set": str, "prune": bool, "withData": bool, "dryRun": bool}, total=False)
 ListQuery = TypedDict("ListQuery", {"selector": str, "limit": int, "continue": str}, total=False)
 CreateQuery = TypedDict("CreateQuery", {"dryRun": bool}, total=False)
+DeleteQuery = TypedDict("DeleteQuery", {"purge": bool}, total=False)
 NetworkTimelineQuery = TypedDict("NetworkTimelineQuery", {"devices": str, "from": str, "through": str, "limit": int}, total=False)
 RolloutDevicesQuery = TypedDict("RolloutDevicesQuery", {"state": Literal["Waiting", "Sending", "Installing", "Soaking", "Updated", "Current", "Skipped", "Reverting", "Reverted", "Stranded", "Failed"], "offset": int, "limit": int}, total=False)
 ControlRolloutJson = TypedDict("ControlRolloutJson", {"action": Required[Literal["pause", "resume", "abort"]]}, total=False)
@@ -513,6 +525,8 @@ class Typed(Untyped):
     def call(self, operation: Literal["POST /v1/automata/{name}/variables"], /, *, name: str | int, query: AppStateQuery = ..., json: AutomatonValues, headers: Headers = ...) -> AutomatonState: ...
     @overload
     def call(self, operation: Literal["POST /v1/automata/{name}/control"], /, *, name: str | int, query: AppStateQuery = ..., json: AutomatonControl, headers: Headers = ...) -> AutomatonState: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/backups/{name}/runs"], /, *, name: str | int, headers: Headers = ...) -> BackupRuns: ...
     @overload
     def call(self, operation: Literal["POST /v1/processes/{name}/control"], /, *, name: str | int, json: ControlProcessJson, headers: Headers = ...) -> dict[str, Any]: ...
     @overload
@@ -658,7 +672,7 @@ class Typed(Untyped):
     @overload
     def call(self, operation: Literal["PUT /v1/{kinds}/{name}"], /, *, kinds: str | int, name: str | int, query: CreateQuery = ..., json: Manifest = ..., body: Body = ..., headers: Headers = ...) -> Resource: ...
     @overload
-    def call(self, operation: Literal["DELETE /v1/{kinds}/{name}"], /, *, kinds: str | int, name: str | int, headers: Headers = ...) -> Resource: ...
+    def call(self, operation: Literal["DELETE /v1/{kinds}/{name}"], /, *, kinds: str | int, name: str | int, query: DeleteQuery = ..., headers: Headers = ...) -> Resource: ...
     @overload
     def call(self, operation: Literal["GET /v1/{kinds}/{name}/events"], /, *, kinds: str | int, name: str | int, headers: Headers = ...) -> EventList: ...
     @overload
@@ -718,6 +732,12 @@ class Typed(Untyped):
     @overload
     def call(self, operation: Literal["POST /v1/swarms/{name}/discoveries"], /, *, name: str | int, headers: Headers = ...) -> SwarmList: ...
     @overload
+    def call(self, operation: Literal["GET /v1/trash"], /, *, headers: Headers = ...) -> Trash: ...
+    @overload
+    def call(self, operation: Literal["DELETE /v1/trash/{id}"], /, *, id: str | int, headers: Headers = ...) -> None: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/trash/{id}/restore"], /, *, id: str | int, query: ServicesQuery = ..., headers: Headers = ...) -> Resource: ...
+    @overload
     def call(self, operation: Literal["PUT /v1/volumes/{name}/files"], /, *, name: str | int, body: Body = ..., headers: Headers = ...) -> None: ...
     @overload
     def call(self, operation: Literal["POST /v1/wires/{name}/values"], /, *, name: str | int, json: Any = ..., body: Body = ..., headers: Headers = ...) -> WireValue: ...
@@ -732,6 +752,8 @@ class Typed(Untyped):
     def get(self, plural: Literal["apps"], name: str) -> App: ...
     @overload
     def get(self, plural: Literal["automata"], name: str) -> Automaton: ...
+    @overload
+    def get(self, plural: Literal["backups"], name: str) -> Backup: ...
     @overload
     def get(self, plural: Literal["cells"], name: str) -> Cell: ...
     @overload
@@ -781,6 +803,8 @@ class Typed(Untyped):
     def list(self, plural: Literal["apps"], *, selector: str | None = None) -> builtins.list[App]: ...
     @overload
     def list(self, plural: Literal["automata"], *, selector: str | None = None) -> builtins.list[Automaton]: ...
+    @overload
+    def list(self, plural: Literal["backups"], *, selector: str | None = None) -> builtins.list[Backup]: ...
     @overload
     def list(self, plural: Literal["cells"], *, selector: str | None = None) -> builtins.list[Cell]: ...
     @overload

@@ -102,7 +102,7 @@ extension AgentService: DataKeeper {
     _ = try await fleet.agent(resource).adopt()
   }
 
-  private static func record(in folder: String) throws -> Kept.Agent? {
+  static func record(in folder: String) throws -> Kept.Agent? {
     Files.exists(folder + "/record") ? try Kept.Agent(serialized: Files.read(folder + "/record")) : nil
   }
 

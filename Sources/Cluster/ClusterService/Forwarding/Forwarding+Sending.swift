@@ -76,6 +76,15 @@ extension Forwarding: Relay {
     return try await send(relayed, request.body, to: peer(placed(resource).metadata.node ?? ""))
   }
 
+  func ask(_ node: String, _ request: HTTPRequest) async throws -> HTTPResponse {
+    let serving = try serving()
+    var relayed = RelayedRequest(request.head, from: HTTPPeer(loop: serving.group.next(), address: .loopback(port: 1)))
+    let caller = Caller(
+      user: NodeRecord.owner, expiresAt: .now() + .seconds(30 * 86_400), roles: [Caller.administrator])
+    relayed.authorized = serving.gateway.describe(caller)
+    return try await send(relayed, request.body, to: peer(node)) { true }
+  }
+
   func send(_ request: RelayedRequest, _ content: HTTPRequestBody, to peer: Peer, admission: Check? = nil)
     async throws -> HTTPResponse
   {

@@ -387,7 +387,7 @@ public struct ControlCore: Sendable {
         PortHolder(port: holder.port, key: entries[holder.workload]?.resource?.key)
       }, values: entry.references.reduce(into: [:]) { $0[$1] = values[$1] })
     var plan: Plan
-    if let hold = holds[uid] {
+    if let hold = holds[uid], hold.delaysDeletion || !resource.isDeleting {
       plan = entry.plan(view, under: hold)
     } else {
       plan = kinds[resource.kind].flatMap { entry.planForMissingData(view, $0) } ?? core.plan(view)

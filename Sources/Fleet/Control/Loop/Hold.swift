@@ -10,6 +10,7 @@ public struct Hold: Sendable, Equatable {
   /// workload has data, and its system stops it.
   public var removesWork: Bool
   public var message: String
+  var delaysDeletion = true
 
   public init(removesWork: Bool, message: String) { (self.removesWork, self.message) = (removesWork, message) }
 

@@ -119,7 +119,7 @@ spec:
             httpGet: {scheme: HTTPS, port: api, path: /healthz}
             timeoutSeconds: 10
           readinessProbe:
-            httpGet: {scheme: HTTPS, port: api, path: /readyz}
+            httpGet: {scheme: HTTPS, port: api, path: "/readyz?ignoreDisk=true"}
             periodSeconds: 5
             timeoutSeconds: 5
           resources: {{ toJson .Values.resources }}

@@ -43,7 +43,7 @@ actor NodeMoves {
     let entries = (try JSON.parse(Files.read(path, limit: 256 << 20)).arrayValue ?? []).map(HeldResource.init)
     let held = Dictionary(entries.map { ($0.uid, $0) }) { $1 }
     self.held = held
-    membership.initialHolds.withLock { $0 = held.mapValues(\.hold) }
+    membership.initialHolds.withLock { $0.merge(held.mapValues(\.hold)) { $1 } }
   }
 
   func reclaimArrivals(in state: String) async throws {

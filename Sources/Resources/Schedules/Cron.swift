@@ -2,7 +2,7 @@ import Calendar
 import Model
 
 /// The five fields of a crontab line, on a clock in no particular time zone.
-struct Cron: Sendable, Equatable {
+public struct Cron: Sendable, Equatable {
   /// The 29th of February falls on a given weekday at least once in 40 years.
   private static let searchDaysMax: Int64 = 41 * 366
 

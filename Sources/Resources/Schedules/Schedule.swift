@@ -2,7 +2,7 @@ import Calendar
 import Model
 
 /// The instants at which a job is due.
-enum Schedule: Sendable, Equatable {
+public enum Schedule: Sendable, Equatable {
   case cron(Cron, ZoneRule)
   /// At the multiples of an interval in Unix time.
   case every(seconds: Int64)
@@ -11,14 +11,14 @@ enum Schedule: Sendable, Equatable {
     "minute, hour, day of the month, month and day of the week, such as \"30 2 * * mon-fri\"; @hourly, @daily, "
     + "@midnight, @weekly, @monthly, @yearly, @annually; or an interval such as \"@every 90s\""
   /// Due times that are counted at once.
-  static let countMax: Int64 = 1000
+  public static let countMax: Int64 = 1000
 
   private static let shorthands = [
     "@hourly": "0 * * * *", "@daily": "0 0 * * *", "@midnight": "0 0 * * *", "@weekly": "0 0 * * 0",
     "@monthly": "0 0 1 * *", "@yearly": "0 0 1 1 *", "@annually": "0 0 1 1 *",
   ]
 
-  init(_ text: String, zone: ZoneRule) throws(APIError) {
+  public init(_ text: String, zone: ZoneRule) throws(APIError) {
     let words = text.lowercased().split(whereSeparator: \.isWhitespace)
     if words.first == "@every" {
       guard words.count == 2, let interval = Quantity.parse(String(words[1]), .duration), interval > 0,
@@ -41,7 +41,7 @@ enum Schedule: Sendable, Equatable {
 
   /// What is due in every hour follows real time when the clocks change. Other times are due once: when the clocks first
   /// show them, or jump past them.
-  func next(after time: Timestamp) -> Timestamp? {
+  public func next(after time: Timestamp) -> Timestamp? {
     let instant = time.milliseconds.flooredQuotient(1000)
     let next: Int64? =
       switch self {
@@ -67,7 +67,7 @@ enum Schedule: Sendable, Equatable {
   }
 
   /// The latest due time after `start` and up to `end`, by bisection: a year of missed minutes costs 35 steps.
-  func latest(after start: Timestamp, upTo end: Timestamp) -> Timestamp? {
+  public func latest(after start: Timestamp, upTo end: Timestamp) -> Timestamp? {
     guard var found = next(after: start), found <= end else { return nil }
     var high = end
     while found < high, let following = next(after: found), following <= high {
@@ -78,7 +78,7 @@ enum Schedule: Sendable, Equatable {
   }
 
   /// The number of due times after `start` and up to `end`; at most ``countMax``.
-  func count(after start: Timestamp, upTo end: Timestamp) -> Int64 {
+  public func count(after start: Timestamp, upTo end: Timestamp) -> Int64 {
     var (count, time) = (Int64(0), start)
     while count < Schedule.countMax, let due = next(after: time), due <= end { (count, time) = (count + 1, due) }
     return count
@@ -87,7 +87,7 @@ enum Schedule: Sendable, Equatable {
 
 extension ZoneRule {
   /// Such as `2027-03-28 03:00:00 +02:00`.
-  func text(_ time: Timestamp) -> String {
+  public func text(_ time: Timestamp) -> String {
     let seconds = offset(at: time.milliseconds.flooredQuotient(1000))
     let local = (time + .seconds(seconds)).description.prefix(19).replacing("T", with: " ")
     let difference = Timestamp(milliseconds: Int64(abs(seconds)) * 1000).description.dropFirst(11).prefix(5)

@@ -1,0 +1,46 @@
+import Control
+import JSON
+import Model
+import Store
+
+extension Gateway {
+  /// Declares a resource whose data a node already has under its uid, with the checks of a creation.
+  ///
+  /// - Parameter node: `nil` on a single machine.
+  public func redeclare(_ earlier: Resource, as name: String, on node: String?, by caller: Caller) async throws
+    -> Resource
+  {
+    let kind = try kinds.require(earlier.kind)
+    var resource = earlier
+    resource.metadata.name = name
+    resource.metadata.deletedAt = nil
+    resource.metadata.finalizers = kind.finalizers
+    resource.metadata.node = node
+    resource.status = .object([DataLocation.statusField: DataLocation(placing: resource.metadata).json])
+    try authorize(.apply, kind: kind.kind, name: name, by: caller)
+    // Under another name, other rules would decide who reads it.
+    if resource.key != earlier.key { try authorize(.exec, kind: kind.kind, name: earlier.metadata.name, by: caller) }
+    try kind.check(resource, previous: nil)
+    guard kind.keepsData(resource) else { throw APIError(.failedPrecondition, "\(kind.singular) \(name) has no data") }
+    try requireDeclaredLimits(resource, kind)
+    try authorize(resource, kind, previous: nil, by: caller)
+    if kind.approves { try await checkApproval(of: withoutApproval(resource), kind, previous: nil, by: caller) }
+    try await requireApproval(toRedeclare: resource, from: earlier.key, by: caller)
+    if let twin = try await store.all(kind: kind.kind).first(where: { $0.metadata.uid == resource.metadata.uid }) {
+      let state = twin.isDeleting ? "is still being deleted" : "is already back"
+      throw APIError(.conflict, "\(kind.singular) \(earlier.metadata.name) \(state)")
+    }
+    guard try await present(resource.key) == nil else {
+      throw APIError(.alreadyExists, "another \(kind.singular) is called \(name); delete it, or use --as NAME")
+    }
+    return try await commit([.require(resource.key, revision: 0), .mirror(resource)], by: caller).last?.resource
+      ?? resource
+  }
+
+  /// An approver may name itself, and does not exist yet.
+  private func withoutApproval(_ resource: Resource) -> Resource {
+    var resource = resource
+    resource.metadata.approval = nil
+    return resource
+  }
+}

@@ -1,0 +1,17 @@
+import ClusterAPI
+import MachineRuntime
+import Model
+
+extension MachineService: BackupParticipant {
+  public func files(of resource: Resource) async -> [String: String] {
+    await machines.fleet.path(of: resource.metadata.uid).map { ["machine": $0] } ?? [:]
+  }
+
+  public func retire(_ resource: Resource) async throws { _ = try await machines.fleet.halt(resource.metadata.uid) }
+
+  public func reassign(_ folder: String, to resource: Resource) throws {
+    try MachineFleet.reassign(folder + "/machine", to: resource.metadata.uid, name: resource.metadata.name)
+  }
+
+  public func scratchFiles(in folder: String) async -> [String] { await machines.fleet.scratchFiles(in: folder) }
+}

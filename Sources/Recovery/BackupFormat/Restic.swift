@@ -1,0 +1,158 @@
+import Bytes
+import Crypto
+import Glibc
+import JSON
+import Linux
+import Model
+import Node
+import Synchronization
+import System
+
+/// A repository of restic 0.14 or later.
+public struct Restic: Sendable {
+  public typealias Tell = @Sendable (String) -> Void
+
+  public var repository: String
+  /// With `RESTIC_PASSWORD`, and the credentials of the storage.
+  public var environment: [String: String]
+  /// For restic's `-o`.
+  public var options: [String]
+  public var cache: String?
+
+  public init(repository: String, environment: [String: String], options: [String]) {
+    self.repository = repository
+    self.environment = environment
+    self.options = options
+  }
+
+  public init(_ json: JSON) {
+    self.init(
+      repository: json["repository"].text, environment: json["environment"].texts, options: json["options"].words)
+  }
+
+  public var json: JSON {
+    ["repository": .string(repository), "environment": JSON(texts: environment), "options": JSON(texts: options)]
+  }
+
+  /// Those that a secret may set.
+  public static let variables = [
+    "RESTIC_PASSWORD", "AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN", "AWS_DEFAULT_REGION",
+  ]
+
+  /// A password as restic reads it from a file: without a byte order mark, and without white space around it.
+  public static func line(_ bytes: [UInt8], of name: String) throws(APIError) -> String {
+    var text = (String(validating: bytes, as: UTF8.self) ?? "").drop { $0.isWhitespace || $0 == "\u{FEFF}" }
+    while text.last?.isWhitespace == true { text.removeLast() }
+    guard !text.isEmpty, !text.utf8.contains(0) else {
+      throw APIError(.failedPrecondition, "\(name) is empty, or is not text in UTF-8")
+    }
+    return String(text)
+  }
+
+  public static func isRemote(_ repository: String) -> Bool { ["s3:", "sftp:"].contains(where: repository.hasPrefix) }
+
+  /// A worker has a repository of its own, and a password from which it cannot derive that of the control plane.
+  public func forWorker(_ name: String) -> Restic {
+    var own = self
+    own.repository += "/nodes/" + name
+    own.environment["RESTIC_PASSWORD"] = Hex.encode(
+      hmacSHA256(name.utf8, key: Secret(Array(environment["RESTIC_PASSWORD", default: ""].utf8))))
+    return own
+  }
+
+  /// Stores folders.
+  ///
+  /// - Returns: restic's summary, and the paths that it could not read.
+  public func store(_ words: [String], as activity: String, _ tell: @escaping Tell) async throws -> (
+    summary: JSON, unread: [String]
+  ) {
+    // Status 3: some files could not be read.
+    let lines = try await run(["backup", "--json"] + words, accepting: 3) { status in
+      tell("\(activity): \(status["bytes_done"].whole >> 20) of \(status["total_bytes"].whole >> 20) MiB")
+    }
+    guard let summary = lines.last(where: { $0["snapshot_id"] != nil }) else {
+      throw APIError(.unavailable, "restic has made no snapshot")
+    }
+    return (summary, lines.filter { $0["message_type"] == "error" }.map { $0["item"].text })
+  }
+
+  /// Cancelling the task interrupts restic, which then removes its lock.
+  ///
+  /// - Returns: the lines of JSON that it has printed, except for those about its progress.
+  @discardableResult
+  public func run(
+    _ words: [String], accepting accepted: Int32 = 0, progress: @escaping @Sendable (JSON) -> Void = { _ in }
+  ) async throws -> [JSON] {
+    guard let program = ChildProgram.path("restic") else {
+      throw APIError(.failedPrecondition, "restic is not installed: apt install restic")
+    }
+    let command =
+      [
+        "setpriv", "--pdeathsig", "INT", program, "--repo=" + repository,
+        cache.map { "--cache-dir=" + $0 } ?? "--no-cache",
+      ]
+      + options.map { "--option=" + $0 } + words
+    let home = getpwuid(geteuid()).map { String(cString: $0.pointee.pw_dir) } ?? "/"
+    let variables = ["PATH": "/usr/local/bin:/usr/bin:/bin", "HOME": home, "RESTIC_PROGRESS_FPS": "1"].merging(
+      environment
+    ) { $1 }
+    return try await Cancellation.onThread { cancellation in
+      let child = try ChildProgram(command, environment: variables)
+      var lines: [JSON] = []
+      var errors: [String] = []
+      var interruptedAt: ContinuousClock.Instant?
+      let exit = child.finish { line, isError in
+        if let json = try? JSON.parse(line, limits: JSONLimits(depthMax: 128, sizeMax: 1 << 30)) {
+          if json["message_type"] == "status" { progress(json) } else { lines.append(json) }
+          if let message = json["message"]?.stringValue, isError { errors.append(message) }
+        } else if isError, !line.isEmpty {
+          errors = errors.suffix(5) + [String(decoding: line.prefix(400), as: UTF8.self)]
+        }
+      } meanwhile: {
+        guard cancellation.isRequested else { return }
+        if interruptedAt == nil { child.send(signal: SIGINT) }
+        interruptedAt = interruptedAt ?? .now
+        if let interruptedAt, .now - interruptedAt > .seconds(3) { child.send(signal: SIGKILL) }
+      }
+      try cancellation.check()
+      // Files that were skipped must be known by name.
+      guard exit == .code(0) || exit == .code(accepted) && lines.contains(where: { $0["message_type"] == "error" })
+      else {
+        throw APIError(
+          .unavailable, "restic \(words[0]): \(errors.isEmpty ? "it was killed" : errors.joined(separator: " "))")
+      }
+      return lines
+    }
+  }
+}
+
+/// Tells work that blocks that its task has been cancelled.
+public final class Cancellation: Sendable {
+  private let flag = Atomic(false)
+
+  public var isRequested: Bool { flag.load(ordering: .relaxed) }
+  public func check() throws { if isRequested { throw CancellationError() } }
+
+  public static func onThread<Value: Sendable>(_ work: @escaping @Sendable (Cancellation) throws -> Value) async throws
+    -> Value
+  {
+    try Task.checkCancellation()
+    let cancellation = Cancellation()
+    return try await withTaskCancellationHandler {
+      try await Thread.attempt(name: "backup") { try work(cancellation) }
+    } onCancel: {
+      cancellation.flag.store(true, ordering: .relaxed)
+    }
+  }
+}
+
+extension JSON {
+  public init(texts: some Sequence<String>) { self = .array(texts.map(JSON.string)) }
+  init(texts: [String: String]) { self = .object(JSONObject(texts.map { ($0.key, .string($0.value)) })) }
+}
+
+extension JSON? {
+  var texts: [String: String] {
+    (self?.objectValue?.members ?? []).reduce(into: [:]) { $0[$1.name] = $1.value.stringValue }
+  }
+}

@@ -1,0 +1,106 @@
+import Archive
+import Glibc
+import Model
+import Node
+import Store
+import System
+
+/// Restores the whole state folder of a node while no daemon runs. Nothing in it changes until all has been downloaded.
+public struct StateRestore: Sendable {
+  private let state: String
+
+  public init(state: String) { self.state = state }
+
+  public var work: String { state + "/restoring" }
+  private var assembled: String { work + "/state" }
+  private var mark: String { state + "/restore-unfinished" }
+
+  /// What has no data: it is neither backed up nor replaced.
+  public static func isTransient(_ name: String) -> Bool {
+    ["run", "restoring", "restore-unfinished", "lost+found", "aetherd.yaml", DiskReserve.fileName].contains(name)
+      || name.hasPrefix("replaced-")
+  }
+
+  public static func refuseUnfinished(in state: String) throws {
+    guard Files.exists(StateRestore(state: state).mark) else { return }
+    throw APIError(
+      .failedPrecondition, "a restore into \(state) was interrupted; run `aetherd restore` again, with --replace")
+  }
+
+  /// The names of what a restore would move aside. Empty folders may be the mount points of disks, and stay.
+  public func existing() throws -> [String] {
+    try Files.names(in: state).filter {
+      try !Self.isTransient($0) && (!Files.isDirectory("\(state)/\($0)") || !contents("\(state)/\($0)").isEmpty)
+    }
+  }
+
+  private func contents(_ folder: String) throws -> [String] {
+    try Files.names(in: folder).filter { $0 != "lost+found" }
+  }
+
+  /// Puts the state together in ``work``. Blocks.
+  ///
+  /// - Returns: the number of resources.
+  public func prepare(_ download: Download) throws -> Int {
+    try Files.rename(download.staging + "/files", to: assembled)
+    let folders = download.manifest.folders.enumerated().map { (folder: $1, place: "\(work)/\($0)") }
+    for (folder, place) in folders { try download.assemble(folder, at: place) }
+    for (folder, place) in folders.reversed() { try Files.rename(place, to: "\(assembled)/\(folder.path)") }
+    for path in download.manifest.omitted { try FileTree.remove("\(assembled)/\(path)") }
+    return try ResourceStore.restore(from: download.staging + "/store", to: assembled + "/store").resources
+  }
+
+  /// Moves the prepared state into place. Blocks.
+  ///
+  /// - Returns: the folder with what was there before, if anything was.
+  public func commit(_ download: Download, configuration: String) throws -> String? {
+    let aside = "\(state)/replaced-\(Timestamp.now().milliseconds)"
+    try Files.replace(mark, with: [], durable: true)
+    for name in try existing() { try move(name, from: state, to: aside, keepsFolder: true) }
+    for name in try Files.names(in: assembled) { try move(name, from: assembled, to: state, keepsFolder: false) }
+    try restore(configuration: configuration, from: download.staging, aside: aside)
+    try FileTree.remove(work)
+    for name in try existing() where Files.isDirectory("\(state)/\(name)") {
+      try FileTree.syncFileSystem(of: "\(state)/\(name)")
+    }
+    try Files.removeTree(mark)
+    try Files.sync(directory: state)
+    return Files.exists(aside) ? aside : nil
+  }
+
+  /// The standard folder of the configuration also has the files that it names. Another one could be anything.
+  public func folder(ofConfiguration file: String) -> String? {
+    ["/etc/aether/aetherd.yaml", "/.config/aether/aetherd.yaml"].contains(where: file.hasSuffix)
+      ? ResourceName.parent(file) : nil
+  }
+
+  private func restore(configuration: String, from staging: String, aside: String) throws {
+    func replace(_ target: String, by name: String) throws {
+      guard Files.exists("\(staging)/\(name)") else { return }
+      if Files.exists(target) {
+        try Files.makeDirectories(aside, mode: 0o700)
+        try SystemProgram.run(["cp", "-aT", target, "\(aside)/\(name)"], input: .open("/dev/null"))
+      }
+      try Files.makeDirectories((ResourceName.parent(target) ?? ".") + "/", mode: 0o755)
+      try SystemProgram.run(
+        ["cp", "-aT", "--remove-destination", "\(staging)/\(name)", target], input: .open("/dev/null"))
+      try SystemProgram.run(["sync", "-f", target], input: .open("/dev/null"))
+    }
+    try replace(configuration, by: "aetherd.yaml")
+    try Files.removeTree(staging + "/configuration/aetherd.yaml")
+    if let folder = folder(ofConfiguration: configuration) { try replace(Files.resolved(folder), by: "configuration") }
+  }
+
+  /// For a mount point, or a link to a folder on another disk, the contents move.
+  private func move(_ name: String, from source: String, to target: String, keepsFolder: Bool) throws {
+    try Files.makeDirectories(target, mode: 0o700)
+    let old = "\(source)/\(name)"
+    let new = "\(target)/\(name)"
+    let isLink = Files.resolved(old) != "\(Files.resolved(source))/\(name)"
+    if !(keepsFolder && isLink && Files.isDirectory(old)), rename(old, new) == 0 { return }
+    try Files.makeDirectories(new, mode: 0o700)
+    // One call, so that hard links stay.
+    let entries = try contents(old).map { "\(old)/\($0)" }
+    if !entries.isEmpty { try SystemProgram.run(["mv", "-t", new] + entries, input: .open("/dev/null")) }
+  }
+}

@@ -1,0 +1,258 @@
+import Archive
+import BackupFormat
+import ClusterAPI
+import Control
+import Gateway
+import Glibc
+import JSON
+import Model
+import Node
+import Store
+import System
+
+/// One backup of this node's state folder while its workloads run (docs/internals/backups.md).
+struct Capture: Sendable {
+  /// Staged files are uploaded when they exceed this.
+  private static let stagedBytesMax = 1 << 30
+  private static let attemptsMax = 5
+
+  private let layout: StateLayout
+  private let restic: Restic
+  private let pauseLimit: Duration
+  private let arguments: @Sendable (Snapshot.Role) -> [String]
+  private let tell: Restic.Tell
+  /// Times of files lag behind the clock.
+  private let since = Int(SystemClock.wall / 1_000_000_000) - 2
+  private let clockOffset = SystemClock.wall - SystemClock.monotonic
+  /// The absolute paths that the base snapshot lacks, and the folders that it has.
+  private var lacking: Set<String> = []
+  private var based: Set<String> = []
+  private var archived: Set<String> = []
+  private var stagedCount = 0
+  private(set) var manifest = Manifest()
+  private(set) var addedBytes: Int64 = 0
+  private(set) var longestPause = Duration.zero
+
+  private var staging: String { layout.own + "/staging" }
+
+  /// - Parameter arguments: restic's options for a snapshot.
+  init(
+    _ layout: StateLayout, _ restic: Restic, pauseLimit: Duration,
+    arguments: @escaping @Sendable (Snapshot.Role) -> [String], tell: @escaping Restic.Tell
+  ) {
+    self.layout = layout
+    self.restic = restic
+    self.pauseLimit = pauseLimit
+    self.arguments = arguments
+    self.tell = tell
+  }
+
+  /// - Parameters:
+  ///   - parent: the base snapshot of the last complete backup.
+  ///   - problems: what has already failed.
+  mutating func run(parent: String?, problems: [String]) async throws {
+    try emptyStaging()
+    defer { try? FileTree.remove(staging) }
+    try await storeBase(parent: parent)
+    // Before the data, so that the backup declares nothing whose data it lacks.
+    try await layout.context.store.backup(to: staging + "/store")
+    let (resources, missing) = try await layout.resources()
+    manifest.resources = resources
+    manifest.problems = problems + missing.map { "the data of \($0) is missing" }
+    let groups = await layout.groups(of: resources)
+    for group in groups { try await copy(group) }
+    let inner = groups.flatMap(\.folders)
+    for name in try layout.folders() {
+      try await copy(StateLayout.Group(title: "folder " + name, folders: [name], isRest: true), without: inner)
+    }
+    try await layout.copyFiles(to: staging)
+    guard SystemClock.wall - SystemClock.monotonic > clockOffset - 1_000_000_000 else {
+      throw APIError(.unavailable, "the clock was set back, so that changed files cannot be found; run it again")
+    }
+    try Files.replace("\(staging)/\(Manifest.fileName)", with: manifest.json.bytes(), mode: 0o600)
+    try await upload(manifest.problems.isEmpty ? .complete : .incomplete)
+  }
+
+  // MARK: While workloads run
+
+  private mutating func storeBase(parent: String?) async throws {
+    for name in try layout.folders() {
+      tell("scanning " + name)
+      let source = layout.source(name)
+      let skipped = try await layout.skipped(in: name)
+      based.insert(source)
+      lacking.formUnion(skipped.map { Self.nameable(Array($0.bytes), in: source) })
+      lacking.formUnion(try await Cancellation.onThread { try Self.scan(source, without: skipped, $0) })
+    }
+    let excluded = layout.own + "/excluded"
+    try Files.replace(
+      excluded, with: Array(lacking.map { Download.pattern($0).replacing("$", with: "$$") + "\n" }.joined().utf8))
+    let options = ["--exclude-file=" + excluded, parent.map { "--parent=" + $0 } ?? "--force"]
+    let (summary, unread) = try await restic.store(arguments(.base) + options + based.sorted(), as: "reading", tell)
+    for path in unread {
+      let sources = based.filter { path.hasPrefix($0 + "/") }
+      lacking.formUnion(
+        sources.isEmpty
+          ? based : Set(sources.map { Self.nameable(Array(path.utf8.dropFirst($0.utf8.count + 1)), in: $0) }))
+    }
+    note(summary)
+  }
+
+  /// Syncs the file systems of a folder.
+  ///
+  /// - Returns: what restic must not read.
+  private static func scan(_ source: String, without skipped: Set<TreePath>, _ cancellation: Cancellation) throws
+    -> Set<String>
+  {
+    var found: Set<String> = []
+    var synced: Set<dev_t> = []
+    try FolderArchive.walk(source) { path, status, folder in
+      try cancellation.check()
+      if skipped.contains(path) { return false }
+      if status.st_mode & S_IFMT == S_IFREG, synced.insert(status.st_dev).inserted {
+        try FileTree.syncFileSystem(of: "/proc/self/fd/\(folder)/.")
+      }
+      // One workload's files must not fail the whole backup: what is wrong with them shows when they are copied.
+      let isUnreadable =
+        status.st_mode & S_IFMT == S_IFDIR && path.withName { faccessat(folder, $0, R_OK | X_OK, 0) } != 0
+      guard
+        isUnreadable || path.depth >= 256 || path.bytes.count >= 3000 || Changes.needsArchive(path, status, in: folder)
+      else { return true }
+      found.insert(nameable(Array(path.bytes), in: source))
+      return false
+    }
+    return found
+  }
+
+  /// The path itself, or the nearest folder above it that a line of restic's exclude file names exactly.
+  private static func nameable(_ path: [UInt8], in source: String) -> String {
+    let parts = path.split(separator: UInt8(ascii: "/")).prefix { part in
+      part.allSatisfy { (0x20...0x7E).contains($0) && $0 != UInt8(ascii: "\\") } && part.last != 0x20
+    }
+    return ([source] + parts.map { String(decoding: $0, as: UTF8.self) }).joined(separator: "/")
+  }
+
+  // MARK: While they are frozen
+
+  /// Notes a failure in the manifest, and goes on.
+  private mutating func copy(_ group: StateLayout.Group, without inner: [String] = []) async throws {
+    tell("copying the changes of " + group.title)
+    let names = group.folders.indices.map { "changes-\(stagedCount + $0)" }
+    stagedCount += names.count
+    for attempt in 1...Self.attemptsMax {
+      do {
+        let (folders, isStable) = try await copyOnce(group, as: names, without: inner)
+        guard isStable || attempt == Self.attemptsMax else { continue }
+        if !isStable { manifest.warnings.append("the files of \(group.title) kept changing, and may not fit together") }
+        manifest.folders += folders
+        break
+      } catch {
+        try Task.checkCancellation()
+        // Unless it is over a limit, a file may have been removed or replaced while it was read.
+        guard error is APIError || attempt == Self.attemptsMax else { continue }
+        manifest.problems.append("\(group.title): \(error.message)")
+        // Data that may be inconsistent must not be used unnoticed. The daemon's own files are only older.
+        if group.isRest {
+          manifest.folders += group.folders.map { Manifest.Folder(path: $0, source: layout.source($0)) }.filter {
+            based.contains($0.source)
+          }
+        } else {
+          manifest.omitted += group.folders
+        }
+        break
+      }
+    }
+    let staged = try Files.names(in: staging).reduce(0) { sum, name in
+      var status = stat()
+      return stat("\(staging)/\(name)", &status) == 0 ? sum + status.st_size : sum
+    }
+    if staged > Self.stagedBytesMax { try await upload(.changes) }
+  }
+
+  /// - Returns: also whether all files are from one moment.
+  private mutating func copyOnce(_ group: StateLayout.Group, as names: [String], without inner: [String]) async throws
+    -> (folders: [Manifest.Folder], isStable: Bool)
+  {
+    // One may have been deleted meanwhile.
+    var folders = group.folders.map { Manifest.Folder(path: $0, source: layout.source($0)) }.filter {
+      Files.exists($0.source)
+    }
+    let all = try await changes(of: folders, without: inner)
+    guard
+      try await Cancellation.onThread({ cancellation in
+        try all.contains { try $0.survey(check: cancellation.check).exist }
+      })
+    else {
+      return (folders, true)
+    }
+    let writers = group.isRest ? [] : await layout.controlGroups(writingTo: folders.map(\.source))
+    let start = ContinuousClock.now
+    defer { if !writers.isEmpty { longestPause = max(longestPause, .now - start) } }
+    let (shared, isStable) = try await Cancellation.onThread { [staging, archived, pauseLimit] cancellation in
+      func check() throws {
+        try cancellation.check()
+        guard !writers.isEmpty, .now - start > pauseLimit else { return }
+        throw APIError(
+          .requestTimeout, "copying its changes takes longer than spec.pauseLimit (\(pauseLimit)); raise that")
+      }
+      let freeze = try Freeze(writers)
+      defer { freeze.thaw() }
+      do {
+        let written = try zip(all, names).map { try $0.write(as: $1, in: staging, archived: archived, check: check) }
+        // The daemon's own files are replaced at once or appended to, and need not be from one moment.
+        return (
+          written.map(\.shared), try group.isRest || all.map { try $0.survey(check: check).hash } == written.map(\.hash)
+        )
+      } catch {
+        try check()
+        throw error
+      }
+    }
+    for index in folders.indices {
+      folders[index].changes = names[index]
+      folders[index].shared = shared[index].sorted()
+      archived.formUnion(shared[index])
+    }
+    guard !group.isRest else { return (folders, true) }
+    // A machine may have hibernated, and then needs its memory.
+    let skipped = try await changes(of: folders, without: inner).map(\.skipped)
+    return (folders, isStable && skipped == all.map(\.skipped))
+  }
+
+  private func changes(of folders: [Manifest.Folder], without inner: [String]) async throws -> [Changes] {
+    var all: [Changes] = []
+    for folder in folders {
+      var changes = Changes(source: folder.source, since: since)
+      changes.skipped = try await layout.skipped(in: folder.path).union(inner.below(folder.path))
+      changes.lacking = lacking.below(folder.source).filter { !$0.lineage.contains(where: changes.skipped.contains) }
+      changes.fixedDepth = folder.path.contains("/") ? 0 : 1
+      let lineage = sequence(first: folder.path, next: ResourceName.parent).map(layout.source)
+      let mayBeRenamed = zip(lineage, lineage.dropFirst()).contains { changes.hasChanged($0) && changes.hasChanged($1) }
+      let isInBase =
+        based.contains { (folder.source + "/").hasPrefix($0 + "/") } && !lineage.contains(where: lacking.contains)
+      if mayBeRenamed || !isInBase { changes.lacking.insert(.top) }
+      all.append(changes)
+    }
+    return all
+  }
+
+  // MARK: Staged files
+
+  private mutating func upload(_ role: Snapshot.Role) async throws {
+    let (summary, unread) = try await restic.store(
+      arguments(role) + ["--force", Files.resolved(staging)], as: "uploading changes", tell)
+    if let path = unread.first { throw APIError(.unavailable, "restic could not read \(path)") }
+    note(summary)
+    try emptyStaging()
+  }
+
+  private mutating func note(_ summary: JSON) {
+    manifest.snapshots.append(summary["snapshot_id"].text)
+    addedBytes += summary["data_added"].whole
+  }
+
+  private func emptyStaging() throws {
+    try FileTree.remove(staging)
+    try Files.makeDirectories(staging, mode: 0o700)
+  }
+}

@@ -1,0 +1,90 @@
+import Bytes
+import ClusterAPI
+import Gateway
+import HTTP
+import HTTPServer
+import JSON
+import Model
+import Net
+import Store
+import Synchronization
+
+/// Commands that run in a workload before and after a backup, as with `aether exec`.
+struct Hook: Sendable {
+  /// A cell, a deployment, a pod, or `POD/CONTAINER`.
+  let target: String
+  let owner: String?
+  let before: [String]
+  let after: [String]
+  private let timeout: Duration
+
+  init(_ json: JSON, path: String) throws(APIError) {
+    target = json["in"].text
+    owner = json["owner"]?.stringValue
+    before = json["before"].words
+    after = json["after"].words
+    timeout = try json.time("timeout", at: path)
+    guard ResourceName.isValid(target) else {
+      throw .invalid(path + ".in", "is \"\(target.prefix(80))\"", accepted: ResourceName.accepted)
+    }
+    guard before + after != [] else { throw .invalid(path, "has no command", accepted: "before, after, or both") }
+  }
+
+  func run(_ command: [String], of backup: Resource, _ gateway: Gateway, on loop: EventLoop) async throws {
+    guard !command.isEmpty else { return }
+    do {
+      try await withThrowingTaskGroup { group in
+        group.addTask(executorPreference: loop) {
+          try await exec(command, owner: owner ?? backup.metadata.owner, gateway, loop)
+        }
+        group.addTask {
+          try await Task.sleep(for: timeout)
+          throw APIError(.requestTimeout, "it did not end within \(timeout)")
+        }
+        defer { group.cancelAll() }
+        try await group.next()
+      }
+    } catch { throw APIError(.failedPrecondition, "hook \(command[0]) in \(target): \(error.message)") }
+  }
+
+  private func exec(_ command: [String], owner: String, _ gateway: Gateway, _ loop: EventLoop) async throws {
+    func encoded(_ text: String) -> String { text.utf8.map { "%" + Hex.encode([$0]) }.joined() }
+    let name = try cell(among: await gateway.store.all(kind: "Cell", owner: owner))
+    let head = HTTPRequestHead(
+      method: .post, path: "/v1/cells/\(name.replacing("/", with: "%2F"))/exec",
+      query: command.map { "command=" + encoded($0) }.joined(separator: "&"),
+      headers: ["accept": "application/x-ndjson"])
+    let caller = Caller(user: owner, expiresAt: .now() + timeout, roles: [Caller.administrator])
+    let response = try await gateway.router().respond(
+      to: HTTPRequest(head: head), from: HTTPPeer(loop: loop, address: .unix("backup")), admission: .session { caller })
+    let errors = Mutex<[UInt8]>([])
+    let exit = try await response.readLines { line in
+      errors.withLock { $0 = ($0 + ((try? Base64.decode(line["stderr"].text)) ?? [])).suffix(300) }
+    }
+    guard exit["code"] != 0 else { return }
+    let text = String(decoding: errors.withLock { $0 }, as: UTF8.self).split(whereSeparator: \.isNewline).joined(
+      separator: " ")
+    throw APIError(
+      .failedPrecondition,
+      (exit["code"].map { "exit status \($0.text())" } ?? "it was killed") + (text.isEmpty ? "" : ": " + text))
+  }
+
+  /// Of several replicas, the first.
+  private func cell(among cells: [Resource]) throws -> String {
+    let running = cells.filter { !$0.isDeleting && ["Running", "Degraded"].contains($0.phase) }.map(\.metadata)
+    if let cell = running.first(where: { $0.name == target || $0.labels["aether/deployment"] == target }) {
+      return cell.name
+    }
+    let containers = running.filter { cell in
+      guard let container = cell.labels["aether/container"],
+        let pod = ResourceName.parent(cell.name).flatMap(ResourceName.parent)
+      else { return false }
+      return target == pod || target == "\(pod)/\(container)"
+    }
+    guard let first = containers.first else { throw APIError(.notFound, "no such workload is running") }
+    guard Set(containers.map { $0.labels["aether/container"] }).count == 1 else {
+      throw APIError(.invalid, "the pod has several containers; write \(target)/CONTAINER")
+    }
+    return first.name
+  }
+}

@@ -1,0 +1,188 @@
+import Archive
+import BackupFormat
+import ClusterAPI
+import Control
+import Gateway
+import Glibc
+import JSON
+import Model
+import Store
+import System
+import TrashService
+
+/// What a node does with its repository when the leader asks. Requests have `restic`, `spec` and `plan`.
+actor NodeBackups {
+  private let layout: StateLayout
+  private let trash: Trash?
+  /// restic's name for this node.
+  private let host: String
+  private var isBusy = false
+
+  init(_ context: ServiceContext) {
+    layout = StateLayout(context)
+    trash = context.service(TrashService.self)?.trash
+    host = context.membership.node ?? (try? Files.text("/proc/sys/kernel/hostname")) ?? "localhost"
+  }
+
+  private func restic(_ request: JSON) throws -> Restic {
+    var restic = Restic(request["restic"] ?? .null)
+    try Files.makeDirectories(layout.own, mode: 0o700)
+    restic.cache = layout.own + "/cache"
+    guard !Restic.isRemote(restic.repository) else { return restic }
+    let inside = Set(try (layout.folders() + ["."]).map(layout.source))
+    guard
+      !sequence(first: restic.repository, next: ResourceName.parent).contains(where: {
+        inside.contains(Files.resolved($0))
+      })
+    else {
+      throw APIError.invalid("spec.repository", "is in the daemon's state folder", accepted: "a folder on another disk")
+    }
+    return restic
+  }
+
+  /// One at a time: they share folders, and a repository that is being pruned cannot be read.
+  private func exclusively(_ tell: NodeCall.Tell, _ work: () async throws -> JSON) async throws -> JSON {
+    if isBusy { tell("waiting for another backup or restore") }
+    while isBusy { try await Task.sleep(for: .milliseconds(200)) }
+    isBusy = true
+    defer { isBusy = false }
+    return try await work()
+  }
+
+  /// A single machine also has those from before it was restored under another host name.
+  private func ownSnapshots(_ restic: Restic, _ request: JSON) async throws -> [Snapshot] {
+    try await restic.snapshots().filter {
+      $0.host == host || layout.context.membership.node == nil && $0.plan == request["plan"].text
+    }
+  }
+
+  // MARK: Backing up
+
+  /// The request also has `run`, `problems`, and `creates`: whether a missing repository is created.
+  func backUp(_ request: JSON, _ tell: @escaping NodeCall.Tell) async throws -> JSON {
+    try await exclusively(tell) {
+      let restic = try restic(request)
+      let spec = try BackupSpec(request["spec"] ?? .null)
+      let plan = request["plan"].text
+      tell("opening the repository")
+      let earlier = try await open(restic, creates: request["creates"] == true).filter {
+        $0.plan == plan && $0.host == host
+      }
+      let lastRun = earlier.last { $0.role == .complete }?.run
+      var capture = Capture(
+        layout, restic, pauseLimit: spec.pauseLimit,
+        arguments: { [host] in ["--host=" + host, "--tag=" + Snapshot.tags(plan: plan, run: request["run"].text, $0)] },
+        tell: tell)
+      try await capture.run(
+        parent: earlier.last { $0.run == lastRun && $0.role == .base }?.id, problems: request["problems"].words)
+      var problems = capture.manifest.problems
+      do {
+        try await verify(restic, percent: spec.verifiedPercent, tell)
+        // Old backups may have what this one lacks.
+        if problems.isEmpty, !earlier.isEmpty { try await prune(earlier, plan: plan, spec, restic, tell) }
+      } catch { problems.append(error.message) }
+      return [
+        "problems": JSON(texts: problems), "warnings": JSON(texts: capture.manifest.warnings),
+        "addedBytes": .integer(capture.addedBytes),
+        "pauseMilliseconds": .integer(Int64(capture.longestPause / .milliseconds(1))),
+      ]
+    }
+  }
+
+  private func open(_ restic: Restic, creates: Bool) async throws -> [Snapshot] {
+    do {
+      let snapshots = try await restic.snapshots()
+      // Only the locks of processes that have ended.
+      try await restic.run(["unlock"])
+      return snapshots
+    } catch {
+      guard error.message.contains("Is there a repository") else { throw error }
+      guard creates else {
+        throw APIError(
+          .unavailable,
+          "the repository has been used before, and is not created again (`restic init` does that): \(error.message)")
+      }
+      try await restic.run(["init"])
+      return []
+    }
+  }
+
+  private func prune(_ earlier: [Snapshot], plan: String, _ spec: BackupSpec, _ restic: Restic, _ tell: NodeCall.Tell)
+    async throws
+  {
+    tell("removing old backups")
+    let selection = ["--host=" + host, "--tag=plan=\(plan),role=complete", "--group-by=host"]
+    let groups = try await restic.run(["forget", "--dry-run", "--json"] + selection + spec.retention).last.items
+    let kept = Set(groups.flatMap { $0["keep"].items }.compactMap(Snapshot.init).map(\.run))
+    guard !kept.isEmpty else { throw APIError(.unavailable, "restic would keep no backup; nothing is removed") }
+    let old = earlier.filter { !kept.contains($0.run) }
+    // Manifests go first, so that no backup is listed whose parts are gone.
+    for hasManifest in [true, false] {
+      let ids = old.filter { $0.hasManifest == hasManifest }.map(\.id)
+      if !ids.isEmpty { try await restic.run(["forget"] + (hasManifest ? [] : ["--prune"]) + ids) }
+    }
+  }
+
+  private func verify(_ restic: Restic, percent: Int64, _ tell: NodeCall.Tell) async throws {
+    tell("verifying the repository")
+    try await restic.run(
+      ["check"] + (percent == 0 ? [] : [percent == 100 ? "--read-data" : "--read-data-subset=\(percent)%"]))
+  }
+
+  // MARK: Reading
+
+  func verify(_ request: JSON, _ tell: @escaping NodeCall.Tell) async throws -> JSON {
+    try await exclusively(tell) {
+      _ = try await open(restic(request), creates: false)
+      try await verify(restic(request), percent: 100, tell)
+      return true
+    }
+  }
+
+  func list(_ request: JSON) async throws -> JSON {
+    .array(
+      try await ownSnapshots(restic(request), request).filter(\.hasManifest).map {
+        ["id": .string($0.run), "complete": .bool($0.role == .complete)]
+      })
+  }
+
+  /// Puts a copy of one resource into the trash, under a new uid. The request also has `kind`, `name`, `owner`, `as`, `from`.
+  ///
+  /// - Returns: the copy's resource, with the original's name.
+  func fetch(_ request: JSON, _ tell: @escaping NodeCall.Tell) async throws -> JSON {
+    let key = ResourceKey(owner: request["owner"].text, kind: request["kind"].text, name: request["name"].text)
+    guard let owner = layout.owners[key.kind], let trash else { throw APIError(.invalid, "a \(key.kind) has no data") }
+    return try await exclusively(tell) {
+      let restic = try restic(request)
+      // The next daemon erases a folder of that name.
+      let work = owner.trash + "/download.erasing"
+      try await Thread.attempt(name: "backup") { try FileTree.remove(work) }
+      defer { try? FileTree.remove(work) }
+      let download = try await Download(
+        restic, run: request["from"]?.stringValue, among: ownSnapshots(restic, request), into: work + "/download")
+      let folders = Dictionary(download.manifest.folders.map { ($0.path, $0) }) { $1 }
+      guard let held = download.manifest.resources.first(where: { $0.resource.key == key }),
+        case let parts = held.files.compactMapValues({ folders[$0] }), parts.count == held.files.count
+      else {
+        throw APIError(
+          .notFound,
+          "backup \(download.snapshot.run) of \(host) has no \(key.kind.lowercased()) \(key.name) of \(key.owner); see --from, --node and --of"
+        )
+      }
+      try await download.fetch(Array(parts.values), tell)
+      tell("unpacking")
+      try await Thread.attempt(name: "backup") {
+        for (name, part) in parts { try download.assemble(part, at: "\(work)/data/\(name)") }
+      }
+      var resource = held.resource
+      resource.metadata.uid = StoreOptions.randomUID()
+      resource.metadata.createdAt = .now()
+      var copy = resource
+      copy.metadata.name = request["as"].text
+      try await owner.reassign(work + "/data", to: copy)
+      try await Thread.attempt(name: "backup") { try FileTree.syncFileSystem(of: work) }
+      try await trash.put(work + "/data", for: resource)
+      return resource.json
+    }
+  }
+}

@@ -1,0 +1,156 @@
+import BackupFormat
+import ClusterAPI
+import Control
+import Gateway
+import JSON
+import Logging
+import Model
+import Net
+import Store
+import Synchronization
+
+/// Starts the backups that are due or asked for, and writes their statuses. Runs on the leader.
+actor Runner {
+  private final class Activity: Sendable { let text = Mutex("starting") }
+
+  private let nodes: Nodes
+  private let gateway: Gateway
+  private let loop: EventLoop
+  private let logger = Logger("backup")
+  /// By uid. They are ahead of the store while that cannot be written.
+  private var histories: [String: BackupHistory] = [:]
+  private var running: [String: (task: Task<BackupHistory.Run, Never>, activity: Activity)] = [:]
+  private var lastReview: Task<Bool, Never>?
+  private var isStopped = false
+
+  init(_ nodes: Nodes, _ gateway: Gateway, loop: EventLoop) {
+    self.nodes = nodes
+    self.gateway = gateway
+    self.loop = loop
+  }
+
+  /// Until the task is cancelled.
+  func run() async {
+    while !Task.isCancelled {
+      let revision = gateway.store.revision
+      let hasBackups = await review()
+      await withThrowingTaskGroup { [store = gateway.store] group in
+        if hasBackups { group.addTask { try await Task.sleep(for: .seconds(5)) } }
+        group.addTask {
+          for try await change in try store.changes(since: revision, filter: ChangeFilter(kind: BackupSpec.kind))
+          where change.resource.observedGeneration != change.resource.metadata.generation { return }
+        }
+        if case .failure = await group.nextResult() { try? await Task.sleep(for: .seconds(1)) }
+        group.cancelAll()
+      }
+    }
+    isStopped = true
+    for (task, _) in running.values { task.cancel() }
+    for (task, _) in running.values { _ = await task.value }
+  }
+
+  /// One after the other, so that no status overtakes a later one.
+  ///
+  /// - Returns: false if there are no backups.
+  @discardableResult
+  private func review() async -> Bool {
+    let task = Task { [lastReview] in
+      _ = await lastReview?.value
+      guard let backups = try? await gateway.store.all(kind: BackupSpec.kind) else { return true }
+      for backup in backups {
+        do { try await review(backup) } catch {
+          logger.warning("cannot update a backup", ["resource": .init(backup.key), "error": .string(error.message)])
+        }
+      }
+      return !backups.isEmpty
+    }
+    lastReview = task
+    return await task.value
+  }
+
+  private func review(_ backup: Resource) async throws {
+    let uid = backup.metadata.uid
+    guard !backup.isDeleting else {
+      running[uid]?.task.cancel()
+      histories[uid] = nil
+      try await gateway.store.removeFinalizer(backup.key, KindDefinition.nodeFinalizer, uid: uid)
+      return
+    }
+    let spec = try BackupSpec(backup.spec)
+    var history = histories[uid] ?? BackupHistory(status: backup.status)
+    let now = Timestamp.now()
+    if running[uid] == nil, !isStopped, let due = history.nextRun(spec, of: backup, at: now), due <= now {
+      try start(backup) { _ in }
+    }
+    let status = history.status(spec, of: backup, activity: running[uid]?.activity.text.withLock { $0 }, at: now)
+    histories[uid] = history
+    if status != backup.status { try await gateway.store.updateStatus(backup.key, uid: uid, status: status) }
+  }
+
+  /// The run goes on if its caller leaves.
+  @discardableResult
+  func start(_ backup: Resource, _ tell: @escaping NodeCall.Tell) throws -> Task<BackupHistory.Run, Never> {
+    let uid = backup.metadata.uid
+    guard !isStopped else { throw APIError(.unavailable, "the daemon is stopping") }
+    guard running[uid] == nil else {
+      throw APIError(.conflict, "it is already running; see aether get backup \(backup.metadata.name)")
+    }
+    let spec = try BackupSpec(backup.spec)
+    let activity = Activity()
+    histories[uid] = histories[uid] ?? BackupHistory(status: backup.status)
+    let task = Task {
+      let run = await perform(backup, spec) { text in
+        activity.text.withLock { $0 = text }
+        tell(text)
+      }
+      running[uid] = nil
+      // One that the daemon's end has interrupted is still due.
+      guard !Task.isCancelled else { return run }
+      histories[uid]?.note(run)
+      logger.log(
+        run.problems.isEmpty ? .info : .error, run.problems.first ?? "completed",
+        ["resource": .init(backup.key), "id": .string(run.id)])
+      await review()
+      return run
+    }
+    running[uid] = (task, activity)
+    return task
+  }
+
+  private func perform(_ backup: Resource, _ spec: BackupSpec, _ tell: @escaping NodeCall.Tell) async
+    -> BackupHistory.Run
+  {
+    var run = BackupHistory.Run(startedAt: .now(), finishedAt: .now())
+    for hook in spec.hooks {
+      tell("running the hook in " + hook.target)
+      do { try await hook.run(hook.before, of: backup, gateway, on: loop) } catch { run.problems.append(error.message) }
+    }
+    // The backup is still made, but no old one is removed for it.
+    let failedHooks = JSON(texts: run.problems)
+    do {
+      // The leader comes last: a restored worker must not know more than its control plane.
+      for (node, request) in try await nodes.requests(for: backup, gateway) {
+        let prefix = node.map { "node \($0): " } ?? ""
+        let repository = prefix + spec.repository
+        let creates = histories[backup.metadata.uid]?.repositories.contains(repository) != true
+        do {
+          let request = request.with(["run": .string(run.id), "creates": .bool(creates), "problems": failedHooks])
+          let result = try await nodes.backUp(request, on: node, gateway) { tell(prefix + $0) }
+          histories[backup.metadata.uid]?.repositories.insert(repository)
+          run.problems += result["problems"].words.filter { !run.problems.contains($0) }.map { prefix + $0 }
+          run.warnings += result["warnings"].words.map { prefix + $0 }
+          run.addedBytes &+= result["addedBytes"].whole
+          run.pauseMilliseconds = max(run.pauseMilliseconds, result["pauseMilliseconds"].whole)
+        } catch { run.problems.append(prefix + error.message) }
+      }
+    } catch { run.problems.append(error.message) }
+    for hook in spec.hooks.reversed() {
+      // Also when the run is cancelled.
+      do { try await Task { try await hook.run(hook.after, of: backup, gateway, on: loop) }.value } catch {
+        run.problems.append(error.message)
+      }
+    }
+    run.finishedAt = .now()
+    return run
+  }
+}

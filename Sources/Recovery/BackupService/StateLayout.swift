@@ -1,0 +1,162 @@
+import Archive
+import BackupFormat
+import ClusterAPI
+import Control
+import Gateway
+import Glibc
+import Model
+import Node
+import Store
+import System
+
+/// What is where in the state folder, and who writes to it. Paths are relative to that folder, sources absolute.
+struct StateLayout: Sendable {
+  typealias Held = (resource: Resource, files: [String: String])
+
+  /// Folders that are copied as of one moment.
+  struct Group: Sendable {
+    var title: String
+    var folders: [String]
+    /// What belongs to no resource.
+    var isRest = false
+  }
+
+  let context: ServiceContext
+  let owners: [String: any DataOwner]
+  private let participants: [any BackupParticipant]
+  private let node: NodeRuntime?
+
+  init(_ context: ServiceContext) {
+    self.context = context
+    owners = context.dataOwners
+    participants = context.services.compactMap { $0 as? any BackupParticipant }
+    node = context.service((any NodeProvider).self)?.node
+  }
+
+  var state: String { context.folders.state }
+  /// For restic's cache, and files on their way.
+  var own: String { state + "/backup-work" }
+
+  func source(_ path: String) -> String { Files.resolved("\(state)/\(path)") }
+
+  private func names() throws -> [String] {
+    let others = ["store", "store-cache", "trash", "backup-work"] + participants.compactMap(\.database)
+    return try Files.names(in: state).filter { !StateRestore.isTransient($0) && !others.contains($0) }.sorted()
+  }
+
+  /// Those directly in the state folder; they may be links to other disks.
+  func folders() throws -> [String] { try names().filter { Files.isDirectory(source($0)) } }
+
+  func skipped(in path: String) async throws -> Set<TreePath> {
+    let folder = "\(state)/\(path)"
+    var paths = owners.values.map(\.trash).filter(Files.exists)
+    for participant in participants { paths += try await participant.scratchFiles(in: folder) }
+    return paths.below(folder)
+  }
+
+  /// Copies the files directly in the state folder, the databases of services, and the configuration.
+  func copyFiles(to staging: String) async throws {
+    try Files.makeDirectories(staging + "/files", mode: 0o700)
+    for participant in participants {
+      if let name = participant.database { try await participant.checkpoint(to: "\(staging)/files/\(name)") }
+    }
+    try await Thread.attempt(name: "backup") {
+      var copies = try names().filter { !$0.hasSuffix(".new") }.map { (source: "\(state)/\($0)", name: "files/\($0)") }
+      if let file = context.configurationFile, Files.exists(file) { copies.append((file, "aetherd.yaml")) }
+      if let folder = context.configurationFile.flatMap({ StateRestore(state: state).folder(ofConfiguration: $0) }),
+        Files.exists(folder)
+      {
+        try SystemProgram.run(["cp", "-aT", folder + "/.", staging + "/configuration"], input: .open("/dev/null"))
+      }
+      for (source, name) in copies {
+        var status = stat()
+        // A link to a disk that is not mounted fails the backup.
+        guard stat(source, &status) != 0 || status.st_mode & S_IFMT == S_IFREG else { continue }
+        try SystemProgram.run(["cp", "-pLT", source, "\(staging)/\(name)"], input: .open("/dev/null"))
+      }
+    }
+  }
+
+  /// - Returns: the resources that have folders on this node, and those whose data should be here and is not.
+  func resources() async throws -> (held: [Held], missing: [String]) {
+    var held: [Held] = []
+    var missing: [String] = []
+    for (kind, owner) in owners.sorted(by: { $0.key < $1.key }) {
+      for var resource in try await context.store.all(kind: kind)
+      where !resource.isDeleting && context.membership.hosts(resource) && !context.membership.wouldRepresent(resource) {
+        let files = try? await owner.files(of: resource).filter { Files.exists($0.value) }
+        let hadData = resource.status[DataLocation.statusField] != nil && DataLocation.isHere(resource)
+        if files == nil || files == [:] && hadData, try await context.store.find(resource.key)?.isDeleting == false {
+          missing.append(resource.title)
+        }
+        let folders = (files ?? [:]).filter { Files.isDirectory($0.value) }.mapValues {
+          String($0.dropFirst(state.count + 1))
+        }
+        resource.status = [:]
+        if !folders.isEmpty { held.append((resource, folders)) }
+      }
+    }
+    return (held, missing)
+  }
+
+  /// One for each resource and writable layer, joined where a cell writes to several: a database may have its log on
+  /// another volume than its tables.
+  func groups(of resources: [Held]) async -> [Group] {
+    var groups = resources.map { Group(title: $0.resource.title, folders: $0.files.values.sorted()) }
+    var indices: [String: Int] = [:]
+    for (index, group) in groups.enumerated() { for folder in group.folders { indices[source(folder)] = index } }
+    let tops = ((try? folders()) ?? []).map { (name: $0, source: source($0)) }
+    for cell in await node?.list().map(\.configuration) ?? [] {
+      if cell.role == .declared, cell.root.isDurable, let layer = cell.writableLayer,
+        let top = tops.first(where: { layer.hasPrefix($0.source + "/") })
+      {
+        indices[layer] = groups.count
+        groups.append(
+          Group(title: "cell \(cell.name) of \(cell.owner)", folders: [top.name + layer.dropFirst(top.source.count)]))
+      }
+      let written = Set(cell.writtenFolders.compactMap { indices[$0] }).sorted()
+      for other in written.dropFirst() {
+        for folder in groups[other].folders { indices[source(folder)] = written[0] }
+        groups[written[0]].folders += exchange(&groups[other].folders, with: [])
+        groups[written[0]].title += ", " + groups[other].title
+      }
+    }
+    return groups.filter { !$0.folders.isEmpty }
+  }
+
+  /// Those of containers, sandboxes and hypervisors alike.
+  func controlGroups(writingTo sources: [String]) async -> [String] {
+    var groups: [String] = []
+    for cell in await node?.list().map(\.configuration) ?? []
+    where cell.writtenFolders.contains(where: sources.contains) {
+      if let group = await node?.controlGroup(ofCell: cell.id) { groups.append(group) }
+    }
+    return groups
+  }
+}
+
+extension CellConfiguration {
+  fileprivate var writableLayer: String? {
+    if case .overlay(let upper?) = root.mode { Files.resolved(upper) } else { nil }
+  }
+
+  /// The folders of the node that it can write to, and all above them.
+  fileprivate var writtenFolders: [String] {
+    let bound = (mounts + provided).map { mount -> String? in
+      if case .bind(let source, _, false, _, _) = mount { Files.resolved(source) } else { nil }
+    }
+    return (bound + [writableLayer]).compactMap { $0 }.flatMap { sequence(first: $0, next: ResourceName.parent) }
+  }
+}
+
+extension Resource {
+  var title: String { "\(kind.lowercased()) \(metadata.name) of \(metadata.owner)" }
+}
+
+extension Sequence<String> {
+  /// Those inside `folder`, relative to it.
+  func below(_ folder: String) -> Set<TreePath> {
+    let prefix = (folder + "/").utf8
+    return Set(filter { $0.utf8.starts(with: prefix) }.compactMap { TreePath(Array($0.utf8.dropFirst(prefix.count))) })
+  }
+}

@@ -1,0 +1,98 @@
+import Arguments
+import Client
+import Glibc
+import JSON
+import Model
+
+enum BackupCommands {
+  static let command = Command(
+    "backup", "Run, list, verify and restore backups",
+    discussion: "Declare a backup first: see `aether explain backup`. `aetherd restore` restores a whole node.",
+    subcommands: [run, list, verify, restore])
+
+  private static let nameOperand = Operand("BACKUP", "its name", completion: .dynamic("backups"))
+
+  private static func path(_ arguments: ParsedArguments, _ rest: String) throws -> String {
+    guard let name = arguments.operand("BACKUP"), !name.isEmpty else {
+      throw UsageError("BACKUP is empty", path: arguments.path)
+    }
+    return "/v1/backups/\(APIClient.segment(name))/\(rest)"
+  }
+
+  /// Shows the progress on standard error: in one line on a terminal, otherwise every ten seconds.
+  private static func follow(_ path: String, body: JSON? = nil, _ client: APIClient) async throws -> JSON {
+    let clear = isatty(STDERR_FILENO) == 1 ? "\r\u{1B}[K" : nil
+    var shownAt = ContinuousClock.now
+    var result: JSON?
+    defer { try? Output.write(clear ?? "", to: STDERR_FILENO) }
+    try await client.lines("POST", path, body: body) { line in
+      result = line["result"]
+      guard let text = line["progress"]?.stringValue.map(Readable.line), clear != nil || .now - shownAt > .seconds(10)
+      else { return }
+      shownAt = .now
+      try Output.write(clear.map { $0 + text.prefix(79) } ?? text + "\n", to: STDERR_FILENO)
+    }
+    guard let result else { throw APIError(.unavailable, "the daemon has ended before it was done") }
+    return result
+  }
+
+  private static let run = Command(
+    "run", "Back up all nodes now", discussion: "The backup continues if this command is interrupted.",
+    operands: [nameOperand]
+  ) { arguments in
+    let run = try await follow(path(arguments, "runs"), APIClient(arguments))
+    for text in run["warnings"].words + run["problems"].words { Output.error(Readable.whole(text)) }
+    guard run["problems"].words.isEmpty else { return 1 }
+    try Output.write(
+      "backup \(run["id"].text) completed: \(Readable.bytes(run["addedBytes"].whole)) of new data, longest pause \(run["pauseMilliseconds"].whole) ms\n"
+    )
+    return 0
+  }
+
+  private static let list = Command(
+    "list", "List the backups in the repository", options: [RecoveryCommands.jsonOption], operands: [nameOperand]
+  ) { arguments in
+    let answer = try await APIClient(arguments).call("GET", path(arguments, "runs"))
+    var table = Table(["ID", "STATE", "NODE"])
+    for item in answer["items"].items {
+      table.add([
+        Readable.line(item["id"].text), item["complete"] == true ? "complete" : "incomplete", item["node"].text,
+      ])
+    }
+    try Output.write(arguments.value("output") == "json" ? answer.text() + "\n" : table.text)
+    for text in answer["problems"].words { Output.error(Readable.whole(text)) }
+    return answer["problems"].words.isEmpty ? 0 : 1
+  }
+
+  private static let verify = Command("verify", "Read and check all data in the repository", operands: [nameOperand]) {
+    arguments in
+    _ = try await follow(path(arguments, "verifications"), APIClient(arguments))
+    try Output.write("no errors were found\n")
+    return 0
+  }
+
+  private static let restore = Command(
+    "restore", "Restore one volume, machine, snapshot or agent",
+    discussion: """
+      examples:
+        aether backup restore nightly volume/data --as yesterday
+        aether backup restore nightly agent/scout --of alice --from 20270131-020000
+      """,
+    options: [
+      RecoveryCommands.asOption, .value("from", nil, "ID", "From `aether backup list` [default: the latest]"),
+      .value("of", nil, "OWNER", "Whose resource it is"), .value("node", nil, "NODE", "The node that had it"),
+    ], operands: [nameOperand, Operand("RESOURCE", "KIND/NAME")]
+  ) { arguments in
+    let client = try APIClient(arguments)
+    guard let (kind, name) = try await RecoveryCommands.target(arguments.operand("RESOURCE") ?? "", client) else {
+      throw UsageError("RESOURCE has no kind; accepted: KIND/NAME, such as volume/data", path: arguments.path)
+    }
+    var body: JSONObject = ["kind": .string(kind.kind), "name": .string(name)]
+    for (field, option) in ["as": "as", "from": "from", "owner": "of", "node": "node"] {
+      body[field] = arguments.value(option).map(JSON.string)
+    }
+    let resource = try await follow(path(arguments, "restores"), body: .object(body), client)
+    try await RecoveryCommands.announce(resource, arguments.value("of").map(client.acting) ?? client)
+    return 0
+  }
+}

@@ -1,0 +1,33 @@
+import Arguments
+import Client
+import JSON
+import Model
+
+/// `aether trash` and `aether backup`.
+public enum RecoveryCommands {
+  public static let all = CommandSet([TrashCommands.command, BackupCommands.command])
+
+  static let jsonOption = Option.value(
+    "output", "o", "FORMAT", "Output format", default: "table", choices: ["table", "json"])
+  static let asOption = Option.value("as", nil, "NAME", "Give it another name")
+
+  /// Reads `KIND/NAME`.
+  static func target(_ word: String, _ client: APIClient) async throws -> (kind: KindDescription, name: String)? {
+    guard let slash = word.firstIndex(of: "/") else { return nil }
+    return (try await client.kind(String(word[..<slash])), String(word[slash...].dropFirst()))
+  }
+
+  /// Waits until a resource that has been declared again has its data.
+  static func announce(_ resource: JSON, _ client: APIClient) async throws {
+    let declared = try Resource(json: resource)
+    let kind = try await client.kind(declared.kind)
+    try await Waiting.poll(.now + .seconds(120)) {
+      let isBack = try await !client.call("GET", "/v1/trash")["items"].items.contains {
+        $0["id"].text == declared.metadata.uid
+      }
+      let status = try await client.call("GET", kind.path(declared.metadata.name))["status"]
+      return (isBack && status?["phase"] != nil && status?["reason"] != "Moving", (status?["message"]).text)
+    }
+    try Output.write("\(kind.singular) \(declared.metadata.name) restored\n")
+  }
+}

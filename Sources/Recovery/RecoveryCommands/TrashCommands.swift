@@ -1,0 +1,86 @@
+import Arguments
+import Client
+import JSON
+import Model
+
+enum TrashCommands {
+  static let command = Command(
+    "trash", "List, restore or erase the data of deleted resources",
+    discussion:
+      "Deleted volumes, machines, snapshots, apps, automata and swarms stay for 7 days, while the disk has room.",
+    subcommands: [list, restore, purge])
+
+  private static func items(_ client: APIClient) async throws -> [JSON] {
+    let answer = try await client.call("GET", "/v1/trash")
+    for node in answer["unreachable"].words { Output.error("node \(node) does not answer; its trash is left out") }
+    return answer["items"].items
+  }
+
+  private static func title(_ item: JSON) -> String {
+    Readable.line("\(item["kind"].text.lowercased())/\(item["name"].text)")
+  }
+  private static func path(_ item: JSON) -> String { "/v1/trash/" + APIClient.segment(item["id"].text) }
+
+  private static func find(_ word: String, among items: [JSON], _ client: APIClient) async throws -> JSON {
+    let target = try await RecoveryCommands.target(word, client)
+    let found = items.filter {
+      $0["id"].text == word || $0["kind"].text == target?.kind.kind && $0["name"].text == target?.name
+    }
+    guard found.count == 1 else {
+      let problem =
+        found.isEmpty
+        ? "is not in the trash; accepted: KIND/NAME or an id" : "is in the trash \(found.count) times; give its id"
+      throw APIError(
+        found.isEmpty ? .notFound : .conflict, "\"\(word.prefix(80))\" \(problem) from `aether trash list`")
+    }
+    return found[0]
+  }
+
+  private static let list = Command("list", "List what is in the trash", options: [RecoveryCommands.jsonOption]) {
+    arguments in
+    let items = try await items(APIClient(arguments))
+    var table = Table(["ID", "RESOURCE", "SIZE", "DELETED", "EXPIRES", "NODE"])
+    let now = Timestamp.now()
+    for item in items {
+      table.add([
+        Readable.line(item["id"].text), title(item), Readable.bytes(item["bytes"].whole),
+        Readable.age(now - (Timestamp(item["deletedAt"].text) ?? now)) + " ago",
+        "in " + Readable.age(max(.zero, (Timestamp(item["expiresAt"].text) ?? now) - now)), item["node"].text,
+      ])
+    }
+    let json: JSON = ["items": .array(items)]
+    try Output.write(
+      arguments.value("output") == "json" ? json.text() + "\n" : items.isEmpty ? "the trash is empty\n" : table.text)
+    return 0
+  }
+
+  private static let restore = Command(
+    "restore", "Bring a deleted resource back with its data", options: [RecoveryCommands.asOption],
+    operands: [Operand("WHICH", "KIND/NAME, or an id")]
+  ) { arguments in
+    let client = try APIClient(arguments)
+    let item = try await find(arguments.operand("WHICH") ?? "", among: items(client), client)
+    let query = arguments.value("as").map { "?name=" + APIClient.segment($0) } ?? ""
+    try await RecoveryCommands.announce(client.call("POST", path(item) + "/restore" + query), client)
+    return 0
+  }
+
+  private static let purge = Command(
+    "purge", "Erase data permanently", options: [.flag("all", nil, "All that is listed")],
+    operands: [Operand("WHICH", "KIND/NAME, or an id", .any)]
+  ) { arguments in
+    let words = arguments.allOperands("WHICH")
+    guard words.isEmpty == arguments.flag("all") else {
+      throw UsageError("either WHICH or --all", path: arguments.path)
+    }
+    let client = try APIClient(arguments)
+    let items = try await items(client)
+    var chosen: [JSON] = []
+    for word in words { chosen.append(try await find(word, among: items, client)) }
+    for item in items where words.isEmpty || chosen.contains(item) {
+      _ = try await client.call("DELETE", path(item))
+      try Output.write("\(title(item)) erased\n")
+    }
+    return 0
+  }
+}

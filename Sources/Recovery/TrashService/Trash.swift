@@ -1,0 +1,292 @@
+import Archive
+import ClusterAPI
+import Control
+import Gateway
+import Glibc
+import JSON
+import Logging
+import Model
+import Store
+import System
+
+/// The trash of one node. `trash/UID` in the state is the entry; the data is in the folder `UID` of ``DataOwner/trash``.
+///
+/// Data goes back when the store declares its uid on this node again. The entry is written before data moves in and removed
+/// after it has moved out, so that a daemon can be killed at any point.
+public actor Trash {
+  private static let erasingSuffix = ".erasing"
+
+  private let settings: TrashSettings
+  private let directory: String
+  private let store: ResourceStore
+  private let membership: Membership
+  private let owners: [String: any DataOwner]
+  private let kinds: KindRegistry
+  private let logger = Logger("trash")
+  private var controller: Controller?
+  private var entries: [String: TrashEntry] = [:]
+  /// The uids whose files are being moved or erased.
+  private var busy: Set<String> = []
+  /// Until when entries are kept because they are about to be declared.
+  private var claims: [String: ContinuousClock.Instant] = [:]
+  private let wakeups = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
+
+  private nonisolated let executor = QueueExecutor("aether.trash")
+  public nonisolated var unownedExecutor: UnownedSerialExecutor { executor.asUnownedSerialExecutor() }
+
+  init(_ settings: TrashSettings, _ context: ServiceContext) throws {
+    self.settings = settings
+    directory = context.folders.state + "/trash"
+    store = context.store
+    membership = context.membership
+    owners = context.dataOwners
+    kinds = KindRegistry(context.services.flatMap { type(of: $0).kinds.map(\.definition) })
+    var found: [String: TrashEntry] = [:]
+    for uid in Files.exists(directory) ? try Files.names(in: directory) : [] where !uid.hasSuffix(".new") {
+      do { found[uid] = try TrashEntry(JSON.parse(Files.read("\(directory)/\(uid)", limit: .max))) } catch {
+        Logger("trash").error(
+          "an entry cannot be read; its data is kept", ["uid": .string(uid), "error": .init(error)])
+      }
+    }
+    entries = found
+    context.membership.initialHolds.withLock { $0.merge(found.mapValues { _ in .trash }) { $1 } }
+  }
+
+  private func folder(of resource: Resource) throws(APIError) -> String {
+    guard let owner = owners[resource.kind] else {
+      throw APIError(.unimplemented, "this version does not know the kind \(resource.kind)")
+    }
+    return "\(owner.trash)/\(resource.metadata.uid)"
+  }
+
+  // MARK: In
+
+  func take(_ resource: Resource) async throws -> Bool {
+    let uid = resource.metadata.uid
+    guard let owner = owners[resource.kind], !owner.skipsTrash, !resource.metadata.skipsTrash, settings.keep > .zero,
+      resource.spec["autoRemove"] != true, kinds[resource.kind]?.keepsData(resource) == true,
+      !membership.wouldRepresent(resource)
+    else { return entries[uid] != nil }
+    guard busy.insert(uid).inserted else { throw APIError(.conflict, "it is being put back") }
+    defer { busy.remove(uid) }
+    try await owner.retire(resource)
+    let files = try await owner.files(of: resource).filter { Files.exists($0.value) }
+    guard !files.isEmpty else { return entries[uid] != nil }
+    // Folders take space too.
+    let giveBack = DiskSpace(at: store.path)?.isFull == true ? DiskReserve.borrow(256 << 10) : nil
+    defer { giveBack?() }
+    let folder = try folder(of: resource)
+    try record(resource)
+    for (name, source) in files where !Files.exists("\(folder)/\(name)") {
+      try Self.move(source, to: "\(folder)/\(name)")
+    }
+    wakeups.continuation.yield()
+    return true
+  }
+
+  /// Before the control loop starts, which sends no removal for data that a driver does not list.
+  func finishDeletions(of kinds: [ControlledKind]) async {
+    for kind in kinds.map(\.definition.kind) {
+      guard let owner = owners[kind] else { continue }
+      await attempt("finish a deletion") {
+        for resource in try await store.all(kind: kind) where resource.isDeleting {
+          let uid = resource.metadata.uid
+          if try await take(resource) { membership.initialHolds.withLock { $0[uid] = .trash } }
+          try await owner.release(uid, hasLeft: true)
+        }
+      }
+    }
+  }
+
+  /// A file stays in its place too, for the driver that removes it.
+  private static func move(_ source: String, to target: String) throws {
+    let parent = String(target[..<(target.lastIndex(of: "/") ?? target.endIndex)])
+    try Files.makeDirectories(parent, mode: 0o700)
+    guard (Files.isDirectory(source) ? rename(source, target) : link(source, target)) == 0 else {
+      throw SystemError("move", source, errno: errno)
+    }
+    try Files.sync(directory: parent)
+  }
+
+  /// Takes data from a backup, for a resource that is about to be declared.
+  ///
+  /// - Parameter source: a folder on the file system of its service's data.
+  public func put(_ source: String, for resource: Resource) async throws {
+    claims[resource.metadata.uid] = .now + .seconds(600)
+    try record(resource)
+    try Self.move(source, to: folder(of: resource))
+    await controller?.hold([resource.metadata.uid: .trash])
+  }
+
+  private func record(_ resource: Resource) throws {
+    var entry = TrashEntry(resource: resource, deletedAt: .now())
+    entry.resource.status = [:]
+    try Files.makeDirectories(directory, mode: 0o700)
+    try Files.replace("\(directory)/\(entry.uid)", with: entry.json.bytes(), mode: 0o600, durable: true)
+    entries[entry.uid] = entry
+  }
+
+  // MARK: Requests
+
+  /// - Parameter owner: `nil`: of all owners.
+  func list(owner: String?) async -> [JSON] {
+    await measure()
+    return entries.values.filter { owner?.isExactly($0.resource.metadata.owner) ?? true }.map { entry in
+      [
+        "id": .string(entry.uid), "kind": .string(entry.resource.kind), "name": .string(entry.resource.metadata.name),
+        "owner": .string(entry.resource.metadata.owner), "bytes": .integer(entry.bytes ?? 0),
+        "deletedAt": .string(entry.deletedAt.description),
+        "expiresAt": .string((entry.deletedAt + settings.keep).description),
+      ]
+    }
+  }
+
+  /// Keeps an entry for some minutes, whatever the limits say.
+  func claim(_ uid: String) throws -> Resource {
+    guard let entry = entries[uid], Files.exists(try folder(of: entry.resource)) else {
+      throw APIError(.notFound, "the data of \(uid.prefix(80)) is not in the trash, or its disk is not mounted")
+    }
+    claims[uid] = .now + .seconds(600)
+    return entry.resource
+  }
+
+  func erase(_ uid: String, because reason: String) async throws {
+    guard let entry = entries[uid] else { return }
+    let stored = try await store.all(kind: entry.resource.kind, owner: entry.resource.metadata.owner)
+    guard !stored.contains(where: { $0.metadata.uid == uid && !$0.isDeleting }), entries[uid] != nil,
+      !busy.contains(uid)
+    else {
+      throw APIError(.conflict, "\(entry.resource.metadata.name) is being moved; try again")
+    }
+    // Renamed first, so that half of the data never comes back.
+    let folder = try folder(of: entry.resource)
+    try Files.move(folder, over: folder + Self.erasingSuffix)
+    try await forget(uid)
+    logger.info("erasing data: \(reason)", ["resource": .init(entry.resource.key), "uid": .string(uid)])
+    try await Thread.attempt(name: "trash") { try FileTree.remove(folder + Self.erasingSuffix) }
+  }
+
+  private func forget(_ uid: String) async throws {
+    try Files.removeTree("\(directory)/\(uid)")
+    entries[uid] = nil
+    claims[uid] = nil
+    try Files.sync(directory: directory)
+    await controller?.release([uid])
+  }
+
+  // MARK: Out
+
+  /// Until the task is cancelled.
+  func run(_ controller: Controller) async {
+    self.controller = controller
+    async let following: Void = followStore()
+    for trash in Set(owners.values.map(\.trash)) where Files.exists(trash) {
+      await attempt("finish erasing") {
+        for name in try Files.names(in: trash) where name.hasSuffix(Self.erasingSuffix) {
+          try await Thread.attempt(name: "trash") { try FileTree.remove("\(trash)/\(name)") }
+        }
+      }
+    }
+    var timer: Task<Void, Never>?
+    wakeups.continuation.yield()
+    for await _ in wakeups.stream {
+      await sweep()
+      timer?.cancel()
+      timer = Task { [wakeups] in if (try? await Task.sleep(for: .seconds(15))) != nil { wakeups.continuation.yield() }
+      }
+      // Deletions often come in thousands.
+      try? await Task.sleep(for: .milliseconds(500))
+    }
+    timer?.cancel()
+    await following
+  }
+
+  /// After a failure it starts over, which retries what is not back yet.
+  private func followStore() async {
+    repeat {
+      await attempt("put data back") {
+        var changes = try store.changes(since: store.revision).makeAsyncIterator()
+        var resources: [Resource] = []
+        for kind in Set(entries.values.map(\.resource.kind)) { resources += try await store.all(kind: kind) }
+        while !Task.isCancelled {
+          var failure: (any Error)?
+          for resource in resources where entries[resource.metadata.uid] != nil {
+            do { try await putBack(resource.key, uid: resource.metadata.uid) } catch { failure = error }
+          }
+          if let failure { throw failure }
+          resources = try await changes.nextBatch().map(\.resource)
+          if resources.isEmpty { return }
+        }
+      }
+    } while (try? await Task.sleep(for: .seconds(5))) != nil
+  }
+
+  private func putBack(_ key: ResourceKey, uid: String) async throws {
+    guard let resource = try await store.find(key), resource.metadata.uid == uid, !resource.isDeleting,
+      membership.hosts(resource), let owner = owners[key.kind], entries[uid] != nil, busy.insert(uid).inserted
+    else { return }
+    defer { busy.remove(uid) }
+    let folder = try folder(of: resource)
+    do {
+      // The loop must know the resource, or it would take the data for an orphan's.
+      for _ in 0..<500 where owner.driver != nil {
+        if await controller?.isAtRest(uid) == true { break }
+        try await Task.sleep(for: .milliseconds(20))
+      }
+      // Fails if its disk is not mounted.
+      try Files.sync(directory: owner.trash)
+      try await owner.adopt(resource, from: folder)
+      try await Thread.attempt(name: "trash") { try FileTree.syncFileSystem(of: owner.trash) }
+      try await owner.release(uid, hasLeft: false)
+    } catch {
+      var hold = Hold.trash
+      hold.message = "its data cannot be put back yet: \((error as? APIError)?.message ?? "\(error)")"
+      await controller?.hold([uid: hold])
+      throw error
+    }
+    try FileTree.remove(folder)
+    try await forget(uid)
+  }
+
+  // MARK: Limits
+
+  private func sweep() async {
+    await measure()
+    var bytes = entries.values.reduce(0) { $0 + ($1.bytes ?? 0) }
+    for entry in entries.values.sorted(by: { $0.deletedAt < $1.deletedAt }) where !Task.isCancelled {
+      guard claims[entry.uid].map({ $0 < .now }) ?? true, !busy.contains(entry.uid),
+        let owner = owners[entry.resource.kind],
+        // Its disk may not be mounted.
+        let space = DiskSpace(at: owner.trash),
+        let reason = settings.verdict(age: .now() - entry.deletedAt, count: entries.count, bytes: bytes, space: space)
+      else { continue }
+      await attempt("erase data") { try await erase(entry.uid, because: reason) }
+      bytes -= entry.bytes ?? 0
+    }
+  }
+
+  private func measure() async {
+    let folders = entries.filter { $0.value.bytes == nil && !busy.contains($0.key) }.compactMapValues {
+      try? folder(of: $0.resource)
+    }
+    guard !folders.isEmpty else { return }
+    let sizes = await Thread.run(name: "trash") {
+      folders.mapValues { folder in
+        var bytes: Int64 = 0
+        // What cannot be read is not counted.
+        try? FolderArchive.walk(folder) { _, status, _ in
+          bytes += Int64(status.st_blocks) * 512 / Int64(max(1, status.st_nlink))
+          return true
+        }
+        return bytes
+      }
+    }
+    for (uid, bytes) in sizes { entries[uid]?.bytes = bytes }
+  }
+
+  private func attempt(_ purpose: String, _ work: () async throws -> Void) async {
+    do { try await work() } catch {
+      if !Task.isCancelled { logger.warning("cannot " + purpose, ["error": .init(error)]) }
+    }
+  }
+}

@@ -1,0 +1,111 @@
+import ClusterAPI
+import Control
+import Gateway
+import HTTP
+import HTTPServer
+import JSON
+import Model
+import Net
+import Synchronization
+
+/// Keeps the data of deleted resources for some days. Each node has its own; the leader answers for all.
+public final class TrashService: Service, DataTrash {
+  public static var contract: [UInt8] { PackageResources.trash_yaml }
+
+  public let trash: Trash
+  private let listing: NodeCall
+  private let claiming: NodeCall
+  private let erasing: NodeCall
+  /// The ids that a request is working on.
+  private let busy = Mutex<Set<String>>([])
+
+  public init(_ settings: TrashSettings, _ context: ServiceContext) async throws {
+    let trash = try Trash(settings, context)
+    self.trash = trash
+    await trash.finishDeletions(of: context.services.flatMap { type(of: $0).kinds }.filter { !$0.listsData })
+    listing = NodeCall("trash-list") { request, _ in .array(await trash.list(owner: request["owner"]?.stringValue)) }
+    claiming = NodeCall("trash-claim") { request, _ in try await trash.claim(request["id"].text).json }
+    erasing = NodeCall("trash-erase") { request, _ in
+      try await trash.erase(request["id"].text, because: "it is purged")
+      return true
+    }
+  }
+
+  public func take(_ deleted: Resource) async throws -> Bool { try await trash.take(deleted) }
+
+  public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
+    let task = Task { await trash.run(gateway.controller) }
+    return {
+      task.cancel()
+      await task.value
+    }
+  }
+
+  public func stop(endsWork: Bool) async {}
+
+  public func routes(_ gateway: Gateway) -> [Route] {
+    [
+      listing.route, claiming.route, erasing.route,
+      Route(.get, "/v1/trash") { [self] request, context in
+        try request.checkQuery([])
+        try request.requireAccept("application/json")
+        let (items, silent) = try await list(for: context.caller(), gateway)
+        return .json(["items": .array(items), "unreachable": .array(silent.map(JSON.string))])
+      },
+      Route(.post, "/v1/trash/{id}/restore") { [self] request, context in
+        try request.checkQuery(["name"])
+        try request.requireAccept("application/json")
+        return try await withItem(context, gateway, .apply) { item, caller in
+          let node = item["node"]?.stringValue
+          var resource = try Resource(json: await claiming(item.members("id"), on: node, gateway))
+          resource.metadata.owner = caller.user
+          let name = request.query("name").first ?? resource.metadata.name
+          return .resource(try await gateway.redeclare(resource, as: name, on: node, by: caller), status: .created)
+        }
+      },
+      Route(.delete, "/v1/trash/{id}") { [self] request, context in
+        try request.checkQuery([])
+        return try await withItem(context, gateway, .delete) { item, _ in
+          try await erasing(item.members("id"), on: item["node"]?.stringValue, gateway)
+          return HTTPResponse(status: .noContent)
+        }
+      },
+    ]
+  }
+
+  /// - Returns: the oldest first, and the nodes that did not answer.
+  private func list(for caller: Caller, _ gateway: Gateway) async throws -> (items: [JSON], silent: [String]) {
+    var items: [JSON] = []
+    var silent: [String] = []
+    for (node, _) in try await gateway.daemons() {
+      guard
+        let found = try? await listing(["owner": caller.listedOwner.map(JSON.string) ?? .null], on: node, gateway)
+          .arrayValue
+      else {
+        silent.append(node ?? "")
+        continue
+      }
+      items += found.map { $0.with(["node": node.map(JSON.string)]) }
+    }
+    items.removeAll { !gateway.allows(.get, kind: $0["kind"].text, name: $0["name"].text, by: caller) }
+    return (items.sorted { $0["deletedAt"].text < $1["deletedAt"].text }, silent)
+  }
+
+  private func withItem(
+    _ context: HTTPContext, _ gateway: Gateway, _ action: AccessAction,
+    _ body: (JSON, Caller) async throws -> HTTPResponse
+  ) async throws -> HTTPResponse {
+    let id = context.parameter("id")
+    let caller = try context.caller()
+    let items = try await list(for: caller, gateway).items
+    guard let item = items.first(where: { $0["id"].text == id && $0["owner"].text.isExactly(caller.user) }) else {
+      throw APIError(.notFound, "\"\(id.prefix(80))\" is not in the trash")
+    }
+    try gateway.authorize(action, kind: item["kind"].text, name: item["name"].text, by: caller)
+    guard busy.withLock({ $0.insert(id).inserted }) else {
+      throw APIError(.conflict, "another request is working on it")
+    }
+    defer { busy.withLock { _ = $0.remove(id) } }
+    return try await body(item, caller)
+  }
+}

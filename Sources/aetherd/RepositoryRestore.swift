@@ -1,0 +1,113 @@
+import Archive
+import Arguments
+import BackupFormat
+import Gateway
+import Glibc
+import Model
+import System
+
+/// `aetherd restore` for the repository of a Backup resource.
+enum RepositoryRestore {
+  static let options: [Option] = [
+    .value(
+      "password-file", nil, "FILE", "The repository's password [default: $RESTIC_PASSWORD, or ask]", completion: .files),
+    .value("from", nil, "ID", "Which backup [default: the latest]"),
+    .value("node", nil, "NAME", "Which node or host, if the repository has several"),
+    .value("option", "o", "KEY=VALUE", "An extended option of restic, as in spec.options", isRepeatable: true),
+    .flag("list", nil, "Only list the backups in the repository"),
+    .flag("replace", nil, "Stop the workloads of the existing state, and move that aside"),
+  ]
+
+  static func isMeant(_ arguments: ParsedArguments) -> Bool {
+    let source = arguments.operand("DIR") ?? ""
+    return Restic.isRemote(source) || Files.exists(source + "/config")
+      || options.contains { arguments.isGiven($0.name) }
+  }
+
+  static func run(_ arguments: ParsedArguments) async throws {
+    let configuration = try Configuration(arguments)
+    let paths = configuration.paths
+    let (restic, snapshots) = try await open(arguments)
+    guard !arguments.flag("list") else {
+      for snapshot in snapshots { printOut("\(snapshot.run)  \(snapshot.host)  \(snapshot.role.rawValue)") }
+      return
+    }
+    let hosts = Set(snapshots.filter { $0.run == arguments.value("from") ?? $0.run }.map(\.host)).sorted()
+    guard hosts.count <= 1 else {
+      throw UsageError("--node is missing; accepted: \(hosts.joined(separator: ", "))", path: arguments.path)
+    }
+    let restore = StateRestore(state: paths.state)
+    func requireFree() throws {
+      guard ControlSocket.daemon(in: paths.runtime) == .none else {
+        throw APIError(.failedPrecondition, "the daemon is running; stop it first (systemctl stop aetherd)")
+      }
+      guard try restore.existing().isEmpty || arguments.flag("replace") else {
+        throw APIError(.failedPrecondition, "\(paths.state) is not empty; --replace moves its contents aside")
+      }
+    }
+    try Daemon.makeDirectory(paths.state, mode: 0o711)
+    let lock = try FileDescriptor.directory(paths.state).release()
+    defer { close(lock) }
+    guard flock(lock, LOCK_EX | LOCK_NB) == 0 else {
+      throw APIError(.conflict, "another restore into \(paths.state) is running")
+    }
+    try requireFree()
+    try FileTree.remove(restore.work)
+    defer { try? FileTree.remove(restore.work) }
+    let download = try await Download(
+      restic, run: arguments.value("from"), among: snapshots, into: restore.work + "/download")
+    try await download.fetch(nil) { report($0) }
+    report("unpacking")
+    let count = try await Thread.attempt(name: "restore") { try restore.prepare(download) }
+    try requireFree()
+    if try !restore.existing().isEmpty {
+      // The reason for the restore may be that the old state is damaged.
+      for service in configuration.services.reversed() {
+        do { try await service.endWork(paths.services) } catch { report("while stopping workloads: \(error)") }
+      }
+    }
+    let aside = try restore.commit(download, configuration: paths.configuration)
+    printOut(
+      "backup \(download.snapshot.run) of \(download.snapshot.host) restored to \(paths.state): \(count) resources, with their data and keys"
+    )
+    if let aside { printOut("what was there before is in \(aside)") }
+    if try Configuration(arguments).etcd != nil {
+      printOut("if etcd has lost the resources too, run `aetherd migrate --to etcd`")
+    }
+    for warning in download.manifest.warnings { report(warning) }
+    guard download.manifest.problems.isEmpty else {
+      throw APIError(
+        .failedPrecondition,
+        "this backup is incomplete (--list shows others): " + download.manifest.problems.joined(separator: "; "))
+    }
+  }
+
+  /// - Returns: the repository of the node, and its backups.
+  private static func open(_ arguments: ParsedArguments) async throws -> (Restic, [Snapshot]) {
+    func variable(_ name: String) -> String? { getenv(name).map { String(cString: $0) } }
+    var environment: [String: String] = [:]
+    for name in Restic.variables + ["SSH_AUTH_SOCK"] { environment[name] = variable(name) }
+    var password = environment["RESTIC_PASSWORD"].map { Array($0.utf8) }
+    if let file = arguments.value("password-file") ?? variable("RESTIC_PASSWORD_FILE") {
+      password = try Files.read(file)
+    }
+    if password == nil, isatty(STDIN_FILENO) == 1 {
+      password = getpass("password of the repository: ").map { Array(String(cString: $0).utf8) }
+    }
+    guard let password else {
+      throw UsageError("the password is missing; accepted: --password-file, RESTIC_PASSWORD", path: arguments.path)
+    }
+    environment["RESTIC_PASSWORD"] = try Restic.line(password, of: "the password")
+    let source = arguments.operand("DIR") ?? ""
+    let restic = Restic(
+      repository: Restic.isRemote(source) ? source : try Configuration.absolute(source), environment: environment,
+      options: arguments.all("option"))
+    guard let node = arguments.value("node") else {
+      return (restic, try await restic.snapshots().filter(\.hasManifest))
+    }
+    do { return (restic.forWorker(node), try await restic.forWorker(node).snapshots().filter(\.hasManifest)) } catch {
+      guard "\(error)".contains("Is there a repository") else { throw error }
+      return (restic, try await restic.snapshots().filter { $0.hasManifest && $0.host == node })
+    }
+  }
+}

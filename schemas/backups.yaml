@@ -1,0 +1,71 @@
+paths:
+  /v1/backups/{name}/runs:
+    get:
+      operationId: listBackupRuns
+      tags: [backups]
+      summary: "List the backups in the repository (administrators)"
+      parameters:
+        - {$ref: "#/components/parameters/Name"}
+      responses:
+        "200": {description: "The oldest first", content: {application/json: {schema: {$ref: "#/components/schemas/BackupRuns"}}}}
+    post:
+      operationId: runBackup
+      tags: [backups]
+      summary: "Back up all nodes now (administrators)"
+      parameters:
+        - {$ref: "#/components/parameters/Name"}
+      responses:
+        "200": {description: "Lines with progress, then one with result or error", content: {application/x-ndjson: {schema: {$ref: "#/components/schemas/BackupProgress"}}}}
+  /v1/backups/{name}/verifications:
+    post:
+      operationId: verifyBackup
+      tags: [backups]
+      summary: "Read and check all data in the repository (administrators)"
+      parameters:
+        - {$ref: "#/components/parameters/Name"}
+      responses:
+        "200": {description: "Lines with progress, then one with result or error", content: {application/x-ndjson: {schema: {$ref: "#/components/schemas/BackupProgress"}}}}
+  /v1/backups/{name}/restores:
+    post:
+      operationId: restoreFromBackup
+      tags: [backups]
+      summary: "Restore one resource with its data (administrators)"
+      parameters:
+        - {$ref: "#/components/parameters/Name"}
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/BackupRestore"}}}}
+      responses:
+        "200": {description: "Lines with progress, then one with result or error", content: {application/x-ndjson: {schema: {$ref: "#/components/schemas/BackupProgress"}}}}
+        "409": {$ref: "#/components/responses/Conflict"}
+components:
+  schemas:
+    BackupProgress:
+      type: object
+      properties:
+        progress: {type: string}
+        result: {type: object, description: "The run as in status.lastRun, or the restored resource"}
+        error: {type: object}
+    BackupRuns:
+      type: object
+      required: [items, problems]
+      properties:
+        items:
+          type: array
+          items:
+            type: object
+            required: [id, complete]
+            properties:
+              id: {type: string, description: "Its start in UTC, such as 20270131-020000"}
+              complete: {type: boolean}
+              node: {type: string}
+        problems: {type: array, items: {type: string}, description: "Repositories that could not be read"}
+    BackupRestore:
+      type: object
+      additionalProperties: false
+      required: [kind, name]
+      properties:
+        kind: {type: string, enum: [Volume, Machine, MachineSnapshot, Agent]}
+        name: {type: string}
+        owner: {type: string}
+        as: {type: string, description: "Another name for it"}
+        from: {type: string, description: "The id of a backup. Absent: the latest"}
+        node: {type: string, description: "The node that had it. Absent: the one that has it now, or the leader"}
