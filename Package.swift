@@ -299,10 +299,9 @@ let cells: [Module] = [
   library(
     "CellService", in: "Sources/Cells",
     [
-      "Bytes", "ClusterAPI", "Control", "Crypto", "Gateway", "HTTP", "HTTPServer", "Identity", "Images", "JSON",
-      "KernelEvents",
-      "Linux", "Logging", "Model",
-      "GRPC", "Net", "Node", "NodeAPI", "Secrets", "Store", "System", "Telemetry", "Tunnels", "WebSocket",
+      "Archive", "Bytes", "ClusterAPI", "Control", "Crypto", "GRPC", "Gateway", "HTTP", "HTTPServer", "Identity",
+      "Images", "JSON", "KernelEvents", "Linux", "Logging", "Model", "Net", "Node", "NodeAPI", "Secrets", "Store",
+      "System", "Telemetry", "Tunnels", "WebSocket",
     ], resources: [.embedInCode("Contract")]),
   library(
     "Discovery", in: "Sources/Cells",
@@ -548,7 +547,10 @@ let host: [Module] = [
 let images: [Module] = [
   library(
     "ImageService", in: "Sources/Images",
-    ["Gateway", "HTTP", "HTTPClient", "HTTPServer", "Images", "JSON", "Logging", "Model", "Secrets"],
+    [
+      "Control", "Gateway", "HTTP", "HTTPClient", "HTTPServer", "Images", "JSON", "Logging", "Model", "Secrets",
+      "Store",
+    ],
     resources: [.embedInCode("Contract")]),
   library(
     "BuildService", in: "Sources/Images",
@@ -674,8 +676,8 @@ let recovery: [Module] = [
   library(
     "TrashService", in: "Sources/Recovery",
     [
-      "Archive", "ClusterAPI", "Control", "Gateway", "HTTP", "HTTPServer", "JSON", "Logging", "Model", "Net", "Store",
-      "System",
+      "Archive", "ClusterAPI", "Control", "Gateway", "HTTP", "HTTPServer", "Images", "JSON", "Logging", "Model", "Net",
+      "Store", "System",
     ], resources: [.embedInCode("Contract")]),
   library(
     "BackupFormat", in: "Sources/Recovery",
@@ -683,8 +685,9 @@ let recovery: [Module] = [
   library(
     "BackupService", in: "Sources/Recovery",
     [
-      "Archive", "BackupFormat", "Bytes", "Calendar", "ClusterAPI", "Control", "Gateway", "HTTP", "HTTPServer", "JSON",
-      "Logging", "Model", "Net", "Node", "Schedules", "Secrets", "Store", "System", "TimeZones", "TrashService",
+      "Archive", "BackupFormat", "Bytes", "Calendar", "ClusterAPI", "Control", "Crypto", "Gateway", "HTTP",
+      "HTTPServer", "JSON", "Logging", "Model", "Net", "Node", "Schedules", "Secrets", "Store", "System", "TimeZones",
+      "TrashService",
     ], resources: [.embedInCode("Contract")]),
   tests("TrashService", ["JSON", "Model"]),
   library("RecoveryCommands", in: "Sources/Recovery", ["Arguments", "Client", "JSON", "Model"]),
@@ -709,8 +712,8 @@ let alerts: [Module] = [
   library(
     "AlertService", in: "Sources/Alerts",
     [
-      "Bytes", "Control", "Crypto", "Gateway", "HTTP", "HTTPServer", "JSON", "Logging", "Model", "Net", "Node",
-      "Secrets", "Store", "System",
+      "Bytes", "ClusterAPI", "Control", "Crypto", "Gateway", "HTTP", "HTTPServer", "JSON", "Logging", "Model", "Net",
+      "Node", "Secrets", "Store", "System",
     ], resources: [.embedInCode("Contract")]),
   tests("AlertService", ["JSON", "Model", "Net", "PythonPeer"]),
   library("AlertCommands", in: "Sources/Alerts", ["Arguments", "Client", "JSON"]),

@@ -63,7 +63,7 @@ components:
       additionalProperties: false
       required: [kind, name]
       properties:
-        kind: {type: string, enum: [Volume, Machine, MachineSnapshot, Agent]}
+        kind: {type: string, enum: [Volume, Machine, MachineSnapshot, Agent, Cell]}
         name: {type: string}
         owner: {type: string}
         as: {type: string, description: "Another name for it"}

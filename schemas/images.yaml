@@ -50,10 +50,12 @@ paths:
           content: {application/json: {schema: {$ref: "#/components/schemas/Image"}}}
     delete:
       operationId: deleteImage
-      parameters: [{name: name, in: path, required: true, schema: {type: string}, description: "A name or digest, percent-encoded"}]
+      parameters:
+        - {name: name, in: path, required: true, schema: {type: string}, description: "A name or digest, percent-encoded"}
+        - {name: purge, in: query, schema: {type: boolean}, description: "Erase it as soon as no cell uses it"}
       tags: [images]
       summary: "Remove a name of an image"
-      description: "With its last name the image is deleted, as soon as no cell uses it."
+      description: "With its last name the image moves to the trash."
       responses:
         "200":
           description: "The image as it was"

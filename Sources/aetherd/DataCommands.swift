@@ -1,4 +1,5 @@
 import Arguments
+import CellService
 import ClusterService
 import Control
 import DataRecords
@@ -36,7 +37,7 @@ enum DataCommands {
     if let name, !ResourceName.isValid(name) || name.contains("/") || arguments.allOperands("WHICH").count != 1 {
       throw UsageError("--as is for one WHICH; accepted: 1 to 63 of a-z, A-Z, 0-9 and -", path: arguments.path)
     }
-    try await declare(arguments, saying: "adopted" + (name.map { " as \($0)" } ?? "")) { $0.name = name ?? $0.name }
+    try await declare(arguments, saying: "adopted") { $0.name = name ?? $0.name }
     return 0
   }
 
@@ -107,6 +108,10 @@ enum DataCommands {
       guard var resource = orphan.resource else {
         throw APIError(.failedPrecondition, "the record of \(orphan.uid) cannot be read; name the others")
       }
+      if resource.kind == "Cell", resource.isPartOfReplica {
+        resource = resource.bareCell
+        resource.metadata.name = resource.bareName
+      }
       change(&resource.metadata)
       resource.metadata.node = node
       guard resource.kind != "App" || resource.isDeleting || resource.key == orphan.resource?.key else {
@@ -133,8 +138,14 @@ enum DataCommands {
       }
     }
     for (orphan, resource) in zip(orphans, resources) {
-      _ = try await store.transaction([.mirror(resource)])
-      printOut("\(orphan.title) of \(resource.metadata.owner) \(outcome)")
+      var parts = resource.isDeleting ? [] : LayerFolder(ofCell: orphan.uid, state: configuration.paths.state).parts()
+      for index in parts.indices {
+        parts[index].metadata.name = "\(resource.metadata.name)/\(parts[index].metadata.name)"
+      }
+      _ = try await store.transaction([.mirror(resource)] + parts.map(Write.create))
+      let isRenamed = !resource.isDeleting && resource.key != orphan.resource?.key
+      printOut(
+        "\(orphan.title) of \(resource.metadata.owner) \(outcome)" + (isRenamed ? " as \(resource.metadata.name)" : ""))
     }
     try await configuration.dataRecords().review(store)
   }

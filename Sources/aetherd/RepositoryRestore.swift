@@ -14,6 +14,7 @@ enum RepositoryRestore {
     .value("from", nil, "ID", "Which backup [default: the latest]"),
     .value("node", nil, "NAME", "Which node or host, if the repository has several"),
     .value("option", "o", "KEY=VALUE", "An extended option of restic, as in spec.options", isRepeatable: true),
+    .value("without", nil, "UID", "Leave out the data of this resource, as when it is damaged", isRepeatable: true),
     .flag("list", nil, "Only list the backups in the repository"),
     .flag("replace", nil, "Stop the workloads of the existing state, and move that aside"),
   ]
@@ -36,6 +37,11 @@ enum RepositoryRestore {
     guard hosts.count <= 1 else {
       throw UsageError("--node is missing; accepted: \(hosts.joined(separator: ", "))", path: arguments.path)
     }
+    if arguments.value("from") == nil, let latest = snapshots.last, latest.role != .complete {
+      let complete = snapshots.last { $0.role == .complete }.map { ", or the last complete one with --from \($0.run)" }
+      throw APIError(
+        .failedPrecondition, "the latest backup is incomplete; restore it with --from \(latest.run)\(complete ?? "")")
+    }
     let restore = StateRestore(state: paths.state)
     func requireFree() throws {
       guard ControlSocket.daemon(in: paths.runtime) == .none else {
@@ -54,9 +60,7 @@ enum RepositoryRestore {
     try requireFree()
     try FileTree.remove(restore.work)
     defer { try? FileTree.remove(restore.work) }
-    let download = try await Download(
-      restic, run: arguments.value("from"), among: snapshots, into: restore.work + "/download")
-    try await download.fetch(nil) { report($0) }
+    let download = try await fetch(restic, snapshots, arguments, into: restore.work + "/download")
     report("unpacking")
     let count = try await Thread.attempt(name: "restore") { try restore.prepare(download) }
     try requireFree()
@@ -80,6 +84,22 @@ enum RepositoryRestore {
         .failedPrecondition,
         "this backup is incomplete (--list shows others): " + download.manifest.problems.joined(separator: "; "))
     }
+  }
+
+  private static func fetch(
+    _ restic: Restic, _ snapshots: [Snapshot], _ arguments: ParsedArguments, into folder: String
+  )
+    async throws -> Download
+  {
+    var download = try await Download(restic, run: arguments.value("from"), among: snapshots, into: folder)
+    for uid in arguments.all("without") { try download.omit(uid: uid) }
+    do { try await download.fetch(nil) { report($0) } } catch let error as APIError {
+      let advice = download.resources(in: error.message).map {
+        "\nto restore all but \($0.kind.lowercased()) \($0.metadata.name), add --without \($0.metadata.uid)"
+      }
+      throw APIError(error.code, error.message + advice.joined())
+    }
+    return download
   }
 
   /// - Returns: the repository of the node, and its backups.

@@ -48,7 +48,8 @@ import Testing
           #expect(!replicas.contains { $0.replica.key == replica.key })
           replicas.append((replica, resources[1].spec["command"]?.arrayValue?.first))
         }
-      case .remove(let leaving):
+      case .start: Issue.record("only replicas with an image are started again")
+      case .remove(let leaving), .stop(let leaving):
         for index in replicas.indices where leaving.contains(where: { $0.key == replicas[index].replica.key }) {
           replicas[index].replica.isDeleting = true
         }

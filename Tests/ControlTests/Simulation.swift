@@ -385,7 +385,7 @@ struct Simulation {
       guard automaton.execution == .failed else { return }
       (automaton.execution, automaton.beganAt, automaton.failedAt) = (.running, now, nil)
       node[uid] = automaton
-    case AutomatonCommand.removeAutomaton(let uid): node[uid] = nil
+    case AutomatonCommand.removeAutomaton(let uid), AutomatonCommand.suspendAutomaton(let uid): node[uid] = nil
     case AppCommand.applyApp(let uid, _, let spec):
       // Another module is installed, or it fails to start and the earlier one is restored.
       var isRolledBack = false

@@ -18,7 +18,8 @@ import Testing
     #expect(verdict(hours: 1, count: 10_001, bytes: 0) == "the trash is full")
   }
 
-  @Test(arguments: [["keep": "soon"], ["keep": 7], ["keep": "-1d"], ["size": "large"], ["days": 7]] as [JSON])
+  @Test(
+    arguments: [["keep": "soon"], ["keep": 7], ["keep": "-1d"], ["size": "large"], ["size": 50], ["days": 7]] as [JSON])
   func refuses(_ section: JSON) {
     var settings = TrashSettings()
     #expect(throws: APIError.self) { try settings.read(section) }

@@ -411,6 +411,7 @@ export type CellSpec = {
     }>;
   };
   /** namespaces (the default) shares the node's kernel; machine runs the cell in a virtual machine of its own. */ isolation?: "namespaces" | "machine";
+  /** End its processes and free its ports, memory and volumes. What it has written over its image stays. */ stopped?: boolean;
   /** Freeze every process of the cell. */ paused?: boolean;
 };
 export type Cell = Resource<CellSpec>;
@@ -1122,7 +1123,7 @@ export interface Schemas {
   AutomatonControl: { action: "pause" | "resume" | "step" | "stop" | "start" | "reset" | "force" | "raise"; count?: number; state?: string; event?: string };
   BackupProgress: { progress?: string; result?: Record<string, unknown>; error?: Record<string, unknown> };
   BackupRuns: { items: Array<{ id: string; complete: boolean; node?: string }>; problems: Array<string> };
-  BackupRestore: { kind: "Volume" | "Machine" | "MachineSnapshot" | "Agent"; name: string; owner?: string; as?: string; from?: string; node?: string };
+  BackupRestore: { kind: "Volume" | "Machine" | "MachineSnapshot" | "Agent" | "Cell"; name: string; owner?: string; as?: string; from?: string; node?: string };
   ClusterPlace: { clustered: boolean; role: "single" | "leader" | "follower" | "worker"; node?: string; leader?: string; connected?: boolean; problem?: string };
   JoinTokenRequest: { lifetimeSeconds?: number | null; uses?: number | null; labels?: Record<string, string> | null; controlPlane?: boolean | null };
   JoinToken: { id: string; token?: string; uses: number; expiresAt: string; labels: Schemas["Labels"]; controlPlane: boolean; createdBy: string };
@@ -1307,7 +1308,7 @@ export interface Operations {
   "GET /v1/images": { answer: { items: Array<Schemas["Image"]> } };
   "POST /v1/images": { query?: { name?: string; file?: string; path?: string }; body?: Body; answer: Schemas["Image"] };
   "GET /v1/images/{name}": { params: { name: string }; answer: Schemas["Image"] };
-  "DELETE /v1/images/{name}": { params: { name: string }; answer: Schemas["Image"] };
+  "DELETE /v1/images/{name}": { params: { name: string }; query?: { purge?: boolean }; answer: Schemas["Image"] };
   "POST /v1/image-prunes": { answer: Schemas["ImagePrune"] };
   "POST /v1/jobs/{name}/control": { params: { name: string }; json: { action: "run" }; answer: Resource };
   "POST /v1/machines/{name}/control": { params: { name: string }; json: { action: "start" | "stop" | "pause" | "resume" | "hibernate" | "wake" }; answer: Resource };

@@ -1,3 +1,4 @@
+import ClusterAPI
 import Control
 import JSON
 import Logging
@@ -35,7 +36,7 @@ actor Watcher {
   func run() async {
     async let following: Void = follow()
     let measuring = Task {
-      while (try? await Task.sleep(for: Watcher.sleepMax)) != nil { observeDisk() }
+      while (try? await Task.sleep(for: Watcher.sleepMax)) != nil { observeDisks(await disks()) }
     }
     defer { measuring.cancel() }
     var timer: Task<Void, Never>?
@@ -57,9 +58,20 @@ actor Watcher {
     await save(at: .now())
   }
 
-  private func observeDisk() {
-    let pressure = DiskSpace(at: store.path).flatMap { $0.isUnderPressure ? $0.summary : nil }
-    if core?.symptoms.observeDisk(of: Courier.hostName, pressure: pressure, at: .now()) == true { signal.yield() }
+  /// The pressure on the disk of each node.
+  private func disks() async -> [String: String?] {
+    let nodes = ((try? await store.all(kind: NodeRecord.kind, owner: NodeRecord.owner)) ?? []).map(NodeRecord.init)
+    var disks = Dictionary(nodes.map { ($0.name, $0.diskPressure) }) { $1 }
+    // With a full disk the leader may be unable to store that.
+    let own = nodes.first { $0.resource.status["role"] == "leader" }?.name ?? Courier.hostName
+    disks[own] = .some(DiskSpace.pressure(at: store.path))
+    return disks
+  }
+
+  private func observeDisks(_ disks: [String: String?]) {
+    let known = core?.symptoms.all.filter { $1[.diskPressure] != nil }.map(\.key.name) ?? []
+    for node in Set(known).union(disks.keys)
+    where core?.symptoms.observeDisk(of: node, pressure: disks[node] ?? nil, at: .now()) == true { signal.yield() }
   }
 
   /// - Returns: when to call it again at the latest.
@@ -121,6 +133,7 @@ actor Watcher {
 
   /// - Returns: the revisions that were read, as far as they are after `start`.
   private func list(for alert: Resource, after start: Int64) async throws -> [ResourceKey: Int64] {
+    let disks = await disks()
     let spec = try AlertSpec(alert.spec)
     var resources: [Resource] = []
     for kind in spec.kinds.isEmpty ? kinds : spec.kinds {
@@ -133,7 +146,7 @@ actor Watcher {
     }
     core?.symptoms.keepOnly(Set(resources.map { Subject(kind: $0.kind, name: $0.metadata.name) }))
     for resource in resources { core?.symptoms.observe(resource, isListed: true, at: now) }
-    observeDisk()
+    observeDisks(disks)
     signal.yield()
     return Dictionary(
       resources.filter { $0.metadata.revision > start }.map { ($0.key, $0.metadata.revision) }, uniquingKeysWith: max)

@@ -7,6 +7,8 @@ public enum AutomatonCommand: NodeCommand, Equatable {
   case applyAutomaton(WorkloadID, ResourceKey, AutomatonSpec)
   /// Restarts an automaton that a script error has stopped.
   case restartAutomaton(WorkloadID)
+  /// Stops one that the store does not know, and keeps its snapshot.
+  case suspendAutomaton(WorkloadID)
   /// Stops an automaton and deletes its snapshot and traces.
   case removeAutomaton(WorkloadID)
 
@@ -14,6 +16,7 @@ public enum AutomatonCommand: NodeCommand, Equatable {
     switch self {
     case .applyAutomaton: "applyAutomaton"
     case .restartAutomaton: "restartAutomaton"
+    case .suspendAutomaton: "suspendAutomaton"
     case .removeAutomaton: "removeAutomaton"
     }
   }
@@ -22,7 +25,8 @@ public enum AutomatonCommand: NodeCommand, Equatable {
 
   public var workload: WorkloadID {
     switch self {
-    case .applyAutomaton(let id, _, _), .restartAutomaton(let id), .removeAutomaton(let id): id
+    case .applyAutomaton(let id, _, _), .restartAutomaton(let id), .suspendAutomaton(let id), .removeAutomaton(let id):
+      id
     }
   }
 

@@ -52,15 +52,15 @@ public struct AutomatonDriver: Driver {
         // It was removed or restarted in the meantime: observe again.
         return .failure(NodeFailure(.conflict, code: error.code, message: error.description))
       }
-    case .removeAutomaton(let id):
-      do throws(HostError) {
+    case .removeAutomaton(let id), .suspendAutomaton(let id):
+      do {
         if let spec = await host.spec(of: id) {
           await placements?.connect(ResourceKey(owner: spec.owner, kind: "Automaton", name: spec.name), [])
         }
-        try await host.remove(id)
+        if command.isRemoval { try await host.remove(id) } else { try await host.suspend([id]) }
         return .success(nil)
       } catch {
-        return .failure(NodeFailure(.node, code: error.code, message: error.description))
+        return .failure(NodeFailure(.node, code: (error as? HostError)?.code ?? "NotSaved", message: "\(error)"))
       }
     }
   }

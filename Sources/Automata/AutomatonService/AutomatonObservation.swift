@@ -6,7 +6,7 @@ import JSON
 import Model
 
 /// The observed state of an automaton on the node.
-public struct AutomatonObservation: WorkloadObservation, Equatable {
+public struct AutomatonObservation: DataObservation, Equatable {
   public enum Execution: Sendable, Equatable {
     case running
     case paused
@@ -60,6 +60,8 @@ public struct AutomatonObservation: WorkloadObservation, Equatable {
     startedAt == other.startedAt ? time < other.time : startedAt < other.startedAt
   }
 
+  public var hasData: Bool { hasSnapshot }
+  public var halting: (any NodeCommand)? { AutomatonCommand.suspendAutomaton(workload) }
   public var removal: any NodeCommand { AutomatonCommand.removeAutomaton(workload) }
 
   /// The phase that follows from this observation.

@@ -12,7 +12,7 @@ public enum CellCommand: NodeCommand, Equatable {
   case setCellServing(WorkloadID, Bool)
   /// Brings mounted secrets and configs to ``CellSpec/filesVersion``.
   case replaceFiles(WorkloadID, ResourceKey, CellSpec)
-  /// Kills what still runs in the cell, then removes every trace of it.
+  /// Kills what still runs in the cell, then removes it. ``WritableLayers`` decides about its files.
   case removeCell(WorkloadID)
   case startProcess(WorkloadID, ResourceKey, cell: WorkloadID, ProcessSpec)
   /// Starts its probes; without `health` it ends them.

@@ -6,7 +6,7 @@ import Model
 /// Decides the next step for one cell.
 ///
 /// Phases: `Pending`, `Creating`, `Running`, `Paused`, `Degraded` (runs, but a change could not be applied or a port is
-/// taken), `Failed` (cannot be created at present; retried), `Terminating`.
+/// taken), `Failed` (cannot be created at present; retried), `Stopping`, `Stopped`, `Terminating`.
 struct CellCore: WorkloadCore {
   private var declared: Declared<CellSpec>
   /// It exists on the node, inside another cell.
@@ -24,6 +24,10 @@ struct CellCore: WorkloadCore {
   /// Its children have planned, too, since the daemon has started.
   private var knowsChildren = false
   private var place = PlaceInPod()
+  /// The node and the fingerprint with which it has written over its image.
+  private var layer: String?
+  /// By its own specification, or that of a cell around it.
+  private var isStopped = false
 
   /// A cell that ran this long before it was lost is recreated immediately.
   private static let stableAfter = Duration.seconds(60)
@@ -31,6 +35,7 @@ struct CellCore: WorkloadCore {
   init(resource: Resource) {
     declared = Declared(resource)
     ports = CellPortRecord(resource)
+    layer = resource.status["layer"]?.stringValue
   }
 
   mutating func update(_ resource: Resource) { declared.update(resource) }
@@ -41,6 +46,7 @@ struct CellCore: WorkloadCore {
       restarts: 0,
       memoryLimit: declared.spec?.limits.memoryBytes, problem: problem)
     summary.filesVersion = filesVersion
+    summary.isStopped = isStopped
     summary.name = ResourceName.leaf(declared.key.name)
     (summary.stage, summary.isReady, summary.turn, summary.turns) = (
       place.stage, place.isReady, place.turn, place.turns
@@ -61,7 +67,7 @@ struct CellCore: WorkloadCore {
       let group = parent.map {
         ResourceKey(owner: key.owner, kind: spec.isPod ? PodKind.name : DeploymentKind.name, name: $0)
       }
-      ports.declare(spec.publishedPorts.map(\.host), group: group, at: now)
+      ports.declare(spec.isStopped ? [] : spec.publishedPorts.map(\.host), group: group, at: now)
     }
     return ports.claims
   }
@@ -70,6 +76,8 @@ struct CellCore: WorkloadCore {
     let cell = view.observation as? CellObservation
     isInside = cell?.host != nil && cell?.host == view.parent?.workload
     noteLoss(cell, view)
+    noteLayer(cell, view)
+    isStopped = declared.spec?.isStopped == true || view.parent?.isStopped == true
     var plan = Plan()
     let progress = decide(cell, view, &plan)
     place.update(view, order: declared.spec?.order, isLeaving: hosting == .leaving, knowsChildren: knowsChildren)
@@ -80,6 +88,7 @@ struct CellCore: WorkloadCore {
     knowsChildren = true
     filesVersion = cell?.filesVersion ?? ""
     if plan.command?.isRemoval == true { isExpected = false }
+    if plan.command?.isRemoval == true, view.resource.isDeleting { layer = nil }
     let hasProblem = progress.phase == "Failed" || progress.reason == CellSpec.noVolume
     problem = hosting == .notYet && hasProblem ? progress.message : ""
     plan.wantsDeletion =
@@ -100,6 +109,14 @@ struct CellCore: WorkloadCore {
     }
   }
 
+  private mutating func noteLayer(_ cell: CellObservation?, _ view: WorkloadView) {
+    guard layer != nil || cell?.hasFiles == true, !view.resource.isDeleting,
+      let fingerprint = cell?.fingerprint ?? declared.spec?.fingerprint
+    else { return }
+    let present = "\(view.resource.metadata.node ?? "local")/\(fingerprint.text)"
+    layer = cell?.hasFiles == true || layer == present ? present : nil
+  }
+
   /// Also sets `hosting`.
   private mutating func decide(_ cell: CellObservation?, _ view: WorkloadView, _ plan: inout Plan) -> Progress {
     if declared.isDeleting { return decideDeletion(cell, view, &plan) }
@@ -107,6 +124,7 @@ struct CellCore: WorkloadCore {
       hosting = cell == nil ? .notYet : .ready
       return declared.invalid
     }
+    if isStopped { return decideStop(cell, view, &plan) }
     guard let cell else { return decideCreation(spec, view, &plan) }
     // A removal in progress cannot be undone, even if the declaration has changed since.
     let isCurrent = cell.fingerprint == spec.fingerprint || cell.fingerprint == spec.earlierFingerprint
@@ -143,6 +161,7 @@ struct CellCore: WorkloadCore {
       return waiting
     }
     var spec = spec
+    spec.hadFiles = layer.map { _ in view.resource.replicated == nil ? .own : .ofReplica }
     switch spec.references.version(in: view) {
     case .known(let version): spec.filesVersion = version
     case .missing(let reference):
@@ -154,6 +173,18 @@ struct CellCore: WorkloadCore {
     plan.isTransient = true
     return Progress(
       phase: "Creating", reason: "Creating", message: "the node is creating the cell", isUpdated: false)
+  }
+
+  private mutating func decideStop(_ cell: CellObservation?, _ view: WorkloadView, _ plan: inout Plan) -> Progress {
+    hosting = .notYet
+    losses = 0
+    if cell == nil, view.inFlight == nil {
+      return Progress(phase: "Stopped", reason: "Stopped", message: "only its files are on the node")
+    }
+    if let cell, case let progress = decideRecreation(cell, true, view, &plan), progress.phase == "Failed" {
+      return progress
+    }
+    return Progress(phase: "Stopping", reason: "Stopped", message: "waits for its processes to end", isUpdated: false)
   }
 
   private func taken(_ holder: PortHolder, phase: String) -> Progress {
@@ -250,7 +281,11 @@ struct CellCore: WorkloadCore {
     plan.isTransient = view.failure == nil
     if let failure = view.failure { progress.message = failure.failure.message }
     guard let cell else {
-      plan.isReleased = view.inFlight == nil && waiting == 0
+      // Its files are in the trash when it is gone.
+      if layer != nil, view.resource.isDeleting, view.inFlight == nil {
+        plan.command = CellCommand.removeCell(declared.workload)
+      }
+      plan.isReleased = view.inFlight == nil && waiting == 0 && plan.command == nil
       return progress
     }
     if cell.isPaused {
@@ -274,6 +309,7 @@ struct CellCore: WorkloadCore {
     if cell?.isPaused == true, view.inFlight == nil, let backups = declared.spec?.backups(view), !backups.isEmpty {
       members["backups"] = .array(backups.map { .string($0) })
     }
+    members["layer"] = layer.map(JSON.string)
     if !ports.claims.isEmpty { members["ports"] = ports.json }
     members["restarts"] = .integer(view.children.reduce(0) { $0 + $1.restarts })
     return declared.status(

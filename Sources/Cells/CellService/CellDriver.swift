@@ -42,21 +42,20 @@ public struct CellDriver: Driver {
         cell.ancestors = parent.map { [$0] } ?? []
         if let pod = await pod(parent) { cell.hostname = pod.hostname }
         let secrets: [SecretFiles]
-        var mayHaveFiles = true
         do throws(NodeFailure) {
           secrets = try await supplies.files(spec.mounts, owner: key.owner)
-          mayHaveFiles = try await supplies.supply(&cell, spec)
+          try await supplies.supply(&cell, spec)
           try await supplies.mountVolumes(of: spec, in: &cell)
         } catch {
-          supplies.release(id, keepsFiles: mayHaveFiles)
+          supplies.release(id, keepsFiles: spec.hadFiles == .own)
           return .failure(error)
         }
         do throws(NodeError) {
           let status = try await node.createCell(cell, secrets: secrets)
-          if cell.root.isDurable { await supplies.keepFiles(of: cell) }
+          if cell.root.isDurable { await supplies.layers?.keep(cell) }
           return .success(observation(status))
         } catch {
-          if error != .cellExists(id) { supplies.release(id, keepsFiles: mayHaveFiles) }
+          if error != .cellExists(id) { supplies.release(id) }
           throw error
         }
       case .updateCell(let id, let key, let spec):
@@ -85,8 +84,10 @@ public struct CellDriver: Driver {
         prober.forget { _, cell in cell == id }
         try await node.removeCell(id)
         supplies.release(id)
+        await supplies.layers?.review(id)
         return .success(nil)
       case .startProcess(let id, let key, let cell, let spec):
+        await supplies.layers?.note(process: id, key, in: cell)
         var process = try configuration(id, key, spec)
         if try await node.defaults(cell: cell) != ProcessDefaults() {
           process.labels[Label.fingerprint] = spec.imageFingerprint.text
@@ -119,6 +120,7 @@ public struct CellDriver: Driver {
         return .success(await present(id, cell))
       case .removeProcess(let id, let cell):
         prober.forget { process, _ in process == id }
+        await supplies.layers?.note(process: id, nil, in: cell)
         try await node.removeProcess(cell: cell, process: id)
         return .success(nil)
       }
@@ -151,6 +153,7 @@ public struct CellDriver: Driver {
     switch (command, error) {
     case (.removeCell(let id), .noSuchCell):
       supplies.release(id)
+      await supplies.layers?.review(id)
       return .success(nil)
     case (.stopProcess, .noSuchCell), (.stopProcess, .noSuchProcess),
       (.removeProcess, .noSuchCell), (.removeProcess, .noSuchProcess):
@@ -256,6 +259,7 @@ public struct CellDriver: Driver {
       liveFingerprint: labels[Label.liveFingerprint].map { Fingerprint(text: $0) }, isPaused: status.phase == .paused,
       createdAt: labels[Label.createdAt].flatMap(Timestamp.init) ?? Timestamp(milliseconds: 0), notice: status.notice)
     (cell.serving, cell.filesVersion) = (status.serving, labels[Label.filesVersion])
+    cell.hasFiles = status.configuration.root.isImage && supplies.layers?.folder(cell.workload).isKept == true
     cell.addresses = node.addresses(cell: cell.workload).map(\.description)
     return cell
   }

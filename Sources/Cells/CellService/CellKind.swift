@@ -10,11 +10,13 @@ enum CellKind {
   static let definition = {
     var definition = embedded
     definition.nests = true
+    definition.hasOwnFiles = hasOwnFiles
     definition.site = .node(NodeNeeds.init(cellOrMachine:))
     definition.peers = PodCell.containerRule
     definition.quotaFields = [(.memory, "limits.memory"), (.cpu, "limits.cpu")]
     definition.amounts = { spec in
       var amounts = QuotaAmounts()
+      if spec["stopped"] == true { return amounts }
       amounts[.memory] = QuotaAmounts.bounded(spec["limits"]?.quantity("memory", .bytes))
       amounts[.cpu] = QuotaAmounts.bounded(spec["limits"]?.quantity("cpu", .cpu))
       return amounts
@@ -38,6 +40,12 @@ enum CellKind {
     ],
     validate: validate, rights: rights, consequence: consequence)
 
+  @Sendable static func hasOwnFiles(_ cell: Resource) -> Bool {
+    cell.spec["root"]?["image"] != nil && cell.spec["root"]?["mode"] != "readOnly" && cell.spec["autoRemove"] != true
+  }
+
+  static let lossOfFiles = "; what it has written over its image moves to the trash"
+
   /// No field is immutable: limits, ports and `paused` change in place, everything else by recreating the cell, which
   /// its status announces.
   @Sendable static func consequence(_ resource: Resource, _ previous: Resource) -> String? {
@@ -45,6 +53,7 @@ enum CellKind {
       new.fingerprint != old.fingerprint
     else { return nil }
     return "the cell is recreated: its processes restart and lose what they keep in memory"
+      + (hasOwnFiles(previous) ? lossOfFiles : "")
   }
 
   private static func checkMachine(_ spec: CellSpec, _ json: JSON) throws(APIError) {

@@ -20,6 +20,8 @@ public struct CellObservation: WorkloadObservation, Equatable {
   var serving = CellStatus.Serving(isOn: true)
   /// Of the secrets and configs that are mounted; `nil`: none, or an earlier version has created the cell.
   var filesVersion: String?
+  /// What it writes over its image outlasts it.
+  var hasFiles = false
 
   public init(
     workload: WorkloadID, host: WorkloadID? = nil, fingerprint: Fingerprint, liveFingerprint: Fingerprint?,

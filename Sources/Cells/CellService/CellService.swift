@@ -38,16 +38,14 @@ public struct CellService: Service, NodeProvider {
   }
 
   public let node: NodeRuntime
-  private let cells: CellDriver
+  let cells: CellDriver
   private let metrics: CellMetrics
   private let store: ResourceStore
-  private let folder: String
-  private let startRevision: Int64
+  let state: String
 
   public init(_ settings: Settings, _ context: ServiceContext) async throws {
     store = context.store
-    folder = context.folders.state + "/node"
-    startRevision = store.revision
+    state = context.folders.state
     node = try await NodeRuntime.start(CellService.options(settings, context.folders))
     var supplies = CellSupplies(
       images: context.service((any ImageProvider).self), secrets: context.service((any SecretSource).self))
@@ -55,13 +53,14 @@ public struct CellService: Service, NodeProvider {
       TenantDaemons(directory: context.folders.runtime + "/tenants", certificates: $0)
     }
     supplies.volumes = context.service((any VolumeProvider).self)
+    supplies.layers = context.service((any ImageLibrary).self).map { [node] in WritableLayers($0.store, node, context) }
     let running = await node.list().map(\.configuration)
     let declared = try await store.all(kind: "Cell").filter {
       !$0.isDeleting && $0.spec["autoRemove"] != true && ($0.metadata.node == nil || context.membership.hosts($0))
     }
     supplies.volumes?.adopt(running)
     supplies.keepOnly(Set(running.map(\.id)), declared: Set(declared.map(\.metadata.uid)))
-    for cell in running { await supplies.keepFiles(of: cell) }
+    for cell in running { await supplies.layers?.keep(cell) }
     supplies.changes = try ValueChanges(store, key: context.folders.state + "/node/values.key")
     // With a key of its own, a new leader would take every secret for changed, and replace all pods that use one.
     context.membership.files.share("node/values.key", reload: nil)
@@ -93,24 +92,11 @@ public struct CellService: Service, NodeProvider {
     try await CellRoutes(gateway: gateway, driver: cells).finishInterruptedRuns()
     let renewal = Task { await cells.supplies.tenants?.keepValid() }
     let figures = Task { await metrics.follow(gateway.controller) }
-    let cleaning = Task { await releaseFilesOfDeletedCells() }
+    let cleaning = Task { await cells.supplies.layers?.follow() }
     return {
       cleaning.cancel()
       renewal.cancel()
       figures.cancel()
-    }
-  }
-
-  /// A cell that waits to be created again has files, but nothing on the node that the control loop would remove.
-  private func releaseFilesOfDeletedCells() async {
-    do {
-      for try await change in try store.changes(since: startRevision, filter: ChangeFilter(kind: "Cell"))
-      where change.type == .deleted && change.resource.isDeleting {
-        let uid = change.resource.metadata.uid
-        if (try? await node.host(of: uid).status(cell: uid)) == nil { cells.supplies.release(uid) }
-      }
-    } catch {
-      Logger("cells").warning("files of deleted cells may stay until the next start", ["error": .init(error)])
     }
   }
 
@@ -151,14 +137,5 @@ public struct CellService: Service, NodeProvider {
   /// Names the control groups of this daemon: daemons with other data directories must not share them.
   private static func instance(of folders: ServiceFolders) -> String {
     folders.state == "/var/lib/aether" ? "main" : Hex.encode(Digest.sha256(folders.state.utf8).prefix(6))
-  }
-}
-
-extension CellService: BackupParticipant {
-  public func scratchFiles(in folder: String) async -> [String] {
-    guard folder == self.folder else { return [] }
-    return await node.list().map(\.configuration).filter { !$0.emptyDirs.isEmpty }.map {
-      "\(folder)/cells/\($0.id)/emptyDirs"
-    }
   }
 }

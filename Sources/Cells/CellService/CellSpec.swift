@@ -71,6 +71,8 @@ public struct CellSpec: WorkloadSpec, Equatable {
   /// `nil`: loopback only.
   public var network: CellNetworkSpec?
   public var isPaused: Bool
+  /// Only its files are on the node.
+  var isStopped: Bool
   /// Identifies the fields that only a new cell can apply, such as `namespaces`, `root` and `mounts`.
   public var fingerprint: Fingerprint
   /// What `fingerprint` was when `namespaces.user` was false by default. A cell created then keeps running; only a new
@@ -80,6 +82,10 @@ public struct CellSpec: WorkloadSpec, Equatable {
   public var liveFingerprint: Fingerprint
   /// Identifies the values of ``references`` that it is to have; set by the core, and empty for none.
   var filesVersion = ""
+  /// Set by the core if the node should have files that the cell has written over its image.
+  var hadFiles: EarlierFiles?
+
+  enum EarlierFiles { case own, ofReplica }
 
   /// - Parameter json: `spec` of a resource, with or without defaults.
   /// - Throws: an error for the first field that does not match the schema.
@@ -130,6 +136,7 @@ public struct CellSpec: WorkloadSpec, Equatable {
     sharedMemoryBytes = spec.quantity("shmSize", .bytes)
     network = try spec["network"].map { json throws(APIError) in try CellNetworkSpec(json, path: "spec.network") }
     isPaused = spec.flag("paused") ?? false
+    isStopped = spec.flag("stopped") ?? false
     isInMachine = spec["isolation"] == "machine"
     var fixed = spec.members(
       "namespaces", "root", "mounts", "hostname", "domainname", "daemon", "replica", "pod", "emptyDirs", "shmSize",

@@ -3,7 +3,6 @@ import Control
 import Crypto
 import Images
 import Linux
-import Logging
 import Model
 import Node
 import Secrets
@@ -16,6 +15,7 @@ public struct CellSupplies: Sendable {
   var volumes: (any VolumeProvider)?
   var tenants: TenantDaemons?
   var changes: ValueChanges?
+  var layers: WritableLayers?
   /// Images that cells wait for.
   private let awaited = Awaited()
 
@@ -45,23 +45,26 @@ public struct CellSupplies: Sendable {
   }
 
   /// Fills in what an image or a daemon of its own gives a cell.
-  ///
-  /// - Returns: whether the cell has files from before a reboot, or from before it was lost.
-  func supply(_ cell: inout CellConfiguration, _ spec: CellSpec) async throws(NodeFailure) -> Bool {
+  func supply(_ cell: inout CellConfiguration, _ spec: CellSpec) async throws(NodeFailure) {
     if spec.hasDaemon {
       do { try tenants?.supply(&cell) } catch {
         throw NodeFailure(.node, code: "NoIdentity", message: "spec.daemon: \(error)")
       }
     }
     let owner = cell.owner
-    guard case .image(let name, let pull) = spec.root else { return false }
+    let kept: StoredImage?
+    do { kept = try await layers?.reopen(cell, spec) } catch {
+      throw NodeFailure(.node, code: "FilesUnavailable", message: (error as? APIError)?.message ?? "\(error)")
+    }
+    if kept == nil, spec.hadFiles == .own { throw Self.missingFiles("delete the cell and create it again") }
+    guard case .image(let name, let pull) = spec.root else { return }
     guard let images else { throw NodeFailure(.node, code: "NoImages", message: "this daemon has no images") }
     let id = cell.id
     awaited.names.withLock { $0[id] = (name, owner) }
     defer { awaited.names.withLock { _ = $0.removeValue(forKey: id) } }
+    let volumes: [String]
     do throws(ImageError) {
       // Its files fit only the image that they were written over, whichever has the name now.
-      let kept = try images.keptImage(of: id, for: spec.fingerprint.text)
       let image = if let kept { kept } else { try await images.image(name, owner: owner, pull: pull) }
       if kept == nil {
         images.release(id)
@@ -71,14 +74,27 @@ public struct CellSupplies: Sendable {
       cell.root.isImage = true
       if spec.rootMode == .overlay {
         cell.root.mode = .overlay(upper: try images.snapshot(for: id))
-        cell.root.isDurable = !spec.removesItself && !spec.isInMachine
+        cell.root.isDurable = !spec.removesItself
       }
       cell.defaults = ProcessDefaults(image.configuration)
       if let name = cell.hostname { cell.defaults.environment["HOSTNAME"] = name }
-      return kept != nil
+      volumes = image.configuration.volumes
     } catch {
       throw NodeFailure(.node, code: "ImageUnavailable", message: "spec.root.image: \(error)")
     }
+    // A replica can be replaced at any time, unless its image says that it keeps data among its own files.
+    if kept == nil, spec.hadFiles == .ofReplica,
+      volumes.contains(where: { path in !spec.mounts.contains { (path + "/").hasPrefix($0.target + "/") } })
+    {
+      throw Self.missingFiles("restart its pod or deployment")
+    }
+  }
+
+  private static func missingFiles(_ advice: String) -> NodeFailure {
+    NodeFailure(
+      .node, code: DataLocation.missingReason,
+      message: "what it has written over its image is missing; put the folder images back into the daemon's state and "
+        + "restart the daemon, or \(advice) to start empty")
   }
 
   /// The values of variables that refer to secrets and configs.
@@ -122,19 +138,8 @@ public struct CellSupplies: Sendable {
     return messages
   }
 
-  /// What the cell writes over its image is used again if it is created again with the same specification.
-  func keepFiles(of cell: CellConfiguration) async {
-    guard cell.root.isImage, case .overlay(upper: .some) = cell.root.mode,
-      let fingerprint = cell.labels[CellDriver.Label.fingerprint]
-    else { return }
-    do { try await images?.keepSnapshot(of: cell.id, for: fingerprint) } catch {
-      Logger("cells").error(
-        "the files of a cell will not outlast a reboot", ["cell": .string(cell.name), "error": .init(error)])
-    }
-  }
-
   func release(_ cell: WorkloadID, keepsFiles: Bool = false) {
-    if !keepsFiles { images?.release(cell) }
+    if !keepsFiles, layers?.folder(cell).isKept != true { images?.release(cell) }
     volumes?.release(cell)
     tenants?.release(cell)
   }
@@ -144,7 +149,7 @@ public struct CellSupplies: Sendable {
   /// - Parameter declared: these keep their files.
   func keepOnly(_ cells: Set<WorkloadID>, declared: Set<WorkloadID>) {
     for cell in (images?.holders ?? []).union(tenants?.cells ?? []).subtracting(cells)
-    where !cell.hasPrefix(Sandbox.prefix) && !cell.hasPrefix(ImageHolder.kubernetesPrefix) {
+    where ![Sandbox.prefix, ImageHolder.kubernetesPrefix, ImageStore.trashPrefix].contains(where: cell.hasPrefix) {
       release(cell, keepsFiles: declared.contains(cell))
     }
   }

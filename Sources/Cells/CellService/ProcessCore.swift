@@ -236,6 +236,9 @@ struct ProcessCore: WorkloadCore {
       return Progress(phase: "BackOff", reason: exit.reason.rawValue, message: exit.message)
     case .wait, .start: break
     }
+    if view.parent?.isStopped == true {
+      return Progress(phase: "Stopped", reason: "Stopped", message: "its cell is stopped")
+    }
     plan.isTransient = view.failure == nil
     guard let cell = view.parent?.workload, obstacle(view) == nil else {
       let obstacle = obstacle(view)

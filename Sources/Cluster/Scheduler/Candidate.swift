@@ -17,6 +17,7 @@ struct Candidate: Sendable {
     var isDraining: Bool
     var isRemoved: Bool
     var awaitsRecovery: Bool
+    var diskPressure: String?
     /// `nil`: it is connected.
     var awaySince: Timestamp?
 
@@ -25,6 +26,7 @@ struct Candidate: Sendable {
       limitsProcessorTime = node.resource.spec["capacity"]?["cpu"] != nil
       (runsOnlyReplicas, isCordoned, isDraining) = (node.runsOnlyReplicas, node.isCordoned, node.isDraining)
       awaitsRecovery = node.awaitsRecovery
+      diskPressure = node.diskPressure
       (isRemoved, awaySince) = (node.resource.isDeleting, node.isConnected ? nil : node.since)
     }
   }
@@ -73,6 +75,7 @@ struct Candidate: Sendable {
     // What belongs to work that is here already is not new to the node.
     if coming.count == group.members.count {
       if offer.isCordoned { return "cordoned" }
+      if offer.diskPressure != nil { return "low on disk space" }
       if let taint = untolerated(.noSchedule, by: group) { return "taint \(taint.key)" }
     }
     for member in coming {

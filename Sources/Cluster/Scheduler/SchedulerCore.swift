@@ -299,9 +299,10 @@ struct SchedulerCore: Sendable {
         ? "Unreachable"
         : offer.isDraining && !offer.awaitsRecovery
           ? (isEmpty ? "Drained" : "Draining") : offer.isCordoned ? "Cordoned" : "Ready"
-      let message = stuck[node.name].map { count, key, why in
-        "\(key.kind.lowercased()) \(key.name) of \(key.owner)\(count > 1 ? " and \(count - 1) more" : "") cannot leave: \(why)"
-      }
+      let message =
+        stuck[node.name].map { count, key, why in
+          "\(key.kind.lowercased()) \(key.name) of \(key.owner)\(count > 1 ? " and \(count - 1) more" : "") cannot leave: \(why)"
+        } ?? offer.diskPressure.map { "low on disk space: \($0)" }
       return ["phase": .string(phase), "allocated": node.allocated.json, "message": message.map(JSON.string) ?? .null]
     }
   }

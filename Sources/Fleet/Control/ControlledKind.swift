@@ -31,6 +31,9 @@ extension KindDefinition {
     if case .node(let needs) = site { needs(resource).keepsData } else { approves }
   }
 
+  /// Whether its deletion leaves something for the trash.
+  public func hasData(_ resource: Resource) -> Bool { keepsData(resource) || hasOwnFiles?(resource) == true }
+
   /// A kind whose schema is part of the program. A schema that cannot be loaded is a build error, which a test catches;
   /// no input can cause it.
   public static func embedded(

@@ -6,6 +6,24 @@ public protocol DataTrash: Sendable {
   ///
   /// - Returns: whether the trash has its data. If it throws, nothing may be erased.
   func take(_ deleted: Resource) async throws -> Bool
+  /// Moves the files away, unless the trash is turned off. If it throws, nothing may be erased.
+  func keep(_ remains: Remains) async throws
+}
+
+/// What a service gives to the trash by itself: an image, or what a cell has written over one.
+public struct Remains: Sendable {
+  /// What a restore declares. Its uid is a new one.
+  public var resource: Resource
+  /// Declared with it; their names are relative to its own.
+  public var parts: [Resource] = []
+  /// The name under which it comes back, if not its own.
+  public var name: String?
+  /// Folders, by the names under which its service adopts them.
+  public var files: [String: String] = [:]
+  /// The digest of an image of its owner, which is kept with it.
+  public var image: String?
+
+  public init(_ resource: Resource) { self.resource = resource }
 }
 
 extension Metadata {

@@ -31,7 +31,10 @@ public actor DataRecords {
   public init(state: String, kinds: [KindDefinition], node: String?) {
     declared = state + "/records/declared"
     orphaned = state + "/records/orphaned"
-    let withData = kinds.filter { $0.keepsData(Resource(kind: $0.kind, metadata: Metadata(name: "", owner: ""))) }
+    let withData = kinds.filter {
+      $0.site.isNode && $0.hasOwnFiles != nil
+        || $0.keepsData(Resource(kind: $0.kind, metadata: Metadata(name: "", owner: "")))
+    }
     self.kinds = Dictionary(uniqueKeysWithValues: withData.map { ($0.kind, $0) })
     self.node = node
   }
@@ -95,7 +98,7 @@ public actor DataRecords {
     let uid = resource.metadata.uid
     let path = "\(declared)/\(uid)"
     let isElsewhere = node != nil && resource.metadata.node ?? node != node
-    if isDeleted || resource.isDeleting || !kind.keepsData(resource) || isElsewhere {
+    if isDeleted || resource.isDeleting || !kind.hasData(resource) || isElsewhere {
       // Data that is missing cannot be erased, and its disk may come back.
       try forget(uid, asOrphan: resource.status["reason"].text == DataLocation.missingReason)
     } else {

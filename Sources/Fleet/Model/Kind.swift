@@ -69,6 +69,8 @@ public struct KindDefinition: Sendable {
   public var approves = false
   /// Whether its deletion destroys data that no file can declare again: it is not pruned, nor deleted with its file.
   public var holdsData = false
+  /// Whether it has written, or may write, over an image. Unlike data, those files do not tie it to its node.
+  public var hasOwnFiles: (@Sendable (_ resource: Resource) -> Bool)?
   public var site = Site.controlPlane
   /// The owner of all resources of a kind that describes the cluster. Only administrators see them.
   public var fixedOwner: String?

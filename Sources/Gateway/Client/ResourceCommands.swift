@@ -44,7 +44,7 @@ public enum ResourceCommands {
           aether delete -f Examples/hello.yaml
           aether delete cell hello
           aether delete processes -l tier=test
-        The data of volumes, machines, snapshots, apps, automata and swarms moves to the trash; see `aether trash`.
+        Data moves to the trash, except that of agents; see `aether trash`.
         """,
       options: [
         fileOption, selectorOption, .flag("all", nil, "All resources of that kind"),

@@ -21,7 +21,7 @@ extension Gateway {
     // Under another name, other rules would decide who reads it.
     if resource.key != earlier.key { try authorize(.exec, kind: kind.kind, name: earlier.metadata.name, by: caller) }
     try kind.check(resource, previous: nil)
-    guard kind.keepsData(resource) else { throw APIError(.failedPrecondition, "\(kind.singular) \(name) has no data") }
+    guard kind.hasData(resource) else { throw APIError(.failedPrecondition, "\(kind.singular) \(name) has no data") }
     try requireDeclaredLimits(resource, kind)
     try authorize(resource, kind, previous: nil, by: caller)
     if kind.approves { try await checkApproval(of: withoutApproval(resource), kind, previous: nil, by: caller) }

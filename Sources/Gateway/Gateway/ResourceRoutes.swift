@@ -268,7 +268,7 @@ extension Gateway {
     // The control loop deletes the resources that exceed the limit, since their parent is being deleted.
     var writes: [Write] = (alike.reversed() + inside).prefix(insideMax).map { .delete($0) }
     let expected = expected == 0 ? nil : expected
-    if purges, var marked = try await present(key), kind.keepsData(marked) {
+    if purges, var marked = try await present(key), kind.hasData(marked) {
       marked.metadata.skipsTrash = true
       // The control loop sees the two writes one after the other, so the mark comes first. A full store may accept it only
       // after the deletion; but then the trash keeps nothing anyway.

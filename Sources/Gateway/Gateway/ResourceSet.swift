@@ -155,11 +155,16 @@ extension Gateway {
       results.append(
         member.key.reference.with([
           "uid": .string(member.metadata.uid), "action": failure == nil ? "pruned" : "kept",
-          "notice": kinds[member.kind]?.keepsData(member) == true ? "its data is erased" : .none,
+          "notice": loss(of: member),
           "error": failure?.json()["error"],
         ]))
     }
     return results
+  }
+
+  private func loss(of member: Resource) -> JSON? {
+    guard let kind = kinds[member.kind], kind.hasData(member) else { return nil }
+    return kind.keepsData(member) ? "its data is erased" : "what it has written over its image moves to the trash"
   }
 
   private func isInside(_ key: ResourceKey, _ outer: ResourceKey) -> Bool {

@@ -69,19 +69,21 @@ public enum ImageCommands {
   }
 
   private static let remove = Command(
-    "remove", "Remove images; cells that use one keep it",
+    "remove", "Move images to the trash; cells that use one keep it",
+    options: [.flag("purge", nil, "Erase them at once")],
     operands: [Operand("IMAGE", "name or digest", .atLeastOne)]
   ) { arguments in
     let client = try APIClient(arguments)
     for name in arguments.allOperands("IMAGE") {
-      _ = try await client.call("DELETE", "/v1/images/\(APIClient.segment(name))")
+      _ = try await client.call(
+        "DELETE", "/v1/images/\(APIClient.segment(name))" + (arguments.flag("purge") ? "?purge=true" : ""))
       try Output.write("image \(name) removed\n")
     }
     return 0
   }
 
   private static let prune = Command(
-    "prune", "Delete images of all users that have no name and that no cell uses, and the caches of builds"
+    "prune", "Erase the unused images of all users that are in the trash or have no name, and the caches of builds"
   ) { arguments in
     let answer = try await APIClient(arguments).call("POST", "/v1/image-prunes")
     let images = answer["images"]?.integerValue ?? 0

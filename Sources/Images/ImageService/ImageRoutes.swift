@@ -1,9 +1,11 @@
+import Control
 import Gateway
 import HTTP
 import HTTPServer
 import Images
 import JSON
 import Model
+import Store
 import Synchronization
 
 /// Routes for images. Each user sees their own.
@@ -31,7 +33,7 @@ struct ImageRoutes: Sendable {
   @Sendable private func list(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     try request.checkQuery([])
     try request.requireAccept("application/json")
-    let images = service.store.images(owner: try caller(context, to: .get).user)
+    let images = service.store.images(owner: try caller(context, to: .get).user).filter { !service.store.isDeleted($0) }
     return try .json(text: JSON.object(["items": .array(images.map { $0.json() })]).bytes())
   }
 
@@ -43,10 +45,18 @@ struct ImageRoutes: Sendable {
   }
 
   @Sendable private func remove(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
-    try request.checkQuery([])
+    try request.checkQuery(["purge"])
     let (name, owner) = (context.parameter("name"), try caller(context, to: .delete).user)
+    let image = try told { () throws(ImageError) in try service.store.image(name, owner: owner) }
+    let keepsName = image.names.count > 1 && image.names.contains((try? ImageReference(name))?.description ?? "")
+    if try !request.queryFlag("purge"), !keepsName, !service.store.isDeleted(image) {
+      let metadata = Metadata(name: name, owner: owner, uid: StoreOptions.randomUID())
+      var remains = Remains(
+        Resource(kind: "Image", metadata: metadata, spec: ["names": .array(image.names.map(JSON.string))]))
+      remains.image = image.digest
+      try await gateway.service((any DataTrash).self)?.keep(remains)
+    }
     do throws(ImageError) {
-      let image = try service.store.image(name, owner: owner)
       try await service.store.remove(name, owner: owner)
       return .json(image.json(asked: name))
     } catch { throw APIError(image: error) }
@@ -55,6 +65,9 @@ struct ImageRoutes: Sendable {
   @Sendable private func prune(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     try request.checkQuery([])
     try context.caller().requireAdministrator()
+    for holder in service.store.holders where holder.hasPrefix(ImageStore.deletedPrefix) {
+      service.store.release(holder)
+    }
     do throws(ImageError) {
       let count = try await service.store.prune()
       return .json([

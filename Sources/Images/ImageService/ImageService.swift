@@ -96,15 +96,6 @@ extension ImageService: ImageProvider {
 
   public func hold(_ image: StoredImage, by holder: String) throws(ImageError) { try store.hold(image, by: holder) }
   public func snapshot(for holder: String) throws(ImageError) -> String { try store.snapshot(for: holder) }
-
-  public func keepSnapshot(of holder: String, for purpose: String) async throws(ImageError) {
-    try await store.keepSnapshot(of: holder, for: purpose)
-  }
-
-  public func keptImage(of holder: String, for purpose: String) throws(ImageError) -> StoredImage? {
-    try store.keptImage(of: holder, for: purpose)
-  }
-
   public func release(_ holder: String) { store.release(holder) }
   public var holders: Set<String> { store.holders }
 }

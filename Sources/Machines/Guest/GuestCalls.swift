@@ -27,7 +27,7 @@ struct GuestCalls: Wire.GuestService {
         EmptyDir(name: $0.name, medium: $0.memoryBytes.map { .memory(bytes: $0) } ?? .disk(bytes: nil))
       }
       configuration.ownsKernel = request.ownsKernel
-      configuration.root.isDurable = request.ownsKernel
+      if request.ownsKernel { configuration.root.isDurable = true }
       if case .overlay(let upper?) = configuration.root.mode { try Files.makeDirectories(upper) }
       _ = try await node.createCell(
         configuration, secrets: request.secrets.map(SecretFiles.init))

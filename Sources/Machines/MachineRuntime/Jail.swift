@@ -70,6 +70,9 @@ final class Jail: Sendable {
         .bind(source: folder.files, target: Jailed.files, readOnly: false, keepsOwners: false),
         .memory(target: Jailed.sockets, bytes: 1 << 20),
       ]
+    if let disk = layout.cell.keptDisk {
+      cell.provided.append(.bind(source: disk, target: Layout.keptDisk, readOnly: false, keepsOwners: false))
+    }
     // For its lock file.
     if fileServer != nil { cell.provided.append(.memory(target: "/var/run", bytes: 65_536)) }
     let root = "/proc/\(try await node.createCell(cell).supervisorPid)/root"

@@ -19,6 +19,9 @@ struct Layout {
   private var boot: Wire.Boot { record.boot ?? .init() }
   var sharesRoot: Bool { record.isCell && !cell.root.isImage && !cell.isPod }
 
+  /// Where the jail has ``CellConfiguration/keptDisk``.
+  static let keptDisk = "/disks/own"
+
   // MARK: Jail
 
   /// What the guest gets of the node's files, with the access that a cell would have.
@@ -99,7 +102,9 @@ struct Layout {
   private var ownDisks: [Hardware.Disk] {
     [
       .init(Jailed.files + "/root.img", isReadOnly: true),
-      .init("\(Jailed.files)/\(Folder.disk(record.topDisk))", isReadOnly: false, isOverlay: record.topDisk > 0),
+      .init(
+        cell.keptDisk == nil ? "\(Jailed.files)/\(Folder.disk(record.topDisk))" : Self.keptDisk, isReadOnly: false,
+        isOverlay: record.topDisk > 0),
     ]
       + (record.layerCount > 0 ? [.init("\(Jailed.files)/\(Folder.image)", isReadOnly: true)] : [])
   }
@@ -164,6 +169,13 @@ struct Layout {
     InGuest.etcFiles.map {
       .bind(source: "\(InGuest.etc)/\($0)", target: "/etc/" + $0, readOnly: cell.root.mode == .readOnly)
     }
+  }
+}
+
+extension CellConfiguration {
+  /// The disk of a cell whose files outlast its machine. It is where other cells have their writable layer.
+  var keptDisk: String? {
+    if root.isDurable, role == .declared, case .overlay(let folder?) = root.mode { folder + "/disk" } else { nil }
   }
 }
 

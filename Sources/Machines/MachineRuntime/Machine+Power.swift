@@ -264,7 +264,10 @@ extension Machine {
 
   func remove() async throws {
     // Only files of the node outlive it.
-    if record.state != .stopped, record.boot?.volumes.contains(where: { !$0.isReadOnly }) == true { try await stop() }
+    let hasDisk = (try? record.cellConfiguration().keptDisk) != nil
+    if record.state != .stopped, hasDisk || record.boot?.volumes.contains(where: { !$0.isReadOnly }) == true {
+      try await stop()
+    }
     up?.jail.kill()
     try await enqueue { machine in
       await machine.detach()

@@ -163,7 +163,11 @@ public final class MachineFleet: Sendable {
     do {
       try await blocking {
         try folder.create()
-        if diskBytes > 0 { try Disks.makeEmpty(folder[Folder.disk(0)], bytes: diskBytes) }
+        if let disk = cell.keptDisk {
+          if !Files.exists(disk) { try Disks.makeEmpty(disk, bytes: diskBytes) }
+        } else if diskBytes > 0 {
+          try Disks.makeEmpty(folder[Folder.disk(0)], bytes: diskBytes)
+        }
       }
       if cell.root.isImage { try await base.linkImage(layers: cell.root.layers, into: folder) }
       try await blocking {

@@ -6,10 +6,11 @@ import System
 
 /// Fetches a backup, or parts of it, into a temporary folder, and puts its folders together.
 public struct Download: Sendable {
-  public let manifest: Manifest
+  public private(set) var manifest: Manifest
   public let snapshot: Snapshot
   private let restic: Restic
   private let folder: String
+  private var excluded: [String] = []
 
   /// Where the files are that were uploaded beside the manifest.
   var staging: String { folder + snapshot.path }
@@ -35,12 +36,31 @@ public struct Download: Sendable {
     path.map { #"\*?["#.contains($0) ? "\\\($0)" : "\($0)" }.joined()
   }
 
+  /// Leaves out the data of a resource, which then waits for it.
+  public mutating func omit(uid: String) throws {
+    guard let files = manifest.resources.first(where: { $0.resource.metadata.uid == uid })?.files.values else {
+      throw APIError.invalid("--without", "is \"\(uid.prefix(80))\"", accepted: "the uid of a resource with data")
+    }
+    excluded += manifest.folders.filter { files.contains($0.path) }.flatMap(ownPaths)
+    manifest.folders.removeAll { files.contains($0.path) }
+    manifest.omitted += files
+  }
+
+  /// The resources whose files an error of restic names.
+  public func resources(in message: String) -> [Resource] {
+    let damaged = Set(manifest.folders.filter { ownPaths(of: $0).contains(where: message.contains) }.map(\.path))
+    return manifest.resources.filter { !damaged.isDisjoint(with: $0.files.values) }.map(\.resource)
+  }
+
+  private func ownPaths(of folder: Manifest.Folder) -> [String] {
+    [folder.source] + (folder.changes.map { [$0 + ".tar", $0 + ".list"] } ?? []).map { "\(snapshot.path)/\($0)" }
+  }
+
   /// - Parameter folders: `nil`: everything.
   public func fetch(_ folders: [Manifest.Folder]?, _ tell: @escaping Restic.Tell) async throws {
-    let paths = (folders ?? []).flatMap { folder in
-      [folder.source]
-        + ((folder.changes.map { [$0 + ".tar", $0 + ".list"] } ?? []) + folder.shared).map { "\(snapshot.path)/\($0)" }
-    }
+    let paths = (folders ?? []).flatMap { ownPaths(of: $0) + $0.shared.map { "\(snapshot.path)/\($0)" } }
+    let selection =
+      Set(paths).map { "--include=" + Self.pattern($0) } + excluded.map { "--exclude=" + Self.pattern($0) }
     try Files.makeDirectories(folder, mode: 0o700)
     let free = DiskSpace(at: folder)?.freeBytes ?? 0
     // restic 0.14 reports no progress of a restore.
@@ -54,7 +74,7 @@ public struct Download: Sendable {
     defer { reporting.cancel() }
     for id in manifest.snapshots + [snapshot.id] {
       try await restic.run(
-        ["restore", "--no-lock", id, "--target=" + folder] + Set(paths).map { "--include=" + Self.pattern($0) })
+        ["restore", "--no-lock", id, "--target=" + folder] + selection)
     }
   }
 

@@ -45,7 +45,11 @@ public struct StateRestore: Sendable {
     try Files.rename(download.staging + "/files", to: assembled)
     let folders = download.manifest.folders.enumerated().map { (folder: $1, place: "\(work)/\($0)") }
     for (folder, place) in folders { try download.assemble(folder, at: place) }
-    for (folder, place) in folders.reversed() { try Files.rename(place, to: "\(assembled)/\(folder.path)") }
+    for (folder, place) in folders.reversed() {
+      // A link to another disk of the old host becomes a folder. This fails for what is a folder already.
+      for path in sequence(first: folder.path, next: ResourceName.parent).reversed() { unlink("\(assembled)/\(path)") }
+      try Files.rename(place, to: "\(assembled)/\(folder.path)")
+    }
     for path in download.manifest.omitted { try FileTree.remove("\(assembled)/\(path)") }
     return try ResourceStore.restore(from: download.staging + "/store", to: assembled + "/store").resources
   }

@@ -26,7 +26,7 @@ public final class BackupService: Service {
   public static let administratorKinds = [BackupSpec.kind]
   public static var contract: [UInt8] { PackageResources.backups_yaml }
 
-  private static let restorableKinds = ["Volume", "Machine", "MachineSnapshot", "Agent"]
+  private static let restorableKinds = ["Volume", "Machine", "MachineSnapshot", "Agent", "Cell"]
 
   private let nodes: Nodes
   private let runner = Mutex<Runner?>(nil)

@@ -1,7 +1,9 @@
 import Archive
 import BackupFormat
+import Bytes
 import ClusterAPI
 import Control
+import Crypto
 import Gateway
 import Glibc
 import JSON
@@ -49,11 +51,20 @@ actor NodeBackups {
     return try await work()
   }
 
-  /// A single machine also has those from before it was restored under another host name.
+  /// A single machine also has those from before it got another host name.
   private func ownSnapshots(_ restic: Restic, _ request: JSON) async throws -> [Snapshot] {
-    try await restic.snapshots().filter {
-      $0.host == host || layout.context.membership.node == nil && $0.plan == request["plan"].text
-    }
+    let all = try await restic.snapshots()
+    guard layout.context.membership.node == nil else { return all.filter { $0.host == host } }
+    let own = all.filter { $0.host == host || $0.plan == request["plan"].text }
+    return own.isEmpty && Set(all.map(\.host)).count == 1 ? all : own
+  }
+
+  /// Whether the repository would be lost with the state, as when its own disk is not mounted.
+  private func sharesDisk(_ restic: Restic) -> Bool {
+    var repository = stat()
+    var state = stat()
+    return stat(restic.repository, &repository) == 0 && stat(layout.state, &state) == 0
+      && repository.st_dev == state.st_dev
   }
 
   // MARK: Backing up
@@ -64,17 +75,30 @@ actor NodeBackups {
       let restic = try restic(request)
       let spec = try BackupSpec(request["spec"] ?? .null)
       let plan = request["plan"].text
+      guard DiskSpace(at: layout.state)?.isFull != true else {
+        throw APIError(.failedPrecondition, "the disk of the state is full, and a backup needs room for its copies")
+      }
       tell("opening the repository")
-      let earlier = try await open(restic, creates: request["creates"] == true).filter {
+      let used = try mark("used-by-" + plan, restic)
+      let earlier = try await open(restic, creates: request["creates"] == true && !Files.exists(used)).filter {
         $0.plan == plan && $0.host == host
       }
+      if !Files.exists(used) { try Files.replace(used, with: []) }
       let lastRun = earlier.last { $0.role == .complete }?.run
       var capture = Capture(
         layout, restic, pauseLimit: spec.pauseLimit,
         arguments: { [host] in ["--host=" + host, "--tag=" + Snapshot.tags(plan: plan, run: request["run"].text, $0)] },
         tell: tell)
-      try await capture.run(
-        parent: earlier.last { $0.run == lastRun && $0.role == .base }?.id, problems: request["problems"].words)
+      do {
+        try await capture.run(
+          parent: earlier.last { $0.run == lastRun && $0.role == .base }?.id, problems: request["problems"].words)
+      } catch {
+        // So that a smaller `keep` makes room for the next attempt. The error to report is the first one.
+        if error.message.contains("no space left"), try !Files.exists(mark("unverified", restic)) {
+          try? await prune(earlier.filter { $0.run <= lastRun ?? "" }, plan: plan, spec, restic, tell)
+        }
+        throw error
+      }
       var problems = capture.manifest.problems
       do {
         try await verify(restic, percent: spec.verifiedPercent, tell)
@@ -82,7 +106,10 @@ actor NodeBackups {
         if problems.isEmpty, !earlier.isEmpty { try await prune(earlier, plan: plan, spec, restic, tell) }
       } catch { problems.append(error.message) }
       return [
-        "problems": JSON(texts: problems), "warnings": JSON(texts: capture.manifest.warnings),
+        "problems": JSON(texts: problems),
+        "warnings": JSON(
+          texts: capture.manifest.warnings
+            + (sharesDisk(restic) ? ["the repository is on the same disk as the state"] : [])),
         "addedBytes": .integer(capture.addedBytes),
         "pauseMilliseconds": .integer(Int64(capture.longestPause / .milliseconds(1))),
       ]
@@ -123,10 +150,26 @@ actor NodeBackups {
     }
   }
 
+  /// After a failure everything is read, until that passes: another sample would most likely miss the damage.
   private func verify(_ restic: Restic, percent: Int64, _ tell: NodeCall.Tell) async throws {
     tell("verifying the repository")
-    try await restic.run(
-      ["check"] + (percent == 0 ? [] : [percent == 100 ? "--read-data" : "--read-data-subset=\(percent)%"]))
+    let unverified = try mark("unverified", restic)
+    let percent = Files.exists(unverified) ? 100 : percent
+    do {
+      try await restic.run(
+        ["check"] + (percent == 0 ? [] : [percent == 100 ? "--read-data" : "--read-data-subset=\(percent)%"]))
+    } catch {
+      if !Task.isCancelled { try Files.replace(unverified, with: [], durable: true) }
+      throw error
+    }
+    try Files.removeTree(unverified)
+  }
+
+  /// The path of an empty file that records a fact about a repository. Backups have these files too.
+  private func mark(_ fact: String, _ restic: Restic) throws -> String {
+    let folder = layout.state + "/repositories"
+    try Files.makeDirectories(folder, mode: 0o700)
+    return "\(folder)/\(Hex.encode(Digest.sha256(restic.repository.utf8).prefix(8)))-\(fact)"
   }
 
   // MARK: Reading
@@ -155,7 +198,7 @@ actor NodeBackups {
     return try await exclusively(tell) {
       let restic = try restic(request)
       // The next daemon erases a folder of that name.
-      let work = owner.trash + "/download.erasing"
+      let work = "\(owner.trash)/\(Trash.downloadName)"
       try await Thread.attempt(name: "backup") { try FileTree.remove(work) }
       defer { try? FileTree.remove(work) }
       let download = try await Download(
@@ -166,15 +209,17 @@ actor NodeBackups {
       else {
         throw APIError(
           .notFound,
-          "backup \(download.snapshot.run) of \(host) has no \(key.kind.lowercased()) \(key.name) of \(key.owner); see --from, --node and --of"
+          "the \(download.snapshot.role.rawValue) backup \(download.snapshot.run) of \(host) has no \(key.kind.lowercased()) \(key.name) of \(key.owner); see --from, --node and --of"
         )
       }
-      try await download.fetch(Array(parts.values), tell)
-      tell("unpacking")
-      try await Thread.attempt(name: "backup") {
-        for (name, part) in parts { try download.assemble(part, at: "\(work)/data/\(name)") }
+      try await Self.leavingRoom(on: owner.trash) {
+        try await download.fetch(Array(parts.values), tell)
+        tell("unpacking")
+        try await Thread.attempt(name: "backup") {
+          for (name, part) in parts { try download.assemble(part, at: "\(work)/data/\(name)") }
+        }
       }
-      var resource = held.resource
+      var resource = owner.copy(of: held.resource)
       resource.metadata.uid = StoreOptions.randomUID()
       resource.metadata.createdAt = .now()
       var copy = resource
@@ -183,6 +228,22 @@ actor NodeBackups {
       try await Thread.attempt(name: "backup") { try FileTree.syncFileSystem(of: work) }
       try await trash.put(work + "/data", for: resource)
       return resource.json
+    }
+  }
+
+  /// Ends the work before it fills a disk that workloads write to.
+  private static func leavingRoom(on folder: String, _ work: @escaping @Sendable () async throws -> Void) async throws {
+    @Sendable func check() throws {
+      guard let pressure = DiskSpace.pressure(at: folder) else { return }
+      throw APIError(.failedPrecondition, "the copy does not fit on the disk (\(pressure)); make room first")
+    }
+    try await withThrowingTaskGroup(of: Void.self) { group in
+      group.addTask(operation: work)
+      group.addTask { while (try? await Task.sleep(for: .milliseconds(50))) != nil { try check() } }
+      defer { group.cancelAll() }
+      let result = await group.nextResult()
+      try check()
+      try result?.get()
     }
   }
 }

@@ -77,6 +77,8 @@ actor Runner {
       return
     }
     let spec = try BackupSpec(backup.spec)
+    // An earlier daemon was killed in this run, and a hook may have left a database locked.
+    if histories[uid] == nil, backup.phase == "Running", !isStopped { try start(backup, isInterrupted: true) { _ in } }
     var history = histories[uid] ?? BackupHistory(status: backup.status)
     let now = Timestamp.now()
     if running[uid] == nil, !isStopped, let due = history.nextRun(spec, of: backup, at: now), due <= now {
@@ -89,7 +91,9 @@ actor Runner {
 
   /// The run goes on if its caller leaves.
   @discardableResult
-  func start(_ backup: Resource, _ tell: @escaping NodeCall.Tell) throws -> Task<BackupHistory.Run, Never> {
+  func start(_ backup: Resource, isInterrupted: Bool = false, _ tell: @escaping NodeCall.Tell) throws -> Task<
+    BackupHistory.Run, Never
+  > {
     let uid = backup.metadata.uid
     guard !isStopped else { throw APIError(.unavailable, "the daemon is stopping") }
     guard running[uid] == nil else {
@@ -99,13 +103,16 @@ actor Runner {
     let activity = Activity()
     histories[uid] = histories[uid] ?? BackupHistory(status: backup.status)
     let task = Task {
-      let run = await perform(backup, spec) { text in
+      let run = await perform(backup, spec, isInterrupted: isInterrupted) { text in
         activity.text.withLock { $0 = text }
         tell(text)
       }
       running[uid] = nil
       // One that the daemon's end has interrupted is still due.
-      guard !Task.isCancelled else { return run }
+      guard !Task.isCancelled else {
+        await review()
+        return run
+      }
       histories[uid]?.note(run)
       logger.log(
         run.problems.isEmpty ? .info : .error, run.problems.first ?? "completed",
@@ -117,17 +124,21 @@ actor Runner {
     return task
   }
 
-  private func perform(_ backup: Resource, _ spec: BackupSpec, _ tell: @escaping NodeCall.Tell) async
+  private func perform(_ backup: Resource, _ spec: BackupSpec, isInterrupted: Bool, _ tell: @escaping NodeCall.Tell)
+    async
     -> BackupHistory.Run
   {
     var run = BackupHistory.Run(startedAt: .now(), finishedAt: .now())
-    for hook in spec.hooks {
+    // The status must say that it runs before a hook does.
+    await review()
+    for hook in spec.hooks where !isInterrupted {
       tell("running the hook in " + hook.target)
       do { try await hook.run(hook.before, of: backup, gateway, on: loop) } catch { run.problems.append(error.message) }
     }
     // The backup is still made, but no old one is removed for it.
     let failedHooks = JSON(texts: run.problems)
     do {
+      if isInterrupted { throw APIError(.unavailable, "the daemon was killed during the backup") }
       // The leader comes last: a restored worker must not know more than its control plane.
       for (node, request) in try await nodes.requests(for: backup, gateway) {
         let prefix = node.map { "node \($0): " } ?? ""

@@ -99,21 +99,13 @@ struct StateLayout: Sendable {
     return (held, missing)
   }
 
-  /// One for each resource and writable layer, joined where a cell writes to several: a database may have its log on
+  /// One for each resource, joined where a cell writes to several: a database may have its log on
   /// another volume than its tables.
   func groups(of resources: [Held]) async -> [Group] {
     var groups = resources.map { Group(title: $0.resource.title, folders: $0.files.values.sorted()) }
     var indices: [String: Int] = [:]
     for (index, group) in groups.enumerated() { for folder in group.folders { indices[source(folder)] = index } }
-    let tops = ((try? folders()) ?? []).map { (name: $0, source: source($0)) }
     for cell in await node?.list().map(\.configuration) ?? [] {
-      if cell.role == .declared, cell.root.isDurable, let layer = cell.writableLayer,
-        let top = tops.first(where: { layer.hasPrefix($0.source + "/") })
-      {
-        indices[layer] = groups.count
-        groups.append(
-          Group(title: "cell \(cell.name) of \(cell.owner)", folders: [top.name + layer.dropFirst(top.source.count)]))
-      }
       let written = Set(cell.writtenFolders.compactMap { indices[$0] }).sorted()
       for other in written.dropFirst() {
         for folder in groups[other].folders { indices[source(folder)] = written[0] }

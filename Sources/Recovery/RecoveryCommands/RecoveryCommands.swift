@@ -20,6 +20,7 @@ public enum RecoveryCommands {
   /// Waits until a resource that has been declared again has its data.
   static func announce(_ resource: JSON, _ client: APIClient) async throws {
     let declared = try Resource(json: resource)
+    if declared.kind == "Image" { return try Output.write("image \(Readable.line(declared.metadata.name)) restored\n") }
     let kind = try await client.kind(declared.kind)
     try await Waiting.poll(.now + .seconds(120)) {
       let isBack = try await !client.call("GET", "/v1/trash")["items"].items.contains {

@@ -7,7 +7,7 @@ enum TrashCommands {
   static let command = Command(
     "trash", "List, restore or erase the data of deleted resources",
     discussion:
-      "Deleted volumes, machines, snapshots, apps, automata and swarms stay for 7 days, while the disk has room.",
+      "Deleted data and images stay for 7 days, while the disk has room. Agents are erased at once.",
     subcommands: [list, restore, purge])
 
   private static func items(_ client: APIClient) async throws -> [JSON] {
@@ -22,9 +22,10 @@ enum TrashCommands {
   private static func path(_ item: JSON) -> String { "/v1/trash/" + APIClient.segment(item["id"].text) }
 
   private static func find(_ word: String, among items: [JSON], _ client: APIClient) async throws -> JSON {
-    let target = try await RecoveryCommands.target(word, client)
+    let target = word.hasPrefix("image/") ? nil : try await RecoveryCommands.target(word, client)
     let found = items.filter {
-      $0["id"].text == word || $0["kind"].text == target?.kind.kind && $0["name"].text == target?.name
+      $0["id"].text == word || title($0) == word
+        || $0["kind"].text == target?.kind.kind && $0["name"].text == target?.name
     }
     guard found.count == 1 else {
       let problem =

@@ -3,6 +3,7 @@ import ClusterAPI
 import Control
 import Gateway
 import Glibc
+import Images
 import JSON
 import Logging
 import Model
@@ -15,6 +16,8 @@ import System
 /// after it has moved out, so that a daemon can be killed at any point.
 public actor Trash {
   private static let erasingSuffix = ".erasing"
+  /// Of the folder in ``DataOwner/trash`` for what is on its way from a backup. Nothing is erased to make room for it.
+  public static let downloadName = "download" + erasingSuffix
 
   private let settings: TrashSettings
   private let directory: String
@@ -22,6 +25,7 @@ public actor Trash {
   private let membership: Membership
   private let owners: [String: any DataOwner]
   private let kinds: KindRegistry
+  private let images: TrashedImages?
   private let logger = Logger("trash")
   private var controller: Controller?
   private var entries: [String: TrashEntry] = [:]
@@ -42,7 +46,11 @@ public actor Trash {
     owners = context.dataOwners
     kinds = KindRegistry(context.services.flatMap { type(of: $0).kinds.map(\.definition) })
     var found: [String: TrashEntry] = [:]
-    for uid in Files.exists(directory) ? try Files.names(in: directory) : [] where !uid.hasSuffix(".new") {
+    let uids = Files.exists(directory) ? try Files.names(in: directory) : []
+    let images = context.service((any ImageLibrary).self).map { TrashedImages(store: $0.store) }
+    images?.releaseAll(except: Set(uids))
+    self.images = images
+    for uid in uids where !uid.hasSuffix(".new") {
       do { found[uid] = try TrashEntry(JSON.parse(Files.read("\(directory)/\(uid)", limit: .max))) } catch {
         Logger("trash").error(
           "an entry cannot be read; its data is kept", ["uid": .string(uid), "error": .init(error)])
@@ -52,8 +60,13 @@ public actor Trash {
     context.membership.initialHolds.withLock { $0.merge(found.mapValues { _ in .trash }) { $1 } }
   }
 
+  /// Images are on the disk of the files that are written over them.
+  private func owner(of resource: Resource) -> (any DataOwner)? {
+    owners[resource.kind == TrashedImages.kind ? "Cell" : resource.kind]
+  }
+
   private func folder(of resource: Resource) throws(APIError) -> String {
-    guard let owner = owners[resource.kind] else {
+    guard let owner = owner(of: resource) else {
       throw APIError(.unimplemented, "this version does not know the kind \(resource.kind)")
     }
     return "\(owner.trash)/\(resource.metadata.uid)"
@@ -72,16 +85,29 @@ public actor Trash {
     try await owner.retire(resource)
     let files = try await owner.files(of: resource).filter { Files.exists($0.value) }
     guard !files.isEmpty else { return entries[uid] != nil }
+    var remains = Remains(resource)
+    remains.files = files
+    try add(remains)
+    return true
+  }
+
+  func keep(_ remains: Remains) async throws {
+    guard settings.keep > .zero else { return }
+    try add(remains)
+    await controller?.hold([remains.resource.metadata.uid: .trash])
+  }
+
+  private func add(_ remains: Remains) throws {
     // Folders take space too.
     let giveBack = DiskSpace(at: store.path)?.isFull == true ? DiskReserve.borrow(256 << 10) : nil
     defer { giveBack?() }
-    let folder = try folder(of: resource)
-    try record(resource)
-    for (name, source) in files where !Files.exists("\(folder)/\(name)") {
+    let folder = try folder(of: remains.resource)
+    try record(remains)
+    try Files.makeDirectories(folder, mode: 0o700)
+    for (name, source) in remains.files where !Files.exists("\(folder)/\(name)") {
       try Self.move(source, to: "\(folder)/\(name)")
     }
     wakeups.continuation.yield()
-    return true
   }
 
   /// Before the control loop starts, which sends no removal for data that a driver does not list.
@@ -113,13 +139,15 @@ public actor Trash {
   /// - Parameter source: a folder on the file system of its service's data.
   public func put(_ source: String, for resource: Resource) async throws {
     claims[resource.metadata.uid] = .now + .seconds(600)
-    try record(resource)
+    try record(Remains(resource))
     try Self.move(source, to: folder(of: resource))
     await controller?.hold([resource.metadata.uid: .trash])
   }
 
-  private func record(_ resource: Resource) throws {
-    var entry = TrashEntry(resource: resource, deletedAt: .now())
+  private func record(_ remains: Remains) throws {
+    var entry = TrashEntry(
+      resource: remains.resource, deletedAt: .now(), parts: remains.parts.map(\.json), name: remains.name)
+    if let digest = remains.image { try images?.hold(digest, for: entry) }
     entry.resource.status = [:]
     try Files.makeDirectories(directory, mode: 0o700)
     try Files.replace("\(directory)/\(entry.uid)", with: entry.json.bytes(), mode: 0o600, durable: true)
@@ -142,12 +170,19 @@ public actor Trash {
   }
 
   /// Keeps an entry for some minutes, whatever the limits say.
-  func claim(_ uid: String) throws -> Resource {
+  func claim(_ uid: String) throws -> TrashEntry {
     guard let entry = entries[uid], Files.exists(try folder(of: entry.resource)) else {
       throw APIError(.notFound, "the data of \(uid.prefix(80)) is not in the trash, or its disk is not mounted")
     }
     claims[uid] = .now + .seconds(600)
-    return entry.resource
+    return entry
+  }
+
+  func restoreImage(_ uid: String, as name: String?) async throws {
+    let entry = try claim(uid)
+    try await images?.restore(entry, as: name)
+    try FileTree.remove(folder(of: entry.resource))
+    try await forget(uid)
   }
 
   func erase(_ uid: String, because reason: String) async throws {
@@ -168,10 +203,11 @@ public actor Trash {
 
   private func forget(_ uid: String) async throws {
     try Files.removeTree("\(directory)/\(uid)")
-    entries[uid] = nil
+    let entry = entries.removeValue(forKey: uid)
     claims[uid] = nil
     try Files.sync(directory: directory)
     await controller?.release([uid])
+    if let entry { try await images?.release(entry) }
   }
 
   // MARK: Out
@@ -179,6 +215,7 @@ public actor Trash {
   /// Until the task is cancelled.
   func run(_ controller: Controller) async {
     self.controller = controller
+    await controller.hold(entries.mapValues { _ in .trash })
     async let following: Void = followStore()
     for trash in Set(owners.values.map(\.trash)) where Files.exists(trash) {
       await attempt("finish erasing") {
@@ -253,19 +290,31 @@ public actor Trash {
   private func sweep() async {
     await measure()
     var bytes = entries.values.reduce(0) { $0 + ($1.bytes ?? 0) }
-    for entry in entries.values.sorted(by: { $0.deletedAt < $1.deletedAt }) where !Task.isCancelled {
+    var count = entries.count
+    for entry in entries.values.sorted(by: { $0.rank < $1.rank }) where !Task.isCancelled {
+      defer {
+        bytes -= entry.bytes ?? 0
+        count -= 1
+      }
       guard claims[entry.uid].map({ $0 < .now }) ?? true, !busy.contains(entry.uid),
-        let owner = owners[entry.resource.kind],
+        let owner = owner(of: entry.resource),
+        !Files.exists("\(owner.trash)/\(Self.downloadName)"),
         // Its disk may not be mounted.
         let space = DiskSpace(at: owner.trash),
-        let reason = settings.verdict(age: .now() - entry.deletedAt, count: entries.count, bytes: bytes, space: space)
+        let reason = settings.verdict(age: .now() - entry.deletedAt, count: count, bytes: bytes, space: space)
       else { continue }
       await attempt("erase data") { try await erase(entry.uid, because: reason) }
-      bytes -= entry.bytes ?? 0
     }
   }
 
   private func measure() async {
+    for entry in entries.values where entry.isImage && claims[entry.uid] == nil {
+      if let image = images?.image(of: entry) {
+        entries[entry.uid]?.bytes = Int64(image.byteCount)
+      } else if (try? Files.exists(folder(of: entry.resource))) == true {
+        await attempt("forget an image") { try await erase(entry.uid, because: "it is pruned") }
+      }
+    }
     let folders = entries.filter { $0.value.bytes == nil && !busy.contains($0.key) }.compactMapValues {
       try? folder(of: $0.resource)
     }

@@ -8,9 +8,21 @@ struct TrashEntry: Sendable {
   var deletedAt: Timestamp
   /// `nil` until it has been measured.
   var bytes: Int64?
+  /// As in ``Remains``.
+  var parts: [JSON] = []
+  var name: String?
 
   var uid: String { resource.metadata.uid }
-  var json: JSON { ["format": 1, "resource": resource.json, "deletedAt": .string(deletedAt.description)] }
+  var isImage: Bool { resource.kind == TrashedImages.kind }
+  /// The order of erasure when room is needed. Every rollout adds cells, which must not push out a volume.
+  var rank: (Int, Timestamp) { (isImage || resource.kind == "Cell" ? 0 : 1, deletedAt) }
+
+  var json: JSON {
+    [
+      "format": 1, "resource": resource.json, "deletedAt": .string(deletedAt.description), "parts": .array(parts),
+      "name": name.map(JSON.string) ?? .null,
+    ]
+  }
 }
 
 extension TrashEntry {
@@ -19,5 +31,7 @@ extension TrashEntry {
       throw APIError(.internal, "it is damaged, or of a later version")
     }
     self.init(resource: try Resource(json: json["resource"] ?? .null), deletedAt: deletedAt)
+    parts = json["parts"].items
+    name = json["name"]?.stringValue
   }
 }

@@ -16,6 +16,7 @@ public final class TrashService: Service, DataTrash {
   private let listing: NodeCall
   private let claiming: NodeCall
   private let erasing: NodeCall
+  private let naming: NodeCall
   /// The ids that a request is working on.
   private let busy = Mutex<Set<String>>([])
 
@@ -29,8 +30,14 @@ public final class TrashService: Service, DataTrash {
       try await trash.erase(request["id"].text, because: "it is purged")
       return true
     }
+    naming = NodeCall("trash-image") { request, _ in
+      try await trash.restoreImage(request["id"].text, as: request["name"]?.stringValue)
+      return true
+    }
+    for owner in context.dataOwners.values { owner.use(self) }
   }
 
+  public func keep(_ remains: Remains) async throws { try await trash.keep(remains) }
   public func take(_ deleted: Resource) async throws -> Bool { try await trash.take(deleted) }
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
@@ -45,7 +52,7 @@ public final class TrashService: Service, DataTrash {
 
   public func routes(_ gateway: Gateway) -> [Route] {
     [
-      listing.route, claiming.route, erasing.route,
+      listing.route, claiming.route, erasing.route, naming.route,
       Route(.get, "/v1/trash") { [self] request, context in
         try request.checkQuery([])
         try request.requireAccept("application/json")
@@ -56,11 +63,7 @@ public final class TrashService: Service, DataTrash {
         try request.checkQuery(["name"])
         try request.requireAccept("application/json")
         return try await withItem(context, gateway, .apply) { item, caller in
-          let node = item["node"]?.stringValue
-          var resource = try Resource(json: await claiming(item.members("id"), on: node, gateway))
-          resource.metadata.owner = caller.user
-          let name = request.query("name").first ?? resource.metadata.name
-          return .resource(try await gateway.redeclare(resource, as: name, on: node, by: caller), status: .created)
+          .resource(try await restore(item, as: request.query("name").first, gateway, by: caller), status: .created)
         }
       },
       Route(.delete, "/v1/trash/{id}") { [self] request, context in
@@ -71,6 +74,32 @@ public final class TrashService: Service, DataTrash {
         }
       },
     ]
+  }
+
+  private func restore(_ item: JSON, as name: String?, _ gateway: Gateway, by caller: Caller) async throws -> Resource {
+    let node = item["node"]?.stringValue
+    let entry = try TrashEntry(await claiming(item.members("id"), on: node, gateway))
+    var resource = entry.resource
+    resource.metadata.owner = caller.user
+    if entry.isImage {
+      // As for loading one: any cell of the owner may use it.
+      try gateway.authorize(.apply, kind: "Cell", caller.user.isExactly(caller.account) ? .some : .every, by: caller)
+      try await naming(item.members("id").with(["name": name.map(JSON.string)]), on: node, gateway)
+      resource.metadata.name = name ?? resource.metadata.name
+      return resource
+    }
+    let name = name ?? entry.name ?? resource.metadata.name
+    let declared = try await gateway.redeclare(resource, as: name, on: node, by: caller)
+    for var part in try entry.parts.map({ try Resource(json: $0) })
+    where gateway.kinds[part.kind]?.parentKind == resource.kind {
+      part.metadata = Metadata(name: "\(name)/\(part.metadata.name)", owner: caller.user, labels: part.metadata.labels)
+      do { _ = try await gateway.create(part, by: caller) } catch {
+        let cause = APIError(wrapping: error)
+        throw APIError(
+          cause.code, "\(name) is back with its files, but without \(part.metadata.name): \(cause.message)")
+      }
+    }
+    return declared
   }
 
   /// - Returns: the oldest first, and the nodes that did not answer.

@@ -29,8 +29,9 @@ public struct TrashSettings: ServiceSettings {
       keep = .milliseconds(milliseconds)
     }
     if reader.optional("size") != nil {
-      guard let bytes = section.quantity("size", .bytes), bytes >= 0 else {
-        throw .invalid("trash.size", "is not a size", accepted: "such as 50Gi")
+      // A bare 50 would be bytes.
+      guard let bytes = section.quantity("size", .bytes), bytes >= 1024 else {
+        throw .invalid("trash.size", "is not a size of 1Ki or more", accepted: "such as 50Gi")
       }
       sizeBytes = bytes
     }
@@ -40,7 +41,7 @@ public struct TrashSettings: ServiceSettings {
   /// Why an entry is to be erased; `nil`: it stays.
   ///
   /// - Parameters:
-  ///   - count: of this entry and the newer ones; likewise `bytes`.
+  ///   - count: of this entry and those that would go later; likewise `bytes`.
   ///   - space: of its file system.
   func verdict(age: Duration, count: Int, bytes: Int64, space: DiskSpace?) -> String? {
     if age >= keep { return "it has expired" }

@@ -1,3 +1,4 @@
+import Control
 import Gateway
 import Model
 
@@ -12,6 +13,10 @@ public protocol DataOwner: Service {
   func files(of resource: Resource) async throws -> [String: String]
   /// Makes the files of a deleted resource complete, and ready to be moved. Its driver removes it afterwards.
   func retire(_ resource: Resource) async throws
+  /// Called once, before the control loop starts.
+  func use(_ trash: any DataTrash)
+  /// The resource as it can be declared beside the original.
+  func copy(of resource: Resource) -> Resource
   /// Changes a copy of a resource's files so that it belongs to `resource`, and can exist beside the original.
   func reassign(_ folder: String, to resource: Resource) async throws
   /// Moves data into place, instead of any earlier copy.
@@ -25,6 +30,8 @@ extension DataOwner {
   /// Beside ``staging``, so that data gets there by renaming.
   public var trash: String { staging[..<(staging.lastIndex(of: "/") ?? staging.endIndex)] + "/trash" }
 
+  public func use(_ trash: any DataTrash) {}
+  public func copy(of resource: Resource) -> Resource { resource }
   public func retire(_ resource: Resource) async throws {}
   public func reassign(_ folder: String, to resource: Resource) async throws {
     throw APIError(.failedPrecondition, "a \(resource.kind) is restored only with its whole node (aetherd restore)")

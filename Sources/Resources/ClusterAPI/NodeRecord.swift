@@ -1,6 +1,7 @@
 import JSON
 import Model
 import Store
+import System
 
 /// A resource of the kind Node (schemas/node.json). Administrators declare labels and `spec`; the rest is reported.
 public struct NodeRecord: Sendable, Equatable {
@@ -47,6 +48,7 @@ public struct NodeRecord: Sendable, Equatable {
   public var isCordoned: Bool { resource.spec["cordoned"] == true || isDraining || awaitsRecovery }
   /// A worker that knows more than a restored store, and takes no orders from it.
   public var awaitsRecovery: Bool { isConnected && resource.status["awaitsRecovery"] == true }
+  public var diskPressure: String? { resource.status["diskPressure"]?.stringValue }
   public var isDraining: Bool { resource.spec["drain"] == true }
 
   public var taints: [Taint] {
@@ -103,5 +105,12 @@ extension ResourceStore {
         guard case .conflict = error else { throw error }
       }
     }
+  }
+}
+
+extension DiskSpace {
+  /// How full a disk is; `nil` while it has enough space.
+  public static func pressure(at path: String) -> String? {
+    DiskSpace(at: path).flatMap { $0.isUnderPressure ? $0.summary : nil }
   }
 }

@@ -9,10 +9,6 @@ public protocol ImageProvider: Sendable {
   func hold(_ image: StoredImage, by holder: String) throws(ImageError)
   /// A folder for what a holder writes over its image, until ``release(_:)``.
   func snapshot(for holder: String) throws(ImageError) -> String
-  /// Makes the snapshot of a holder of one image outlast a power cut.
-  func keepSnapshot(of holder: String, for purpose: String) async throws(ImageError)
-  /// The image below a snapshot that was kept for this purpose; `nil`: there is no such snapshot.
-  func keptImage(of holder: String, for purpose: String) throws(ImageError) -> StoredImage?
   func release(_ holder: String)
   var holders: Set<String> { get }
 }

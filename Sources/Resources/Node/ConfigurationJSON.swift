@@ -129,7 +129,7 @@ extension CellConfiguration {
       ("containers", containers.isEmpty ? nil : .array(containers.map { .string($0) })),
       ("podNamespaces", podNamespaces.isEmpty ? nil : podNamespaces.json),
       ("layers", .array(root.layers.map { .string($0) })), ("mode", mode), ("upper", upper),
-      ("isImage", root.isImage ? true : nil),
+      ("isImage", root.isImage ? true : nil), ("isDurable", root.isDurable ? true : nil),
       ("lentDirectories", lentDirectories.isEmpty ? nil : .array(lentDirectories.map { .string($0) })),
       ("mounts", .array(mounts.map(\.json))), ("hostname", hostname.map { .string($0) }),
       (
@@ -170,6 +170,7 @@ extension CellConfiguration {
     }
     containers = (json["containers"]?.arrayValue ?? []).compactMap(\.stringValue)
     podNamespaces = Namespaces(json: json["podNamespaces"])
+    root.isDurable = json["isDurable"] == true
     root.isImage = json["isImage"]?.boolValue ?? false
     root.layers = (json["layers"]?.arrayValue ?? []).compactMap(\.stringValue)
     switch json["mode"]?.stringValue {

@@ -56,7 +56,10 @@ actor LocalSwarm {
 
   nonisolated var unownedExecutor: UnownedSerialExecutor { executor.asUnownedSerialExecutor() }
 
-  init(_ resource: Resource, folder: SwarmFolder) {
+  private let mayFound: Bool
+
+  init(_ resource: Resource, folder: SwarmFolder, mayFound: Bool) {
+    self.mayFound = mayFound
     key = resource.key
     self.resource = Mutex(resource)
     self.folder = folder
@@ -124,7 +127,7 @@ actor LocalSwarm {
 
   /// `nil` for one that is yet to be joined.
   private func found() throws -> SwarmRecord? {
-    guard !wasFounded else {
+    guard !wasFounded, mayFound else {
       throw APIError(
         .failedPrecondition, "\(folder.path) is missing; put it back, or delete the swarm and found or join a new one")
     }

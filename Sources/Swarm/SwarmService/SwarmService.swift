@@ -19,6 +19,7 @@ public struct SwarmService: Approver {
   public init(_ settings: SwarmSettings, _ context: ServiceContext) async throws {
     self.settings = settings
     swarms = SwarmTable(folder: context.folders.state + "/swarms", store: context.store, membership: context.membership)
+    try await swarms.noteEarlierSwarms()
     try await swarms.reconcile()
     SwarmMetrics.observe(swarms, in: context.metrics)
     if !settings.enforcesApprovals { Logger("swarm").warning("swarms.approvals is false: changes need no quorum") }

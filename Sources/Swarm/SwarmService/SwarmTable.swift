@@ -17,6 +17,8 @@ actor SwarmTable {
   private var revision: Int64 = -1
   /// The uids of those whose members are here.
   private var hosted: Set<String> = []
+  /// The uids of those that were declared before this state folder recorded foundings.
+  private var earlier: Set<String> = []
   private var node: Node?
   private var follower: Task<Void, Never>?
 
@@ -27,6 +29,18 @@ actor SwarmTable {
   /// - Parameter owner: `nil`: of all owners.
   nonisolated func all(of owner: String? = nil) -> [LocalSwarm] {
     table.withLock { $0.values.filter { owner?.isExactly($0.key.owner) ?? true } }
+  }
+
+  /// Version 0.1.0 did not record that a swarm was founded, so all of its swarms count as founded.
+  func noteEarlierSwarms() async throws {
+    let path = folder + ".since"
+    let since = (try? Files.text(path)).flatMap(Timestamp.init)
+    // On a full disk the next start writes it.
+    if since == nil { try? Files.replace(path, with: Array(Timestamp.now().description.utf8), mode: 0o600) }
+    let swarms = try await store.all(kind: SwarmKind.name).filter { swarm in
+      since.map { swarm.metadata.createdAt < $0 } ?? true
+    }
+    earlier = Set(swarms.map(\.metadata.uid))
   }
 
   func running(_ resource: Resource) async throws -> LocalSwarm {
@@ -113,7 +127,9 @@ actor SwarmTable {
     var now: [String: LocalSwarm] = [:]
     for resource in page.items {
       let uid = resource.metadata.uid
-      now[uid] = before[uid] ?? LocalSwarm(resource, folder: SwarmFolder(path: "\(folder)/\(uid)"))
+      now[uid] =
+        before[uid]
+        ?? LocalSwarm(resource, folder: SwarmFolder(path: "\(folder)/\(uid)"), mayFound: !earlier.contains(uid))
       now[uid]?.update(resource)
     }
     table.withLock { [now] in $0 = now }

@@ -68,12 +68,12 @@ def a_new_machine_gets_everything(node):
     fill(node)
     declare_backup(node)
     node.sh(RUN)
-    same(node.get("backup all")["status"]["lastRun"]["warnings"], [])
+    same(node.get("backup all")["status"]["lastRun"]["warnings"], ["the repository is on the same disk as the state"])
     assert not node.succeeds("grep -rq 'order 4711' repository")
 
     node.refuses("aether backup restore all volume/data", "--as NAME")
     node.refuses("aether backup restore all volume/data --as x --from 1", "the latest are")
-    for name in ["agent/scout", "machine/dev"]:
+    for name in ["agent/scout", "machine/dev", "machinesnapshot/base"]:
         kind, short = name.split("/")
         node.sh(f"aether backup restore all {name} --as copy; aether wait {kind}/copy --for ready --timeout 170s")
         same(node.sh(READERS[name].replace(short, "copy")), "4711")
@@ -129,7 +129,7 @@ def files_are_exact_and_of_one_moment(node):
     node.sh(f"cd {files(node, 'busy')}; {ODD_FILES}")
     node.sh("aether run -d --name toucher -v busy:/srv -- sh -c 'while :; do touch /srv/large; sleep 0.1; done'")
     node.sh(RUN)
-    same(node.get("backup all")["status"]["lastRun"]["warnings"], [])
+    same(node.get("backup all")["status"]["lastRun"]["warnings"], ["the repository is on the same disk as the state"])
     same(frozen(node), [])
     same(len(json.loads(node.sh("restic --no-cache -r repository snapshots --json"))), 2)
     node.sh("aether delete cell toucher")
@@ -191,6 +191,62 @@ def hooks_schedule_and_alerts(node):
     eve = f"AETHER_TOKEN={token} AETHER_SERVER=https://127.0.0.1:{node.port} aether --ca state/pki/bundle.pem "
     node.refuses(eve + "backup run all", "admin")
     node.refuses(eve + "apply -f -", "admin", json.dumps(document("Backup", "own", repository="/tmp/x", secret="x")))
+
+
+@scenario
+def accidents_of_a_backup(node):
+    node.start()
+    node.sh("aether volume create sized --size 32Mi; aether run -d --name db -v data:/srv -- sleep 1000")
+    data, sized = files(node, "data"), files(node, "sized")
+    node.sh(f"echo rows | tee {data}/table {sized}/table")
+    declare_backup(node, hooks=[{"in": "db", "before": ["sh", "-c", "touch /srv/lock; sleep 100"], "after": ["rm", "/srv/lock"]}])
+    node.spawn(RUN + " 2>/dev/null")
+    until(lambda: node.succeeds(f"test -e {data}/lock"))
+    node.kill()
+    node.start()
+    until(lambda: "was killed" in node.get("backup all")["status"]["message"])
+    same(node.sh(f"ls {data}"), "table")
+
+    declare_backup(node, keep={"last": 1})
+    shut_down(node)
+    folder = data.removesuffix("/live/files/data")
+    node.sh(f"mv {folder} disk; ln -s $PWD/disk {folder}")
+    node.start()
+    node.sh(RUN)
+    good = runs(node)[0]["id"]
+    shut_down(node)
+    for damage in ["truncate -s 0", "rm"]:
+        node.sh(f"{damage} {sized.removesuffix('/files/data')}/image")
+        node.start()
+        node.refuses(RUN, "volume sized of root")
+        shut_down(node)
+    node.refuses("rm -r state disk; aetherd restore --root state repository", f"--from {good}")
+    node.sh(f"aetherd restore --root state repository --from {good}")
+    node.start()
+    until(lambda: node.result("aether run --rm -v data:/srv:ro -v sized:/mnt -- cat /srv/table /mnt/table").stdout == "rows\nrows\n")
+
+
+@scenario
+def a_damaged_repository_and_a_copy_that_does_not_fit(node):
+    node.sh("mkdir state; mount -t tmpfs -o size=256m,mode=755 none state")
+    try:
+        node.start()
+        node.sh("aether volume create large; aether volume create oops")
+        node.sh(f"head -c 40M /dev/urandom >{files(node, 'large')}/random")
+        declare_backup(node, verifyPercent=0)
+        node.sh(f"{RUN}; aether delete volume oops; fallocate -l $(($(df -m --output=avail state | tail -1) - 45))M state/filler")
+        node.refuses("aether backup restore all volume/large --as copy", "does not fit")
+        node.sh("rm state/filler; aether trash restore volume/oops")
+
+        node.sh("printf rot | dd of=$(ls -S repository/data/*/* | sed -n 1p) bs=1 seek=4000000 conv=notrunc")
+        node.refuses("aether backup verify all", "restic check")
+        node.refuses(RUN, "restic check")
+        without = "--without " + node.get("volume large")["metadata"]["uid"]
+        node.refuses("aetherd restore --root new repository", "all but volume large, add " + without)
+        same(len(node.sh(f"aetherd restore --root new repository {without} >&2; ls -d new/volumes/*/live").split()), 1)
+    finally:
+        node.kill()
+        node.result("umount -l state")
 
 
 @clustered(workers=1)

@@ -1,5 +1,6 @@
 """Random operations and accidents beside a PostgreSQL that is being written to: no acknowledged row is lost."""
 
+import contextlib
 import glob
 import itertools
 import json
@@ -9,6 +10,7 @@ import signal
 import subprocess
 import threading
 import time
+from subprocess import DEVNULL, PIPE
 
 from holders import declare_backup, document, shut_down
 from node import free_port, main, same, scenario, until
@@ -18,8 +20,12 @@ PROGRAMS = max(glob.glob("/usr/lib/postgresql/*/bin"))
 SERVER = f"rm -f /srv/db/postmaster.pid; exec {PROGRAMS}/postgres -D /srv/db -k '' -h '*' -c dynamic_shared_memory_type=mmap"
 
 
+def psql(port):
+    return [PROGRAMS + "/psql", f"host=127.0.0.1 port={port} user=db dbname=postgres connect_timeout=5", "-XAt"]
+
+
 def sql(port, statement):
-    words = [PROGRAMS + "/psql", f"host=127.0.0.1 port={port} user=db dbname=postgres connect_timeout=5", "-XAtc", statement]
+    words = [*psql(port), "-c", statement]
     try:
         result = subprocess.run(words, capture_output=True, text=True, timeout=20, check=False)
     except subprocess.TimeoutExpired:
@@ -46,10 +52,15 @@ class Trial:
         until(lambda: sql(self.port, "create table if not exists t (n int primary key)"))
 
     def write(self):
-        for number in itertools.takewhile(lambda _: not self.is_over, itertools.count()):
-            if sql(self.port, f"insert into t values ({number})"):
-                self.rows.append(str(number))
-            time.sleep(0.02)
+        """Fifty rows for each connection. The server has committed a row when it answers the next statement."""
+        for first in itertools.takewhile(lambda _: not self.is_over, itertools.count(step=50)):
+            script = "".join(f"insert into t values ({n}); select {n}; select from pg_sleep(0.02) limit 1 offset 1;" for n in range(first, first + 50))
+            with subprocess.Popen(["timeout", "20", *psql(self.port), "-qv", "ON_ERROR_STOP=1"], stdin=PIPE, stdout=PIPE, stderr=DEVNULL, text=True) as client:
+                with contextlib.suppress(BrokenPipeError), client.stdin:
+                    client.stdin.write(script)
+                for line in client.stdout:
+                    self.rows.append(line.strip())
+            time.sleep(0.2 if client.returncode else 0)
 
     def check(self, port, rows):
         same(set(rows) - set(until(lambda: sql(port, "select n from t")).split()), set())

@@ -2,7 +2,8 @@
 
 import json
 
-from holders import document, fill, has_all_data, shut_down, start
+from cluster import clustered
+from holders import document, fill, has_all_data, import_box, shut_down, start
 from node import free_port, main, same, scenario, until
 from webhook import Hook
 
@@ -12,7 +13,8 @@ FILLER = "while :; do test -e /srv/go && cat /dev/zero >>/srv/big 2>/dev/null; s
 def fill_and_recover(node):
     hook, port = Hook(None), free_port()
     node.apply("Alert", "all", wait="Ready", groupWait="0s", webhook={"url": f"http://127.0.0.1:{hook.port}", "private": True})
-    container = {"name": "main", "command": ["sh", "-c", FILLER], "mounts": [{"volume": "logs", "target": "/srv"}]}
+    import_box(node, "one")
+    container = {"name": "main", "image": "box", "command": ["sh", "-c", FILLER], "mounts": [{"volume": "logs", "target": "/srv"}]}
     node.sh("aether apply --wait -f -", json.dumps([document("Volume", "logs"), document("Pod", "logs", containers=[container])]))
     node.sh(f"aether run -d --name web -p {port}:8000 -- busybox httpd -f -p 8000 -h /etc")
     node.sh("aether exec logs -- touch /srv/go")
@@ -27,7 +29,7 @@ def fill_and_recover(node):
     node.sh(f"curl -sf http://127.0.0.1:{port}/passwd")
     assert "MiB are free" in node.get("volume logs")["status"]["diskPressure"]
     node.refuses("aether volume create more", "disk is full")
-    node.sh("aether stop web/main; aether stop logs; aether delete volume logs")
+    node.sh("aether stop web/main; aether stop logs; aether image remove box; aether delete volume logs")
     until(lambda: node.sh(ready) == "200")
     node.sh("aether volume create more")
 
@@ -56,6 +58,27 @@ def on_tmpfs(node):
     finally:
         node.kill()
         node.result(f"aetherd end-work --root {node.root} || :; umount -l state")
+
+
+@clustered(workers=0)
+def on_a_worker(cluster):
+    leader, worker, hook = cluster.leader, cluster.machine("w1"), Hook(None)
+    worker.sh("mkdir state; mount -t tmpfs -o size=256m,mode=755 none state")
+    try:
+        worker.start()
+        worker.sh("aether node join - --name w1", leader.sh("aether node token"))
+        cluster.wait_connected("w1")
+        leader.apply("Alert", "all", wait="Ready", groupWait="0s", webhook={"url": f"http://127.0.0.1:{hook.port}", "private": True})
+        worker.sh("cat /dev/zero >state/filler", status=1)
+        until(lambda: any(("w1", "DiskPressure", "firing") in notice for notice in hook.told()))
+        leader.apply("Cell", "web", wait=None, placement={"node": "w1"})
+        until(lambda: "low on disk space (w1)" in leader.get("cell web").get("status", {}).get("message", ""))
+        worker.sh("rm state/filler")
+        leader.sh("aether wait cell web")
+        assert "diskPressure" not in cluster.status("w1")
+    finally:
+        worker.kill()
+        worker.result(f"aetherd end-work --root {worker.root} || :; umount -l state")
 
 
 main()

@@ -150,7 +150,8 @@ def registry_and_secrets(node):
     node.sh("grep -rl -D skip -e hunter2-value -e sesame state log", status=1)
     node.sh("aether delete cell shop")
     nothing_is_left(node)
-    assert node.sh("aether image prune").startswith("1 image ")
+    assert node.sh("aether image prune").startswith("0 images")
+    assert node.sh("aether trash purge cell/shop >&2; aether image prune").startswith("1 image ")
     same(os.listdir(node.root + "/images/layers"), [])
 
 

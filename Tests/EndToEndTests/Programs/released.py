@@ -45,4 +45,13 @@ def everything_that_f7e59d1_stored_is_there(node):
     prints(node, "aether get devices", "Online")
 
 
+@scenario
+def a_swarm_of_f7e59d1_is_not_founded_again(node):
+    node.sh(f"tar -xzpf {PROJECT}/Tests/EndToEndTests/Releases/f7e59d1.tgz --numeric-owner --xattrs; rm -r state/swarms")
+    for _ in range(2):
+        node.start()
+        node.refuses("aether swarm status grants --owner tester", "is missing")
+        node.kill()
+
+
 main()

@@ -63,7 +63,7 @@ CellSpecNetworkOthersItem = TypedDict("CellSpecNetworkOthersItem", {"name": Requ
 CellSpecNetworkBandwidth = TypedDict("CellSpecNetworkBandwidth", {"ingress": str | int, "egress": str | int}, total=False)
 CellSpecNetworkEgressItem = TypedDict("CellSpecNetworkEgressItem", {"to": Required[str], "ports": list[int | str], "protocol": Literal["tcp", "udp"]}, total=False)
 CellSpecNetwork = TypedDict("CellSpecNetwork", {"name": str, "aliases": list[str], "address": str, "address6": str, "others": list[CellSpecNetworkOthersItem], "hosts": dict[str, str], "bandwidth": CellSpecNetworkBandwidth, "egress": Literal["none", "all"] | list[CellSpecNetworkEgressItem]}, total=False)
-CellSpec = TypedDict("CellSpec", {"limits": CellSpecLimits, "namespaces": CellSpecNamespaces, "root": CellSpecRoot, "mounts": list[CellSpecMountsItem | CellSpecMountsItemFields | CellSpecMountsItemFieldsFields | CellSpecMountsItemFieldsFieldsFields | CellSpecMountsItemFieldsFieldsFieldsFields | CellSpecMountsItemFieldsFieldsFieldsFieldsFields], "hostname": str, "domainname": str, "sysctls": dict[str, str], "devices": list[CellSpecDevicesItem], "daemon": bool, "replica": bool, "pod": bool, "initContainers": list[str], "containers": list[str], "emptyDirs": list[CellSpecEmptyDirsItem], "shmSize": str | int, "autoRemove": bool, "services": list[CellSpecServicesItem], "ports": list[CellSpecPortsItem], "network": CellSpecNetwork, "isolation": Literal["namespaces", "machine"], "paused": bool}, total=False)
+CellSpec = TypedDict("CellSpec", {"limits": CellSpecLimits, "namespaces": CellSpecNamespaces, "root": CellSpecRoot, "mounts": list[CellSpecMountsItem | CellSpecMountsItemFields | CellSpecMountsItemFieldsFields | CellSpecMountsItemFieldsFieldsFields | CellSpecMountsItemFieldsFieldsFieldsFields | CellSpecMountsItemFieldsFieldsFieldsFieldsFields], "hostname": str, "domainname": str, "sysctls": dict[str, str], "devices": list[CellSpecDevicesItem], "daemon": bool, "replica": bool, "pod": bool, "initContainers": list[str], "containers": list[str], "emptyDirs": list[CellSpecEmptyDirsItem], "shmSize": str | int, "autoRemove": bool, "services": list[CellSpecServicesItem], "ports": list[CellSpecPortsItem], "network": CellSpecNetwork, "isolation": Literal["namespaces", "machine"], "stopped": bool, "paused": bool}, total=False)
 ConfigSpec = TypedDict("ConfigSpec", {"data": dict[str, str], "binary": dict[str, str]}, total=False)
 DeploymentSpecRollout = TypedDict("DeploymentSpecRollout", {"surge": int, "minReady": str | float, "timeout": str | float, "onFailure": Literal["rollback", "wait"]}, total=False)
 DeploymentSpec = TypedDict("DeploymentSpec", {"replicas": int, "stopped": bool, "cell": dict[str, Any], "process": dict[str, Any], "rollout": DeploymentSpecRollout}, total=False)
@@ -233,7 +233,7 @@ AutomatonControl = TypedDict("AutomatonControl", {"action": Required[Literal["pa
 BackupProgress = TypedDict("BackupProgress", {"progress": str, "result": dict[str, Any], "error": dict[str, Any]}, total=False)
 BackupRunsItemsItem = TypedDict("BackupRunsItemsItem", {"id": Required[str], "complete": Required[bool], "node": str}, total=False)
 BackupRuns = TypedDict("BackupRuns", {"items": Required[list[BackupRunsItemsItem]], "problems": Required[list[str]]}, total=False)
-BackupRestore = TypedDict("BackupRestore", {"kind": Required[Literal["Volume", "Machine", "MachineSnapshot", "Agent"]], "name": Required[str], "owner": str, "as": str, "from": str, "node": str}, total=False)
+BackupRestore = TypedDict("BackupRestore", {"kind": Required[Literal["Volume", "Machine", "MachineSnapshot", "Agent", "Cell"]], "name": Required[str], "owner": str, "as": str, "from": str, "node": str}, total=False)
 ClusterPlace = TypedDict("ClusterPlace", {"clustered": Required[bool], "role": Required[Literal["single", "leader", "follower", "worker"]], "node": str, "leader": str, "connected": bool, "problem": str}, total=False)
 JoinTokenRequest = TypedDict("JoinTokenRequest", {"lifetimeSeconds": int | None, "uses": int | None, "labels": dict[str, str] | None, "controlPlane": bool | None}, total=False)
 Labels: TypeAlias = dict[str, str]
@@ -396,13 +396,13 @@ ServicesAnswerItemsItem = TypedDict("ServicesAnswerItemsItem", {"name": Required
 ServicesAnswer = TypedDict("ServicesAnswer", {"items": Required[list[ServicesAnswerItemsItem]]}, total=False)
 ListImagesAnswer = TypedDict("ListImagesAnswer", {"items": Required[list[Image]]}, total=False)
 LoadImageQuery = TypedDict("LoadImageQuery", {"name": str, "file": str, "path": str}, total=False)
+DeleteImageQuery = TypedDict("DeleteImageQuery", {"purge": bool}, total=False)
 ControlJobJson = TypedDict("ControlJobJson", {"action": Required[Literal["run"]]}, total=False)
 ControlMachineJson = TypedDict("ControlMachineJson", {"action": Required[Literal["start", "stop", "pause", "resume", "hibernate", "wake"]]}, total=False)
 SearchAuditQuery = TypedDict("SearchAuditQuery", {"limit": int, "before": str, "user": str, "contains": str, "strangers": bool}, total=False)
 ApplyQuery = TypedDict("ApplyQuery", {"set": str, "prune": bool, "withData": bool, "dryRun": bool}, total=False)
 ListQuery = TypedDict("ListQuery", {"selector": str, "limit": int, "continue": str}, total=False)
 CreateQuery = TypedDict("CreateQuery", {"dryRun": bool}, total=False)
-DeleteQuery = TypedDict("DeleteQuery", {"purge": bool}, total=False)
 NetworkTimelineQuery = TypedDict("NetworkTimelineQuery", {"devices": str, "from": str, "through": str, "limit": int}, total=False)
 RolloutDevicesQuery = TypedDict("RolloutDevicesQuery", {"state": Literal["Waiting", "Sending", "Installing", "Soaking", "Updated", "Current", "Skipped", "Reverting", "Reverted", "Stranded", "Failed"], "offset": int, "limit": int}, total=False)
 ControlRolloutJson = TypedDict("ControlRolloutJson", {"action": Required[Literal["pause", "resume", "abort"]]}, total=False)
@@ -600,7 +600,7 @@ class Typed(Untyped):
     @overload
     def call(self, operation: Literal["GET /v1/images/{name}"], /, *, name: str | int, headers: Headers = ...) -> Image: ...
     @overload
-    def call(self, operation: Literal["DELETE /v1/images/{name}"], /, *, name: str | int, headers: Headers = ...) -> Image: ...
+    def call(self, operation: Literal["DELETE /v1/images/{name}"], /, *, name: str | int, query: DeleteImageQuery = ..., headers: Headers = ...) -> Image: ...
     @overload
     def call(self, operation: Literal["POST /v1/image-prunes"], /, *, headers: Headers = ...) -> ImagePrune: ...
     @overload
@@ -672,7 +672,7 @@ class Typed(Untyped):
     @overload
     def call(self, operation: Literal["PUT /v1/{kinds}/{name}"], /, *, kinds: str | int, name: str | int, query: CreateQuery = ..., json: Manifest = ..., body: Body = ..., headers: Headers = ...) -> Resource: ...
     @overload
-    def call(self, operation: Literal["DELETE /v1/{kinds}/{name}"], /, *, kinds: str | int, name: str | int, query: DeleteQuery = ..., headers: Headers = ...) -> Resource: ...
+    def call(self, operation: Literal["DELETE /v1/{kinds}/{name}"], /, *, kinds: str | int, name: str | int, query: DeleteImageQuery = ..., headers: Headers = ...) -> Resource: ...
     @overload
     def call(self, operation: Literal["GET /v1/{kinds}/{name}/events"], /, *, kinds: str | int, name: str | int, headers: Headers = ...) -> EventList: ...
     @overload

@@ -48,9 +48,12 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
 
   mutating func plan(_ view: WorkloadView) -> Plan {
     awakeSince = awakeSince ?? view.now
-    let replicas = (view.observation as? DeploymentObservation)?.replicas ?? []
+    let all = (view.observation as? DeploymentObservation)?.replicas ?? []
+    let replicas = declared.isDeleting ? all : all.filter { !$0.isAtRest }
     stays = replicas.reduce(into: [:]) { new, replica in
-      let stay = stays[replica.uid] ?? (replica.node, replica.createdAt)
+      // Its processes are newer than it is if it was stopped.
+      let startedAt = replica.containers.compactMap(\.process?.metadata.createdAt).reduce(replica.createdAt, max)
+      let stay = stays[replica.uid] ?? (replica.node, startedAt)
       new[replica.uid] = stay.node == replica.node ? stay : (replica.node, view.now)
     }
     let wanted = declared.isDeleting || declared.spec?.isStopped != false ? 0 : declared.spec?.replicas ?? 0
@@ -149,7 +152,7 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     _ replicas: [Replica], _ spec: Spec, _ view: WorkloadView, _ plan: inout Plan
   ) -> String? {
     guard let latest = revisions.latest, latest.outcome == .rollingOut else { return nil }
-    let new = replicas.filter { $0.version == latest.version && !$0.isDeleting }
+    let new = replicas.filter { $0.version == latest.version && !$0.isDeleting && !$0.isStopped }
     if new.count >= spec.replicas, new.allSatisfy({ $0.isAvailable(after: spec.minReady, at: view.now) }),
       replicas.allSatisfy({ $0.version == latest.version })
     {
@@ -184,6 +187,12 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     _ replicas: [Replica], _ wanted: Int, _ target: Revisions<Template>.Revision, _ spec: Spec, _ view: WorkloadView,
     _ plan: inout Plan
   ) -> DeploymentCommand? {
+    let all = ((view.observation as? DeploymentObservation)?.replicas ?? []).filter { !$0.isDeleting }
+    if spec.isStopped {
+      let running = all.filter { !$0.isStopped }
+      return running.isEmpty ? nil : command(.stop(running))
+    }
+    if all.contains(where: \.isStopped) { return resumption(of: all, wanted, target, view) }
     // Those that are of least use first.
     let live = replicas.filter { !$0.isDeleting }.sorted {
       ($0.readySince == nil ? 0 : 1) < ($1.readySince == nil ? 0 : 1)
@@ -203,22 +212,43 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     guard count > 0 else { return nil }
     let taken = Set(replicas.map(\.key.name))
     let names = (1...).lazy.map { "\(declared.key.name)/v\(target.number)-\($0)" }.filter { !taken.contains($0) }
-    let resources = names.prefix(count).map { name -> [Resource] in
-      var metadata = Metadata(
-        name: name, owner: declared.key.owner, labels: view.resource.metadata.labels,
-        finalizers: [KindDefinition.nodeFinalizer])
-      for template in DeploymentDriver.templates { metadata.labels[template.label] = nil }
-      metadata.labels[Template.label] = declared.key.name
-      metadata.labels[Replica.versionLabel] = target.version
-      metadata.annotations[Gateway.madeBy] = "\(Template.definition.singular)/\(declared.key.name)"
-      metadata.approval = view.resource.metadata.approval
-      return target.template.parts(metadata).map(\.resource)
+    return command(.create(names.prefix(count).map { parts(of: $0, target, view) }))
+  }
+
+  /// Stopped replicas start again with their files, unless the template has changed meanwhile.
+  private func resumption(
+    of replicas: [Replica], _ wanted: Int, _ target: Revisions<Template>.Revision, _ view: WorkloadView
+  ) -> DeploymentCommand? {
+    let stopped = replicas.filter(\.isStopped)
+    let fitting = stopped.filter { $0.version == target.version && $0.hasAllCells }
+      .prefix(max(0, wanted - replicas.count + stopped.count))
+    if let removal = removal(of: stopped.filter { other in !fitting.contains { $0.uid == other.uid } }) {
+      return removal
     }
-    return DeploymentCommand(workload: declared.workload, key: declared.key, step: .create(Array(resources)))
+    let starts = fitting.filter(\.isAtRest).map {
+      ($0, parts(of: $0.key.name, target, view).filter { $0.kind == "Process" })
+    }
+    return starts.isEmpty ? nil : command(.start(starts))
+  }
+
+  private func parts(of replica: String, _ target: Revisions<Template>.Revision, _ view: WorkloadView) -> [Resource] {
+    var metadata = Metadata(
+      name: replica, owner: declared.key.owner, labels: view.resource.metadata.labels,
+      finalizers: [KindDefinition.nodeFinalizer])
+    for template in DeploymentDriver.templates { metadata.labels[template.label] = nil }
+    metadata.labels[Template.label] = declared.key.name
+    metadata.labels[Replica.versionLabel] = target.version
+    metadata.annotations[Gateway.madeBy] = "\(Template.definition.singular)/\(declared.key.name)"
+    metadata.approval = view.resource.metadata.approval
+    return target.template.parts(metadata).map(\.resource)
+  }
+
+  private func command(_ step: DeploymentCommand.Step) -> DeploymentCommand {
+    DeploymentCommand(workload: declared.workload, key: declared.key, step: step)
   }
 
   private func removal(of replicas: [Replica]) -> DeploymentCommand? {
-    replicas.isEmpty ? nil : DeploymentCommand(workload: declared.workload, key: declared.key, step: .remove(replicas))
+    replicas.isEmpty ? nil : command(.remove(replicas))
   }
 
   private func progress(_ replicas: [Replica], _ wanted: Int, _ view: WorkloadView) -> Progress {
@@ -245,7 +275,7 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     if let waiting, !waiting.problem.isEmpty {
       message += "; \(waiting.key.name): \(waiting.problem)"
     }
-    if latest.outcome == .rollingOut || replicas.count != wanted || new.count != wanted {
+    if latest.outcome == .rollingOut || replicas.count != wanted || new.count(where: { !$0.isStopped }) != wanted {
       return Progress(
         phase: "Progressing", reason: waiting?.nodeProblem ?? "RollingOut", message: message, isUpdated: false)
     }

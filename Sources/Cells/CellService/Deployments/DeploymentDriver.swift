@@ -1,5 +1,7 @@
+import ClusterAPI
 import Control
 import Gateway
+import JSON
 import Logging
 import Model
 import Store
@@ -23,27 +25,67 @@ final class DeploymentDriver: Driver {
   func perform(_ command: DeploymentCommand) async -> Result<(any WorkloadObservation)?, NodeFailure> {
     do throws(StoreError) {
       switch command.step {
+      // One by one, so that those start that a quota allows.
       case .create(let replicas):
-        for _ in 0..<500 where gateway.withLock({ $0 == nil }) { try? await Task.sleep(for: .milliseconds(10)) }
-        guard let gateway = gateway.withLock({ $0 }) else { throw .closed }
-        let approval = gateway.configuration.policy.approvals.approval(of: command.key)
-        // One by one, so that those are created that a quota allows.
-        for var resources in replicas {
-          if let approval { for index in resources.indices { resources[index].metadata.approval = approval } }
-          _ = try await store.transaction(
-            resources.map(Write.create), within: gateway.storeQuota(of: command.key.owner))
+        for resources in replicas { try await create(resources, after: [], of: command.key) }
+      case .start(let replicas):
+        for (replica, processes) in replicas {
+          guard let change = try await change(replica, { $0.spec = $0.spec.with(["stopped": .none]) }) else { continue }
+          try await create(processes, after: [change], of: command.key)
         }
+      case .stop(let replicas): for replica in replicas { try await stop(replica) }
       case .remove(let replicas):
-        // The control loop deletes their processes.
-        for replica in replicas {
-          do throws(StoreError) { _ = try await store.delete(replica.key, uid: replica.uid) } catch {
-            if try await store.find(replica.key)?.metadata.uid == replica.uid { throw error }
-          }
-        }
+        let purges = try await store.find(command.key)?.metadata.skipsTrash == true
+        for replica in replicas { try await remove(replica, purges: purges) }
       }
       return .success(try await observe(command.key).flatMap { $0.workload == command.workload ? $0 : nil })
     } catch {
       return .failure(NodeFailure(.node, code: "ReplicasRefused", message: error.apiError.message))
+    }
+  }
+
+  private func servingGateway() async throws(StoreError) -> Gateway {
+    for _ in 0..<500 where gateway.withLock({ $0 == nil }) { try? await Task.sleep(for: .milliseconds(10)) }
+    guard let gateway = gateway.withLock({ $0 }) else { throw .closed }
+    return gateway
+  }
+
+  private func create(_ parts: [Resource], after changes: [Write], of key: ResourceKey) async throws(StoreError) {
+    let gateway = try await servingGateway()
+    var parts = parts
+    if let approval = gateway.configuration.policy.approvals.approval(of: key) {
+      for index in parts.indices { parts[index].metadata.approval = approval }
+    }
+    _ = try await store.transaction(changes + parts.map(Write.create), within: gateway.storeQuota(of: key.owner))
+  }
+
+  /// `nil` if it is gone, or about to be.
+  private func change(_ replica: Replica, _ edit: (inout Resource) -> Void) async throws(StoreError) -> Write? {
+    guard var cell = try await store.find(replica.key), cell.metadata.uid == replica.uid, !cell.isDeleting else {
+      return nil
+    }
+    edit(&cell)
+    return .update(cell)
+  }
+
+  private func stop(_ replica: Replica) async throws(StoreError) {
+    // Kubernetes keeps no files of a container that has ended.
+    guard replica.hasFiles, let cell = try await store.find(replica.key),
+      try await servingGateway().backend(of: cell) == nil
+    else { return try await remove(replica, purges: false) }
+    guard let change = try await change(replica, { $0.spec = $0.spec.with(["stopped": true]) }) else { return }
+    let processes = try await store.keys(of: "Process", inside: replica.key)
+    _ = try await store.transaction([change] + processes.map { .delete($0) })
+  }
+
+  /// The control loop deletes its processes.
+  private func remove(_ replica: Replica, purges: Bool) async throws(StoreError) {
+    if purges, let mark = try await change(replica, { $0.metadata.skipsTrash = true }) {
+      // A full store refuses that; but then the trash keeps nothing anyway.
+      do { _ = try await store.transaction([mark]) } catch { guard case .storageFull = error else { throw error } }
+    }
+    do throws(StoreError) { _ = try await store.delete(replica.key, uid: replica.uid) } catch {
+      if try await store.find(replica.key)?.metadata.uid == replica.uid { throw error }
     }
   }
 

@@ -20,6 +20,7 @@ enum DeploymentKind {
         PrinterColumn("MESSAGE", "status.message"),
       ], validate: validate, rights: DeploymentTemplate.rights, consequence: DeploymentTemplate.consequence)
     definition.quotaFields = CellKind.definition.quotaFields.map { ($0.quota, "cell." + $0.path) }
+    definition.hasOwnFiles = DeploymentTemplate.hasOwnFiles
     return definition
   }()
 

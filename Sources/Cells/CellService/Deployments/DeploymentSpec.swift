@@ -100,6 +100,10 @@ extension ReplicaTemplate {
       .filter { $0.kind != "Cell" && $0.kind != definition.kind }
   }
 
+  @Sendable static func hasOwnFiles(_ resource: Resource) -> Bool {
+    parts(of: resource).contains { CellKind.hasOwnFiles($0.resource) }
+  }
+
   @Sendable static func consequence(_ resource: Resource, _ previous: Resource) -> String? {
     guard let new = try? DeploymentSpec<Self>(resource.spec), let old = try? DeploymentSpec<Self>(previous.spec) else {
       return nil
@@ -108,6 +112,7 @@ extension ReplicaTemplate {
     if old.isStopped { return "its replicas start" }
     if new.template.fingerprint != old.template.fingerprint {
       return "a new revision replaces its replicas one by one" + (new.surge == 0 ? "; each stops first" : "")
+        + (hasOwnFiles(previous) ? CellKind.lossOfFiles : "")
     }
     return new.replicas == old.replicas ? nil : "it goes from \(old.replicas) to \(new.replicas) replicas"
   }

@@ -55,6 +55,14 @@ struct Replica: Sendable {
   var nodeProblem: String?
   /// `nil` then, and on a single machine.
   var node: String?
+  /// One of its cells has written over its image, or may have.
+  var hasFiles: Bool
+  /// Its cells stay, without their processes, for the sake of those files.
+  var isStopped: Bool
+  /// It is stopped, and nothing of it runs any more.
+  var isAtRest: Bool
+  /// False if somebody has deleted one of them.
+  var hasAllCells: Bool
 
   /// - Parameters:
   ///   - cells: by name; those inside `cell` are among them.
@@ -66,6 +74,13 @@ struct Replica: Sendable {
     let reason = cell.status["reason"]?.stringValue
     nodeProblem = reason == "Unschedulable" || cell.phase == "Unknown" ? reason : nil
     node = nodeProblem == nil ? cell.metadata.node : nil
+    let names = ContainerOrder(cell.spec)?.all.map { "\(cell.metadata.name)/\($0)" } ?? [cell.metadata.name]
+    hasFiles = names.contains { cells[$0].map(CellKind.hasOwnFiles) == true }
+    hasAllCells = names.allSatisfy { cells[$0]?.isDeleting == false }
+    isStopped = cell.spec["stopped"] == true
+    isAtRest =
+      isStopped && !isDeleting && (["Stopped", "Failed"].contains(cell.phase) || nodeProblem != nil)
+      && names.allSatisfy { processes["\($0)/\(Replica.processName)"] == nil }
     guard let order = ContainerOrder(cell.spec) else {
       let only = Container("", cell: cell, process: processes["\(cell.metadata.name)/\(Replica.processName)"])
       (containers, readySince, hasFailed, problem) = ([only], only.readySince, only.hasEnded, only.problem)
@@ -130,13 +145,23 @@ struct DeploymentCommand: NodeCommand {
     /// The cells and processes of each.
     case create([[Resource]])
     case remove([Replica])
+    case stop([Replica])
+    /// Each with its new processes.
+    case start([(Replica, [Resource])])
   }
 
   var workload: WorkloadID
   var key: ResourceKey
   var step: Step
 
-  var name: String { if case .create = step { "createReplicas" } else { "removeReplicas" } }
+  var name: String {
+    switch step {
+    case .create: "createReplicas"
+    case .remove: "removeReplicas"
+    case .stop: "stopReplicas"
+    case .start: "startReplicas"
+    }
+  }
   var isRemoval: Bool { false }
   var starter: String? { nil }
 }

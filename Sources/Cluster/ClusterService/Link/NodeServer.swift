@@ -86,7 +86,13 @@ struct NodeServer: Link.ClusterService {
     try await leading {
       let (peer, node, key) = try await caller(call)
       let (heartbeats, outbox) = (Heartbeats(timeout: settings.timeout), Channel<Link.Down>(capacity: 4))
-      let receive: @Sendable () async throws -> Link.Up? = { try await heartbeats.listen { try await requests.next() } }
+      let receive: @Sendable () async throws -> Link.Up? = {
+        let message = try await heartbeats.listen { try await requests.next() }
+        if case .heartbeat(let beat) = message?.body {
+          roster.note(diskPressure: beat.diskPressure, of: node.metadata.name)
+        }
+        return message
+      }
       do {
         try await race([
           { while let message = try await outbox.receive() { try await responses.send(message) } },

@@ -4,6 +4,7 @@ import Logging
 import Model
 import NodeProtocol
 import Store
+import System
 
 /// The sessions that the leader has, and the statuses of the Nodes that follow from them. One loop writes those, so that
 /// the end of a session cannot overtake the start of the next.
@@ -11,6 +12,8 @@ final class Roster: Sendable {
   private struct State {
     var sessions: [String: NodeSession] = [:]
     var refusals: [String: String] = [:]
+    /// How full the disks of nodes are; empty for one that has enough space.
+    var pressures: [String: String] = [:]
     var isStale = true
   }
 
@@ -68,7 +71,7 @@ final class Roster: Sendable {
     while !Task.isCancelled {
       do {
         try await race([
-          followNodes,
+          followNodes, followDisk,
           { [self] in
             while true {
               state.update { $0.isStale = false }
@@ -81,6 +84,22 @@ final class Roster: Sendable {
         guard (try? await Task.sleep(for: .seconds(1))) != nil else { return }
         logger.error("cannot write the statuses of nodes", ["error": .init(error)])
       }
+    }
+  }
+
+  /// Only its beginning and its end are stored.
+  func note(diskPressure: String, of node: String) {
+    guard state.value.pressures[node]?.isEmpty != diskPressure.isEmpty else { return }
+    state.update {
+      $0.pressures[node] = String(diskPressure.prefix(200))
+      $0.isStale = true
+    }
+  }
+
+  @Sendable private func followDisk() async throws {
+    while true {
+      note(diskPressure: DiskSpace.pressure(at: store.path) ?? "", of: name)
+      try await Task.sleep(for: .seconds(10))
     }
   }
 
@@ -116,6 +135,9 @@ final class Roster: Sendable {
       } else if role != "worker", role != "follower" {
         // Somebody else speaks for it.
         continue
+      }
+      if let pressure = known.pressures[name] {
+        fields["diskPressure"] = .some(pressure.isEmpty ? .null : .string(pressure))
       }
       if let refusal = known.refusals[name] {
         fields["refusal"] = .string(refusal)

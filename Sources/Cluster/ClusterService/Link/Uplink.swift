@@ -8,6 +8,7 @@ import Model
 import Net
 import NodeProtocol
 import Store
+import System
 
 /// Keeps a session with the leader, for a worker or a follower.
 final class Uplink: Sendable {
@@ -143,7 +144,12 @@ final class Uplink: Sendable {
           while let message = try await outbox.receive(), (try? await call.send(message)) != nil {}
           try await untilCancelled()
         },
-        { try await heartbeats.run { if outbox.isEmpty { outbox.post(Link.Up(body: .heartbeat(Link.Nothing()))) } } },
+        { [folder = context.folders.state] in
+          try await heartbeats.run {
+            let heartbeat = Link.Heartbeat(diskPressure: DiskSpace.pressure(at: folder) ?? "")
+            if outbox.isEmpty { outbox.post(Link.Up(body: .heartbeat(heartbeat))) }
+          }
+        },
         { [self] in
           while let message = try await heartbeats.listen({ try await call.replies.next() }) {
             switch message.body {

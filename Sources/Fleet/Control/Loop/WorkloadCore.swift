@@ -135,6 +135,8 @@ public struct WorkloadSummary: Sendable, Equatable {
   public var isReady: Bool?
   /// Changes with the files that it gives to its children.
   public var filesVersion = ""
+  /// What is inside it stops too.
+  public var isStopped = false
   /// The last component of its name.
   public var name = ""
   public var stage = Stage.unknown

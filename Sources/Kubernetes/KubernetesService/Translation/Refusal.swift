@@ -49,7 +49,8 @@ extension Resource {
   func checkCell() throws(Refusal) {
     try fields.allow(
       "limits", "namespaces", "root", "mounts", "hostname", "sysctls", "replica", "pod", "initContainers", "containers",
-      "emptyDirs", "shmSize", "autoRemove", "ports", "network", "isolation", only: ["paused": false, "daemon": false])
+      "emptyDirs", "shmSize", "autoRemove", "ports", "network", "isolation",
+      only: ["paused": false, "stopped": false, "daemon": false])
     try fields["limits"].allow("cpu", "memory")
     // A pod has the node's users, but is not root there unless the administrator allows it.
     try fields["namespaces"].allow(

@@ -44,7 +44,9 @@ struct Folder: Sendable {
       guard error.errno == ENOENT else { throw error }
       return nil
     }
-    let record = try Wire.Record(serialized: bytes)
+    var record = try Wire.Record(serialized: bytes)
+    // The record of a snapshot has the state that its machine was in.
+    if !record.digests.isEmpty { record.state = .hibernated }
     guard record.version == Folder.version else {
       throw MachineError("its format is version \(record.version); this daemon reads version \(Folder.version)")
     }

@@ -1,31 +1,45 @@
+import Model
 import System
 
-/// Snapshots that their holders use again after a reboot. Such a snapshot has an empty folder that names its purpose.
+/// Snapshots that outlast a reboot, and images in the trash.
 extension ImageStore {
-  private func mark(_ holder: String, _ purpose: String) -> String {
-    "\(store.folder.snapshot(of: holder))/kept-\(purpose)"
+  /// The file by which a holder marks its snapshot as data: the store never takes such a snapshot for a leftover.
+  public static let snapshotRecord = "record"
+  /// Of the holders that keep an image for the trash, before the id of its entry.
+  public static let trashPrefix = "trash-"
+  /// Likewise, where the image itself was deleted.
+  public static let deletedPrefix = trashPrefix + "image-"
+
+  /// It need not exist.
+  public static func snapshot(of holder: String, in directory: String) -> String {
+    StoreFolder(path: directory).snapshot(of: holder)
   }
+
+  public func heldImage(of holder: String) -> String? { hold(of: holder)?.digest }
 
   private func hold(of holder: String) -> Hold? { store.state.withLock { $0.holds.first { $0.holder.text == holder } } }
 
-  public func keepSnapshot(of holder: String, for purpose: String) async throws(ImageError) {
-    let mark = mark(holder, purpose)
-    guard !Files.exists(mark), let hold = hold(of: holder) else { return }
-    let result = await Thread.run(name: "image-keep") { [folder = store.folder] in
-      Result { () throws(SystemError) in
-        try Files.makeDirectory(mark, mode: 0o700)
-        try folder.add(hold, isDurable: true)
-        for path in [folder.snapshot(of: holder), folder.snapshots] { try Files.sync(directory: path) }
-      }
-    }
-    try withDisk { () throws(SystemError) in try result.get() }
+  /// Makes the hold of a holder of one image, and the folder of its snapshot, outlast a power cut. Blocks.
+  public func sync(holder: String) throws(SystemError) {
+    if let hold = hold(of: holder) { try store.folder.add(hold, isDurable: true) }
+    try Files.sync(directory: store.folder.snapshots)
   }
 
-  public func keptImage(of holder: String, for purpose: String) throws(ImageError) -> StoredImage? {
-    guard Files.exists(mark(holder, purpose)), let hold = hold(of: holder) else { return nil }
-    // Version 0.1.0 mounted it as volatile, and overlayfs refuses to mount that again while this exists.
-    let volatile = store.folder.snapshot(of: holder) + "/work/work/incompat"
-    if Files.exists(volatile) { try withDisk { () throws(SystemError) in try Files.removeTree(volatile) } }
-    return try image(hold.digest, owner: hold.owner.text)
+  /// Whether the image exists only because the trash holds it.
+  public func isDeleted(_ image: StoredImage) -> Bool {
+    guard image.names.isEmpty else { return false }
+    let holds = store.state.withLock(\.holds).filter {
+      $0.digest == image.digest && $0.owner == ExactString(image.owner)
+    }
+    return !holds.isEmpty && holds.allSatisfy { $0.holder.text.hasPrefix(Self.trashPrefix) }
+  }
+
+  /// Gives an image further names, which other images lose.
+  public func name(_ digest: String, as names: [ImageReference], owner: String) async throws(ImageError) {
+    try await writer.remove { state throws(ImageError) in
+      var image = try state.catalog.image(digest, owner: ExactString(owner))
+      for name in names { image.names[name.description] = digest }
+      state.catalog.add(image, owner: ExactString(owner))
+    }
   }
 }

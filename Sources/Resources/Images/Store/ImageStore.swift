@@ -55,8 +55,9 @@ public final class ImageStore: Sendable {
     try withDisk { () throws(SystemError) in
       state.holds = try folder.holds()
       let held = Set(state.holds.map { folder.snapshot(of: $0.holder.text) })
-      for name in try Files.names(in: folder.snapshots) where !held.contains("\(folder.snapshots)/\(name)") {
-        try FileTree.remove("\(folder.snapshots)/\(name)")
+      for path in try Files.names(in: folder.snapshots).map({ "\(folder.snapshots)/\($0)" })
+      where !held.contains(path) && (try? Files.names(in: path))?.contains(snapshotRecord) == false {
+        try FileTree.remove(path)
       }
       _ = state.forgetUnusedLayers()
       for name in present where state.catalog.layers[name] == nil { try FileTree.remove("\(folder.layers)/\(name)") }
@@ -66,7 +67,14 @@ public final class ImageStore: Sendable {
 
   private static func readCatalog(_ folder: StoreFolder, layersPresent: Set<String>) throws(ImageError) -> ImageCatalog
   {
-    guard Files.exists(folder.index) else { return ImageCatalog() }
+    let advice = "Put it back, or remove both it and \(folder.layers) to start without images"
+    guard Files.exists(folder.index) else {
+      // Without configurations, the layers are those of a first import that was interrupted.
+      guard layersPresent.isEmpty || (try? Files.names(in: folder.configurations)) == [] else {
+        throw ImageError(.storage, "the index of images \(folder.index) is missing. \(advice)")
+      }
+      return ImageCatalog()
+    }
     let bytes = try withDisk { () throws(SystemError) in try Files.read(folder.index, limit: .max) }
     // An image whose configuration cannot be read must not count as lost, since its layers would be deleted.
     var configurations: [String: ImageConfiguration] = [:]
@@ -84,7 +92,7 @@ public final class ImageStore: Sendable {
       return catalog
     } catch {
       throw ImageError(
-        .storage, "the index of images \(folder.index) is damaged: \(error). Without this file the store starts empty")
+        .storage, "the index of images \(folder.index) is damaged: \(error). \(advice)")
     }
   }
 

@@ -46,6 +46,8 @@ actor StoreWriter {
     _ image: ImageCatalog.Image, owner: ExactString, configuration: [UInt8]
   ) throws(ImageError) -> ImageCatalog.Image {
     var catalog = store.state.withLock(\.catalog)
+    // A configuration without an index means that the index is lost.
+    if !Files.exists(store.folder.index) { try write(catalog) }
     catalog.add(image, owner: owner)
     try withDisk { () throws(SystemError) in
       try store.folder.write(configuration: configuration, image.configurationDigest)

@@ -1,0 +1,34 @@
+import ClusterAPI
+import Control
+import Model
+
+extension CellService: DataOwner, BackupParticipant {
+  private var layers: WritableLayers? { cells.supplies.layers }
+
+  public var staging: String { state + "/images/arriving" }
+
+  public func use(_ trash: any DataTrash) { layers?.trash.withLock { $0 = trash } }
+
+  public func files(of resource: Resource) -> [String: String] {
+    guard let folder = layers?.folder(resource.metadata.uid), folder.isKept else { return [:] }
+    return ["layer": folder.path]
+  }
+
+  public func copy(of resource: Resource) -> Resource { resource.bareCell }
+  /// Adopting it does that.
+  public func reassign(_ folder: String, to resource: Resource) {}
+
+  public func adopt(_ resource: Resource, from folder: String) async throws {
+    try await layers?.adopt(LayerFolder(path: folder + "/layer"), for: resource)
+  }
+
+  /// A cell looks for its files when it is created.
+  public func release(_ uid: String, hasLeft: Bool) {}
+
+  public func scratchFiles(in folder: String) async -> [String] {
+    guard folder == state + "/node" else { return [] }
+    return await node.list().map(\.configuration).filter { !$0.emptyDirs.isEmpty }.map {
+      "\(folder)/cells/\($0.id)/emptyDirs"
+    }
+  }
+}

@@ -1,0 +1,194 @@
+import ClusterAPI
+import Control
+import Gateway
+import Images
+import Logging
+import Model
+import Node
+import Store
+import Synchronization
+import System
+
+/// Decides what becomes of the files that cells write over their images. Removing a cell from the node leaves them; they go to
+/// the trash when the store says that the cell is deleted, changed or on another node.
+final class WritableLayers: Sendable {
+  let state: String
+  /// Set before the control loop starts.
+  let trash = Mutex<(any DataTrash)?>(nil)
+
+  private let images: ImageStore
+  private let node: NodeRuntime
+  private let store: ResourceStore
+  private let membership: Membership
+  private let logger = Logger("cells")
+  /// Recorded removals of cells that still have a layer.
+  private let removed = Mutex<[WorkloadID: Resource]>([:])
+  private let busy = Mutex<Set<WorkloadID>>([])
+
+  init(_ images: ImageStore, _ node: NodeRuntime, _ context: ServiceContext) {
+    self.images = images
+    self.node = node
+    state = context.folders.state
+    store = context.store
+    membership = context.membership
+  }
+
+  func folder(_ cell: WorkloadID) -> LayerFolder { LayerFolder(ofCell: cell, state: state) }
+
+  // MARK: Keeping
+
+  /// Before a cell is created. Files from another specification move to the trash.
+  ///
+  /// - Returns: the image below the files that it has from before; `nil`: it has none.
+  func reopen(_ cell: CellConfiguration, _ spec: CellSpec) async throws -> StoredImage? {
+    try await exclusively(cell.id) {
+      guard let record = try folder(cell.id).read() else { return nil }
+      let isAdopted = record.cell.metadata.name != cell.name
+      guard isAdopted || [spec.fingerprint.text, spec.earlierFingerprint?.text].contains(record.fingerprint) else {
+        let now = try await store.find(record.cell.key)
+        try await discard(cell.id, record, deleted: nil, purges: now?.metadata.skipsTrash == true)
+        return nil
+      }
+      try folder(cell.id).prepare()
+      return try hold(record, by: cell.id)
+    }
+  }
+
+  private func hold(_ record: LayerFolder.Record, by cell: WorkloadID) throws -> StoredImage {
+    guard let image = try? images.image(record.image, owner: record.cell.metadata.owner) else {
+      throw APIError(.failedPrecondition, "its files need the image \(record.image); pull or load that again")
+    }
+    if images.heldImage(of: cell) == nil { try images.hold(image, by: cell) }
+    return image
+  }
+
+  /// Makes the files of a cell that exists on the node outlast it.
+  func keep(_ cell: CellConfiguration) async {
+    guard cell.root.isImage, case .overlay(upper: .some) = cell.root.mode,
+      let fingerprint = cell.labels[CellDriver.Label.fingerprint], let image = images.heldImage(of: cell.id)
+    else { return }
+    await attempt("the files of cell \(cell.name) will not outlast a reboot") {
+      let earlier = try folder(cell.id).read()
+      guard earlier?.fingerprint != fingerprint || earlier?.cell.metadata.name != cell.name,
+        var resource = try await store.find(ResourceKey(owner: cell.owner, kind: "Cell", name: cell.name)),
+        resource.metadata.uid == cell.id, resource.spec["autoRemove"] != true
+      else { return }
+      resource.status = [:]
+      try await write(LayerFolder.Record(cell: resource, image: image, fingerprint: fingerprint), to: folder(cell.id))
+    }
+  }
+
+  private func write(_ record: LayerFolder.Record, to folder: LayerFolder) async throws {
+    try await Thread.attempt(name: "layer") { [images] in
+      try images.sync(holder: record.cell.metadata.uid)
+      try folder.write(record)
+    }
+  }
+
+  /// Records a process that comes back with its cell.
+  ///
+  /// - Parameter key: `nil`: the process is removed.
+  func note(process uid: WorkloadID, _ key: ResourceKey?, in cell: WorkloadID) async {
+    await attempt("cannot record a process beside the files of its cell") {
+      guard let record = try folder(cell).read(), !record.cell.isPartOfReplica else { return }
+      if let key {
+        guard let process = try await store.find(key), process.metadata.annotations["aether/job-uid"] == nil else {
+          return
+        }
+        try folder(cell).note(process, uid: uid)
+      } else if try await store.find(record.cell.key)?.isDeleting == false {
+        try folder(cell).note(nil, uid: uid)
+      }
+    }
+  }
+
+  /// Takes a layer from the trash or a backup. Does nothing once that is gone.
+  func adopt(_ source: LayerFolder, for cell: Resource) async throws {
+    guard var record = try source.read() else { return }
+    record.cell = cell
+    record.fingerprint = try CellSpec(cell.spec).fingerprint.text
+    _ = try hold(record, by: cell.metadata.uid)
+    try await write(record, to: source)
+    try Files.move(source.path, over: folder(cell.metadata.uid).path)
+  }
+
+  // MARK: Giving up
+
+  /// Gives up the layer of a cell that is not on the node, if the store has recorded that it will not be there again.
+  func review(_ id: WorkloadID) async {
+    guard folder(id).isKept, (try? await node.host(of: id).status(cell: id)) == nil else { return }
+    await attempt("the files of a cell that is gone are kept") {
+      try await exclusively(id) {
+        guard let record = try folder(id).read() else { return }
+        let stored = try await store.find(record.cell.key).flatMap { $0.metadata.uid == id ? $0 : nil }
+        let removal = removed.withLock { $0.removeValue(forKey: id) }
+        guard let last = stored ?? removal, stored == nil || last.isDeleting || isElsewhere(last) else { return }
+        // They were missing when it was deleted, and their disk has come back.
+        guard last.status["reason"].text != DataLocation.missingReason || last.metadata.skipsTrash else { return }
+        try await discard(id, record, deleted: last.isDeleting ? last : nil, purges: isPurged(last))
+      }
+    }
+  }
+
+  private func isElsewhere(_ cell: Resource) -> Bool { cell.metadata.node != nil && !membership.hosts(cell) }
+
+  private func isPurged(_ cell: Resource) async throws -> Bool {
+    if cell.metadata.skipsTrash || cell.spec["autoRemove"] == true { return true }
+    guard let name = ResourceName.parent(cell.metadata.name),
+      let outer = try await store.find(ResourceKey(owner: cell.metadata.owner, kind: cell.kind, name: name))
+    else { return false }
+    return try await isPurged(outer)
+  }
+
+  /// - Parameter deleted: `nil`: the cell goes on without these files.
+  private func discard(_ id: WorkloadID, _ record: LayerFolder.Record, deleted: Resource?, purges: Bool) async throws {
+    let folder = folder(id)
+    if !purges, await !Thread.run(name: "layer", { folder.isBlank }) {
+      var remains = Remains(record.cell.bareCell)
+      if let deleted, !deleted.isPartOfReplica, deleted.bareCell.spec == record.cell.bareCell.spec {
+        remains.resource = deleted
+        remains.parts = folder.parts()
+      } else {
+        remains.name = record.cell.bareName
+      }
+      remains.resource.metadata.uid = StoreOptions.randomUID()
+      remains.files = ["layer": folder.path]
+      remains.image = record.image
+      try await trash.withLock { $0 }?.keep(remains)
+    }
+    images.release(id)
+  }
+
+  /// For cells that are stopped or wait, and so have nothing on the node that the control loop would remove. Until the task
+  /// is cancelled.
+  func follow() async {
+    repeat {
+      await attempt("cannot follow deletions of cells") {
+        let changes = try store.changes(since: store.revision, filter: ChangeFilter(kind: "Cell"))
+        let kept = images.holders.filter { folder($0).isKept }
+        let unknown = try await kept.subtracting(store.all(kind: "Cell").map(\.metadata.uid))
+        let removals = unknown.isEmpty ? [:] : try await store.lastRemovals(of: unknown)
+        removed.withLock { $0.merge(removals) { $1 } }
+        for id in kept { await review(id) }
+        for try await change in changes where change.type == .deleted || isElsewhere(change.resource) {
+          let id = change.resource.metadata.uid
+          guard folder(id).isKept else { continue }
+          if change.type == .deleted { removed.withLock { $0[id] = change.resource } }
+          await review(id)
+        }
+      }
+    } while (try? await Task.sleep(for: .seconds(5))) != nil
+  }
+
+  private func exclusively<Value>(_ id: WorkloadID, _ work: () async throws -> Value) async throws -> Value {
+    while !busy.withLock({ $0.insert(id).inserted }) { try await Task.sleep(for: .milliseconds(10)) }
+    defer { busy.withLock { _ = $0.remove(id) } }
+    return try await work()
+  }
+
+  private func attempt(_ consequence: String, _ work: () async throws -> Void) async {
+    do { try await work() } catch {
+      if !Task.isCancelled { logger.warning(consequence, ["error": .init(error)]) }
+    }
+  }
+}

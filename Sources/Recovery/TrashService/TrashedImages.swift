@@ -1,0 +1,58 @@
+import Images
+import JSON
+import Model
+import System
+
+/// The images that entries of the trash need. They stay in the image store, since they share their layers.
+struct TrashedImages: Sendable {
+  /// Of an entry that is only an image.
+  static let kind = "Image"
+
+  let store: ImageStore
+
+  private func holder(_ entry: TrashEntry) -> String {
+    (entry.isImage ? ImageStore.deletedPrefix : ImageStore.trashPrefix) + entry.uid
+  }
+
+  /// `nil` if it has none, or that was pruned.
+  func image(of entry: TrashEntry) -> StoredImage? {
+    store.heldImage(of: holder(entry)).flatMap { try? store.image($0, owner: entry.resource.metadata.owner) }
+  }
+
+  /// Does nothing for an image that is lost: the files written over it are still worth keeping. Blocks.
+  func hold(_ digest: String, for entry: TrashEntry) throws {
+    guard let image = try? store.image(digest, owner: entry.resource.metadata.owner) else { return }
+    try store.hold(image, by: holder(entry))
+    try store.sync(holder: holder(entry))
+  }
+
+  func release(_ entry: TrashEntry) async throws {
+    guard let image = image(of: entry) else { return }
+    store.release(holder(entry))
+    if entry.isImage, image.names.isEmpty { try await store.remove(image.digest, owner: image.owner) }
+  }
+
+  /// After a crash, or a restore of the node, which brings no trash.
+  func releaseAll(except uids: Set<String>) {
+    for holder in store.holders where holder.hasPrefix(ImageStore.trashPrefix) {
+      let uid = holder.trimmingPrefix(ImageStore.deletedPrefix).trimmingPrefix(ImageStore.trashPrefix)
+      if !uids.contains(String(uid)) { store.release(holder) }
+    }
+  }
+
+  /// - Parameter name: `nil`: the names that it had.
+  func restore(_ entry: TrashEntry, as name: String?) async throws {
+    guard let image = image(of: entry) else { throw APIError(.notFound, "the image has been pruned") }
+    let names = try (name.map { [$0] } ?? entry.resource.spec["names"].words).map { text in
+      guard let reference = try? ImageReference(text) else {
+        throw APIError.invalid("name", "is no name of an image", accepted: "such as web:1.2")
+      }
+      if let other = try? store.image(text, owner: image.owner), other.digest != image.digest {
+        throw APIError(.alreadyExists, "another image is called \(reference.familiar); remove it, or use --as NAME")
+      }
+      return reference
+    }
+    try await store.name(image.digest, as: names, owner: image.owner)
+    store.release(holder(entry))
+  }
+}

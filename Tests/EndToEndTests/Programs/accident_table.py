@@ -1,0 +1,201 @@
+"""Every kind that holds data, through every accident. After each one, all must have their data again."""
+
+import json
+import signal
+
+from cluster import clustered
+from holders import (
+    READERS,
+    WITHOUT_OWN_DATA,
+    declare_backup,
+    document,
+    fill,
+    has_all_data,
+    import_box,
+    shut_down,
+    start,
+)
+from node import main, same, scenario, until
+
+# Further rows. Each command succeeds only with the data.
+OTHERS = {
+    "cell/shop": "aether exec shop -- grep 4711 /note",
+    "device/pi": "aether device shell pi help",
+    "image/box": "aether run --rm --pull never box -- grep one /version",
+}
+FOLDERS = "{volumes,machines,apps,swarms,automata,agents,images,devices.key}"
+
+
+def fill_all(node):
+    kinds = json.loads(node.sh("curl -s --unix-socket state/run/aetherd.sock http://localhost/v1/kinds"))["items"]
+    with_data = {kind["singular"] for kind in kinds if kind["runsOnNodes"] and kind["kind"] not in WITHOUT_OWN_DATA}
+    same(with_data - {name.split("/")[0] for name in READERS | OTHERS}, set())
+    import_box(node, "one")
+    node.apply("Cell", "shop", root={"image": "box"})
+    node.sh("aether exec shop -- sh -c 'echo 4711 >/note'")
+    line = next(line for line in node.sh("aether device token --name pi 2>&1").splitlines() if "device enrol" in line)
+    node.spawn(line.strip() + " --state pi >pi.log 2>&1")
+    until(lambda: node.succeeds(OTHERS["device/pi"]))
+    node.uids = fill(node)
+    node.sh("aether app restart ledger")
+
+
+def check(node):
+    has_all_data(node)
+    for name, command in OTHERS.items():
+        print(name, flush=True)
+        until(lambda command=command: node.succeeds(command))
+
+
+def refuses_to_start(node, message):
+    node.refuses(f"aetherd run --root state -c aetherd.yaml --listen 127.0.0.1:{node.port}", message)
+
+
+def all_wait(node):
+    for name in ["volume/data", "machine/dev", "app/ledger", "automaton/thermostat", "cell/shop", "agent/scout"]:
+        print(name, flush=True)
+        until(lambda name=name: node.get(name)["status"]["phase"] in ["Failed", "Error"])
+    assert not node.succeeds("aether swarm status board")
+
+
+def prune(node):
+    node.sh("aether apply --set all --prune -f -; aether image prune", json.dumps(document("Config", "rest", data={})))
+
+
+def everything_is_killed(node):
+    node.kill()
+    for group in node.groups():
+        node.result(f"test -e {group}/cgroup.kill && echo 1 >{group}/cgroup.kill")
+    start(node)
+
+
+def reboot(node):
+    shut_down(node)
+    start(node)
+
+
+def run_with_other_store(node, options=""):
+    node.start(options=options)
+    until(lambda: not any(node.uids["machine/dev"] in group for group in node.groups()))
+    listed = [line.split()[2] for line in node.sh("aetherd data list --root state").splitlines()[1:]]
+    same(listed, sorted([*READERS, "cell/shop"]))
+    shut_down(node)
+    node.sh("rm -r state/store; mv store state")
+    start(node)
+
+
+def store_is_lost(node):
+    node.kill()
+    node.sh("mv state/store .")
+    refuses_to_start(node, "this node has data")
+    run_with_other_store(node, "--new-store")
+
+
+def store_is_older(node):
+    node.kill()
+    node.sh("mv state/store .; aetherd restore --root state early")
+    run_with_other_store(node)
+
+
+def store_is_damaged(node):
+    node.kill()
+    node.sh("cp -a state/store .")
+    for damage in ["rm CURRENT", "truncate -s 0 MANIFEST-*", "rm *.sst", "shred -n 1 *.sst"]:
+        node.sh(f"cd state/store; {damage}")
+        refuses_to_start(node, "store")
+        node.sh("rm -r state/store; cp -a store state")
+    node.sh("rm -r store")
+    start(node)
+
+
+def folders_are_missing(node):
+    shut_down(node)
+    node.sh(f"mkdir state/away; mv state/{FOLDERS} state/away")
+    start(node)
+    all_wait(node)
+    shut_down(node)
+    node.sh(f"rm -rf state/{FOLDERS}; mv state/away/* state; rmdir state/away")
+    node.sh("mv state/images/index .")
+    refuses_to_start(node, "index of images")
+    node.sh("mv index state/images")
+    start(node)
+
+
+def folders_are_unreadable(node):
+    """Not even root can read a link to itself."""
+    shut_down(node)
+    names = " -o ".join(f"-name '*{uid}*'" for uid in node.uids.values())
+    paths = node.sh(f"find state/{FOLDERS} '(' {names} ')' -prune -print; ls -d state/images/snapshots/*").split()
+    for number, path in enumerate(paths):
+        node.sh(f"mv {path} state/away-{number}; ln -s $PWD/{path} {path}")
+    start(node)
+    all_wait(node)
+    shut_down(node)
+    for number, path in enumerate(paths):
+        node.sh(f"test -L {path}; rm {path}; mv state/away-{number} {path}")
+    start(node)
+
+
+def disk_is_full(node):
+    node.sh("fallocate -l 10G state/filler || :; cat /dev/zero >>state/filler", status=1)
+    node.kill()
+    start(node)
+    node.refuses("aether volume create more", "disk is full")
+    node.sh("rm state/filler")
+    until(lambda: node.succeeds("aether volume create more"))
+
+
+def node_is_reinstalled(node):
+    declare_backup(node)
+    node.sh("aether backup run all")
+    shut_down(node)
+    node.sh("rm -r state/*; aetherd restore --root state -c aetherd.yaml repository")
+    start(node)
+
+
+@scenario
+def on_one_node(node):
+    node.sh("truncate -s 4G disk; mkfs.ext4 -q -m 0 disk; mkdir state; mount -o loop disk state")
+    try:
+        start(node)
+        node.sh("aetherd backup --root state early")
+        fill_all(node)
+        for accident in [
+            prune,
+            folders_are_unreadable,
+            folders_are_missing,
+            everything_is_killed,
+            store_is_lost,
+            store_is_older,
+            store_is_damaged,
+            disk_is_full,
+            reboot,
+            node_is_reinstalled,
+        ]:
+            signal.alarm(600)
+            print(accident.__name__, flush=True)
+            accident(node)
+            check(node)
+    finally:
+        node.kill()
+        node.result(f"aetherd end-work --root {node.root} || :; umount -l state")
+
+
+@clustered(workers=0, apps={"allowUnsigned": True})
+def a_move_is_interrupted(cluster):
+    leader = cluster.leader
+    leader.environment["HOME"] = leader.folder
+    fill_all(leader)
+    worker = cluster.worker("w1", apps={"allowUnsigned": True})
+    leader.spawn("aether node drain c1 >drain 2>&1")
+    for member in [worker, leader]:
+        until(lambda: worker.result("find state -name '*.partial'").stdout)
+        member.restart()
+    same(leader.spawn("aether wait node/c1 --for phase=Drained --timeout 8m").wait(), 0)
+    same({cluster.node_of(name) for name in READERS.keys() - {"swarm/board"}}, {"w1"})
+    # A cell starts afresh on another node; its files stay in the trash of the old one.
+    leader.sh("aether node uncordon c1; aether delete cell shop --purge; aether trash restore cell/shop --as shop")
+    check(leader)
+
+
+main()
