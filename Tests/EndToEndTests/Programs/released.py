@@ -39,8 +39,14 @@ def everything_that_f7e59d1_stored_is_there(node):
     node.sh("aether agent rollback scout one")
     prints(node, "aether agent exec scout -- cat notes.txt", "first-4711")
     until(lambda: node.succeeds("aether swarm status grants"))
-    node.sh("aether swarm vote grants 1 approve --as bob")
-    prints(node, "aether swarm show grants 1", "executed")
+    # Its stored initiative had a day for its votes.
+    prints(node, "aether swarm show grants 1", "is expired")
+    prints(node, "aether swarm show grants 1", "ada    4000   approve")
+    task = "{name: note, apply: [{kind: Config, metadata: {name: granted}, spec: {data: {}}}]}"
+    node.sh("aether swarm propose grants -f -", f"{{title: Another, category: climate, amount: 10, tasks: [{task}]}}")
+    for voter in ["ada", "bob"]:
+        node.sh(f"aether swarm vote grants 2 approve --as {voter}")
+    prints(node, "aether swarm show grants 2", "executed")
     node.spawn("aether device run --state home/device >device.log 2>&1")
     prints(node, "aether get devices", "Online")
 
