@@ -168,6 +168,10 @@ let platform: [Module] = [
   system("CCurl", apt: "libcurl4-openssl-dev"),
   c("CCurlShim", ["CCurl", "COpenSSLShim"]),
   library("HTTPClient", in: "Sources/Platform", ["CCurl", "CCurlShim", "System"]), tests("HTTPClient", ["PythonPeer"]),
+  library("Dialer", in: "Sources/Platform", ["Bytes", "HTTPClient", "Net", "System"]), tests("Dialer", ["Net"]),
+  c("CConfinement", ["CLinux"]),
+  library(
+    "Confinement", in: "Sources/Platform", ["Bytes", "CConfinement", "CLinux", "JSON", "Linux", "Logging", "System"]),
   system("CWslay", apt: "libwslay-dev"),
   library("WebSocket", in: "Sources/Platform", ["COpenSSL", "COpenSSLShim", "CWslay", "HTTP", "HTTPServer", "Net"]),
   tests("WebSocket", ["HTTP", "HTTPServer", "Net", "PythonPeer"]),
@@ -195,7 +199,8 @@ let platform: [Module] = [
   system("CYAML", pkgConfig: "yaml-0.1", apt: "libyaml-dev"),
   library("YAML", in: "Sources/Platform", ["CYAML", "JSON"]), tests("YAML", ["JSON", "PythonPeer"]),
   system("CWasmtime", apt: nil),
-  library("Wasmtime", in: "Sources/Platform", ["Bytes", "CWasmtime", "Crypto", "System"], linker: wasmtimeLinker),
+  library(
+    "Wasmtime", in: "Sources/Platform", ["Bytes", "CLinux", "CWasmtime", "Crypto", "System"], linker: wasmtimeLinker),
   tests("Wasmtime", ["PythonPeer"]),
   system("CMosquitto", apt: "libmosquitto-dev"),
   library("Mosquitto", in: "Sources/Platform", ["CMosquitto", "Linux", "System"]),
@@ -206,7 +211,10 @@ let platform: [Module] = [
 let resources: [Module] = [
   library(
     "Images", in: "Sources/Resources",
-    ["Archive", "Bytes", "Compression", "Crypto", "HTTPClient", "JSON", "Logging", "Model", "Records", "System"]),
+    [
+      "Archive", "Bytes", "Compression", "Confinement", "Crypto", "Dialer", "HTTPClient", "JSON", "Linux", "Logging",
+      "Model", "Records", "System",
+    ]),
   tests("Images", ["Archive", "Bytes", "Compression", "Crypto", "JSON", "Model", "PythonPeer", "System"]),
   library("Wiring", in: "Sources/Resources", ["Automata", "Control", "JSON", "Model"]),
   library("Artifacts", in: "Sources/Resources", ["Bytes", "Crypto", "JSON", "Model", "System"]),
@@ -218,8 +226,9 @@ let resources: [Module] = [
       "Bytes", "Crypto", "Gateway", "JSON", "Model", "PythonPeer", "SecretCommands", "SecretService", "Store",
       "Telemetry",
     ]),
-  library("Node", in: "Sources/Resources", ["CLinux", "Calendar", "JSON", "KernelEvents", "Linux", "Net", "System"]),
-  tests("Node", ["CLinux", "JSON", "Linux", "Net", "System"]),
+  library(
+    "Node", in: "Sources/Resources", ["CLinux", "Calendar", "Dialer", "JSON", "KernelEvents", "Linux", "Net", "System"]),
+  tests("Node", ["CLinux", "Dialer", "JSON", "Linux", "Net", "System"]),
   library(
     "NodeAPI", in: "Sources/Resources",
     [
@@ -271,8 +280,8 @@ let gateway: [Module] = [
   library(
     "Gateway", in: "Sources/Gateway",
     [
-      "Arguments", "Bytes", "Control", "Crypto", "HTTP", "HTTPClient", "HTTPServer", "Identity", "JSON", "Logging",
-      "Model", "Net", "Store", "System", "Telemetry", "WebSocket", "YAML",
+      "Arguments", "Bytes", "Control", "Crypto", "Dialer", "HTTP", "HTTPClient", "HTTPServer", "Identity", "JSON",
+      "Logging", "Model", "Net", "Store", "System", "Telemetry", "WebSocket", "YAML",
     ],
     resources: [.embedInCode("Contract")]),
   tests(
@@ -299,9 +308,9 @@ let cells: [Module] = [
   library(
     "CellService", in: "Sources/Cells",
     [
-      "Archive", "Bytes", "ClusterAPI", "Control", "Crypto", "GRPC", "Gateway", "HTTP", "HTTPServer", "Identity",
-      "Images", "JSON", "KernelEvents", "Linux", "Logging", "Model", "Net", "Node", "NodeAPI", "Secrets", "Store",
-      "System", "Telemetry", "Tunnels", "WebSocket",
+      "Archive", "Bytes", "ClusterAPI", "Control", "Crypto", "Dialer", "GRPC", "Gateway", "HTTP", "HTTPServer",
+      "Identity", "Images", "JSON", "KernelEvents", "Linux", "Logging", "Model", "Net", "Node", "NodeAPI", "Secrets",
+      "Store", "System", "Telemetry", "Tunnels", "WebSocket",
     ], resources: [.embedInCode("Contract")]),
   library(
     "Discovery", in: "Sources/Cells",
@@ -336,8 +345,8 @@ let machines: [Module] = [
   library(
     "MachineRuntime", in: "Sources/Machines",
     [
-      "Bytes", "CLinux", "CMachines", "Crypto", "GRPC", "GuestProtocol", "Hypervisors", "Identity", "JSON", "Linux",
-      "Images", "Logging", "Net", "Node", "NodeAPI", "Protobuf", "System",
+      "Bytes", "CLinux", "CMachines", "Crypto", "Dialer", "GRPC", "GuestProtocol", "Hypervisors", "Identity", "Images",
+      "JSON", "Linux", "Logging", "Net", "Node", "NodeAPI", "Protobuf", "System",
     ]),
   library(
     "MachineService", in: "Sources/Machines",
@@ -360,13 +369,15 @@ let agents: [Module] = [
     ["Bridge", "Bytes", "CAgent", "CZlib", "HTTP", "JSON", "JSONRPC", "System", "Version"],
     linker: [.linkedLibrary("crypto")]),
   library("Bridge", in: "Sources/Agents", ["System"]), tests("Bridge", ["System"]),
-  library("Egress", in: "Sources/Agents", ["CLinux", "Crypto", "HTTP", "JSON", "Model", "Net", "Node", "System"]),
+  library(
+    "Egress", in: "Sources/Agents",
+    ["CLinux", "Confinement", "Crypto", "Dialer", "HTTP", "JSON", "Model", "Net", "Node", "System"]),
   library(
     "AgentService", in: "Sources/Agents",
     [
-      "Bridge", "Bytes", "CLinux", "ClusterAPI", "Control", "Crypto", "Egress", "Gateway", "HTTP", "HTTPServer",
-      "Identity", "Images", "JSON", "JSONRPC", "Linux", "Logging", "Model", "Net", "Node", "NodeAPI", "Protobuf",
-      "Secrets", "Store", "System", "Version", "WebSocket",
+      "Bridge", "Bytes", "CLinux", "ClusterAPI", "Control", "Crypto", "Dialer", "Egress", "Gateway", "HTTP",
+      "HTTPServer", "Identity", "Images", "JSON", "JSONRPC", "Linux", "Logging", "Model", "Net", "Node", "NodeAPI",
+      "Protobuf", "Secrets", "Store", "System", "Version", "WebSocket",
     ], resources: [.embedInCode("Contract")], plugins: ["ProtobufGenerator"]),
   library(
     "AgentCommands", in: "Sources/Agents",
@@ -393,10 +404,9 @@ let swarm: [Module] = [
   library(
     "SwarmService", in: "Sources/Swarm",
     [
-      "Bytes", "Consensus", "Control", "Crypto", "Gateway", "Governance", "HTTP", "HTTPServer", "JSON", "Logging",
-      "Model",
-      "Net", "Replication", "Store", "System", "Telemetry",
-      "ClusterAPI", "HTTPClient", "SwarmFormats", "WebSocket",
+      "Bytes", "ClusterAPI", "Consensus", "Control", "Crypto", "Dialer", "Gateway", "Governance", "HTTP", "HTTPClient",
+      "HTTPServer", "JSON", "Logging", "Model", "Net", "Replication", "Store", "SwarmFormats", "System", "Telemetry",
+      "WebSocket",
     ], resources: [.embedInCode("Contract")]),
   library("SwarmFormats", in: "Sources/Swarm", ["JSON", "Model"]),
   tests("SwarmFormats", ["JSON", "Model", "PythonPeer"]),
@@ -406,7 +416,7 @@ let swarm: [Module] = [
       "Arguments", "Bytes", "Client", "Consensus", "Crypto", "Governance", "JSON", "Model", "Replication", "System",
       "SwarmFormats", "YAML",
     ]),
-  library("Replication", in: "Sources/Swarm", ["Consensus", "Crypto", "Logging", "Net", "System"]),
+  library("Replication", in: "Sources/Swarm", ["Consensus", "Crypto", "Dialer", "Logging", "Net", "System"]),
   executable("aether-replica", in: "Tests/Programs", ["Consensus", "Crypto", "JSON", "Net", "Replication", "System"]),
   Module(
     name: "ReplicationTests", path: "Tests/ReplicationTests", kind: .test, dependencies: ["PythonPeer"],
@@ -487,8 +497,8 @@ let apps: [Module] = [
   library(
     "Apps", in: "Sources/Apps",
     [
-      "AppABI", "AppDevices", "AppFormat", "AppManager", "Bytes", "Compression", "Crypto", "JSON", "Linux", "Model",
-      "Mosquitto", "Net", "System", "Wasmtime",
+      "AppABI", "AppDevices", "AppFormat", "AppManager", "Bytes", "Compression", "Confinement", "Crypto", "Dialer",
+      "JSON", "Linux", "Model", "Mosquitto", "Net", "System", "Wasmtime",
     ]),
   tests(
     "Apps",
@@ -503,8 +513,9 @@ let apps: [Module] = [
     "AppService", in: "Sources/Apps",
     [
       "AppDevices", "AppFormat", "AppManager", "AppSigning", "Apps", "Arguments", "Artifacts", "Bytes", "ClusterAPI",
-      "Compression", "Control", "Crypto", "Gateway", "HTTP", "HTTPServer", "JSON", "Logging", "Model", "Mosquitto",
-      "Packages", "Records", "Signing", "Store", "System", "Telemetry", "WebSocket", "Wiring",
+      "Compression", "Confinement", "Control", "Crypto", "Dialer", "Gateway", "HTTP", "HTTPServer", "JSON", "Logging",
+      "Model", "Mosquitto", "Packages", "Records", "Signing", "Store", "System", "Telemetry", "WebSocket",
+      "Wiring",
     ], resources: [.embedInCode("Contract")]),
   library(
     "AppCommands", in: "Sources/Apps",
@@ -584,9 +595,9 @@ let routes: [Module] = [
   library(
     "RouteService", in: "Sources/Routes",
     [
-      "Bytes", "ClusterAPI", "Control", "Crypto", "Gateway", "HTTP", "HTTPClient", "HTTPServer", "Identity", "JSON",
-      "Logging",
-      "Model", "Net", "Node", "Secrets", "Store", "System", "Telemetry",
+      "Bytes", "CLinux", "ClusterAPI", "Confinement", "Control", "Crypto", "Gateway", "HTTP", "HTTPClient",
+      "HTTPServer", "Identity", "JSON", "Linux", "Logging", "Model", "Net", "Node", "Secrets", "Store", "System",
+      "Telemetry",
     ], resources: [.embedInCode("Contract")]),
   tests("RouteService", ["HTTP", "JSON", "Model"]),
 ]
@@ -601,10 +612,10 @@ let cluster: [Module] = [
   library(
     "ClusterService", in: "Sources/Cluster",
     [
-      "Archive", "Arguments", "Artifacts", "Bytes", "ClusterAPI", "Control", "Crypto", "Etcd", "EtcdStore", "GRPC",
-      "Gateway", "HTTP", "HTTPServer", "Identity", "Images", "JSON", "Linux", "Logging", "Model", "Net", "Node",
-      "NodeProtocol", "Scheduler", "Secrets", "Store", "System", "TarStreams", "Telemetry", "Tunnels", "Version",
-      "WebSocket",
+      "Archive", "Arguments", "Artifacts", "Bytes", "ClusterAPI", "Confinement", "Control", "Crypto", "Etcd",
+      "EtcdStore", "GRPC", "Gateway", "HTTP", "HTTPServer", "Identity", "Images", "JSON", "Linux", "Logging", "Model",
+      "Net", "Node", "NodeProtocol", "Scheduler", "Secrets", "Store", "System", "TarStreams", "Telemetry", "Tunnels",
+      "Version", "WebSocket",
     ], resources: [.embedInCode("Contract")]),
   tests("ClusterService", ["HTTP", "HTTPServer", "JSON", "Model", "NodeProtocol", "PythonPeer", "Store", "System"]),
   library("ClusterCommands", in: "Sources/Cluster", ["Arguments", "Client", "JSON", "Model"]),
@@ -623,8 +634,8 @@ let kubernetes: [Module] = [
   library(
     "KubernetesService", in: "Sources/Kubernetes",
     [
-      "Bytes", "ClusterAPI", "Control", "Crypto", "Gateway", "HTTP", "HTTPClient", "HTTPServer", "Images", "JSON",
-      "JSONRPC", "KubernetesClient", "Linux", "Logging", "Model", "Net", "Node", "NodeAPI", "Secrets", "Store",
+      "Bytes", "ClusterAPI", "Control", "Crypto", "Dialer", "Gateway", "HTTP", "HTTPClient", "HTTPServer", "Images",
+      "JSON", "JSONRPC", "KubernetesClient", "Linux", "Logging", "Model", "Net", "Node", "NodeAPI", "Secrets", "Store",
       "System", "Tunnels", "WebSocket",
     ]),
   tests("KubernetesService", ["Crypto", "JSON", "KubernetesClient", "Model", "PythonPeer", "Store"]),
@@ -650,8 +661,8 @@ let cri: [Module] = [
   library(
     "CRIService", in: "Sources/CRI",
     [
-      "Bytes", "CRIStreams", "Crypto", "GRPC", "Gateway", "HTTPServer", "Images", "JSON", "Linux", "Logging", "Model",
-      "Net", "Node", "NodeAPI", "Protobuf", "System", "Version",
+      "Bytes", "CRIStreams", "Crypto", "Dialer", "GRPC", "Gateway", "HTTPServer", "Images", "JSON", "Linux", "Logging",
+      "Model", "Net", "Node", "NodeAPI", "Protobuf", "System", "Version",
     ], plugins: ["ProtobufGenerator"]),
   tests("CRIService", ["GRPC", "Images", "JSON", "Linux", "Node", "Protobuf", "PythonPeer"]),
   library(
@@ -673,6 +684,12 @@ let secrets: [Module] = [
 // MARK: Recovery: the trash and backups
 
 let recovery: [Module] = [
+  library(
+    "DiskService", in: "Sources/Recovery",
+    [
+      "Archive", "ClusterAPI", "Control", "Gateway", "HTTPServer", "Images", "JSON", "Logging", "Model", "Net", "Store",
+      "System", "TrashService",
+    ]),
   library(
     "TrashService", in: "Sources/Recovery",
     [
@@ -712,10 +729,10 @@ let alerts: [Module] = [
   library(
     "AlertService", in: "Sources/Alerts",
     [
-      "Bytes", "ClusterAPI", "Control", "Crypto", "Gateway", "HTTP", "HTTPServer", "JSON", "Logging", "Model", "Net",
-      "Node", "Secrets", "Store", "System",
+      "Bytes", "ClusterAPI", "Control", "Crypto", "Dialer", "Gateway", "HTTP", "HTTPServer", "JSON", "Logging", "Model",
+      "Net", "Node", "Secrets", "Store", "System",
     ], resources: [.embedInCode("Contract")]),
-  tests("AlertService", ["JSON", "Model", "Net", "PythonPeer"]),
+  tests("AlertService", ["Dialer", "JSON", "Model", "Net", "PythonPeer"]),
   library("AlertCommands", in: "Sources/Alerts", ["Arguments", "Client", "JSON"]),
 ]
 
@@ -727,7 +744,7 @@ let wires: [Module] = [
   library(
     "WireService", in: "Sources/Wires",
     [
-      "Bytes", "Control", "Crypto", "Gateway", "HTTP", "HTTPClient", "HTTPServer", "JSON", "Logging", "Model",
+      "Bytes", "Control", "Crypto", "Dialer", "Gateway", "HTTP", "HTTPClient", "HTTPServer", "JSON", "Logging", "Model",
       "Mosquitto", "Net", "Node", "NodeAPI", "Secrets", "Store", "System", "Telemetry", "WireFormats", "Wiring",
     ], resources: [.embedInCode("Contract")]),
 ]
@@ -753,7 +770,8 @@ let devices: [Module] = [
   library(
     "DeviceService", in: "Sources/Devices",
     deviceServing + [
-      "Arguments", "Calendar", "CoAP", "Compression", "DeviceCrypto", "Mosquitto", "Node", "Secrets", "TimeZones",
+      "Arguments", "Calendar", "CoAP", "Compression", "DeviceCrypto", "Dialer", "Mosquitto", "Node", "Secrets",
+      "TimeZones",
       "WebSocket",
     ],
     resources: [.embedInCode("Contract")]),
@@ -798,8 +816,8 @@ let console: [Module] = [
   library(
     "ConsoleService", in: "Sources/Console",
     [
-      "Bytes", "CConsoleSite", "Compression", "Control", "Crypto", "Gateway", "HTTP", "HTTPClient", "HTTPServer",
-      "Identity", "JSON", "Linux", "Logging", "Model", "Net", "Store", "System",
+      "Bytes", "CConsoleSite", "Compression", "Control", "Crypto", "Dialer", "Gateway", "HTTP", "HTTPClient",
+      "HTTPServer", "Identity", "JSON", "Linux", "Logging", "Model", "Net", "Store", "System",
     ], resources: [.embedInCode("Contract")]),
   tests("ConsoleService", ["Gateway", "JSON", "Model"]),
   library("ConsoleCommands", in: "Sources/Console", ["Arguments", "Client", "JSON", "Model"]),
@@ -822,14 +840,14 @@ let programs: [Module] = [
   program(
     "aetherd",
     [
-      "AgentService", "AppService", "Arguments", "AuraeAPI", "AutomatonService", "CLinux", "CellService", "Control",
-      "DataRecords", "Discovery",
-      "Gateway", "Guest", "HTTPServer", "HostService", "Identity", "ImageService", "JSON", "Linux", "Logging",
-      "MachineService", "Model", "Net", "SecretService", "Store", "SwarmService", "System",
-      "Telemetry", "Version", "YAML", "AlertService", "JobService", "WireService", "ConsoleService",
-      "AetheriumAPI", "DeviceService", "DeviceTelemetry", "PlacementService", "RolloutService", "Artifacts",
-      "MCPService", "BuildService", "CRIService", "RouteService", "VolumeService", "ClusterService",
-      "KubernetesService", "Etcd", "EtcdStore", "Archive", "BackupFormat", "BackupService", "Node", "TrashService",
+      "AetheriumAPI", "AgentService", "AlertService", "AppService", "Apps", "Archive", "Arguments", "Artifacts",
+      "AuraeAPI", "AutomatonService", "BackupFormat", "BackupService", "BuildService", "CLinux", "CRIService",
+      "CellService", "ClusterService", "Confinement", "ConsoleService", "Control", "DataRecords", "DeviceService",
+      "DeviceTelemetry", "Dialer", "Discovery", "DiskService", "Egress", "Etcd", "EtcdStore", "Gateway", "Guest",
+      "HTTPServer", "HostService", "Identity", "ImageService", "Images", "JSON", "JobService", "KubernetesService",
+      "Linux", "Logging", "MCPService", "MachineService", "Model", "Net", "Node", "PlacementService", "RolloutService",
+      "RouteService", "SecretService", "Store", "SwarmService", "System", "Telemetry", "TrashService", "Version",
+      "VolumeService", "WireService", "YAML",
     ]),
   program(
     "aether", ["AetherCommands", "Arguments", "Client", "HTTPClient", "JSON", "Model", "Version"], exclude: ["Commands"]
@@ -864,7 +882,7 @@ let tools: [Module] = [
   library("BenchDaemon", in: "Benchmarks", ["BenchReport", "HTTP", "HTTPClient", "JSON"]),
   executable(
     "aether-bench-start", in: "Benchmarks",
-    ["BenchDaemon", "BenchReport", "HTTPClient", "JSON", "Net", "Node", "System", "WebSocket"]),
+    ["BenchDaemon", "BenchReport", "Dialer", "HTTPClient", "JSON", "Net", "Node", "System", "WebSocket"]),
   executable("aether-bench-machines", in: "Benchmarks", ["BenchDaemon", "BenchReport", "JSON", "System"]),
   executable(
     "aether-bench-agents", in: "Benchmarks",
@@ -897,13 +915,20 @@ let modules =
   + tools
   // Only scripts/fuzz links libFuzzer.
   + (Context.environment["AETHER_ONLY"] == "aether-fuzz"
-    ? [executable("aether-fuzz", in: "Tests/Programs", ["CoAP", "Containerfile", "DataItems", "JSON", "YAML"])] : [])
+    ? [
+      executable(
+        "aether-fuzz", in: "Tests/Programs",
+        [
+          "Bytes", "CoAP", "Consensus", "Containerfile", "DataItems", "DeviceProtocol", "Identity", "JSON", "Node",
+          "NodeProtocol", "Protobuf", "YAML",
+        ])
+    ] : [])
 
 /// Modules that every request, tick or packet passes through. Debug builds, which `make run` and the tests use, optimise
 /// them too, and keep their assertions.
 let optimisedInDebug: Set = [
   "Bytes", "System", "JSON", "YAML", "Arguments", "Logging", "Linux", "Crypto", "Net", "HTTP", "HTTPServer",
-  "WebSocket",
+  "WebSocket", "Confinement",
   "RocksDB", "Model", "Store", "Telemetry", "RouteService", "Script", "Automata", "MicroWasm", "Consensus", "Flash",
 ]
 

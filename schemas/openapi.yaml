@@ -137,6 +137,26 @@ paths:
           content: {application/json: {schema: {$ref: "#/components/schemas/User"}}}
         "409": {$ref: "#/components/responses/Conflict"}
         "422": {$ref: "#/components/responses/FailedPrecondition"}
+  /v1/connections:
+    get:
+      operationId: listConnections
+      tags: [users]
+      summary: "List the requests, streams and terminals that are open"
+      description: "Administrators see all, others their own."
+      responses:
+        "200":
+          description: "The oldest first"
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/OpenConnections"}}}
+  /v1/connections/{id}:
+    delete:
+      operationId: endConnection
+      tags: [users]
+      summary: "End an open request, stream or terminal"
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string}}
+      responses:
+        "204": {description: "It ends within a second"}
   /v1/users/{name}:
     put:
       operationId: changeUser
@@ -970,7 +990,25 @@ components:
             `requestsPerSecond`: average rate of requests.
             `agents`: number of declared agents.
             `volumes`: sum of the sizes of volumes in bytes.
+            `disk`: bytes that images, builds, the files of workloads and the trash take on this node.
           additionalProperties: {$ref: "#/components/schemas/Quota"}
+    OpenConnections:
+      type: object
+      required: [items]
+      properties:
+        items:
+          type: array
+          items:
+            type: object
+            required: [id, user, owner, method, path, address, startedAt]
+            properties:
+              id: {type: string, description: "The id of its request, as in the audit log"}
+              user: {type: string}
+              owner: {type: string}
+              method: {type: string}
+              path: {type: string}
+              address: {type: string}
+              startedAt: {type: string}
     EventList:
       type: object
       required: [items]

@@ -1,4 +1,5 @@
 import BenchReport
+import Dialer
 import Glibc
 import JSON
 import Node

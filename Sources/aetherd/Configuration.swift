@@ -32,6 +32,7 @@ struct Configuration: Sendable {
   var log = Log()
   var services = systems
   var quotas = Quotas()
+  var outbound = OutboundSettings()
   /// The rights of users who are not administrators, to resources and to the node.
   var policy = NodePolicy()
   var declaredPolicy: JSON = [:]
@@ -244,6 +245,7 @@ extension Configuration {
     for index in services.indices {
       if let value = try reader.optionalObject(services[index].section) { try services[index].read(value) }
     }
+    if let value = try reader.optionalObject("outbound") { outbound = try OutboundSettings(value, path: "outbound") }
     if let value = try reader.optionalObject("quotas") { quotas = try Quotas(value, path: "quotas") }
     if let value = try reader.optionalObject("policy") {
       (policy, declaredPolicy) = (try NodePolicy(value, path: "policy"), value)
@@ -259,5 +261,12 @@ extension Configuration {
       try inner.refuseUnknown()
     }
     try reader.refuseUnknown()
+  }
+}
+
+extension Configuration {
+  /// Where the daemon listens, now or later.
+  var listeners: [ServiceListener] {
+    [ServiceListener("listen", try? listenAddress())].compactMap { $0 } + services.flatMap(\.listeners)
   }
 }

@@ -1,3 +1,4 @@
+import Dialer
 import System
 import BackupFormat
 import CLinux
@@ -38,6 +39,10 @@ enum Daemon {
     let watching = FullDisk.watch(configuration)
     defer { watching?.cancel() }
 
+    try configuration.outbound.apply(runtime: configuration.paths.runtime)
+    for listener in configuration.listeners {
+      ReservedPorts.reserve(listener.address, isUDP: listener.isUDP, for: listener.field)
+    }
     let certificates = try certificates(configuration)
     let development = try configuration.usesDevelopmentIssuer ? DevelopmentIssuer.open(configuration.paths.issuer) : nil
     if development != nil {

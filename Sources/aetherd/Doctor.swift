@@ -101,8 +101,7 @@ struct Doctor {
   }
 
   private var ports: [Diagnosis] {
-    let own = [ServiceListener("listen", try? configuration.listenAddress())].compactMap { $0 }
-    let listeners = own + configuration.services.flatMap(\.listeners)
+    let listeners = configuration.listeners
     let daemon = ControlSocket.daemon(in: configuration.paths.runtime)
     let taken = listeners.indices.compactMap { index in
       conflict(of: listeners[index], daemon: daemon) ?? mistake(in: listeners[index], after: listeners[..<index])
@@ -139,6 +138,7 @@ struct Doctor {
     guard let other else { return nil }
     let holder = other.holder
     if let holder, daemon == .running(pid: holder.pid) { return nil }
+    if holder?.name == "aether-routes", listener.field.hasPrefix("routes.") { return nil }
     // Without root, neither can be told.
     if holder == nil, daemon != .none, geteuid() != 0 { return nil }
     let name = holder.map { "\($0.name) (pid \($0.pid))" } ?? "another program"

@@ -4,6 +4,7 @@ import AlertService
 import MachineService
 import Guest
 import AppService
+import Apps
 import AuraeAPI
 import AutomatonService
 import BackupService
@@ -11,13 +12,17 @@ import BuildService
 import CRIService
 import CellService
 import ClusterService
+import Confinement
 import ConsoleService
 import DeviceService
 import DeviceTelemetry
 import Discovery
+import DiskService
+import Egress
 import Gateway
 import HostService
 import ImageService
+import Images
 import JobService
 import KubernetesService
 import MCPService
@@ -44,7 +49,10 @@ let systems: [any ServicePlan] = [
   // Stopped before those above: wires deliver safe values to apps and cells that still run.
   Planned<WireService>(),
   // After all that have data.
-  Planned<TrashService>(), Planned<BackupService>(),
+  Planned<TrashService>(), Planned<BackupService>(), Planned<DiskService>(),
   // Last: a node offers and mirrors the kinds of the systems before it.
   Planned<ClusterService>(),
 ]
+
+/// What runs in confined children.
+let roles: [Role] = [.routes, .egress, .unpacker, .apps]

@@ -1,5 +1,6 @@
 import Arguments
 import AuraeAPI
+import Confinement
 import EtcdStore
 import Gateway
 import Glibc
@@ -161,6 +162,7 @@ enum Program {
   }
 }
 
+Role.enter(among: roles)
 let words = Array(CommandLine.arguments.dropFirst())
 if words.first == "__complete" {
   for word in await Program.root.completions(for: Array(words.dropFirst()), dynamic: { _, _ in [] }) { printOut(word) }

@@ -1,3 +1,4 @@
+import Dialer
 import JSON
 import Model
 import Net
@@ -106,8 +107,8 @@ private func status(_ phase: String, _ type: String = "Ready", reason: String = 
   ])
   func guardedAddresses(host: String, allowsPrivate: Bool) {
     let addresses = [SocketAddress(literal: host, port: 80)!]
-    #expect((try? NetworkPath([:]).usable(addresses)) == nil)
-    #expect(((try? NetworkPath(["private": true]).usable(addresses)) != nil) == allowsPrivate)
+    #expect((try? Dialer().allowed(addresses, NetworkPath([:]).scope)) == nil)
+    #expect(((try? Dialer().allowed(addresses, NetworkPath(["private": true]).scope)) != nil) == allowsPrivate)
   }
 
   @Test func damagedTextsAreRefusedOrHarmless() {

@@ -13,7 +13,8 @@ import Testing
   }
 
   private func share(_ shares: OwnerShares, _ owner: String, _ limits: QuotaAmounts) throws(APIError) -> Share {
-    try Share(shares, owner: owner, limits: limits) { true }
+    let facts = OpenRequest.Facts(id: "", account: owner, owner: owner, method: "GET", path: "/", address: .unix(""))
+    return try Share(shares, owner: owner, limits: limits, request: OpenRequest(facts) { true })
   }
 
   @Test func requestsCountUntilNobodyHoldsThem() throws {

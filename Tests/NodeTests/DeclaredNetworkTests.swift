@@ -1,3 +1,4 @@
+import Dialer
 import Foundation
 import JSON
 import Testing

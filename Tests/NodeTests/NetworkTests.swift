@@ -1,3 +1,4 @@
+import Dialer
 import JSON
 import Testing
 

@@ -382,7 +382,8 @@ export type CellSpec = {
   }>;
   /** Ports of the cell that are published on the node. */ ports?: Array<{
     /** http: TCP with HTTP/1, whose clients are asked to reconnect before a process is stopped. */ protocol?: "tcp" | "udp" | "http";
-    /** keep: connections come from the client's address. proxyProtocol: they begin with a line of the PROXY protocol. Absent, hidden: they come from 127.0.0.1. */ clientAddress?: "hidden" | "keep" | "proxyProtocol";
+    /** Absent, keep: connections come from the client's address. hidden: those of other machines come from 192.0.0.6. proxyProtocol: likewise, and they begin with a line of the PROXY protocol. */ clientAddress?: "hidden" | "keep" | "proxyProtocol";
+    /** Whether clients reach a program that listens only on loopback. Absent: they do. With false, clients on the node do not come from loopback either. */ loopback?: boolean;
     /** The kernel forwards TCP clients (DNAT) to the cell's address in its network, which is faster. The program must listen on all addresses. */ direct?: boolean;
     /** Port inside the cell. */ port: number;
     /** Port on the node. */ hostPort: number;
@@ -637,6 +638,7 @@ export type MachineSpec = {
   /** Ports of the machine that are published on the node. */ ports?: Array<{
     protocol?: "tcp" | "udp";
     /** Port inside the machine. */ port: number;
+    /** Whether clients reach a program that listens only on loopback. Absent: they do. With false, clients on the node do not come from loopback either. */ loopback?: boolean;
     /** Port on the node. */ hostPort: number;
     /** Address on the node. */ hostAddress?: string;
   }>;
@@ -1186,6 +1188,7 @@ export interface Schemas {
   StatsList: { items: Array<{ kind: string; name: string; cpuMillicores?: number; cpuNanoseconds?: number; memoryBytes?: number; memoryLimitBytes?: number; processes?: number }> };
   Quota: { used?: number; limit?: number };
   Quotas: { owner: string; quotas: Record<string, Schemas["Quota"]> };
+  OpenConnections: { items: Array<{ id: string; user: string; owner: string; method: string; path: string; address: string; startedAt: string }> };
   EventList: { items: Array<{ time: string; warning: boolean; reason: string; message: string }> };
   LogEntry: { time: string; stream: "stdout" | "stderr"; line: string };
   Version: { version: string; features: Array<Record<string, unknown>> };
@@ -1317,6 +1320,8 @@ export interface Operations {
   "GET /v1/version": { answer: Schemas["Version"] };
   "GET /v1/users": { answer: Schemas["UserList"] };
   "POST /v1/users": { json: Schemas["NewUser"]; answer: Schemas["User"] };
+  "GET /v1/connections": { answer: Schemas["OpenConnections"] };
+  "DELETE /v1/connections/{id}": { params: { id: string }; answer: undefined };
   "PUT /v1/users/{name}": { params: { name: string }; json: Schemas["UserRoles"]; answer: Schemas["User"] };
   "DELETE /v1/users/{name}": { params: { name: string }; answer: Schemas["RemovedUser"] };
   "PUT /v1/users/{name}/team": { params: { name: string }; json: Schemas["UserTeam"]; answer: Schemas["User"] };

@@ -1,3 +1,4 @@
+import Dialer
 import Gateway
 import JSON
 import Model
@@ -14,7 +15,8 @@ public struct AgentSettings: ServiceSettings {
   /// The API without TLS.
   var listen: SocketAddress?
   /// Whom the egress proxy trusts.
-  var authorities = "/etc/ssl/certs/ca-certificates.crt"
+  var authorities: String { ownAuthorities ?? Dialer.shared.authorities ?? "/etc/ssl/certs/ca-certificates.crt" }
+  private var ownAuthorities: String?
   var heartbeat = Duration.seconds(30)
   /// For a session without a connection, and a chat without messages.
   var sessionTimeout = Duration.seconds(300)
@@ -53,7 +55,7 @@ public struct AgentSettings: ServiceSettings {
     }
     if let value = try amount("spares", nil, 0...64, "0 to 64") { spares = Int(value) }
     runtimeImage = try reader.optionalString("runtimeImage")
-    authorities = try reader.optionalString("authorities") ?? authorities
+    ownAuthorities = try reader.optionalString("authorities")
     guard authorities.hasPrefix("/") else {
       throw .invalid(reader.path("authorities"), "is relative", accepted: "the absolute path of a PEM file")
     }

@@ -10,7 +10,7 @@ import Model
 import Net
 import Synchronization
 
-/// The part of a URL that opens one port of one agent for a time: `AGENT-PORT-EXPIRY-SIGNATURE`.
+/// The part of a URL that opens one port of one agent for a time: `AGENT-PORT-EXPIRY[-TENURE]-SIGNATURE`.
 enum PortTicket: HTTPContextKey {
   /// The request's path as it was sent.
   typealias Value = String
@@ -18,14 +18,24 @@ enum PortTicket: HTTPContextKey {
   static let prefix = "/ports/"
   static let methods: [HTTPMethod] = [.get, .post, .put, .patch, .delete, .options]
 
-  static func sign(_ claim: String, key: [UInt8]) -> String {
-    claim + "-" + Hex.encode(hmacSHA256(claim.utf8, key: Secret(key)).prefix(16))
+  /// - Parameter tenure: of the user who gets it.
+  static func sign(_ claim: String, tenure: String?, key: [UInt8]) -> String {
+    let claim = claim + (tenure.map { "-t" + $0 } ?? "")
+    return claim + "-" + Hex.encode(hmacSHA256(claim.utf8, key: Secret(key)).prefix(16))
+  }
+
+  /// What a ticket or token claims; its signature is not checked.
+  static func tenure(in ticket: String) -> String? {
+    ticket.split(separator: "-").dropLast().last.flatMap {
+      $0.count == 17 && $0.first == "t" ? String($0.dropFirst()) : nil
+    }
   }
 
   /// The gateway, which logs paths, sees it without the signature.
   static func admit(_ request: HTTPRequest, _ context: HTTPContext, _ next: HTTPHandler) async throws -> HTTPResponse {
     var (request, context) = (request, context)
     (context[Admission.self], context[PortTicket.self]) = (.open, request.path)
+    context[TenureKey.self] = tenure(in: context.parameter("ticket"))
     request.head.path = prefix + context.parameter("ticket").split(separator: "-").prefix(2).joined(separator: "-")
     return try await next(request, context)
   }
@@ -76,7 +86,9 @@ extension AgentAPI {
     }
     let (agent, expiry) = (try await find(request, context, for: .exec), Timestamp.now() + .seconds(seconds))
     try await agent.makePortKey()
-    let ticket = PortTicket.sign("\(agent.id)-\(port)-\(expiry.milliseconds)", key: await agent.record.portKey)
+    let ticket = PortTicket.sign(
+      "\(agent.id)-\(port)-\(expiry.milliseconds)", tenure: try gateway.tenure(of: context.caller()),
+      key: await agent.record.portKey)
     // The console's listener without TLS serves nothing of workloads.
     let origin = context.peer.isSecure ? "https://\(request.head.authority)" : gateway.configuration.origin
     return .json(
@@ -87,7 +99,7 @@ extension AgentAPI {
   @Sendable private func passToPort(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     let (ticket, path) = (context.parameter("ticket"), context[PortTicket.self] ?? "")
     let (parts, base) = (ticket.split(separator: "-").map(String.init), PortTicket.prefix + ticket)
-    if let relay = gateway.relay, parts.count == 4, let agent = try await fleet.everywhere.agent(id: parts[0]),
+    if let relay = gateway.relay, parts.count >= 4, let agent = try await fleet.everywhere.agent(id: parts[0]),
       !gateway.membership.hosts(agent)
     {
       var request = request
@@ -95,10 +107,12 @@ extension AgentAPI {
       for name in Self.hostWideHeaders + ["aether-proof"] { request.head.headers.remove(name) }
       return try await Self.confined(relay.pass(request, from: context.peer, to: agent))
     }
-    guard parts.count == 4, path.hasPrefix(base), let port = UInt16(parts[1]),
+    guard parts.count >= 4, path.hasPrefix(base), let port = UInt16(parts[1]),
       Int64(parts[2]) ?? 0 > Timestamp.now().milliseconds,
       let agent = fleet.index.withLock({ $0.byID[parts[0]] }), case let key = await agent.record.portKey, !key.isEmpty,
-      constantTimeEqual(PortTicket.sign(parts[..<3].joined(separator: "-"), key: key).utf8, ticket.utf8)
+      constantTimeEqual(
+        PortTicket.sign(parts[..<3].joined(separator: "-"), tenure: context[TenureKey.self], key: key).utf8, ticket.utf8
+      )
     else { throw APIError(.notFound, "the URL has expired or has been revoked; aether agent ports makes a new one") }
     guard path != base else { return HTTPResponse(status: .temporaryRedirect, headers: ["location": base + "/"]) }
 
@@ -143,7 +157,9 @@ extension Lease {
   {
     var head = head
     if request.headers.contains("upgrade", token: "websocket") { head.headers.set("upgrade", "websocket") }
-    let stream = try await run { try await self.link.connect(toLocalhost: port) }
+    var link = link
+    link.isProxy = true
+    let stream = try await run { [link] in try await link.connect(toLocalhost: port) }
     return try await forward(request, as: head, on: stream, capitalizes: capitalizes)
   }
 

@@ -1,5 +1,7 @@
 import CLinux
+import Confinement
 import Crypto
+import Dialer
 import Glibc
 import HTTP
 import Net
@@ -9,6 +11,9 @@ import System
 
 /// What the proxy of an agent needs of the daemon.
 public protocol EgressDelegate: Sendable {
+  var owner: String { get }
+  /// The file of the certificate authorities that servers are checked with.
+  var authoritiesFile: String { get }
   func value(of credential: EgressRule.Credential) async throws -> Secret
   /// For connections to servers.
   func clientTLS() throws -> TLSContext
@@ -17,14 +22,19 @@ public protocol EgressDelegate: Sendable {
   func note(_ call: String, isRefused: Bool)
 }
 
-/// An HTTP proxy in the network of a sandbox, which has no other way out: no route, and no name server.
+/// An HTTP proxy in the network of a sandbox, which has no other way out: no route, and no name server. The daemon
+/// accepts its connections and decides what they may reach; an ``EgressChild`` reads them.
 public final class EgressProxy: Sendable {
   public static let host = "127.0.0.53"
   public static let address = "\(host):\(port)"
   private static let port: UInt16 = 3128
   private static let connectionsMax = 256
-  /// Models think for minutes without a word.
-  static let idleTime = Duration.seconds(900)
+  static let options = {
+    var options = ConnectOptions()
+    // Models think for minutes without a word.
+    options.connection.idleTimeout = .seconds(900)
+    return options
+  }()
 
   /// The daemon has few threads for all lookups.
   private static let lookupsMax = 4
@@ -35,10 +45,15 @@ public final class EgressProxy: Sendable {
   private let pacedUntil = Mutex(ContinuousClock.now - .seconds(1))
   let delegate: any EgressDelegate
   let loop: EventLoop
-  private let connections = Mutex<[Int: Task<Void, Never>]>([:])
-  private let connectionCount = Atomic(0)
+  private let child: EgressChild
 
-  public init(delegate: any EgressDelegate, loop: EventLoop) { (self.delegate, self.loop) = (delegate, loop) }
+  public init(delegate: any EgressDelegate, loop: EventLoop) {
+    self.delegate = delegate
+    self.loop = loop
+    child = .hold(for: delegate.owner)
+  }
+
+  deinit { child.release() }
 
   public var rules: [EgressRule] { policy.withLock { $0.rules } }
   var authority: Authority? { policy.withLock { $0.authority } }
@@ -46,15 +61,15 @@ public final class EgressProxy: Sendable {
   /// Ends the connections that the earlier rules have allowed.
   public func replace(_ rules: [EgressRule], authority: Authority?) {
     policy.withLock { $0 = (rules, authority) }
-    for task in connections.withLock({ $0.values }) { task.cancel() }
+    child.endConnections(of: self)
   }
 
-  func resolve(_ destination: Destination) async throws -> [SocketAddress] {
+  func route(to destination: Destination, _ scope: Dialer.Scope) async throws -> Dialer.Route {
     while !lookupCount.withLock({ exchange(&$0, with: min($0 + 1, Self.lookupsMax)) < Self.lookupsMax }) {
       try await Task.sleep(for: .milliseconds(20))
     }
     defer { lookupCount.withLock { $0 -= 1 } }
-    return try await Resolver.addresses(of: destination.host, port: destination.port ?? 0, by: .now + .seconds(30))
+    return try await Dialer.shared.route(to: destination.host, port: destination.port ?? 0, scope)
   }
 
   /// Lets 500 requests or 250 KB a second through to the node, and a second's worth at once.
@@ -79,10 +94,11 @@ public final class EgressProxy: Sendable {
       defer { close(socket) }
       // They are not waited for: one may be resolving a name.
       defer { replace([], authority: nil) }
+      child.prepare()
       for number in 0... {
         _ = try? await Readiness.wait(socket, .readable, loop: loop)
         if Task.isCancelled { return }
-        let accepted = connections.withLock { $0.count < Self.connectionsMax } ? clinux_accept(socket) : -1
+        let accepted = hasRoom ? clinux_accept(socket) : -1
         if accepted >= 0 { take(accepted) }
         // The pause bounds the work that one agent can make for the daemon.
         if accepted < 0 || number % 16 == 15 { try? await Task.sleep(for: .milliseconds(10)) }
@@ -92,33 +108,10 @@ public final class EgressProxy: Sendable {
 
   /// Serves a connection of the sandbox, and closes its socket.
   public func take(_ socket: Int32) {
-    let number = connectionCount.add(1, ordering: .relaxed).newValue
-    connections.withLock { all in
-      guard all.count < Self.connectionsMax else {
-        close(socket)
-        return
-      }
-      all[number] = Task(executorPreference: loop) { [self] in
-        await serve(socket)
-        connections.withLock { $0[number] = nil }
-      }
-    }
+    let client = Descriptor(owning: socket)
+    _ = clinux_set_blocking(socket, 0)
+    if hasRoom { child.serve(client, for: self) }
   }
 
-  private func serve(_ socket: Int32) async {
-    _ = clinux_set_blocking(socket, 0)
-    var options = ConnectOptions()
-    options.connection.idleTimeout = Self.idleTime
-    options.openSocket = { socket }
-    // The socket is connected; if it has been reset meanwhile, port 0 leads nowhere.
-    guard let client = try? await ByteStream(to: .address(.loopback(port: 0)), on: loop, options: options) else {
-      return
-    }
-    var connection = ProxyConnection(proxy: self, client: client)
-    await withTaskCancellationHandler {
-      await connection.run()
-    } onCancel: {
-      client.abort()
-    }
-  }
+  private var hasRoom: Bool { child.connectionCount(of: self) < Self.connectionsMax }
 }

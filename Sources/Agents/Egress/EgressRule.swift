@@ -1,7 +1,8 @@
+import Model
 import Net
 
 /// A host and port that an agent asks for.
-public struct Destination: Sendable, Equatable, CustomStringConvertible {
+public struct Destination: Codable, Sendable, Equatable, CustomStringConvertible {
   /// In lower case, without a final dot or brackets.
   public let host: String
   /// `nil` only in rules.
@@ -40,9 +41,9 @@ public struct Destination: Sendable, Equatable, CustomStringConvertible {
 }
 
 /// One entry of an agent's allowlist.
-public struct EgressRule: Sendable, Equatable {
+public struct EgressRule: Codable, Sendable, Equatable {
   /// A value of a secret, sent as a header.
-  public struct Credential: Sendable, Equatable {
+  public struct Credential: Codable, Sendable, Equatable {
     public var owner: String
     public var secret: String
     /// `nil`: its only value.
@@ -91,6 +92,19 @@ public struct EgressRule: Sendable, Equatable {
 }
 
 extension [EgressRule] {
+  /// Before the name is resolved, since a query would carry data, too.
+  func allowed(_ authority: String, port: UInt16?) throws -> (Destination, EgressRule) {
+    guard let destination = Destination(authority, port: port) else {
+      throw APIError(.forbidden, "that is not a host name")
+    }
+    guard let rule = rule(for: destination) else {
+      throw APIError(
+        .forbidden,
+        destination.isAddress ? "an address instead of a name of spec.egress" : "\(destination) is not in spec.egress")
+    }
+    return (destination, rule)
+  }
+
   /// The most specific one that matches; the first of equals.
   func rule(for asked: Destination) -> EgressRule? {
     func rank(_ rule: EgressRule) -> (Int, Int, Int) {

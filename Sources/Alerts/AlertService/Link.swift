@@ -1,3 +1,4 @@
+import Dialer
 import Glibc
 import JSON
 import Net
@@ -17,20 +18,8 @@ struct Server: Sendable, Equatable {
 
   /// - Parameter text: `HOST` or `HOST:PORT`, an IPv6 address in brackets.
   init?(_ text: some StringProtocol, port standard: UInt16) {
-    guard text.utf8.allSatisfy({ $0 < 0x80 }) else { return nil }
-    var rest = Substring(text)
-    port = standard
-    if !rest.hasSuffix("]"), let colon = rest.lastIndex(of: ":") {
-      let digits = rest[colon...].dropFirst()
-      guard digits.allSatisfy(\.isNumber), let number = UInt16(digits), number > 0 else { return nil }
-      (port, rest) = (number, rest[..<colon])
-    }
-    let isBracketed = rest.hasPrefix("[") && rest.hasSuffix("]")
-    host = String(isBracketed ? rest.dropFirst().dropLast() : rest)
-    guard (1...253).contains(host.count),
-      host.allSatisfy({ $0.isLetter || $0.isNumber || (isBracketed ? ":." : "-._").contains($0) }),
-      !isBracketed || IPNetwork(host) != nil
-    else { return nil }
+    guard let parts = Dialer.split(String(text), standard: standard) else { return nil }
+    (host, port) = parts
   }
 }
 
@@ -48,17 +37,7 @@ struct NetworkPath: Sendable {
     return try TLSContext(client: configuration)
   }
 
-  /// The addresses to try. Connections go to these, so that a name cannot lead elsewhere after the check.
-  func usable(_ addresses: [SocketAddress]) throws(DeliveryError) -> [SocketAddress] {
-    let reaches = addresses.map { IPNetwork($0.host)?.reach }
-    let usable = zip(addresses, reaches).filter { $1 == .internet || ($1 == .local && isPrivate) }.map(\.0)
-    // The last ones are of the other family, if there are two.
-    if !usable.isEmpty { return Array(usable.prefix(1) + usable.dropFirst().reversed().prefix(2)) }
-    throw DeliveryError(
-      reaches.contains(.local)
-        ? "the server is this node or in a private network, which needs private: true"
-        : "the server has a link-local or reserved address")
-  }
+  var scope: Dialer.Scope { Dialer.Scope(isPrivate ? .node : .internet, beyond: "private: true") }
 }
 
 /// A connection to a receiver that is read in lines, and can change to TLS.
@@ -69,60 +48,31 @@ final class Link {
 
   private let server: Server
   private let path: NetworkPath
-  private let address: SocketAddress
-  /// Each stream gets a duplicate, so that the connection outlives the one without TLS.
-  private let socket: FileDescriptor
+  private let socket: DialedSocket
   private var stream: ByteStream
   private var inputBytes = 0
 
-  static func open(_ server: Server, _ path: NetworkPath, on loop: EventLoop) async throws -> Link {
-    let found = try await Resolver.addresses(of: server.host, port: server.port, by: .now + .seconds(15))
-    var failure: any Error = CancellationError()
-    for address in try path.usable(found) where !Task.isCancelled {
-      let family = if case .ipv6 = address { AF_INET6 } else { AF_INET }
-      let raw = Glibc.socket(family, Int32(SOCK_STREAM.rawValue | SOCK_NONBLOCK.rawValue | SOCK_CLOEXEC.rawValue), 0)
-      guard raw >= 0 else {
-        failure = NetError.system(call: "socket", errno: errno)
-        continue
-      }
-      do {
-        let stream = try await ByteStream(to: .address(address), on: loop, options: options(raw))
-        return Link(server, path, address, raw, stream)
-      } catch {
-        Glibc.close(raw)
-        failure = error
-      }
-    }
-    throw failure
-  }
-
-  private init(_ server: Server, _ path: NetworkPath, _ address: SocketAddress, _ socket: Int32, _ stream: ByteStream) {
+  init(_ server: Server, _ path: NetworkPath, on loop: EventLoop) async throws {
     self.server = server
     self.path = path
-    self.address = address
-    self.socket = FileDescriptor(owning: socket)
-    self.stream = stream
+    let route = try await Dialer.shared.route(to: server.host, port: server.port, path.scope)
+    (stream, socket) = try await route.connect(to: server.host, port: server.port, on: loop, options: Self.options)
   }
 
   deinit { stream.close() }
 
-  private static func options(_ socket: Int32) -> ConnectOptions {
+  private static var options: ConnectOptions {
     var options = ConnectOptions()
     options.timeout = connectTimeout
-    options.openSocket = { () throws(NetError) in
-      let copy = fcntl(socket, F_DUPFD_CLOEXEC, 0)
-      guard copy >= 0 else { throw .system(call: "fcntl", errno: errno) }
-      return copy
-    }
     return options
   }
 
   /// Drops what has come without TLS and was not read (RFC 3207, section 4.2).
   func startTLS() async throws {
     stream.abort()
-    var options = Link.options(socket.raw)
+    var options = Link.options
     (options.tls, options.peerName) = (try path.tls(), .host(server.host))
-    stream = try await ByteStream(to: .address(address), on: stream.loop, options: options)
+    stream = try await socket.stream(options)
   }
 
   func write(_ bytes: some Sequence<UInt8>) async throws { try await stream.write(Array(bytes)) }

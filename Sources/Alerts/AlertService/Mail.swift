@@ -96,7 +96,7 @@ struct Mail: Sendable {
   func send(_ notice: Notice, from origin: Notice.Origin, _ courier: Courier) async throws -> String? {
     var secret: String?
     if let password { secret = try await courier.line(password, owner: origin.alert.owner) }
-    let link = try await Link.open(server, path, on: courier.loop)
+    let link = try await Link(server, path, on: courier.loop)
     if encryption == .implicit { try await link.startTLS() }
     try await exchange(nil, "the connection", link)
     var extensions = try await exchange("EHLO \(origin.node)", "EHLO", link)

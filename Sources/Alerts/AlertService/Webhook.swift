@@ -65,7 +65,7 @@ struct Webhook: Sendable {
       }
       head.append("Authorization: Bearer \(value)")
     }
-    let link = try await Link.open(url.server, path, on: courier.loop)
+    let link = try await Link(url.server, path, on: courier.loop)
     if url.isTLS { try await link.startTLS() }
     try await link.write(Array((head + ["", ""]).joined(separator: "\r\n").utf8) + body)
     var status = try Webhook.status(try await link.readLine())

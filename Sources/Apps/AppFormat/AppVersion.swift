@@ -1,7 +1,7 @@
 import Packages
 
 /// MAJOR.MINOR of the ABI between apps and hosts.
-public struct ABIVersion: Sendable, Equatable, CustomStringConvertible {
+public struct ABIVersion: Codable, Sendable, Equatable, CustomStringConvertible {
   public var major: UInt16
   public var minor: UInt16
 

@@ -1,7 +1,7 @@
 import JSON
 
 /// Where an app may connect to.
-public struct NetworkPolicy: Sendable, Equatable {
+public struct NetworkPolicy: Codable, Sendable, Equatable {
   public var deniesAll = false
   /// Up to 4 patterns; `*` matches any characters. Empty: every host.
   public var hosts: [String] = []

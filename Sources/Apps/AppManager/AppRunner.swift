@@ -115,7 +115,7 @@ public struct AppLaunch: Sendable {
 }
 
 /// Resource limits of an app. They are set by the node or the operator; a manifest can only lower them.
-public struct AppQuotas: Sendable, Equatable {
+public struct AppQuotas: Codable, Sendable, Equatable {
   /// Linear memory and memory that the host holds for the app, together. ``AppManifest/memoryQuota`` lowers it to that
   /// many bytes above the module's initial memory.
   public var memoryBytesMax: Int
@@ -158,7 +158,7 @@ public enum AppTrustLevel: UInt8, Sendable, CaseIterable {
 }
 
 /// A trap in the guest, with its location.
-public struct AppTrap: Sendable, Equatable {
+public struct AppTrap: Codable, Sendable, Equatable {
   /// Such as "out of bounds memory access".
   public var reason: String
   /// One line per guest function, innermost first.
@@ -171,7 +171,7 @@ public struct AppTrap: Sendable, Equatable {
 }
 
 /// How an app ended.
-public enum AppExit: Sendable, Equatable {
+public enum AppExit: Codable, Sendable, Equatable {
   /// Its entry point returned, or it called `exit`. Any code but 0 is a crash.
   case exited(code: Int32)
   case trapped(AppTrap)
@@ -180,7 +180,7 @@ public enum AppExit: Sendable, Equatable {
 }
 
 /// Why the host killed an app.
-public enum AppKill: Sendable, Equatable {
+public enum AppKill: Codable, Sendable, Equatable {
   /// By ``RunningApp/stop(timeout:)``, whether or not force was needed.
   case stopped
   /// ``AppQuotas/executionTimeout``.
@@ -192,7 +192,7 @@ public enum AppKill: Sendable, Equatable {
 }
 
 /// Why an app does not start.
-public enum AppStartError: Error, Sendable, Equatable {
+public enum AppStartError: Codable, Error, Sendable, Equatable {
   /// The module is invalid, or its imports do not match those of the host.
   case module(String)
   /// The module's start function trapped.
@@ -205,7 +205,7 @@ public enum AppStartError: Error, Sendable, Equatable {
 }
 
 /// Resource usage of an app since its start.
-public struct AppStatistics: Sendable, Equatable {
+public struct AppStatistics: Codable, Sendable, Equatable {
   /// Processor time.
   public var executionTime: Duration = .zero
   /// From the start of loading to the first instruction.
@@ -246,7 +246,7 @@ public struct AppStatistics: Sendable, Equatable {
   }
 }
 
-public enum CommandReply: Sendable, Equatable {
+public enum CommandReply: Codable, Sendable, Equatable {
   case answer([UInt8])
   /// The app does not accept commands, or is not running.
   case notListening

@@ -1,7 +1,7 @@
 import AppFormat
 
 /// The states of an app, with AkiraOS's numbers.
-public enum AppPhase: Int32, Sendable, CaseIterable {
+public enum AppPhase: Int32, Codable, Sendable, CaseIterable {
   case new = 0
   case installed = 1
   case running = 2

@@ -2,7 +2,9 @@ import AppFormat
 import AppManager
 import AppSigning
 import Apps
+import Confinement
 import Control
+import Dialer
 import Gateway
 import Model
 import Synchronization
@@ -13,7 +15,7 @@ final class AppRuntimes: Sendable {
   typealias Sink = @Sendable (_ owner: String, _ entry: Apps.AuditLog.Entry) -> Void
 
   private let sink: Sink
-  private let runtimes = Mutex<[ExactString: AppRuntime]>([:])
+  private let runtimes = Mutex<[ExactString: ConfinedApps]>([:])
 
   /// Set when the daemon has one, which is after the first apps have started.
   let gateway = Mutex<Gateway?>(nil)
@@ -33,35 +35,41 @@ final class AppRuntimes: Sendable {
     self.sink = sink
   }
 
-  subscript(owner: String) -> AppRuntime? { runtimes.withLock { $0[ExactString(owner)] } }
+  subscript(owner: String) -> ConfinedApps? { runtimes.withLock { $0[ExactString(owner)] } }
 
   /// Metrics of compiled code and the code cache, for all owners together.
   var codeFigures: CodeFigures {
-    var sum = CodeFigures()
-    for figures in runtimes.withLock({ $0.values.map(\.codeFigures) }) {
-      sum.compiles.merge(figures.compiles) { $0 + $1 }
-      sum.fileHits += figures.fileHits
-      sum.memoryHits += figures.memoryHits
-    }
-    return sum
+    runtimes.withLock { $0.values }.reduce(into: CodeFigures()) { $0.add($1.codeFigures) }
+  }
+
+  /// Gets the latest statistics of all. Blocks briefly.
+  func refresh() {
+    for answer in runtimes.withLock({ $0.values }).compactMap({ $0.beginRefresh() }) { _ = try? answer.wait() }
   }
 
   /// - Parameter folder: of the owner.
-  func make(owner: String, folder: String) throws -> AppRuntime {
-    let sink = sink
-    let runtime = try AppRuntime(
-      AppRuntime.Options(
-        cacheFolder: "\(folder)/code", dataFolder: folder,
-        auditSink: { sink(owner, $0) }))
-    runtime.services.updater = updater
-    runtime.services.mayControl.withLock { $0 = { [weak self] in await self?.mayControl($0, of: owner) ?? false } }
-    if var broker {
-      broker.owner = owner
-      broker.names = names
-      try runtime.services.mqtt.connect(broker)
-    }
+  func make(owner: String, folder: String) throws -> ConfinedApps {
+    var broker = broker
+    broker?.names = names
+    let powers = ConfinedApps.Powers(
+      broker: broker, updater: updater, ownerMay: { [weak self] in await self?.allows($0, to: owner) ?? false },
+      mayControl: { [weak self] in await self?.mayControl($0, of: owner) ?? false })
+    let runtime = try ConfinedApps(owner: owner, folder: folder, powers) { [sink] in sink(owner, $0) }
     runtimes.withLock { $0[ExactString(owner)] = runtime }
     return runtime
+  }
+
+  /// An app may start a moment before the gateway does.
+  private func allows(_ use: AppServices.NodeUse, to owner: String) async -> Bool {
+    if case .listen(let port, let isUDP) = use, ReservedPorts.reason(against: port, isUDP: isUDP) != nil {
+      return false
+    }
+    if owner.isExactly(Access.ownAccount) { return true }
+    for _ in 0..<1500 where gateway.withLock({ $0 == nil }) { try? await Task.sleep(for: .milliseconds(20)) }
+    guard let gateway = gateway.withLock({ $0 }) else { return false }
+    let caller = gateway.access.caller(owning: owner)
+    guard case .listen(let port, _) = use else { return caller.isAdministrator }
+    return [.port(port), .address("0.0.0.0")].allSatisfy { (try? gateway.authorize(.init("", $0), by: caller)) != nil }
   }
 
   /// For an app that needs approval, the owner's apps ask as a user would.
@@ -74,13 +82,4 @@ final class AppRuntimes: Sendable {
   }
 }
 
-extension AppRuntime: NodeAppRunner {
-  public func attach(_ manager: AppManager) {
-    services.control = ManagedApps(manager, mayControl: services.mayControl.withLock { $0 })
-  }
-
-  public func tell(_ event: AppLifecycleEvent) {
-    services.lifecycle(event)
-    if event.change == .uninstalled { forget(event.name) }
-  }
-}
+extension ConfinedApps: NodeAppRunner {}

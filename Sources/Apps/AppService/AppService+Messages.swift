@@ -8,15 +8,15 @@ extension AppService: AppMessages {
   ) async throws(APIError) -> AsyncStream<[UInt8]> {
     let bus = try bus(of: app)
     let (stream, messages) = AsyncStream.makeStream(of: [UInt8].self, bufferingPolicy: .bufferingNewest(buffered))
-    guard let subscription = bus.subscribe(topic, from: app.metadata.name, { _, bytes, _ in messages.yield(bytes) })
+    guard let end = bus.subscribe(topic, from: app.metadata.name, { messages.yield($0) })
     else { throw APIError(.failedPrecondition, "apps cannot publish on the topic \(topic)") }
-    messages.onTermination = { _ in bus.unsubscribe(subscription) }
+    messages.onTermination = { _ in end() }
     return stream
   }
 
   public func deliver(_ message: [UInt8], topic: String, to app: Resource) async throws(APIError) {
     try check(message)
-    guard try bus(of: app).publish(topic, message, to: app.metadata.name).delivered > 0 else {
+    guard try await bus(of: app).publish(topic, message, to: app.metadata.name) else {
       throw APIError(
         .failedPrecondition, "app \(app.metadata.name) has not subscribed to \(topic), or its queue is full")
     }
@@ -33,11 +33,11 @@ extension AppService: AppMessages {
     }
   }
 
-  private func bus(of app: Resource) throws(APIError) -> MessageBus {
+  private func bus(of app: Resource) throws(APIError) -> ConfinedApps {
     try app.requireOnNode()
     guard let runtime = installed.runtimes[app.metadata.owner] else {
       throw APIError(.failedPrecondition, "app \(app.metadata.name) is not installed yet")
     }
-    return runtime.services.messages
+    return runtime
   }
 }

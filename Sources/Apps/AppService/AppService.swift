@@ -12,7 +12,7 @@ import Logging
 import Model
 import Wiring
 
-/// Runs WebAssembly apps in the daemon.
+/// Runs WebAssembly apps.
 public struct AppService: Service, ArtifactKeeper {
   public static let kinds = AppDriver.kinds
   public static var contract: [UInt8] { PackageResources.apps_yaml }
@@ -47,6 +47,7 @@ public struct AppService: Service, ArtifactKeeper {
       Logger("aetherd").warning("accepting unsigned apps: for development only")
     }
     try await apps.open()
+    context.metrics.beforeSnapshot { runtimes.refresh() }
     context.metrics.addApps(apps, runtimes)
   }
 

@@ -31,6 +31,7 @@ struct InstalledApps: Sendable {
 
   func state(of app: Resource) async throws(APIError) -> JSON {
     let (tenant, name) = try await find(app)
+    await runtimes[tenant.owner]?.refresh()
     return try await told { () async throws(AppError) in
       json(try await tenant.manager.info(name), try await tenant.manager.statistics(name))
     }
@@ -63,6 +64,7 @@ struct InstalledApps: Sendable {
 
   func statistics(of app: Resource) async throws(APIError) -> JSON {
     let (tenant, name) = try await find(app)
+    await runtimes[tenant.owner]?.refresh()
     let statistics = try await told { () async throws(AppError) in try await tenant.manager.statistics(name) }
     guard let statistics else { throw APIError(.failedPrecondition, "app \(name) is not running") }
     return statistics.json
@@ -75,6 +77,7 @@ struct InstalledApps: Sendable {
 
   func audit(of app: Resource) async throws(APIError) -> [JSON] {
     let (tenant, name) = try await find(app)
+    await runtimes[tenant.owner]?.refresh()
     return (runtimes[tenant.owner]?.audit.entries ?? []).filter { $0.app == name }.map { entry in
       [
         "number": .integer(Int64(clamping: entry.number)),
@@ -87,16 +90,16 @@ struct InstalledApps: Sendable {
 
   func screen(of app: Resource) async throws(APIError) -> [UInt8] {
     let (tenant, name) = try await find(app)
-    guard let screen = runtimes[tenant.owner]?.services.devices.screen, screen.app == name else {
+    guard let png = await runtimes[tenant.owner]?.picture(of: name), !png.isEmpty else {
       throw APIError(.failedPrecondition, "app \(name) has not drawn anything")
     }
-    return screen.png()
+    return png
   }
 
   /// The screen that an app shares with the others of its owner, and the name by which that knows it.
-  func display(of app: Resource) async throws(APIError) -> (Screen, String) {
+  func display(of app: Resource) async throws(APIError) -> (ConfinedApps, String) {
     let (tenant, name) = try await find(app)
-    guard let screen = runtimes[tenant.owner]?.services.devices.screen else {
+    guard let screen = runtimes[tenant.owner] else {
       throw APIError(.failedPrecondition, "app \(name) has not been started yet")
     }
     return (screen, name)
@@ -145,11 +148,12 @@ struct InstalledApps: Sendable {
   /// An owner's apps share the buttons, so only the app on the screen may have them pressed.
   func hold(_ buttons: [AppButton], for app: Resource) async throws {
     let (tenant, name) = try await find(app)
-    let devices = runtimes[tenant.owner]?.services.devices
-    guard buttons.isEmpty || devices?.screen.owner?.app == name else {
+    // So that a client that has vanished leaves none held beyond the next request.
+    let others = AppButton.allCases.filter { !buttons.contains($0) }.map(\.rawValue)
+    guard await runtimes[tenant.owner]?.hold(buttons.map(\.rawValue), releasing: others, for: name) ?? buttons.isEmpty
+    else {
       throw APIError(.failedPrecondition, "app \(name) does not have the screen, to which the buttons belong")
     }
-    try devices?.input.hold(buttons)
   }
 
   func send(_ command: [UInt8], timeout: Duration, to app: Resource) async throws(APIError) -> [UInt8] {

@@ -22,7 +22,7 @@ public protocol AppControl: Sendable {
 }
 
 /// An app as listed for other apps.
-public struct AppListing: Sendable, Equatable {
+public struct AppListing: Codable, Sendable, Equatable {
   public var name: String
   public var phase: AppPhase
 
@@ -33,7 +33,7 @@ public struct AppListing: Sendable, Equatable {
 }
 
 /// The error number that an app gets, positive.
-public struct AppControlError: Error, Sendable, Equatable {
+public struct AppControlError: Codable, Error, Sendable, Equatable {
   public var errno: Int32
 
   public init(errno: Int32) { self.errno = errno == 0 ? 5 : abs(errno) }
@@ -74,7 +74,9 @@ public struct ManagedApps: AppControl {
     do throws(AppError) { try await manager.stop(from) } catch { throw AppControlError(errno: error.errno) }
     try await start(name)
   }
+}
 
+extension AppControl {
   /// The installed version is the declared one, which an app cannot change.
   public func availableUpdate(of name: String) async -> String? { nil }
   public func requestUpdate(of name: String) async throws(AppControlError) { throw .notFound }

@@ -4,7 +4,7 @@ import Synchronization
 
 /// The latest lines of an app's log. Writing never blocks; the oldest lines are dropped and counted.
 public final class AppLog: Sendable {
-  public enum Level: String, Sendable, CaseIterable {
+  public enum Level: String, Codable, Sendable, CaseIterable {
     case debug, info, warning, error
   }
 
@@ -29,6 +29,8 @@ public final class AppLog: Sendable {
   }
 
   private let state = Mutex(State())
+  /// In a child: takes all lines instead, for the log of the daemon.
+  let relay = Mutex<(@Sendable (Level, String) -> Void)?>(nil)
   public let bytesMax: Int
   /// Limit for one line; the rest is cut off.
   public static let lineBytesMax = 4096
@@ -39,6 +41,7 @@ public final class AppLog: Sendable {
     let milliseconds = SystemClock.wall / 1_000_000
     let cut =
       text.utf8.count > Self.lineBytesMax ? String(decoding: text.utf8.prefix(Self.lineBytesMax), as: UTF8.self) : text
+    if let relay = relay.withLock({ $0 }) { return relay(level, cut) }
     let watchers = state.withLock { state in
       state.lines.append(Line(number: state.next, time: milliseconds, level: level, text: cut))
       state.next += 1

@@ -98,7 +98,9 @@ struct AppNetwork {
       throw .invalid
     }
     guard stream.phase == .idle, stream.port == nil else { throw .already }
-    guard rules.allows(listeningOn: port) else {
+    guard rules.allows(listeningOn: port),
+      port == 0 || call.host.services.ownerMay(.listen(port, isUDP: stream.kind == .udp))
+    else {
       call.host.audit.note(.callRefused, app: call.host.name, detail: "net_bind \(port)")
       throw .accessDenied
     }

@@ -199,20 +199,12 @@ extension AppRuntime: AppRunner {
     return thread
   }
 
-  public func note(_ event: AppSecurityEvent) {
-    let kind: AuditLog.Event =
-      switch event.kind {
-      case .integrityFailure: .integrityFailure
-      case .signatureFailure: .signatureFailure
-      case .signatureValid: .signatureValid
-      }
-    audit.note(kind, app: event.app, detail: event.detail)
-  }
+  public func note(_ event: AppSecurityEvent) { audit.note(event) }
 }
 
 /// Compilations and cache hits.
-public struct CodeFigures: Sendable, Equatable {
-  public enum Engine: String, Sendable, CaseIterable {
+public struct CodeFigures: Codable, Sendable, Equatable {
+  public enum Engine: String, Codable, Sendable, CaseIterable {
     /// Winch, for the first start of a module.
     case fast
     /// Cranelift, in the background.
@@ -229,6 +221,12 @@ public struct CodeFigures: Sendable, Equatable {
   public var memoryHits: UInt64 = 0
 
   public init() {}
+
+  public mutating func add(_ other: CodeFigures) {
+    compiles.merge(other.compiles) { $0 &+ $1 }
+    fileHits &+= other.fileHits
+    memoryHits &+= other.memoryHits
+  }
 }
 
 /// Advances the engines' epochs while any app is running.

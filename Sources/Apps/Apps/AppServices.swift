@@ -34,8 +34,10 @@ public final class AppServices: Sendable {
     set { controls.withLock { $0 = newValue } }
   }
 
-  /// Whether apps may start and stop the one with this name.
-  public let mayControl = Mutex<@Sendable (String) async -> Bool>({ _ in true })
+  /// What apps do to the node, and may do only while their owner may.
+  public enum NodeUse: Codable, Sendable { case update, listen(UInt16, isUDP: Bool) }
+  public let ownerRights = Mutex<@Sendable (NodeUse) -> Bool>({ _ in true })
+  func ownerMay(_ use: NodeUse) -> Bool { ownerRights.withLock { $0 }(use) }
 
   /// Updates the host; without it apps can neither check for updates nor start one.
   public var updater: (any HostUpdater)? {

@@ -240,7 +240,7 @@ final class AppThread: RunningApp, @unchecked Sendable {
 
   // MARK: Called from other threads
 
-  private func interrupt() {
+  func interrupt() {
     isStopping.store(true, ordering: .releasing)
     interrupter.withLock { $0?.stop() }
     waker.signal()

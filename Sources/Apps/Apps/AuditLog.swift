@@ -1,4 +1,5 @@
 import System
+import AppManager
 import Crypto
 import Glibc
 import Synchronization
@@ -7,12 +8,15 @@ import Synchronization
 /// memory; a sink writes them to persistent storage.
 public final class AuditLog: Sendable {
   /// Numbers up to `appStopped` are AkiraOS's.
-  public enum Event: UInt8, Sendable, CaseIterable {
+  public enum Event: UInt8, Codable, Sendable, CaseIterable {
     case callRefused = 0
     case rateLimited, watchdogKill, capabilityDenied, integrityFailure, signatureFailure, signatureValid
     case appLoaded, appStarted, appStopped
     /// Additional events: a privileged capability was granted to an unsigned app; grants changed; a quota was reached.
     case privilegedGrant, grantChanged, quotaReached
+
+    /// An app can cause any number of these.
+    var isOfGuest: Bool { self == .capabilityDenied || self == .rateLimited || self == .quotaReached }
 
     public var name: String {
       switch self {
@@ -57,6 +61,8 @@ public final class AuditLog: Sendable {
 
   private let state = Mutex(State())
   private let key: Secret
+  /// In a child: takes all events instead, for the log of the daemon.
+  let relay = Mutex<(@Sendable (Event, _ app: String, _ detail: String) -> Void)?>(nil)
   public let capacity: Int
   private let sink: (@Sendable (Entry) -> Void)?
 
@@ -75,13 +81,14 @@ public final class AuditLog: Sendable {
 
   /// Records an event. Consecutive identical events share one entry, and the entries of one app per second are limited,
   /// so that a flood cannot displace the events of others.
-  public func note(_ event: Event, app: String, detail: String) {
+  public func note(_ event: Event, app: String, detail: String, count: UInt64 = 1) {
+    if let relay = relay.withLock({ $0 }) { return relay(event, app, detail) }
     let entry: Entry? = state.withLock { state in
       let last = state.entries.count - 1
       if last >= 0, state.entries[last].event == event, state.entries[last].app == app,
         state.entries[last].detail == detail
       {
-        state.entries[last].count += 1
+        state.entries[last].count &+= count
         state.entries[last].tag = tag(
           of: state.entries[last], after: last > 0 ? state.entries[last - 1].tag : state.firstTag)
         return nil
@@ -90,15 +97,15 @@ public final class AuditLog: Sendable {
       let second = now / 1_000_000_000
       var recent = state.recent[app] ?? (second, 0, 0)
       if recent.second != second { (recent.second, recent.count) = (second, 0) }
-      let isOfGuest = event == .capabilityDenied || event == .rateLimited || event == .quotaReached
-      guard recent.count < Self.entriesPerSecond || !isOfGuest else {
-        recent.leftOut += 1
+      guard recent.count < Self.entriesPerSecond || !event.isOfGuest else {
+        recent.leftOut &+= count
         state.recent[app] = recent
         return nil
       }
       var entry = Entry(
         number: state.next, event: event, time: now / 1_000_000, app: app,
-        detail: recent.leftOut == 0 ? detail : "\(detail) (\(recent.leftOut) earlier events omitted)", count: 1, tag: []
+        detail: recent.leftOut == 0 ? detail : "\(detail) (\(recent.leftOut) earlier events omitted)", count: count,
+        tag: []
       )
       // The state of an app that was quiet for a second is not needed.
       if state.recent.count > 1024 {
@@ -132,5 +139,17 @@ public final class AuditLog: Sendable {
   private func tag(of entry: Entry, after previous: [UInt8]) -> [UInt8] {
     let text = "\(entry.number) \(entry.event.rawValue) \(entry.time) \(entry.count) \(entry.app)\0\(entry.detail)"
     return hmacSHA256(previous + Array(text.utf8), key: key)
+  }
+}
+
+extension AuditLog {
+  public func note(_ event: AppSecurityEvent) {
+    let kind: AuditLog.Event =
+      switch event.kind {
+      case .integrityFailure: .integrityFailure
+      case .signatureFailure: .signatureFailure
+      case .signatureValid: .signatureValid
+      }
+    note(kind, app: event.app, detail: event.detail)
   }
 }

@@ -9,9 +9,11 @@ public final class BrokerNames: Sendable {
   /// Limit for the names of one kind that one owner can hold; further names get the separate prefix.
   static let ownedMax = 1024
 
-  enum Kind: String, CaseIterable { case app = "apps", light = "lights" }
+  enum Kind: String, Codable, CaseIterable { case app = "apps", light = "lights" }
 
   private let file: String?
+  /// In a child: asks the daemon whether a name that is new here belongs to its owner.
+  let source = Mutex<(@Sendable (String, Kind) -> Bool?)?>(nil)
   private let owners: Mutex<[Kind: [String: String]]>
 
   /// - Parameter file: where the names are stored; `nil`: in memory only.
@@ -36,6 +38,11 @@ public final class BrokerNames: Sendable {
   func take(_ name: String, _ kind: Kind, for owner: String) throws(NativeError) -> Bool {
     try owners.withLock { (owners) throws(NativeError) in
       if let known = owners[kind]?[name] { return known.utf8.elementsEqual(owner.utf8) }
+      if let source = source.withLock({ $0 }) {
+        guard let isOwn = source(name, kind) else { throw .inputOutput }
+        if isOwn || kind == .app { owners[kind, default: [:]][name] = isOwn ? owner : "" }
+        return isOwn
+      }
       let own = (owners[kind] ?? [:]).values.count { $0.utf8.elementsEqual(owner.utf8) }
       guard own < BrokerNames.ownedMax else { return false }
       var next = owners

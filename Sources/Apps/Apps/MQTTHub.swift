@@ -38,13 +38,23 @@ public enum MQTTSetupError: Error, Equatable, Sendable {
   case client(MosquittoError)
 }
 
+protocol BrokerConnection: Sendable {
+  var isConnected: Bool { get }
+  func publish(_ payload: [UInt8], to topic: String, quality: Int, isRetained: Bool) throws(MosquittoError)
+  func subscribe(_ filter: String, quality: Int) throws(MosquittoError)
+  func unsubscribe(_ filter: String) throws(MosquittoError)
+  func close()
+}
+
+extension MosquittoClient: BrokerConnection {}
+
 /// The connection to a broker that all apps of an owner share.
 public final class MQTTHub: Sendable {
   /// Limit for messages that the broker has not acknowledged; further ones are refused.
   private static let underWayMax = 64
 
   private struct State {
-    var client: MosquittoClient?
+    var client: (any BrokerConnection)?
     var options: MQTTOptions?
     var inboxes: [ObjectIdentifier: MQTTInbox] = [:]
     /// Filters subscribed at the broker, with the number of subscribers.
@@ -70,26 +80,31 @@ public final class MQTTHub: Sendable {
 
   /// Connects, and retries after a failure. An existing connection is closed.
   public func connect(_ options: MQTTOptions) throws(MQTTSetupError) {
+    disconnect()
+    use(try Self.client(options) { [weak self] event in self?.handle(event) }, options)
+  }
+
+  static func client(_ options: MQTTOptions, onEvent: @escaping @Sendable (MosquittoClient.Event) -> Void)
+    throws(MQTTSetupError) -> MosquittoClient
+  {
     guard LightTopics.isName(options.node) else { throw .invalidNode(options.node) }
     for topic in options.topics + options.topicsOfApps.values.joined() where TopicFilter(topic) == nil {
       throw .invalidTopic(topic)
     }
     var clientOptions = options.client
-    if let path = options.passwordFile { clientOptions.password = try Self.password(path) }
-    disconnect()
-    state.withLock { state in
-      state.options = options
-      state.lastFailure = nil
-    }
-    do throws(MosquittoError) {
-      let client = try MosquittoClient(clientOptions) { [weak self] event in self?.handle(event) }
-      state.withLock { $0.client = client }
-      // The client may have connected before `state` was updated.
-      if client.isConnected { subscribeAgain() }
-    } catch {
-      state.withLock { $0.options = nil }
+    if let path = options.passwordFile { clientOptions.password = try password(path) }
+    do throws(MosquittoError) { return try MosquittoClient(clientOptions, onEvent: onEvent) } catch {
       throw .client(error)
     }
+  }
+
+  func use(_ client: any BrokerConnection, _ options: MQTTOptions) {
+    state.withLock { state in
+      state.options = options
+      state.client = client
+    }
+    // The client may have connected before.
+    if client.isConnected { subscribeAgain() }
   }
 
   public func disconnect() {
@@ -97,6 +112,7 @@ public final class MQTTHub: Sendable {
       defer {
         state.client = nil
         state.options = nil
+        state.lastFailure = nil
         state.underWay = 0
       }
       return state.client
@@ -122,7 +138,7 @@ public final class MQTTHub: Sendable {
 
   // MARK: Called on the client's thread
 
-  private func handle(_ event: MosquittoClient.Event) {
+  func handle(_ event: MosquittoClient.Event) {
     switch event {
     case .connected: subscribeAgain()
     case .failed(let reason): state.withLock { $0.lastFailure = reason }
@@ -138,7 +154,7 @@ public final class MQTTHub: Sendable {
       return (state.client, Array(state.filters.keys), Array(state.lights))
     }
     guard let client else { return }
-    for filter in filters { try? client.subscribe(filter.text) }
+    for filter in filters { try? client.subscribe(filter.text, quality: 1) }
     for (id, light) in lights { announce(id, light, client) }
   }
 
@@ -211,7 +227,7 @@ public final class MQTTHub: Sendable {
       state.filters[filter, default: 0] += 1
       return state.client
     }
-    try? client?.subscribe(filter.text)
+    try? client?.subscribe(filter.text, quality: 1)
   }
 
   /// Removes all subscriptions and lights of an app.
@@ -238,11 +254,13 @@ public final class MQTTHub: Sendable {
 
   func register(_ id: String, name: String, _ inbox: MQTTInbox) throws(NativeError) {
     guard LightTopics.isName(id), (1...64).contains(name.utf8.count) else { throw .invalid }
+    guard let options = state.withLock({ $0.options }) else { throw .noDevice }
+    let topics = LightTopics(node: options.node, id: try Self.lightID(id, options))
     let (light, client) = try state.withLock { (state) throws(NativeError) in
-      guard let options = state.options, let client = state.client else { throw .noDevice }
+      guard let client = state.client else { throw .noDevice }
       guard state.lights[id].map({ $0.owner === inbox }) ?? true else { throw .exists }
       let light = Light(
-        owner: inbox, name: name, topics: LightTopics(node: options.node, id: try Self.lightID(id, options)))
+        owner: inbox, name: name, topics: topics)
       state.lights[id] = light
       return (light, client)
     }
@@ -264,8 +282,8 @@ public final class MQTTHub: Sendable {
     return light.topics
   }
 
-  private func announce(_ id: String, _ light: Light, _ client: MosquittoClient) {
-    try? client.subscribe(light.topics.command)
+  private func announce(_ id: String, _ light: Light, _ client: any BrokerConnection) {
+    try? client.subscribe(light.topics.command, quality: 1)
     try? client.publish(
       light.topics.configuration(name: light.name), to: light.topics.config, quality: 1, isRetained: true)
   }

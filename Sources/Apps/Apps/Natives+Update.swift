@@ -19,11 +19,13 @@ extension NativeLibrary {
     }
     define("ota_confirm") { (call) throws(NativeError) in
       guard let updater = call.host.services.updater else { throw .noDevice }
+      guard call.host.services.ownerMay(.update) else { throw .accessDenied }
       do throws(HostUpdateError) { try updater.confirm() } catch { throw .errno(error.rawValue) }
       return 0
     }
     define("ota_rollback") { (call) throws(NativeError) in
       guard let updater = call.host.services.updater else { throw .noDevice }
+      guard call.host.services.ownerMay(.update) else { throw .accessDenied }
       do throws(HostUpdateError) { try updater.rollback() } catch { throw .errno(error.rawValue) }
       return 0
     }
@@ -42,6 +44,7 @@ extension NativeLibrary {
     _ call: borrowing NativeCall, _ body: @escaping @Sendable (any HostUpdater) async throws(HostUpdateError) -> Int32
   ) throws(NativeError) -> Int32 {
     guard let updater = call.host.services.updater else { throw .noDevice }
+    guard call.host.services.ownerMay(.update) else { throw .accessDenied }
     let outcome = Shared<Int32?>(nil)
     let waker = call.host.waker
     Task {

@@ -1,3 +1,4 @@
+import Dialer
 import Gateway
 import Glibc
 import Linux

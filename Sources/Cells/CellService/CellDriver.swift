@@ -47,12 +47,17 @@ public struct CellDriver: Driver {
           try await supplies.supply(&cell, spec)
           try await supplies.mountVolumes(of: spec, in: &cell)
         } catch {
-          supplies.release(id, keepsFiles: spec.hadFiles == .own)
+          supplies.release(id, keepsFiles: spec.hadFiles == .own || error.code == "FilesUnavailable")
           return .failure(error)
         }
         do throws(NodeError) {
           let status = try await node.createCell(cell, secrets: secrets)
-          if cell.root.isDurable { await supplies.layers?.keep(cell) }
+          do { if cell.root.isDurable { try await supplies.layers?.keep(cell) } } catch {
+            // Before anything is written that could not be kept.
+            try await node.removeCell(id)
+            supplies.release(id)
+            return .failure(NodeFailure(.node, code: "FilesUnavailable", message: "cannot record its files: \(error)"))
+          }
           return .success(observation(status))
         } catch {
           if error != .cellExists(id) { supplies.release(id) }
@@ -242,7 +247,9 @@ public struct CellDriver: Driver {
   }
 
   public func liveStatus(of workloads: [WorkloadID]) async -> [WorkloadID: JSONObject] {
-    supplies.progress(of: workloads).mapValues { ["message": .string($0)] }
+    var statuses = supplies.progress(of: workloads).mapValues { ["message": .string($0)] as JSONObject }
+    for (id, notice) in await node.exposures(of: workloads) { statuses[id] = ["notice": .string(notice)] }
+    return statuses
   }
 
   // MARK: Observations

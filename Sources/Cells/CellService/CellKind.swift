@@ -107,11 +107,8 @@ enum CellKind {
     try spec.checkNetwork(resource.spec)
     for (index, port) in spec.publishedPorts.enumerated() {
       let field = "spec.ports[\(index)].clientAddress"
-      if port.clientAddress == .keep, spec.isInMachine {
-        throw .invalid(field, "cannot be kept for a machine", accepted: "hidden, proxyProtocol")
-      }
-      if port.clientAddress != .hidden, port.transport == .udp {
-        throw .invalid(field, "is \(port.clientAddress), which needs TCP", accepted: "hidden")
+      if port.clientAddress == .proxyProtocol, port.transport == .udp {
+        throw .invalid(field, "is proxyProtocol, which needs TCP", accepted: "keep, hidden")
       }
     }
     if spec.isReplica, ResourceName.parent(resource.metadata.name) == nil {

@@ -58,9 +58,9 @@ public struct CellService: Service, NodeProvider {
     let declared = try await store.all(kind: "Cell").filter {
       !$0.isDeleting && $0.spec["autoRemove"] != true && ($0.metadata.node == nil || context.membership.hosts($0))
     }
+    await supplies.layers?.record(running: running, declared: declared)
     supplies.volumes?.adopt(running)
     supplies.keepOnly(Set(running.map(\.id)), declared: Set(declared.map(\.metadata.uid)))
-    for cell in running { await supplies.layers?.keep(cell) }
     supplies.changes = try ValueChanges(store, key: context.folders.state + "/node/values.key")
     // With a key of its own, a new leader would take every secret for changed, and replace all pods that use one.
     context.membership.files.share("node/values.key", reload: nil)

@@ -1,3 +1,4 @@
+import Dialer
 import NodeAPI
 import Control
 import JSON

@@ -116,7 +116,7 @@ extension Translation {
       all.append(
         .some(of: [
           "port": port["target"]?.json, "hostPort": .integer(hostPort), "hostAddress": .string(address),
-          "protocol": transport == "udp" ? "udp" : .none,
+          "protocol": transport == "udp" ? "udp" : .none, "loopback": false,
         ]))
     }
     // `::` takes the port for IPv4 as well.

@@ -89,8 +89,9 @@ public final class ConsoleService: Service {
     switch basis {
     case .credential(let credential): return try access.authenticate(credential)
     case .provider(let issuer, let roles):
-      guard let provider = provider?.settings, provider.issuer == issuer else {
-        throw APIError(.unauthenticated, "the provider of this session is no longer configured")
+      guard let provider = provider?.settings, provider.basis == issuer else {
+        throw APIError(
+          .unauthenticated, "the provider of this session is no longer configured, or admits other people now")
       }
       if !provider.namesAreAccounts {
         try access.checkName(

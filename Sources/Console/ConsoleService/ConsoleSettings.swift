@@ -1,3 +1,4 @@
+import Control
 import Gateway
 import JSON
 import Model
@@ -67,6 +68,14 @@ struct ProviderSettings: Sendable {
   /// From values of the roles claim to roles; `nil`: the values are the roles.
   var roles: [String: String]?
   var namesAreAccounts: Bool
+  var groupsClaim: String
+  /// `nil`: all whom the provider admits.
+  var allowed: Audience?
+  var administrators: Audience?
+  /// What sessions rest on, so that they end when it changes: the issuer, and who is admitted.
+  var basis: String
+
+  static let google = "accounts.google.com"
 
   init(_ json: JSON, path: String) throws(APIError) {
     var reader = try FieldReader(json, path: path)
@@ -87,6 +96,17 @@ struct ProviderSettings: Sendable {
     let mapped = try reader.stringMap("roles")
     roles = json["roles"] == nil ? nil : mapped
     namesAreAccounts = try reader.optionalBool("namesAreAccounts") ?? false
+    groupsClaim = try reader.optionalString("groupsClaim") ?? "groups"
+    // An `allow:` without entries must not admit everybody.
+    func audience(_ name: String) throws(APIError) -> Audience? {
+      _ = reader.optional(name)
+      guard let value = json[name] else { return nil }
+      return try Audience(value.isNull ? [:] : value, path: "\(path).\(name)")
+    }
+    allowed = try audience("allow")
+    administrators = try audience("admins")
+    let rules = json.members("allow", "admins")
+    basis = issuer + (json["allow"] == nil && json["admins"] == nil ? "" : "#" + Fingerprint(rules).text)
     try reader.refuseUnknown()
   }
 

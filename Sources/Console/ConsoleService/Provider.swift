@@ -1,5 +1,7 @@
 import Bytes
 import Crypto
+import Dialer
+import Gateway
 import HTTP
 import HTTPClient
 import Identity
@@ -83,7 +85,9 @@ final class Provider: Sendable {
     guard claims["nonce"] == .string(derive("nonce", attempt, origin)),
       claims["azp"] ?? .string(settings.clientID) == .string(settings.clientID)
     else { throw APIError(.unauthenticated, "the provider's ID token is for another sign-in") }
-    return try settings.identity(of: claims)
+    // It has come straight from the provider, over TLS, so its signature would add nothing.
+    let access = try? CompactJWS(answer["access_token"].text).claims()
+    return try settings.identity(of: claims, access: access ?? [:])
   }
 
   private func derive(_ purpose: String, _ attempt: String, _ origin: String) -> String {
@@ -150,21 +154,29 @@ final class Provider: Sendable {
       return url
     }
     let keys = try url("jwks_uri")
-    let issuer = TokenVerifier.TrustedIssuer(
-      policy: ClaimsPolicy(issuer: settings.issuer, audience: settings.clientID),
-      keys: KeySetSource { try await document(HTTPClient.Request("GET", keys), client).bytes() })
+    // Google writes its name in both ways.
+    let names =
+      [settings.issuer] + (settings.issuer == "https://" + ProviderSettings.google ? [ProviderSettings.google] : [])
+    let issuers = names.map { name in
+      TokenVerifier.TrustedIssuer(
+        policy: ClaimsPolicy(issuer: name, audience: settings.clientID),
+        keys: KeySetSource { try await document(HTTPClient.Request("GET", keys), client).bytes() })
+    }
     let methods = found["token_endpoint_auth_methods_supported"].words
     return Endpoints(
       authorization: try url("authorization_endpoint"), token: try url("token_endpoint"),
       takesBasic: methods.contains("client_secret_basic") || !methods.contains("client_secret_post"),
-      verifier: TokenVerifier([issuer], options: TokenVerifier.Options(rememberedMax: 0)), client: client,
+      verifier: TokenVerifier(issuers, options: TokenVerifier.Options(rememberedMax: 0)), client: client,
       until: .now() + discoveryLifetime)
   }
 
   /// The JSON of a success, or of an error as OAuth describes it.
   private static func document(_ request: HTTPClient.Request, _ client: HTTPClient) async throws(APIError) -> JSON {
     let response: HTTPClient.CompleteResponse
-    do { response = try await client.fetch(request, bodyMax: KeySet.sizeMax) } catch {
+    do {
+      response = try await client.fetch(
+        Dialer.shared.confined(request, client.options, .init(.node)), bodyMax: KeySet.sizeMax)
+    } catch {
       throw APIError(.unavailable, "the provider cannot be reached: \(error.message)")
     }
     guard let json = try? JSON.parse(response.body), response.isSuccess || request.method == "POST" else {
@@ -178,7 +190,10 @@ extension ProviderSettings {
   static let rolesMax = 64
 
   /// Name and roles of the person whom a verified ID token describes.
-  func identity(of claims: JSONObject) throws(APIError) -> (user: String, roles: Set<String>) {
+  ///
+  /// - Parameter access: the claims of the access token, where Keycloak has roles by default.
+  func identity(of claims: JSONObject, access: JSONObject = [:]) throws(APIError) -> (user: String, roles: Set<String>)
+  {
     func isName(_ text: String, bytesMax: Int) -> Bool {
       (1...bytesMax).contains(text.utf8.count) && text.unicodeScalars.allSatisfy { $0.value > 31 && $0.value != 127 }
     }
@@ -186,13 +201,24 @@ extension ProviderSettings {
       throw APIError(
         .unauthenticated, "the provider's ID token has no name in the claim \(userClaim) (console.oidc.userClaim)")
     }
-    guard userClaim != "email" || claims["email_verified"] == true else {
-      throw APIError(.forbidden, "the provider has not verified the address \(user)")
+    guard userClaim != "email" || claims.verifiedAddress != nil else {
+      throw APIError(
+        .forbidden, "the provider has not verified the address \(user) (email_verified, or xms_edov of Entra)")
     }
-    // A name such as https://example.com/roles is a claim; realm_access.roles is a path.
-    let claim =
-      claims[rolesClaim] ?? rolesClaim.split(separator: ".").reduce(JSON?.some(.object(claims))) { $0?[String($1)] }
-    let values = claim?.stringValue.map { [$0] } ?? claim.words
+    let isSame = access["iss"] == claims["iss"] && access["sub"] == claims["sub"] && access["azp"] == .string(clientID)
+    func list(_ name: String) throws(APIError) -> [String] {
+      if let values = claims.values(ofClaim: name) ?? (isSame ? access.values(ofClaim: name) : nil) { return values }
+      guard claims["_claim_names"]?[name] != nil else { return [] }
+      throw APIError(
+        .forbidden,
+        "\(user) has too many \(name) for a token; have the provider send only those assigned to this application")
+    }
+    let groups = [allowed, administrators].contains { $0?.groups.isEmpty == false } ? try list(groupsClaim) : []
+    let isAdministrator = administrators?.includes(user, claims, groups: groups) == true
+    guard isAdministrator || allowed?.includes(user, claims, groups: groups) != false else {
+      throw APIError(.forbidden, "\(user) may not sign in here (console.oidc.allow)")
+    }
+    let values = try list(rolesClaim)
     let found = Set(
       roles.map { roles in values.compactMap { roles[$0] } } ?? values.filter { isName($0, bytesMax: 63) })
     // Leaving some out could leave out one that limits.
@@ -200,6 +226,6 @@ extension ProviderSettings {
       throw APIError(
         .forbidden, "the provider gives \(user) more than \(Self.rolesMax) roles; choose some with console.oidc.roles")
     }
-    return (user, found)
+    return (user, found.union(isAdministrator ? [Caller.administrator] : []))
   }
 }

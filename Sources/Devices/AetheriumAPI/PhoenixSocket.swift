@@ -242,7 +242,7 @@ actor PhoenixSocket {
         try? await entrance.call(topic.rawValue, token: token, as: topic.role, isStream: true) { caller in
           while true {
             try authorize(caller)
-            try await Task.sleep(for: .seconds(5))
+            try await Task.sleep(for: .seconds(1))
           }
         }
         if await workspace.leave(member), !Task.isCancelled {

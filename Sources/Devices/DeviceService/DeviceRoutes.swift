@@ -42,6 +42,7 @@ struct DeviceRoutes: Sendable {
     try check(request)
     let caller = try context.caller()
     var token = try TokenTerms(request: try await request.document(), owner: caller.user, now: .now())
+    token.tenure = gateway.tenure(of: caller)
     let servers = try await transports.servers()
     if let name = token.name {
       token.uid = try await declare(name, labels: token.labels, by: caller).metadata.uid

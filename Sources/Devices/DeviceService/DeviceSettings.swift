@@ -1,5 +1,6 @@
 import Arguments
 import DeviceModel
+import Dialer
 import Gateway
 import Glibc
 import JSON

@@ -30,7 +30,7 @@ struct TokenRoutes: Sendable {
   }
 
   @Sendable private func list(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
-    let grants = targets.grants(of: try caller(request, context).user)
+    let grants = targets.grants(of: try caller(request, context).user).filter { gateway.access.lasts($0.tenure) }
     return try .json(text: JSON.object(["items": .array(grants.map(\.json))]).bytes())
   }
 
@@ -59,6 +59,10 @@ struct TokenRoutes: Sendable {
       let found = if let device { device } else { try await gateway.create(wanted, by: caller) }
       grant.device = (name, try await targets.adopt(found).uid)
     } else {
+      grant.tenure = gateway.tenure(of: caller)
+      for old in targets.grants(of: caller.user) where !gateway.access.lasts(old.tenure) {
+        try await targets.revoke(old.digest)
+      }
       guard targets.grants(of: caller.user).count(where: { $0.device == nil }) < Self.gatewaysMax else {
         throw APIError(.failedPrecondition, "there are \(Self.gatewaysMax) gateway tokens; revoke one")
       }

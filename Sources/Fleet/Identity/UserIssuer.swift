@@ -84,6 +84,11 @@ public final class UserIssuer: Sendable {
     UserList.isName(name) ? list.withLock { try? $0.user(name) } : nil
   }
 
+  public func user(withTenure tenure: String) -> UserList.User? { list.withLock { $0.user(withTenure: tenure) } }
+
+  /// Whether an administrator has set it for any owner.
+  public func hasQuota(_ name: String) -> Bool { list.withLock { $0.hasQuota(name) } }
+
   /// The quotas that an administrator has set for an owner.
   public func quotas(of owner: String) -> JSONObject {
     UserList.isName(owner) ? list.withLock { $0.quotas(of: owner) } : [:]

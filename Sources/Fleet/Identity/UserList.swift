@@ -33,6 +33,11 @@ public struct UserList: Sendable, Equatable {
     public var team: String?
     /// Access rules as in the configuration, without `users`.
     public var access: [JSON] = []
+    /// Marks what the user derives, such as the URL of a port. A revocation or a change of rights replaces it, which ends
+    /// all of that. It is no secret.
+    public var tenure = User.newTenure()
+
+    fileprivate static func newTenure() -> String { Hex.encode(SecureRandom.bytes(8)) }
   }
 
   private var byName: [String: User] = [:]
@@ -79,13 +84,14 @@ public struct UserList: Sendable, Equatable {
   }
 
   public mutating func setRoles(_ roles: [String], of name: String) throws(IdentityError) {
-    _ = try user(name)
+    if try Set(user(name).roles) != Set(roles) { endTenure(of: name) }
     byName[name]?.roles = roles
   }
 
   public mutating func setTeam(_ team: String?, of name: String) throws(IdentityError) {
     _ = try user(name)
     if let team { try UserList.requireName(team, field: "team") }
+    if byName[name]?.team != team { endTenure(of: name) }
     byName[name]?.team = team
   }
 
@@ -95,9 +101,15 @@ public struct UserList: Sendable, Equatable {
       throw .invalidArgument(
         field: "access", reason: "must be up to \(UserList.rulesMax) rules of \(UserList.ruleBytesMax) bytes together")
     }
+    if byName[name]?.access != rules { endTenure(of: name) }
     byName[name]?.access = rules
   }
 
+  private mutating func endTenure(of name: String) { byName[name]?.tenure = User.newTenure() }
+
+  public func user(withTenure tenure: String) -> User? { byName.values.first { $0.tenure == tenure } }
+
+  func hasQuota(_ name: String) -> Bool { quotas.values.contains { $0[name] != nil } }
   public func quotas(of owner: String) -> JSONObject { quotas[owner] ?? [:] }
 
   /// - Parameter changes: by the name of the quota; `null` removes one.
@@ -139,6 +151,7 @@ public struct UserList: Sendable, Equatable {
     user.tokens.removeAll { id == nil || $0.id == id }
     if let id, user.tokens.count == count { throw .noToken(id, user: name) }
     byName[name] = user
+    endTenure(of: name)
     return count - user.tokens.count
   }
 
@@ -159,7 +172,7 @@ extension UserList {
         users.map { user -> JSON in
           let entry: JSON = [
             "name": .string(user.name), "roles": .array(user.roles.map { .string($0) }),
-            "createdAt": time(user.createdAt),
+            "createdAt": time(user.createdAt), "tenure": .string(user.tenure),
             "tokens": .array(
               user.tokens.map {
                 ["id": .string($0.id), "createdAt": time($0.createdAt), "expiresAt": time($0.expiresAt)]
@@ -187,6 +200,8 @@ extension UserList {
       var user = User(
         name: name, roles: item["roles"]?.arrayValue?.compactMap(\.stringValue) ?? [], createdAt: UnixTime(createdAt))
       (user.team, user.access) = (item["team"]?.stringValue, item["access"].items)
+      // Version 0.1.0 wrote none, and it must be the same at each start.
+      user.tenure = item["tenure"]?.stringValue ?? Hex.encode(Digest.sha256("\(name) \(createdAt)".utf8).prefix(8))
       for token in item["tokens"]?.arrayValue ?? [] {
         guard let id = token["id"]?.stringValue, let createdAt = token["createdAt"]?.integerValue,
           let expiresAt = token["expiresAt"]?.integerValue

@@ -4,9 +4,9 @@ import JSON
 ///
 /// Modules throw their own error types, which are converted to an `APIError` in one place each. An `APIError` is
 /// converted to a protocol's status only through the properties of ``Code``.
-public struct APIError: Error, Sendable, Equatable, CustomStringConvertible {
+public struct APIError: Error, Codable, Sendable, Equatable, CustomStringConvertible {
   /// Stable codes that clients may switch on.
-  public enum Code: String, Sendable, CaseIterable {
+  public enum Code: String, Codable, Sendable, CaseIterable {
     case invalid = "INVALID"
     case unauthenticated = "UNAUTHENTICATED"
     case forbidden = "FORBIDDEN"

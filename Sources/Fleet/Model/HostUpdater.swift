@@ -16,13 +16,13 @@ public protocol HostUpdater: Sendable {
 }
 
 /// Values visible to guests.
-public enum HostUpdateState: Int32, Sendable {
+public enum HostUpdateState: Int32, Codable, Sendable {
   case idle = 0
   case inProgress, receiving, validating, installing, complete, failed
 }
 
 /// Values of errno(3).
-public enum HostUpdateError: Int32, Error, Sendable {
+public enum HostUpdateError: Int32, Codable, Error, Sendable {
   /// No earlier version exists.
   case nothingToGoBackTo = 2
   case failed = 5

@@ -23,13 +23,15 @@ public enum Quota: Int, Sendable, CaseIterable {
   case agents
   /// Sum of the sizes of volumes in bytes.
   case volumes
+  /// Bytes that images, builds and the files of workloads take on a node, as measured.
+  case disk
 
   public var name: String { "\(self)" }
 
   /// `nil`: a plain number.
   public var unit: Quantity.Unit? {
     switch self {
-    case .storage, .memory, .logs, .requestBytes, .volumes: .bytes
+    case .storage, .memory, .logs, .requestBytes, .volumes, .disk: .bytes
     case .cpu: .cpu
     case .resources, .processes, .requests, .requestsPerSecond, .agents: nil
     }

@@ -82,6 +82,12 @@ public final class Histogram: @unchecked Sendable {
     observe(Double(duration.components.seconds) + Double(duration.components.attoseconds) * 1e-18)
   }
 
+  /// Adds what another process has observed, in the form of ``counts`` and ``sum``.
+  public func add(counts: [UInt64], sum: Double) {
+    for (index, count) in zip(0...bounds.count, counts) { buckets[index].wrappingAdd(count, ordering: .relaxed) }
+    total.add(sum)
+  }
+
   /// Observations per bucket, not cumulative; one more than there are bounds.
   public var counts: [UInt64] { (0...bounds.count).map { buckets[$0].load(ordering: .relaxed) } }
   public var sum: Double { total.value }

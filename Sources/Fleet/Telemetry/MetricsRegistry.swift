@@ -22,6 +22,7 @@ public final class MetricsRegistry: Sendable {
 
   private let seriesMax: Int
   private let sources = Mutex<[String: any MetricSource]>([:])
+  private let collectors = Mutex<[@Sendable () -> Void]>([])
   private let droppedSeries: MetricFamily<Counter>
 
   /// - Parameter seriesMax: maximum number of series (combinations of label values) per metric.
@@ -32,6 +33,9 @@ public final class MetricsRegistry: Sendable {
       seriesMax: .max, dropped: Counter())
     sources.withLock { $0[droppedSeries.name] = droppedSeries }
   }
+
+  /// For metrics that another process counts.
+  public func beforeSnapshot(_ collect: @escaping @Sendable () -> Void) { collectors.withLock { $0.append(collect) } }
 
   // MARK: Creating metrics
 
@@ -98,6 +102,7 @@ public final class MetricsRegistry: Sendable {
   ///
   /// - Parameter summed: labels that are left out; series that differ only in these are summed.
   public func snapshot(summing summed: Set<String> = []) -> [MetricSnapshot] {
+    for collect in collectors.withLock({ $0 }) { collect() }
     let sources = sources.withLock { Array($0.values) }
     // The counter of dropped updates is read last, since reading the others may increment it.
     let others = sources.filter { $0.name != droppedSeries.name }.map { $0.snapshot(summing: summed) }

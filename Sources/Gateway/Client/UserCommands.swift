@@ -31,6 +31,10 @@ public enum UserCommands {
         _ = try await APIClient(arguments).call(
           "POST", "/v1/users", body: body.with(["team": arguments.value("team").map { .string($0) }]))
         try Output.write("user \(user) added; next: aether user token \(user)\n")
+        if !arguments.isGiven("team"), try await hasResources(user, APIClient(arguments)) {
+          Output.error(
+            "warning: \(user) now owns what an earlier user of that name has left: aether get all --owner \(user)")
+        }
         return 0
       },
       Command(
@@ -89,25 +93,25 @@ public enum UserCommands {
         return 0
       },
       Command(
-        "remove", "Remove a user and revoke all tokens",
+        "remove", "Remove a user; tokens, connections and all that was derived from them end",
         discussion: "The user's resources stay: aether get cells --owner NAME", operands: [name]
       ) { arguments in
         let client = try APIClient(arguments)
         let name = arguments.operand("NAME") ?? ""
         _ = try await client.call("DELETE", path(arguments))
         try Output.write("user \(name) removed\n")
-        let theirs = client.acting(for: name)
-        var count = 0
-        for kind in try await client.kinds() where kind.parentKind == nil {
-          count += try await theirs.list(kind, selector: nil).items.count
-        }
-        if count > 0 {
+        if try await hasResources(name, client) {
           Output.error(
             "resources of \(name) stay: aether get all --owner \(name); aether delete KIND --all --owner \(name)")
         }
         return 0
       },
+      ConnectionCommands.list, ConnectionCommands.end,
     ])
+
+  private static func hasResources(_ owner: String, _ client: APIClient) async throws -> Bool {
+    try await (client.acting(for: owner).call("GET", "/v1/quota")["quotas"]?["resources"]?["used"]).whole > 0
+  }
 
   static func path(_ arguments: ParsedArguments) -> String {
     "/v1/users/" + APIClient.segment(arguments.operand("NAME") ?? "")

@@ -1,3 +1,4 @@
+import Dialer
 import Glibc
 import HTTPServer
 import Model
@@ -65,6 +66,9 @@ extension Gateway {
   /// Who acts for another owner has their own rights to the node, not those of that owner.
   public func authorize(_ request: NodeRight.Request, by caller: Caller) throws(APIError) {
     guard !caller.isAdministrator else { return }
+    if case .port(let port) = request.right, let reason = ReservedPorts.reason(against: port) {
+      throw APIError(.forbidden, "\(request.field): \(reason)", field: request.field)
+    }
     let policy = caller.grant?.policy ?? configuration.policy
     try policy.check(request, user: caller.account, roles: caller.roles, look: HostPath.init(at:))
   }

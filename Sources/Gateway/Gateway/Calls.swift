@@ -40,7 +40,7 @@ extension Gateway {
     let handler = HTTPHandler { _, context in
       let caller = try context.caller()
       outcome.set(
-        .success(isStream ? try await Gateway.whileAdmitted(caller) { try await body(caller) } : try await body(caller))
+        .success(isStream ? try await Gateway.whileAdmitted { try await body(caller) } : try await body(caller))
       )
       return HTTPResponse()
     }
@@ -63,13 +63,13 @@ extension Gateway {
 
   /// Ends the work when the caller's token or certificate expires or is revoked.
   private static func whileAdmitted<Value: Sendable>(
-    _ caller: Caller, _ body: @escaping @Sendable () async throws -> Value
+    _ body: @escaping @Sendable () async throws -> Value
   ) async throws -> Value {
     try await withThrowingTaskGroup(of: Value?.self) { group in
       group.addTask { try await body() }
       group.addTask {
         // When the call is cancelled, `body` says how it ends.
-        do { try await Share.untilRefused(Share.current, expiresAt: caller.expiresAt) } catch { return nil }
+        do { try await Gateway.untilCallerIsRefused() } catch { return nil }
         throw APIError(.unauthenticated, "the token or certificate is no longer valid")
       }
       defer { group.cancelAll() }

@@ -86,7 +86,7 @@ public final class Gateway: Sendable {
   /// - Parameter local: additional routes, only for the Unix socket.
   public func router(local: [Route] = []) -> Router {
     let routes =
-      serviceRoutes + userRoutes + teamRoutes + identityRoutes + inspectionRoutes
+      serviceRoutes + userRoutes + teamRoutes + identityRoutes + inspectionRoutes + connectionRoutes
       + services.flatMap { $0.routes(self) } + [watchRoute, liveRoute] + resourceRoutes + local
     // Every kind is below /v1/resources as well.
     let aliases = resourceRoutes.filter { $0.pattern.hasPrefix("/v1/{kinds}") }.map(intercepted).map(limited).map {

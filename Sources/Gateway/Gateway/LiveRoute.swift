@@ -20,7 +20,7 @@ extension Gateway {
       try await withThrowingTaskGroup(of: Void.self) { group in
         group.addTask { [self] in try await answerStatuses(on: socket, for: caller) }
         group.addTask {
-          try await Share.untilRefused(Share.current, expiresAt: caller.expiresAt)
+          try await Gateway.untilCallerIsRefused()
           await socket.close(.policyViolation, reason: "the token is no longer valid")
         }
         defer { group.cancelAll() }

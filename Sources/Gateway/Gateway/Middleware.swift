@@ -47,7 +47,7 @@ extension HTTPContext {
     return request.headers["authorization"] != nil || peer.certificate != nil || self[Admission.self] != nil
   }
 
-  fileprivate var isWorkload: Bool { if case .workload = self[Admission.self] { true } else { false } }
+  var isWorkload: Bool { if case .workload = self[Admission.self] { true } else { false } }
 }
 
 extension APIError {

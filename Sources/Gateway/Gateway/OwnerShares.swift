@@ -15,6 +15,7 @@ final class OwnerShares: Sendable {
     var isIdle: Bool { requests == 0 && bytes == 0 && !isBusy }
   }
 
+  let open = OpenRequests()
   private let loads = Mutex<[ExactString: Load]>([:])
 
   private func change<Value: Sendable>(_ owner: ExactString, _ body: (inout Load) -> Value) -> Value {
@@ -80,40 +81,35 @@ final class Share: Sendable {
 
   /// Requests or responses of at least this many bytes are processed on another thread.
   static let longBytes = 16 << 10
-  /// How often the caller of a long response is authenticated again.
-  static let admissionInterval = Duration.seconds(15)
 
   private let shares: OwnerShares
   private let owner: ExactString
   private let limits: QuotaAmounts
   private let bytes = Atomic<Int64>(0)
-  let isAdmitted: @Sendable () async -> Bool
+  let request: OpenRequest
 
   init(
-    _ shares: OwnerShares, owner: String, limits: QuotaAmounts, isAdmitted: @escaping @Sendable () async -> Bool
+    _ shares: OwnerShares, owner: String, limits: QuotaAmounts, request: OpenRequest
   ) throws(APIError) {
     let owner = ExactString(owner)
     try shares.add(.requests, 1, owner, limits)
     self.shares = shares
     self.owner = owner
     self.limits = limits
-    self.isAdmitted = isAdmitted
+    self.request = request
+    shares.open.add(request)
   }
 
-  deinit { shares.end(owner, bytes: bytes.load(ordering: .relaxed)) }
+  deinit {
+    shares.end(owner, bytes: bytes.load(ordering: .relaxed))
+    // An upgraded connection is watched until it closes.
+    if request.connection == nil { shares.open.remove(request) }
+  }
 
   /// Counts bytes held in memory for this request.
   func hold(_ count: Int) throws(APIError) {
     try shares.add(.requestBytes, Int64(count), owner, limits)
     bytes.wrappingAdd(Int64(count), ordering: .relaxed)
-  }
-
-  /// Returns when the caller is no longer authorized: the token has expired, or was revoked.
-  static func untilRefused(_ share: Share?, expiresAt: Timestamp) async throws {
-    while true {
-      try await Task.sleep(for: min(Share.admissionInterval, max(.milliseconds(1), expiresAt - .now())))
-      guard expiresAt > .now(), await share?.isAdmitted() ?? true else { return }
-    }
   }
 
   /// Runs work on that many bytes: immediately, or in the owner's turn outside of the event loop.

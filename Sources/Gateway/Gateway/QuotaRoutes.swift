@@ -5,14 +5,26 @@ import JSON
 import Model
 import Store
 
+/// The service that measures what owners have on the disks of this node.
+public protocol DiskMeter: Sendable {
+  func bytes(of owner: String) async throws -> Int64
+  /// - Throws: if the owner's quota is used up.
+  func requireRoom(for owner: String) async throws
+}
+
 /// Quotas of owners and their current use.
 extension Gateway {
   var quotaRoutes: [Route] {
     [Route(.get, "/v1/quota", quota), Route(.put, "/v1/quota", setQuotas), Route(.get, "/v1/stats", stats)]
   }
 
+  public func limitsAnybody(_ quota: Quota) -> Bool {
+    let configured = [configuration.quotas.everyone] + configuration.quotas.users.values
+    return configured.contains { $0[quota] != .max } || access.users.hasQuota(quota.name)
+  }
+
   /// Those of the configuration, unless an administrator has set others.
-  func limits(of owner: String) -> QuotaAmounts {
+  public func limits(of owner: String) -> QuotaAmounts {
     var limits = configuration.quotas.limits(of: owner)
     let stored = access.users.quotas(of: owner)
     guard !stored.isEmpty, let read = try? Quotas(.object(stored), path: "") else { return limits }
@@ -57,6 +69,7 @@ extension Gateway {
     let limits = self.limits(of: owner)
     var used = try await store.use(of: owner)
     (used[.requests], used[.requestBytes]) = shares.amounts(of: owner)
+    used[.disk] = try await service((any DiskMeter).self)?.bytes(of: owner) ?? 0
     var answer: JSONObject = [:]
     for quota in Quota.allCases {
       var item: JSONObject = [:]
@@ -87,85 +100,6 @@ extension Gateway {
           accepted: "an amount, since quotas.\(quota.name) is set in the daemon's configuration"
             + " or with aether user quota")
       }
-    }
-  }
-
-  // MARK: Requests
-
-  /// Counts a request towards its owner's quota until its response has been sent, and ends a long response when its
-  /// caller is no longer authorized.
-  @Sendable func share(
-    _ request: HTTPRequest, _ context: HTTPContext, _ next: HTTPHandler
-  ) async throws -> HTTPResponse {
-    guard let caller = context[CallerKey.self] else { return try await next(request, context) }
-    let head = HTTPRequest(head: request.head)
-    let admitted = Admitted(caller, access.users.user(named: caller.account))
-    // A quota that is too small must not prevent its own correction.
-    let isCorrection = caller.isAdministrator && request.method == .put && request.path == "/v1/quota"
-    let limits = isCorrection ? Quotas().everyone : limits(of: caller.user)
-    let share = try Share(shares, owner: caller.user, limits: limits) { [self] in
-      await isAdmitted(head, context, as: admitted)
-    }
-    return try await respond(to: request, context, with: next, within: share, until: caller.expiresAt)
-  }
-
-  func respond(
-    to request: HTTPRequest, _ context: HTTPContext, with next: HTTPHandler, within share: Share,
-    until expiry: Timestamp
-  ) async throws -> HTTPResponse {
-    var response = try await Share.$current.withValue(share) { try await next(request, context) }
-    switch response.body {
-    case .stream(let length, let produce):
-      response.body = .stream(length: length) { writer in
-        try await Share.$current.withValue(share) {
-          guard length == nil else { return try await produce(writer) }
-          try await withThrowingTaskGroup(of: Void.self) { group in
-            group.addTask { try await produce(writer) }
-            group.addTask {
-              try await Share.untilRefused(share, expiresAt: expiry)
-              throw APIError(.unauthenticated, "the token is no longer valid")
-            }
-            defer { group.cancelAll() }
-            try await group.next()
-          }
-        }
-      }
-    case .upgrade(let makeHandler):
-      response.body = .upgrade { connection in Share.$current.withValue(share) { makeHandler(connection) } }
-    case .none, .bytes, .file: break
-    }
-    return response
-  }
-
-  /// In the body of a WebSocket: returns soon after the caller's token or certificate has expired, or been revoked.
-  public static func untilCallerIsRefused() async throws {
-    try await Share.untilRefused(Share.current, expiresAt: .now() + .seconds(3650 * 86_400))
-  }
-
-  /// What decided, besides the token, that a request was allowed.
-  private struct Admitted: Sendable, Equatable {
-    var team: String?
-    var rules: [JSON]
-    var isViewer: Bool
-
-    init(_ caller: Caller, _ user: UserList.User?) {
-      let user = caller.isAdministrator ? nil : user
-      (team, rules, isViewer) = (user?.team, user?.access ?? [], user?.roles.contains(Rights.viewer) ?? false)
-    }
-  }
-
-  /// Authenticates the caller as for a new request. With other rights the caller has to ask anew.
-  private func isAdmitted(_ request: HTTPRequest, _ context: HTTPContext, as earlier: Admitted) async -> Bool {
-    if let caller = context[CallerKey.self], Admitted(caller, access.users.user(named: caller.account)) != earlier {
-      return false
-    }
-    do {
-      _ = try await authenticate(request, context, .immediate { _, _ in HTTPResponse() })
-      return true
-    } catch {
-      // Only an invalid token ends the response: not an exceeded rate limit, nor an unreachable issuer.
-      let code = (error as? APIError)?.code
-      return code != .unauthenticated && code != .forbidden
     }
   }
 }

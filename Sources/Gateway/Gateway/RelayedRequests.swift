@@ -9,6 +9,7 @@ struct Grant: Sendable, Equatable {
   var policy = NodePolicy()
   var team: String?
   var isViewer = false
+  var tenure: String?
   /// Those that are stored with the user.
   var rules: [JSON] = []
 }
@@ -27,8 +28,10 @@ public struct RelayedRouter: Sendable {
     let (handler, parameters) = router.match(request.head)
     var context = HTTPContext(peer: peer, parameters: parameters)
     context[CallerKey.self] = caller
-    let share = try Share(gateway.shares, owner: caller.user, limits: .unlimited, isAdmitted: isAdmitted)
-    return try await gateway.respond(to: request, context, with: handler, within: share, until: caller.expiresAt)
+    // The other gateway ends it first. Asking covers the loss of that gateway.
+    let open = OpenRequest(.init(request, context, account: caller.account), interval: 15, check: isAdmitted)
+    let share = try Share(gateway.shares, owner: caller.user, limits: .unlimited, request: open)
+    return try await gateway.respond(to: request, context, with: handler, within: share)
   }
 }
 
@@ -42,7 +45,7 @@ extension Gateway {
     let identity: JSON = [
       "user": .string(caller.user), "account": .string(caller.account),
       "expiresAt": .integer(caller.expiresAt.milliseconds), "roles": .array(caller.roles.map(JSON.string)),
-      "spiffeID": caller.spiffeID.map(JSON.string) ?? .null,
+      "spiffeID": caller.spiffeID.map(JSON.string) ?? .null, "tenure": tenure(of: caller).map(JSON.string) ?? .null,
     ]
     guard !caller.isAdministrator else { return identity }
     let grant = grant(of: caller)
@@ -55,6 +58,7 @@ extension Gateway {
   /// - Parameter json: from ``describe(_:)`` of a gateway that this daemon trusts.
   public func caller(described json: JSON) throws(APIError) -> Caller {
     var grant = Grant(team: json["team"]?.stringValue, isViewer: json["viewer"] == true, rules: json["rules"].items)
+    grant.tenure = json["tenure"]?.stringValue
     if let policy = json["policy"] {
       grant.policy = try NodePolicy(policy, path: "policy")
       try grant.policy.access.resolveKinds(kinds)
@@ -69,7 +73,7 @@ extension Gateway {
 
   /// In a handler: tells whether its caller would still be admitted. The request counts for its owner while this is kept.
   public static var admission: @Sendable () async -> Bool {
-    { [share = Share.current] in await share?.isAdmitted() ?? true }
+    { [share = Share.current] in await share?.request.isAdmitted() ?? true }
   }
 
   /// Who calls, if only this connection can tell: by a client certificate, or the account at a Unix socket.

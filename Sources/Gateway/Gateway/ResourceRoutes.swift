@@ -190,6 +190,9 @@ extension Gateway {
     resource.metadata.node = previous?.metadata.node
     try kind.check(resource, previous: previous)
     try requireDeclaredLimits(resource, kind)
+    if previous == nil, kind.keepsData(resource) {
+      try await service((any DiskMeter).self)?.requireRoom(for: resource.metadata.owner)
+    }
     try await checkApproval(of: resource, kind, previous: previous, by: caller)
     try await requireParent(of: resource, kind, among: together)
     try await requirePeers(of: resource, kind, among: together)

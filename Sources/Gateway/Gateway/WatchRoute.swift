@@ -91,7 +91,7 @@ extension Gateway {
         while try await socket.receive() != nil {}
       }
       group.addTask {
-        try await Share.untilRefused(Share.current, expiresAt: caller.expiresAt)
+        try await Gateway.untilCallerIsRefused()
         let hasExpired = caller.expiresAt <= .now()
         await socket.close(
           .policyViolation, reason: hasExpired ? "the token has expired" : "the token is no longer valid")

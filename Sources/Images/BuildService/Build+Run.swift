@@ -54,10 +54,12 @@ extension Build {
       cell.root.isImage = true
       cell.defaults.directories = [step.directory]
       let (upper, lower) = (LayerFile(layers: ["\(folder)/upper"]), root(of: stage))
-      let scaffolding = try await service.cells.run(process, in: cell) {
-        try await Cancellation.run { _ in try LayerChanges.Scaffolding(upper) }
-      } output: { [report] bytes in
-        try await report(["output": .string(Base64.encode(bytes))])
+      let scaffolding = try await workspace.withinQuota { [cells = service.cells, process, cell, report] in
+        try await cells.run(process, in: cell) {
+          try await Cancellation.run { _ in try LayerChanges.Scaffolding(upper) }
+        } output: { bytes in
+          try await report(["output": .string(Base64.encode(bytes))])
+        }
       }
       let changes = try await Cancellation.run { [workspace] cancellation in
         try workspace.unpack { sink in

@@ -40,6 +40,7 @@ public struct ImageSettings: ServiceSettings {
     for mirror in mirrors where (try? ImageReference("\(mirror)/a")) == nil || mirror.contains("://") {
       throw .invalid("\(path).mirrors", "has \"\(mirror)\"", accepted: "HOST[:PORT][/PATH]")
     }
+    options.registries.insert(name)
     if !mirrors.isEmpty { options.mirrors[name] = mirrors }
     if try reader.optionalBool("plainHTTP") == true { options.plainHTTP.insert(name) }
     try reader.refuseUnknown()

@@ -11,7 +11,7 @@ enum MachineRun {
     .value("memory", "m", "SIZE", "Memory, such as 512Mi"), .value("cpus", nil, "COUNT", "Virtual processors"),
   ]
   private static let sharedWithCells = [
-    "env-file", "publish", "publish-all", "volume", "tmpfs", "entrypoint", "egress", "pull",
+    "env-file", "publish", "publish-all", "publish-loopback", "volume", "tmpfs", "entrypoint", "egress", "pull",
   ]
 
   static let command = Command(

@@ -57,6 +57,7 @@ final class Jail: Sendable {
     // Booting is not the work that a share of a core was chosen for.
     if layout.record.isCell { cell.limits.cpuQuotaMicroseconds = nil }
     cell.namespaces.insert(.user)
+    cell.hasGuestEntry = layout.record.boot?.hasEntry == true
     cell.capabilities = fileServer?.capabilities ?? .dacOverride
     cell.root = RootFileSystem(layers: [empty])
     cell.root.isImage = true

@@ -1,4 +1,5 @@
 import Crypto
+import Dialer
 import GRPC
 import Glibc
 import GuestProtocol
@@ -31,6 +32,7 @@ extension Machine {
         ($0.cell, $0.boot, $0.memoryBytes, $0.cpuCount) = (cell.json.bytes(), boot, boot.memoryBytes, boot.cpuCount)
         $0.boot?.usesKvm = usesKVM
         $0.labels.merge(labels) { $1 }
+        $0.boot?.hasEntry = boot.kernel.isEmpty
       }
       try await machine.start(Layout(record: machine.record, cell: cell, driver: machine.driver), secrets)
     }.value

@@ -1,3 +1,4 @@
+import Dialer
 import GRPC
 import Glibc
 import GuestProtocol

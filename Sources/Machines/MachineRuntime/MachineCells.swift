@@ -1,3 +1,4 @@
+import Dialer
 import Glibc
 import GuestProtocol
 import Linux

@@ -23,7 +23,7 @@ public final class FileTree {
   /// Whether files get exactly the mode they are created with.
   private let hasNoUmask: Bool
   /// Only root can give files to other users; without root all belong to the daemon's user.
-  private let keepsOwners = geteuid() == 0
+  public let keepsOwners = clinux_file_user() == 0
 
   /// - Parameter clearsUmask: saves a system call for each file. The calling thread has no umask afterwards, so that it
   ///   must have been started for this work; other threads keep theirs.

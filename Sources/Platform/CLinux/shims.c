@@ -257,3 +257,5 @@ int clinux_close_on_exec_from(int first) {
 }
 
 void clinux_name_thread(const char *name) { pthread_setname_np(pthread_self(), name); }
+
+uid_t clinux_file_user(void) { return (uid_t)syscall(SYS_setfsuid, -1); }

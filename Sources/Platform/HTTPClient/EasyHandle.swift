@@ -8,6 +8,7 @@ final class EasyHandle {
   let transfer: Transfer
   private var headerList: UnsafeMutablePointer<curl_slist>?
   private var connectList: UnsafeMutablePointer<curl_slist>?
+  private var resolveList: UnsafeMutablePointer<curl_slist>?
   private let errorBuffer: UnsafeMutablePointer<CChar>
   private var head = ResponseHead()
 
@@ -27,6 +28,7 @@ final class EasyHandle {
     curl_easy_cleanup(easy)
     curl_slist_free_all(headerList)
     curl_slist_free_all(connectList)
+    curl_slist_free_all(resolveList)
     errorBuffer.deallocate()
   }
 
@@ -72,6 +74,11 @@ final class EasyHandle {
     if let address = options.connectTo {
       connectList = curl_slist_append(nil, "::" + address)
       try set(CURLOPT_CONNECT_TO, connectList)
+    }
+    if let entry = options.resolved {
+      // With + it expires like other entries of the cache.
+      resolveList = curl_slist_append(nil, "+" + entry)
+      try set(CURLOPT_RESOLVE, resolveList)
     }
     if followsRedirects {
       try set(CURLOPT_FOLLOWLOCATION, 1)

@@ -74,6 +74,8 @@ extension HTTPClient {
     public var unixSocketPath: String?
     /// `HOST:PORT` to connect to instead of the URL's, whose host is still the one that the certificate must name.
     public var connectTo: String?
+    /// `HOST:PORT:ADDRESS,ADDRESS`: the addresses of the URL's host, instead of those that DNS gives.
+    public var resolved: String?
     /// Sent as `Authorization: Bearer`; libcurl does not send it to other hosts when it follows a redirect.
     public var bearer: String?
     public var version: Version

@@ -151,7 +151,7 @@ final class HTTP1Connection: ConnectionHandler, HTTP1ParserDelegate, ServerConne
     }
     requests += 1
     if !parser.keepsAlive || head.version == .http1_0 || requests >= context.configuration.limits.requestsPerConnection
-      || context.isDraining
+      || context.isDraining || !context.keepsAlive
     {
       isLast = true
     }

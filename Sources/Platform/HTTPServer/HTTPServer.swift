@@ -17,12 +17,13 @@ public final class HTTPServer: Sendable {
   public static func bind(
     _ address: SocketAddress, group: EventLoopGroup, tls: TLSContext? = nil,
     configuration: HTTPServerConfiguration = HTTPServerConfiguration(),
-    streams accept: @escaping @Sendable (HTTPStream) -> Void
+    sockets: [Int32] = [], streams accept: @escaping @Sendable (HTTPStream) -> Void
   ) throws(NetError) -> HTTPServer {
     let loops = group.loops.map { ServerLoop(loop: $0, configuration: configuration, accept: accept) }
     var options = ListenerOptions()
     options.connectionsMax = configuration.limits.connections
     options.tls = tls
+    options.sockets = sockets
     options.unixMode = configuration.unixMode
     options.connection.idleTimeout = configuration.limits.idleTimeout
     let listener = try Listener.bind(address, group: group, options: options) { connection in
@@ -54,6 +55,13 @@ public final class HTTPServer: Sendable {
   }
 
   public var connectionCount: Int { listener.connectionCount }
+
+  /// Accepts no new connections, and ends those of HTTP/1.1 with their next response. Closing an idle one at once would
+  /// fail a request that is on its way.
+  public func windDown() async {
+    await listener.stopAccepting()
+    for context in loops { await context.loop.run { context.keepsAlive = false } }
+  }
 
   /// Accepts no new connections or requests, gives open ones up to `grace` to finish, then ends them.
   public func shutdown(grace: Duration) async {

@@ -16,6 +16,7 @@ final class ServerLoop: @unchecked Sendable {
   let configuration: HTTPServerConfiguration
   let accept: @Sendable (HTTPStream) -> Void
   private(set) var isDraining = false
+  var keepsAlive = true
   private var connections: [ObjectIdentifier: any ServerConnection] = [:]
   private var dateSecond = 0
   private var dateBytes: [UInt8] = []

@@ -48,7 +48,7 @@ public final class MosquittoClient: @unchecked Sendable {
     }
   }
 
-  public struct Message: Sendable, Equatable {
+  public struct Message: Codable, Sendable, Equatable {
     public var topic: String
     public var payload: [UInt8]
     /// A retained message, which the broker stores for new subscribers.
@@ -61,7 +61,7 @@ public final class MosquittoClient: @unchecked Sendable {
     }
   }
 
-  public enum Event: Sendable {
+  public enum Event: Codable, Sendable {
     case connected
     /// The broker rejects this client or cannot be reached; another attempt follows.
     case failed(String)
@@ -217,6 +217,12 @@ public final class MosquittoClient: @unchecked Sendable {
     guard isConnected else { throw .notConnected }
     try MosquittoError.check(
       mosquitto_publish(handle, nil, topic, Int32(payload.count), payload, Int32(quality), isRetained))
+  }
+
+  /// Throws if `publish` would refuse the topic.
+  public static func check(topic: String) throws(MosquittoError) {
+    try MosquittoError.check(mosquitto_validate_utf8(topic, Int32(clamping: topic.utf8.count)))
+    try MosquittoError.check(mosquitto_pub_topic_check(topic))
   }
 
   /// Applies only to this connection: subscribe again after every ``Event/connected``.

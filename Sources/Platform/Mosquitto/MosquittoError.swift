@@ -1,7 +1,7 @@
 import CMosquitto
 
 /// An error of libmosquitto.
-public enum MosquittoError: Error, Equatable, Sendable, CustomStringConvertible {
+public enum MosquittoError: Error, Codable, Equatable, Sendable, CustomStringConvertible {
   /// There is currently no connection.
   case notConnected
   /// An argument is not valid in MQTT, such as a topic name with a wildcard.

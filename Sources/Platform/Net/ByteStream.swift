@@ -25,6 +25,15 @@ public actor ByteStream {
     _ = try await Connection.connect(to: endpoint, on: loop, options: options) { self.handler(of: $0) }
   }
 
+  /// On a socket that is connected, which it closes.
+  public init(adopting socket: Int32, on loop: EventLoop, options: ConnectOptions = ConnectOptions())
+    async throws(NetError)
+  {
+    var options = options
+    options.adopt(socket)
+    try await self.init(to: .address(.loopback(port: 0)), on: loop, options: options)
+  }
+
   /// On the loop only.
   public nonisolated func handler(of connection: Connection) -> any ConnectionHandler {
     assumeIsolated { $0.connection = connection }

@@ -19,8 +19,15 @@ public struct ConnectOptions: Sendable {
   public var timeout: Duration = .seconds(10)
   /// Opens the non-blocking socket of an attempt, such as one of another network namespace, or one that is connected.
   public var openSocket: (@Sendable () async throws(NetError) -> Int32)?
+  fileprivate var isDialed = false
 
   public init() {}
+
+  /// Uses a socket that is connected, or is being connected, whatever the endpoint is. The connection closes it.
+  public mutating func adopt(_ socket: Int32) {
+    openSocket = { socket }
+    isDialed = true
+  }
 }
 
 extension Connection {
@@ -114,7 +121,7 @@ private final class ConnectAttempt: ConnectionHandler, @unchecked Sendable {
       return
     }
     var (peer, length) = (sockaddr(), socklen_t(0))
-    let isConnected = socket != nil && getpeername(descriptor, &peer, &length) == 0
+    let isConnected = options.isDialed || socket != nil && getpeername(descriptor, &peer, &length) == 0
     let code = isConnected ? 0 : address.withSockaddr { Glibc.connect(descriptor, $0, $1) == 0 ? 0 : errno }
     guard code == 0 || code == EINPROGRESS else {
       close(descriptor)

@@ -13,6 +13,8 @@ public struct ListenerOptions: Sendable {
   public var connectionsMax = 100_000
   /// Permission bits of a Unix socket file.
   public var unixMode: mode_t = 0o660
+  /// Sockets from ``Listener/sockets(for:count:options:)`` to use instead of new ones. The listener closes them.
+  public var sockets: [Int32] = []
 
   public init() {}
 }
@@ -33,25 +35,34 @@ public final class Listener: Sendable {
     acceptor: @escaping Acceptor
   ) throws(NetError) -> Listener {
     let shared = AcceptState(group: group, options: options, acceptor: acceptor)
-    var bound: [(descriptor: Int32, loop: EventLoop)] = []
-    var actual = address
-    do throws(NetError) {
-      if address.isUnix {
-        bound.append((try ListeningSocket.unix(address, options), group.next()))
-      } else {
-        for (place, loop) in group.loops.enumerated() {
-          let descriptor = try ListeningSocket.tcp(actual, options, place: group.loops.count > 1 ? place : nil)
-          bound.append((descriptor, loop))
-          actual = SocketAddress.local(of: descriptor) ?? actual
-        }
-      }
-    } catch {
-      for (descriptor, _) in bound { Glibc.close(descriptor) }
-      throw error
+    var bound = options.sockets
+    if address.isUnix {
+      bound = [try ListeningSocket.unix(address, options)]
+    } else if bound.isEmpty {
+      bound = try Self.sockets(for: address, count: group.loops.count, options: options)
     }
-    let sockets = bound.map { AcceptSocket(descriptor: $0.descriptor, loop: $0.loop, shared: shared) }
+    let actual = address.isUnix ? address : SocketAddress.local(of: bound[0]) ?? address
+    let sockets = bound.enumerated().map { place, descriptor in
+      let loop = address.isUnix ? group.next() : group.loops[place % group.loops.count]
+      return AcceptSocket(descriptor: descriptor, loop: loop, shared: shared)
+    }
     for socket in sockets { socket.loop.execute { socket.start() } }
     return Listener(address: actual, shared: shared, sockets: sockets)
+  }
+
+  /// Listening sockets that share a TCP port.
+  public static func sockets(for address: SocketAddress, count: Int, options: ListenerOptions = ListenerOptions())
+    throws(NetError) -> [Int32]
+  {
+    var bound: [Int32] = []
+    for place in 0..<count {
+      let actual = bound.first.flatMap(SocketAddress.local) ?? address
+      do { bound.append(try ListeningSocket.tcp(actual, options, place: count > 1 ? place : nil)) } catch {
+        for descriptor in bound { Glibc.close(descriptor) }
+        throw error
+      }
+    }
+    return bound
   }
 
   /// Why a TCP listener could not have this address at present; `nil`: it could.

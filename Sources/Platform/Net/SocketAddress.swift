@@ -4,7 +4,7 @@ import Glibc
 ///
 /// Text forms: `192.0.2.1:80`, `[2001:db8::1]:80`, `[fe80::1%2]:80` (numeric scope), `unix:/run/x.sock`,
 /// `unix:@name` (abstract namespace).
-public enum SocketAddress: Hashable, Sendable {
+public enum SocketAddress: Codable, Hashable, Sendable {
   /// Address in host byte order.
   case ipv4(UInt32, port: UInt16)
   /// Address as two halves in host byte order; `scope` is an interface index or 0.

@@ -1,5 +1,6 @@
 import System
 import Bytes
+import CLinux
 import Crypto
 import Glibc
 
@@ -27,8 +28,9 @@ public struct CodeCache: Sendable {
     }
     var status = stat()
     guard lstat(folder, &status) == 0 else { throw .cache("\(folder) cannot be examined") }
-    guard status.st_mode & S_IFMT == S_IFDIR, status.st_uid == geteuid(), status.st_mode & 0o022 == 0 else {
-      throw .cache("\(folder) must be a directory that belongs to user \(geteuid()) and is not writable for others")
+    guard status.st_mode & S_IFMT == S_IFDIR, status.st_uid == clinux_file_user(), status.st_mode & 0o022 == 0 else {
+      throw .cache(
+        "\(folder) must be a directory that belongs to user \(clinux_file_user()) and is not writable for others")
     }
   }
 
@@ -57,7 +59,7 @@ public struct CodeCache: Sendable {
   private func cached(_ key: [UInt8], _ engine: Engine) -> Module? {
     let path = path(key)
     guard let file = try? open(path) else { return nil }
-    guard Self.isWhole(file, key), let module = try? Module(trustedFile: file, engine: engine) else {
+    guard Self.isWhole(file, key), let module = try? Module(trustedFile: path, engine: engine) else {
       unlink(path)
       return nil
     }
@@ -75,7 +77,7 @@ public struct CodeCache: Sendable {
   private func open(_ path: String) throws(SystemError) -> FileDescriptor {
     let file = try FileDescriptor.open(path, O_RDONLY | O_NOFOLLOW)
     var status = stat()
-    guard fstat(file.raw, &status) == 0, status.st_mode & S_IFMT == S_IFREG, status.st_uid == geteuid(),
+    guard fstat(file.raw, &status) == 0, status.st_mode & S_IFMT == S_IFREG, status.st_uid == clinux_file_user(),
       status.st_mode & 0o022 == 0
     else { throw SystemError("open", path, errno: EPERM) }
     return file

@@ -1,4 +1,3 @@
-import System
 import CWasmtime
 
 /// The type of an import or export.
@@ -70,9 +69,9 @@ public final class Module: @unchecked Sendable {
 
   /// Loads code from a file, which is mapped into memory: unused parts are not read. The file must not be modified
   /// while the module exists.
-  convenience init(trustedFile file: borrowing FileDescriptor, engine: Engine) throws(WasmtimeError) {
+  convenience init(trustedFile path: String, engine: Engine) throws(WasmtimeError) {
     var handle: OpaquePointer?
-    if let error = wasmtime_module_deserialize_file(engine.handle, "/proc/self/fd/\(file.raw)", &handle) {
+    if let error = wasmtime_module_deserialize_file(engine.handle, path, &handle) {
       throw .incompatibleCode(takeMessage(of: error))
     }
     guard let handle else { throw .outOfMemory }

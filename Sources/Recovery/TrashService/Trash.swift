@@ -169,6 +169,10 @@ public actor Trash {
     }
   }
 
+  public func folders(of owner: String) -> [String] {
+    entries.values.filter { $0.resource.metadata.owner.isExactly(owner) }.compactMap { try? folder(of: $0.resource) }
+  }
+
   /// Keeps an entry for some minutes, whatever the limits say.
   func claim(_ uid: String) throws -> TrashEntry {
     guard let entry = entries[uid], Files.exists(try folder(of: entry.resource)) else {
@@ -322,11 +326,7 @@ public actor Trash {
     let sizes = await Thread.run(name: "trash") {
       folders.mapValues { folder in
         var bytes: Int64 = 0
-        // What cannot be read is not counted.
-        try? FolderArchive.walk(folder) { _, status, _ in
-          bytes += Int64(status.st_blocks) * 512 / Int64(max(1, status.st_nlink))
-          return true
-        }
+        FileTree.visit(folder) { bytes += Int64($0.st_blocks) * 512 / Int64(max(1, $0.st_nlink)) }
         return bytes
       }
     }

@@ -11,6 +11,8 @@ public protocol DataOwner: Service {
 
   /// The files and folders of a resource, by the paths under which ``adopt(_:from:)`` expects them. They need not exist.
   func files(of resource: Resource) async throws -> [String: String]
+  /// Further folders that it writes to, which are not kept but count for the disk quota.
+  func temporaryFiles(of resource: Resource) -> [String]
   /// Makes the files of a deleted resource complete, and ready to be moved. Its driver removes it afterwards.
   func retire(_ resource: Resource) async throws
   /// Called once, before the control loop starts.
@@ -30,6 +32,7 @@ extension DataOwner {
   /// Beside ``staging``, so that data gets there by renaming.
   public var trash: String { staging[..<(staging.lastIndex(of: "/") ?? staging.endIndex)] + "/trash" }
 
+  public func temporaryFiles(of resource: Resource) -> [String] { [] }
   public func use(_ trash: any DataTrash) {}
   public func copy(of resource: Resource) -> Resource { resource }
   public func retire(_ resource: Resource) async throws {}

@@ -26,10 +26,9 @@ public protocol Relay: Sendable {
   /// The uids of those cells of other nodes that take clients. Cells of nodes that do not answer are not among them.
   func serving(among cells: [Resource]) async -> Set<String>
   /// Connects to a port of such a cell. The connection counts as a client of the cell, which a drain waits for.
-  func connect(
-    toPort port: UInt16, of cell: Resource, on loop: EventLoop,
-    makeHandler: @escaping @Sendable (Connection) -> any ConnectionHandler
-  ) async throws
+  ///
+  /// - Returns: a socket, which the caller closes.
+  func connect(toPort port: UInt16, of cell: Resource, on loop: EventLoop) async throws -> Int32
 }
 
 /// The service that joins daemons.

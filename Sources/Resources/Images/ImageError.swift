@@ -2,8 +2,8 @@ import Archive
 import System
 
 /// Why something cannot be done with an image.
-public struct ImageError: Error, Sendable, Equatable, CustomStringConvertible {
-  public enum Kind: Sendable, Equatable {
+public struct ImageError: Error, Codable, Sendable, Equatable, CustomStringConvertible {
+  public enum Kind: Codable, Sendable, Equatable {
     /// The text is not a name of an image, or an option has a wrong value.
     case invalidName
     /// There is no such image here, or not in the registry.

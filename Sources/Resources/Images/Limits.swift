@@ -6,6 +6,8 @@ enum Limits {
   static let inflationFloor = 4 << 30
   /// Entries of a layer. Images with whole distributions or machine learning have up to a million.
   static let entriesMax = 3_000_000
+  /// What an entry counts for the disk quota beside its contents: its inode, and half a block on average.
+  static let entryBytes = 2560
   /// Folders above a file. Dependencies of JavaScript, the deepest in practice, nest to about 60.
   static let depthMax = 256
   /// Layers of an image: as many as overlayfs stacks.

@@ -49,6 +49,8 @@ actor Cell {
   var supervisorUser: UInt32 = geteuid()
   /// Protocol version of the supervisor: one that an earlier version started does not know newer messages and fields.
   var supervisorVersion = AI_VERSION
+  /// Its network has the routes for sockets of proxies.
+  var hasEntry = false
   var supervisor: Pidfd?
   var supervisorWatch: DescriptorWatch?
   var supervisorHasEnded = false
@@ -60,7 +62,7 @@ actor Cell {
   /// The ports that are open, by their declaration.
   var openPorts: [PublishedPort: OpenPort] = [:]
   var isOpeningPorts = false
-  var serving = CellStatus.Serving() { didSet { context.clients.setServing(id, serving.isOn == true) } }
+  var serving = CellStatus.Serving() { didSet { if let isOn = serving.isOn { context.clients.setServing(id, isOn) } } }
   /// Declared ports that another program occupies at present.
   var waitingPorts: [PublishedPort: NodeError] = [:]
   var isTryingPorts = false

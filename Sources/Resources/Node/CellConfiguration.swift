@@ -54,6 +54,8 @@ public struct CellConfiguration: Sendable, Equatable {
   public var allowsNesting = false
   /// It has the kernel's own /dev and /sys, writable, as befits the only cell of a guest; not stored.
   public var ownsKernel = false
+  /// Of a jail: its guest answers clients that do not come from loopback.
+  public var hasGuestEntry = false
   /// Kernel settings of its own namespaces, by names such as `net.core.somaxconn`.
   public var sysctls: [String: String] = [:]
   /// Devices of the node that it may read and write.
@@ -185,7 +187,7 @@ public struct PublishedPort: Sendable, Equatable, Hashable {
 
   /// How the program learns who its client is.
   public enum ClientAddress: String, Sendable {
-    /// It does not: connections come from 127.0.0.1.
+    /// It does not: all clients from outside come from one address, which is not loopback.
     case hidden
     /// Connections come from the client's address.
     case keep
@@ -200,7 +202,12 @@ public struct PublishedPort: Sendable, Equatable, Hashable {
   public var transport: Transport
   /// Clients that keep their connections open can be asked to reconnect.
   public var isHTTP = false
-  public var clientAddress = ClientAddress.hidden
+  /// `nil`: `keep`, unless the port is published on loopback.
+  public var clientAddress: ClientAddress?
+  /// Whether clients reach a program that listens only on loopback; `nil`: they do, with a notice.
+  public var reachesLoopback: Bool?
+  /// Whether other machines can connect.
+  public var isPublic: Bool { !hostAddress.hasPrefix("127.") && hostAddress != "::1" }
   /// The kernel forwards its clients to the cell's address.
   public var isDirect = false
 

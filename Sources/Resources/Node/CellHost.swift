@@ -1,3 +1,4 @@
+import Dialer
 import Linux
 
 /// Where cells run: on this node's kernel, or each in a machine of its own. ``NodeRuntime`` describes the calls.

@@ -130,6 +130,7 @@ extension CellConfiguration {
       ("podNamespaces", podNamespaces.isEmpty ? nil : podNamespaces.json),
       ("layers", .array(root.layers.map { .string($0) })), ("mode", mode), ("upper", upper),
       ("isImage", root.isImage ? true : nil), ("isDurable", root.isDurable ? true : nil),
+      ("hasGuestEntry", hasGuestEntry ? true : nil),
       ("lentDirectories", lentDirectories.isEmpty ? nil : .array(lentDirectories.map { .string($0) })),
       ("mounts", .array(mounts.map(\.json))), ("hostname", hostname.map { .string($0) }),
       (
@@ -140,7 +141,8 @@ extension CellConfiguration {
               ("hostAddress", .string($0.hostAddress)), ("hostPort", .integer(Int64($0.hostPort))),
               ("cellPort", .integer(Int64($0.cellPort))), ("transport", .string($0.transport.rawValue)),
               ("isDirect", $0.isDirect ? true : nil),
-              ("isHTTP", $0.isHTTP ? true : nil), ("clientAddress", .string($0.clientAddress.rawValue)),
+              ("isHTTP", $0.isHTTP ? true : nil), ("clientAddress", $0.clientAddress.map { .string($0.rawValue) }),
+              ("loopback", $0.reachesLoopback.map(JSON.bool)),
             ])
           })
       ),
@@ -170,6 +172,7 @@ extension CellConfiguration {
     }
     containers = (json["containers"]?.arrayValue ?? []).compactMap(\.stringValue)
     podNamespaces = Namespaces(json: json["podNamespaces"])
+    hasGuestEntry = json["hasGuestEntry"] == true
     root.isDurable = json["isDurable"] == true
     root.isImage = json["isImage"]?.boolValue ?? false
     root.layers = (json["layers"]?.arrayValue ?? []).compactMap(\.stringValue)
@@ -191,7 +194,8 @@ extension CellConfiguration {
         transport: port["transport"]?.stringValue.flatMap(PublishedPort.Transport.init) ?? .tcp)
       published.isDirect = port["isDirect"] == true
       published.isHTTP = port["isHTTP"] == true
-      published.clientAddress = port["clientAddress"]?.stringValue.flatMap(PublishedPort.ClientAddress.init) ?? .hidden
+      published.clientAddress = port["clientAddress"]?.stringValue.flatMap(PublishedPort.ClientAddress.init)
+      published.reachesLoopback = port["loopback"]?.boolValue
       return published
     }
     replicaOf = json["replicaOf"]?.stringValue

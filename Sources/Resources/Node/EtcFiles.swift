@@ -1,3 +1,4 @@
+import Dialer
 import System
 import CLinux
 import Glibc

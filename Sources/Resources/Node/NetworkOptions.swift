@@ -1,3 +1,5 @@
+import Dialer
+
 /// Network settings for the cells of this node.
 public struct NetworkOptions: Sendable, Equatable {
   /// The address pool of cells; addresses are translated (NAT), so nobody outside sees them.

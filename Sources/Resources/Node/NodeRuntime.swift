@@ -1,3 +1,4 @@
+import Dialer
 import System
 import Glibc
 import Linux
@@ -362,6 +363,32 @@ public actor NodeRuntime {
   /// Opens a TCP socket in the network of a cell, not connected and non-blocking. The caller closes it.
   public func openSocket(cell id: String, family: Int32 = AF_INET) async throws(NodeError) -> Int32 {
     try await cell(machines?.jail(of: id) ?? id).openSocket(SOCK_STREAM, family: family)
+  }
+
+  /// The same for a stranger's connection, which must not come from loopback.
+  public func openProxySocket(cell id: String, family: Int32 = AF_INET) async throws(NodeError) -> Int32 {
+    try await networkOwner(of: id).openProxySocket(family: family)
+  }
+
+  /// A socket through which another process makes such connections to one port (aether-init/connectors.c).
+  public func openConnector(cell id: String, port: UInt16) async throws(NodeError) -> Int32 {
+    try await networkOwner(of: id).openConnector(port: port)
+  }
+
+  /// Only the supervisor of a pod may change its network.
+  private func networkOwner(of id: String) throws(NodeError) -> Cell {
+    let own = try cell(machines?.jail(of: id) ?? id)
+    guard own.configuration.podNamespaces.contains(.network), let pod = own.configuration.ancestors.last else {
+      return own
+    }
+    return try cell(pod)
+  }
+
+  /// Warnings about the published ports of these cells.
+  public func exposures(of ids: [String]) async -> [String: String] {
+    var notices: [String: String] = [:]
+    for id in ids { notices[id] = await cells[id]?.exposure() }
+    return notices
   }
 
   /// For those who lead clients to such sockets.

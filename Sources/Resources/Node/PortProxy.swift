@@ -9,7 +9,7 @@ extension Cell {
     port.transport == .udp
       ? DatagramProxy(socket, cell: self, cellPort: port.cellPort, loop: portLoop)
       : ConnectionProxy(
-        socket, loop: portLoop, open: { [weak self] in try await self?.openSocket(SOCK_STREAM) },
+        socket, loop: portLoop, open: { [weak self] in try await self?.openProxySocket(family: AF_INET) },
         connect: { BoundSocket.connectLoopback($0, port.cellPort) })
   }
 }

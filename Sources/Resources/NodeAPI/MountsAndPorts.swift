@@ -35,7 +35,8 @@ extension PublishedPort {
       cellPort: UInt16(clamping: spec["port"]?.integerValue ?? 0), transport: spec["protocol"] == "udp" ? .udp : .tcp)
     isHTTP = spec["protocol"] == "http"
     isDirect = spec["direct"] == true
-    clientAddress = spec["clientAddress"]?.stringValue.flatMap(ClientAddress.init) ?? .hidden
+    clientAddress = spec["clientAddress"]?.stringValue.flatMap(ClientAddress.init)
+    reachesLoopback = spec["loopback"]?.boolValue
   }
 
   /// Refuses ports that overlap.

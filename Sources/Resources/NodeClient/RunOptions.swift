@@ -15,6 +15,7 @@ public struct RunOptions {
       "env-file", nil, "FILE", "Environment variables, one NAME=VALUE a line", isRepeatable: true, completion: .files),
     .value("secret", nil, "NAME", "Files in /run/secrets/NAME; VARIABLE=NAME:KEY for a variable", isRepeatable: true),
     .value("publish", "p", "HOSTPORT:PORT", "Publish a port on the node", isRepeatable: true),
+    .flag("publish-loopback", nil, "Let other machines reach a program that listens only on loopback"),
     .flag("publish-all", "P", "Publish the ports that the image names, with the same numbers"),
     .value(
       "volume", "v", "SOURCE:TARGET", "Mount a folder of the node, or a volume by its name; :ro for reading only",
@@ -225,6 +226,9 @@ public struct RunOptions {
       var json: JSONObject = ["port": .integer(Int64(port)), "hostPort": .integer(Int64(hostPort))]
       if parts.last == "udp" { json["protocol"] = "udp" }
       if !address.isEmpty { json["hostAddress"] = .string(address) }
+      if !address.isEmpty, !address.hasPrefix("127."), address != "::1" {
+        json["loopback"] = .bool(arguments.flag("publish-loopback"))
+      }
       return .object(json)
     }
   }

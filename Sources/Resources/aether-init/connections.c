@@ -33,7 +33,9 @@ struct side {
 struct connection {
   const struct port *port;
   struct side sides[2];
+  union address client;
   uint8_t is_http, awaits_response;
+  uint8_t attempts, is_connecting;  // until the server has accepted, nothing is read from the client
 };
 
 static struct connection *connections[AI_CONNECTIONS_MAX];
@@ -129,21 +131,6 @@ static void forward(uint32_t slot, int which) {
   }
 }
 
-// The event may be one of an earlier connection in this slot, so only the sockets themselves say that they have ended.
-void handle_connection(uint32_t slot, int which, uint32_t events) {
-  struct connection *connection = connections[slot];
-  if (!connection) return;
-  struct side *side = &connection->sides[which];
-  if (events & (EPOLLRDHUP | EPOLLHUP | EPOLLERR | EPOLLPRI)) side->reads_short = 1;
-  if (events & ~(uint32_t)EPOLLOUT) side->is_readable = 1;
-  if (side->waiting) pass(side, side->waiting, side->waiting_count);
-  // A reset after the end of its input: nothing more is read, which would show it.
-  if (events & EPOLLERR && side->input_ended && send(side->fd, "", 0, MSG_NOSIGNAL) < 0) side->output_ended = 1;
-  forward(slot, which);
-  forward(slot, !which);
-  if (connection->sides[CLIENT].output_ended && connection->sides[SERVER].output_ended) end_connection(slot);
-}
-
 // Version 1 of HAProxy's PROXY protocol.
 static void announce(struct connection *connection, const union address *client) {
   union address local;
@@ -161,36 +148,81 @@ static void announce(struct connection *connection, const union address *client)
   pass(&connection->sides[SERVER], buffer, (size_t)count);
 }
 
+static int has_failed(int fd) {
+  int error = 0;
+  return getsockopt(fd, SOL_SOCKET, SO_ERROR, &error, &(socklen_t){sizeof error}) || error;
+}
+
+static void note_connected(struct connection *connection) {
+  connection->is_connecting = 0;
+  if (connection->port->flags & AI_PORT_PROXY_PROTOCOL) announce(connection, &connection->client);
+}
+
+// Makes the next attempts, or ends the connection. On loopback a refusal is known at once; that of a guest comes later.
+static void connect_server(uint32_t slot) {
+  struct connection *connection = connections[slot];
+  struct side *server = &connection->sides[SERVER];
+  while (connection->attempts < ATTEMPTS_MAX) {
+    union address to;
+    if (server->fd >= 0) close(server->fd);
+    *server = (struct side){.fd = open_upstream(connection->port, &connection->client, connection->attempts++, &to)};
+    if (server->fd < 0 || (connect(server->fd, &to.any, sizeof to) && errno != EINPROGRESS) || has_failed(server->fd)) continue;
+    setsockopt(server->fd, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
+    if (watch_events(EPOLL_CTL_ADD, server->fd, EVENTS, slot, WATCH_SERVER)) break;
+    connection->is_connecting = 1;
+    if (!(connection->port->flags & AI_PORT_GUEST)) note_connected(connection);
+    return;
+  }
+  end_connection(slot);
+}
+
+// The event may be one of an earlier connection in this slot, so only the sockets themselves say that they have ended.
+void handle_connection(uint32_t slot, int which, uint32_t events) {
+  struct connection *connection = connections[slot];
+  if (!connection) return;
+  struct side *side = &connection->sides[which];
+  if (events & (EPOLLRDHUP | EPOLLHUP | EPOLLERR | EPOLLPRI)) side->reads_short = 1;
+  if (events & ~(uint32_t)EPOLLOUT) side->is_readable = 1;
+  if (connection->is_connecting) {
+    union address peer;
+    if (getpeername(connection->sides[SERVER].fd, &peer.any, &(socklen_t){sizeof peer})) {
+      if (has_failed(connection->sides[SERVER].fd)) connect_server(slot);
+      return;
+    }
+    note_connected(connection);
+  }
+  if (side->waiting) pass(side, side->waiting, side->waiting_count);
+  // A reset after the end of its input: nothing more is read, which would show it.
+  if (events & EPOLLERR && side->input_ended && send(side->fd, "", 0, MSG_NOSIGNAL) < 0) side->output_ended = 1;
+  forward(slot, which);
+  forward(slot, !which);
+  if (connection->sides[CLIENT].output_ended && connection->sides[SERVER].output_ended) end_connection(slot);
+}
+
 int accept_connection(const struct port *port) {
   union address client;
   socklen_t size = sizeof client;
-  int fds[2], yes = 1;
+  int yes = 1;
   if (!has_room_for_connection()) return 0;
-  if ((fds[CLIENT] = accept4(port->fd, &client.any, &size, SOCK_CLOEXEC | SOCK_NONBLOCK)) < 0) return 0;
+  int fd = accept4(port->fd, &client.any, &size, SOCK_CLOEXEC | SOCK_NONBLOCK);
+  if (fd < 0) return 0;
   unmap_address(&client);
-  fds[SERVER] = connect_upstream(port, &client);
-  struct connection *connection = fds[SERVER] < 0 ? NULL : calloc(1, sizeof *connection);
+  struct connection *connection = malloc(sizeof *connection);
   if (!connection) {
-    close(fds[CLIENT]);
-    if (fds[SERVER] >= 0) close(fds[SERVER]);
+    close(fd);
     return 1;
   }
+  *connection = (struct connection){
+      .port = port, .sides = {{.fd = fd}, {.fd = -1}}, .client = client, .is_http = (port->flags & AI_PORT_HTTP) != 0};
   uint32_t slot = 0;
   while (connections[slot]) slot++;
   connections[slot] = connection;
   cell.connection_count++;
-  connection->port = port;
-  connection->is_http = (port->flags & AI_PORT_HTTP) != 0;
-  int failed = 0;
-  for (uint32_t i = 0; i < 2; i++) {
-    connection->sides[i].fd = fds[i];
-    setsockopt(fds[i], IPPROTO_TCP, TCP_NODELAY, &yes, sizeof yes);
-    failed |= watch_events(EPOLL_CTL_ADD, fds[i], EVENTS, slot, WATCH_CLIENT + i);
-  }
-  setsockopt(fds[CLIENT], SOL_SOCKET, SO_KEEPALIVE, &yes, sizeof yes);
-  if (failed)
+  setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &yes, sizeof yes);
+  setsockopt(fd, SOL_SOCKET, SO_KEEPALIVE, &yes, sizeof yes);
+  if (watch_events(EPOLL_CTL_ADD, fd, EVENTS, slot, WATCH_CLIENT))
     end_connection(slot);
-  else if (port->flags & AI_PORT_PROXY_PROTOCOL)
-    announce(connection, &client);
+  else
+    connect_server(slot);
   return 1;
 }

@@ -3,6 +3,7 @@
 #include "init.h"
 
 #include <errno.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
 #include <unistd.h>
@@ -10,18 +11,24 @@
 #include "CLinux.h"
 
 #define IDLE_NS (120 * 1000000000ull)
+#define REPEATED_MAX 1500
 
 static struct flow {
   const struct port *port;  // NULL: free
   struct clinux_way way;
   int fd;
   uint64_t used_ns;
+  union address server;
+  int attempts;
+  char *first;  // until the server has answered: the first datagram, for the next attempt
+  size_t first_count;
 } flows[AI_FLOWS_MAX];
 static uint32_t flow_count;  // slots that have ever been used
 static char datagram[65536];
 
 static void end_flow(struct flow *flow) {
   if (flow->port) close(flow->fd);
+  free(flow->first);
   memset(flow, 0, sizeof *flow);
 }
 
@@ -30,7 +37,30 @@ void end_flows(const struct port *port) {
     if (flows[slot].port == port) end_flow(&flows[slot]);
 }
 
-static struct flow *find_flow(const struct port *port, const struct clinux_way *way, uint64_t now) {
+// Makes the next attempts, or ends the flow.
+static int open_flow(struct flow *flow) {
+  union address client;
+  memcpy(&client, flow->way.peer, sizeof client);
+  unmap_address(&client);
+  if (flow->fd >= 0) close(flow->fd);
+  flow->fd = -1;
+  while (flow->fd < 0 && flow->attempts < ATTEMPTS_MAX) flow->fd = open_upstream(flow->port, &client, flow->attempts++, &flow->server);
+  if (flow->fd < 0) {
+    end_flow(flow);
+    return 0;
+  }
+  // It is not connected, since the server may answer from any of its addresses; refusals must still be reported.
+  int is_six = flow->server.any.sa_family == AF_INET6;
+  setsockopt(flow->fd, is_six ? IPPROTO_IPV6 : IPPROTO_IP, is_six ? IPV6_RECVERR : IP_RECVERR, &(int){1}, sizeof(int));
+  watch_events(EPOLL_CTL_ADD, flow->fd, EPOLLIN, (uint32_t)(flow - flows), WATCH_FLOW);
+  return 1;
+}
+
+static void send_to_server(const struct flow *flow, const char *bytes, size_t count) {
+  sendto(flow->fd, bytes, count, MSG_NOSIGNAL, &flow->server.any, sizeof flow->server);
+}
+
+static struct flow *find_flow(const struct port *port, const struct clinux_way *way, uint64_t now, size_t count) {
   struct flow *oldest = flows;
   for (struct flow *flow = flows; flow < flows + flow_count; flow++) {
     if (flow->port && now - flow->used_ns > IDLE_NS) end_flow(flow);
@@ -39,11 +69,9 @@ static struct flow *find_flow(const struct port *port, const struct clinux_way *
   }
   if (flow_count < AI_FLOWS_MAX && (!flow_count || oldest->port)) oldest = &flows[flow_count++];
   end_flow(oldest);
-  int fd = connect_upstream(port, NULL);
-  if (fd < 0) return NULL;
-  *oldest = (struct flow){port, *way, fd, now};
-  watch_events(EPOLL_CTL_ADD, fd, EPOLLIN, (uint32_t)(oldest - flows), WATCH_FLOW);
-  return oldest;
+  *oldest = (struct flow){.port = port, .way = *way, .fd = -1, .first_count = count};
+  if (count <= REPEATED_MAX && (oldest->first = malloc(count + 1))) memcpy(oldest->first, datagram, count);
+  return open_flow(oldest) ? oldest : NULL;
 }
 
 int receive_datagram(const struct port *port) {
@@ -51,18 +79,26 @@ int receive_datagram(const struct port *port) {
   ssize_t count = clinux_receive_datagram(port->fd, datagram, sizeof datagram, &way);
   if (count < 0) return 0;
   uint64_t now = now_ns();
-  struct flow *flow = find_flow(port, &way, now);
+  struct flow *flow = find_flow(port, &way, now, (size_t)count);
   if (!flow) return 1;
   flow->used_ns = now;
-  send(flow->fd, datagram, (size_t)count, MSG_NOSIGNAL);
+  send_to_server(flow, datagram, (size_t)count);
   return 1;
 }
 
 void handle_flow(uint32_t slot) {
   struct flow *flow = &flows[slot];
-  // Fails while nothing listens in the cell.
-  ssize_t count = flow->port ? recv(flow->fd, datagram, sizeof datagram, 0) : -1;
-  if (count < 0) return;
+  if (!flow->port) return;
+  ssize_t count = recv(flow->fd, datagram, sizeof datagram, 0);
+  if (count < 0) {
+    int is_refused = recv(flow->fd, datagram, sizeof datagram, MSG_ERRQUEUE) >= 0;
+    if (is_refused && open_flow(flow) && flow->first) send_to_server(flow, flow->first, flow->first_count);
+    return;
+  }
+  // A later refusal means that the server has gone. The next datagram then starts over.
+  flow->attempts = ATTEMPTS_MAX;
+  free(flow->first);
+  flow->first = NULL;
   flow->used_ns = now_ns();
   clinux_send_datagram(flow->port->fd, datagram, (size_t)count, &flow->way);
 }

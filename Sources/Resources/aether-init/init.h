@@ -81,11 +81,18 @@ union address {
 };
 
 // The low byte of an epoll event's data: what the slot above it is one of.
-enum { WATCH_OWN, WATCH_OUTPUT, WATCH_ERRORS, WATCH_PORT, WATCH_CLIENT, WATCH_SERVER, WATCH_FLOW };
+enum { WATCH_OWN, WATCH_OUTPUT, WATCH_ERRORS, WATCH_PORT, WATCH_CLIENT, WATCH_SERVER, WATCH_FLOW, WATCH_CONNECTOR };
 
 extern struct cell cell;
 extern uint8_t message[AI_MESSAGE_MAX];  // the current request
 extern struct packet packet;
+
+// upstream.c
+#define ATTEMPTS_MAX 2  // one for each family: a program may listen on either alone
+int open_entry(uint16_t flags, uint16_t cell_port);
+void unmap_address(union address *address);
+// A socket with the source address of that attempt, and where to send to; -1: none.
+int open_upstream(const struct port *port, const union address *client, int attempt, union address *to);
 
 // wire.c
 int receive(int fd);
@@ -143,14 +150,17 @@ void keep_wanted_ports(void);
 void set_serving(int is_serving);
 void listen_on_all(void);
 void handle_port(uint32_t slot);
-void unmap_address(union address *address);  // an IPv4-mapped IPv6 address becomes IPv4
-int connect_upstream(const struct port *port, const union address *client);
 
 // connections.c
 int has_room_for_connection(void);
 int accept_connection(const struct port *port);  // 0: no client was waiting
 void handle_connection(uint32_t slot, int is_server, uint32_t events);
 void end_connections(const struct port *port);
+
+// connectors.c
+int open_connector(const struct ai_small *request);  // the other end; -1: none
+void handle_connector(uint32_t slot);
+void end_connectors(void);
 
 // flows.c
 int receive_datagram(const struct port *port);  // 0: none was waiting

@@ -141,14 +141,18 @@ static void handle_message(void) {
       cell.version = small.version < AI_VERSION ? small.version : AI_VERSION;
       // A daemon of an earlier version opens the ports itself.
       for (int i = 0; i < 2 && cell.version < 4; i++) keep_wanted_ports();
+      // And it serves routes itself, once their proxy has exited for lack of targets.
+      if (cell.version < 5) end_connectors();
       reply(AI_WELCOME, header.request);
       return;
     case AI_LIST:
       for (uint32_t i = 0; i < cell.process_count; i++) list_process(header.request, cell.processes[i]);
       reply(AI_DONE, header.request);
       return;
+    case AI_CONNECTOR:
     case AI_SOCKET: {
-      int fd = socket((int)small.family, (int)small.type | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+      int fd = header.kind == AI_CONNECTOR ? open_connector(&small)
+                                           : socket((int)small.family, (int)small.type | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
       if (fd < 0)
         refuse(header.request, AI_STEP_SOCKET, errno, "");
       else
@@ -239,6 +243,8 @@ static void serve(void) {
         handle_connection(key, which == WATCH_SERVER, events[i].events);
       } else if (which == WATCH_PORT) {
         handle_port(key);
+      } else if (which == WATCH_CONNECTOR) {
+        handle_connector(key);
       } else if (which == WATCH_FLOW) {
         handle_flow(key);
       } else if (which != WATCH_OWN) {

@@ -49,7 +49,9 @@ static int raise_loopback(void) {
 static void open_network(void) {
   static const char *const settings[][2] = {{"/proc/sys/net/ipv4/ip_unprivileged_port_start", "0"},
                                             {"/proc/sys/net/ipv4/ping_group_range", "0 0"},
-                                            {"/proc/sys/net/ipv4/ping_group_range", "0 2147483647"}};
+                                            {"/proc/sys/net/ipv4/ping_group_range", "0 2147483647"},
+                                            // Lets a server answer datagrams from CLINUX_ENTRY_6.
+                                            {"/proc/sys/net/ipv6/ip_nonlocal_bind", "1"}};
   for (size_t i = 0; i < sizeof settings / sizeof settings[0]; i++) {
     int fd = open(settings[i][0], O_WRONLY | O_CLOEXEC);
     if (fd < 0) continue;
@@ -114,6 +116,8 @@ int build_cell(const struct ai_setup *setup, struct failure *failure) {
   uint64_t own = 1ull << CAP_SETUID | 1ull << CAP_SETGID | 1ull << CAP_SETPCAP | 1ull << CAP_KILL | 1ull << CAP_CHOWN |
                  1ull << CAP_SYS_RESOURCE;
   if (setup->flags & AI_CELL_ALLOWS_NEW_PRIVILEGES) own |= 1ull << CAP_SYS_ADMIN;
+  // For the addresses of clients. It has that anyway over a network that belongs to a user namespace below its own.
+  if (setup->flags & AI_CELL_LOOPBACK_UP && cell.users < 0) own |= 1ull << CAP_NET_ADMIN;
   if (limit_capabilities(own | (cell.users < 0 ? setup->capabilities : 0))) return fail(failure, AI_STEP_CAPABILITIES, "");
   if (prctl(PR_SET_DUMPABLE, 0, 0, 0, 0)) return fail(failure, AI_STEP_CAPABILITIES, "dumpable");
   return 0;

@@ -1,8 +1,21 @@
 import ClusterAPI
+import Gateway
 import JSON
 import Logging
 import Model
+import Net
+import Secrets
 import Store
+
+/// One generation of a route that has its host.
+struct ServedRoute: Sendable {
+  let key: ResourceKey
+  let generation: Int64
+  var plan: SitePlan
+  var certificate: ServedCertificate? { didSet { plan.identity = certificate?.pair } }
+
+  var spec: RouteSpec { plan.spec }
+}
 
 /// Keeps the proxy, its listeners and the status of all routes in line with the store.
 actor RouteKeeper {
@@ -12,28 +25,36 @@ actor RouteKeeper {
   private static let pause = Duration.milliseconds(20)
 
   private let store: ResourceStore
-  private let proxy: ReverseProxy
-  private let listeners: Listeners
+  nonisolated let proxy: ProxyKeeper
+  private let link: ProxyLink
+  private let settings: RouteSettings
+  private let metrics: RouteMetrics
   private let certificates: Certificates
   private let logger = Logger("routes")
   /// By the uid of their routes.
-  private var sites: [String: Site] = [:]
+  private var sites: [String: ServedRoute] = [:]
   /// The targets of all routes, as keys of cells.
   private var targets: Set<ResourceKey> = []
   /// In a cluster.
-  private var cluster: (node: String, relay: any Relay)?
+  private var cluster: (node: String, relay: any Relay, group: EventLoopGroup)?
   private let (signals, signal) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
 
-  init(store: ResourceStore, proxy: ReverseProxy, listeners: Listeners, certificates: Certificates) {
-    self.store = store
-    self.proxy = proxy
-    self.listeners = listeners
-    self.certificates = certificates
+  init(_ link: ProxyLink, _ settings: RouteSettings, _ context: ServiceContext) {
+    self.link = link
+    self.settings = settings
+    store = context.store
+    metrics = RouteMetrics(context.metrics, link)
+    proxy = ProxyKeeper(link, settings, folder: store.shared == nil ? context.folders.runtime : nil) { [signal] in
+      signal.yield()
+    }
+    certificates = Certificates(
+      folders: context.folders, acme: settings.acme, proxy: link, store: store,
+      secrets: context.service((any SecretSource).self))
   }
 
   /// Until the task is cancelled.
-  func run(on node: String?, over relay: (any Relay)?) async {
-    if let node, let relay { cluster = (node, relay) }
+  func run(on node: String?, over relay: (any Relay)?, _ loops: EventLoopGroup) async {
+    if let node, let relay { cluster = (node, relay, loops) }
     await withDiscardingTaskGroup { group in
       for kind in [RouteKind.name, "Cell"] { group.addTask { await self.follow(kind) } }
       var timer: Task<Void, Never>?
@@ -49,7 +70,6 @@ actor RouteKeeper {
       timer?.cancel()
     }
     await certificates.keepOnly([])
-    await listeners.shutdown()
   }
 
   private func follow(_ kind: String) async {
@@ -79,7 +99,7 @@ actor RouteKeeper {
       let routes = try await store.all(kind: RouteKind.name)
       let claims = HostClaims(routes)
       var reports: [RouteReport] = []
-      var served: [String: Site] = [:]
+      var served: [String: ServedRoute] = [:]
       var targetCells: [String: [[Resource]?]] = [:]
       for route in routes where !route.isDeleting {
         var report = RouteReport(route)
@@ -89,16 +109,16 @@ actor RouteKeeper {
         }
         reports.append(report)
       }
-      if let (node, relay) = cluster {
+      if let (node, relay, group) = cluster {
         let all = targetCells.values.joined().flatMap { $0 ?? [] }
-        await proxy.targets.update(all.filter { $0.metadata.node != node && !$0.isDeleting }, over: relay)
+        await link.update(all.filter { $0.metadata.node != node && !$0.isDeleting }, over: relay, on: group)
       }
       for index in reports.indices {
         let uid = reports[index].route.metadata.uid
-        if let site = served[uid], let cells = targetCells[uid] { resolve(site, to: cells, &reports[index]) }
+        if let site = served[uid], let cells = targetCells[uid] {
+          served[uid] = resolve(site, to: cells, &reports[index])
+        }
       }
-      sites = served
-      proxy.serve(Array(served.values))
       targets = Set(
         served.values.flatMap { site in
           site.spec.paths.map { ResourceKey(owner: site.key.owner, kind: "Cell", name: $0.target.name) }
@@ -109,11 +129,14 @@ actor RouteKeeper {
         guard let site = served[reports[index].route.metadata.uid] else { continue }
         let state = await certificates.state(of: reports[index].route, site.spec)
         // After a change of its source, the earlier one stays until there is a new one.
-        if let new = state?.served { site.certificate = new }
+        if let new = state?.served { served[site.plan.uid]?.certificate = new }
         reports[index].certificate = state
       }
-      let problems = await listeners.keep(
-        http: !served.isEmpty, https: served.values.contains { $0.spec.certificate != nil })
+      // A daemon that stops must not leave the proxy with what it could not read any more.
+      if Task.isCancelled { return false }
+      sites = served
+      metrics.show(served)
+      let problems = await proxy.serve(served.mapValues(\.plan))
       await certificates.orderWhatIsDue(listeners: problems) { [signal] in signal.yield() }
       try await save(reports, problems, releasing: routes.filter(\.isDeleting))
       return !routes.isEmpty
@@ -123,7 +146,7 @@ actor RouteKeeper {
     }
   }
 
-  private func site(of route: Resource, _ claims: HostClaims, _ report: inout RouteReport) -> Site? {
+  private func site(of route: Resource, _ claims: HostClaims, _ report: inout RouteReport) -> ServedRoute? {
     if let holder = claims.losers[route.key] {
       let host = route.spec["host"]?.stringValue ?? ""
       report.refusal = ("HostTaken", HostClaims.refusal(of: host, heldBy: holder, to: route.metadata.owner))
@@ -134,8 +157,9 @@ actor RouteKeeper {
     do throws(APIError) {
       let spec = try RouteSpec(route.spec)
       // The configuration may have changed since the route was declared.
-      try proxy.settings.check(spec)
-      let site = Site(route, spec, figures: known?.figures ?? proxy.figures.make(for: route.key))
+      try settings.check(spec)
+      var site = ServedRoute(
+        key: route.key, generation: route.metadata.generation, plan: SitePlan(uid: route.metadata.uid, spec: spec))
       if known?.spec.host == spec.host, spec.certificate != nil { site.certificate = known?.certificate }
       return site
     } catch {
@@ -144,17 +168,17 @@ actor RouteKeeper {
     }
   }
 
-  private func resolve(_ site: Site, to cells: [[Resource]?], _ report: inout RouteReport) {
-    for ((path, backend), cells) in zip(zip(site.spec.paths, site.backends), cells) {
-      let ids = cells?.map(\.metadata.uid)
-      backend.cells = ids ?? []
-      report.paths.append((path, ids?.count(where: proxy.targets.isServing)))
-    }
-    report.url = proxy.url(of: site)
+  private func resolve(_ site: ServedRoute, to cells: [[Resource]?], _ report: inout RouteReport) -> ServedRoute {
+    var site = site
+    let ids = cells.map { $0?.map(\.metadata.uid) }
+    site.plan.cells = ids.map { $0 ?? [] }
+    report.paths = zip(site.spec.paths, ids).map { ($0, $1?.count(where: link.isServing)) }
+    report.url = settings.url(of: site.spec)
+    return site
   }
 
   /// - Returns: those of each of its paths.
-  private func cells(of site: Site) async throws(StoreError) -> [[Resource]?] {
+  private func cells(of site: ServedRoute) async throws(StoreError) -> [[Resource]?] {
     var found: [RouteSpec.Target: [Resource]?] = [:]
     for path in site.spec.paths where found[path.target] == nil {
       found[path.target] = .some(try await cells(of: path.target, owner: site.key.owner))
@@ -174,7 +198,7 @@ actor RouteKeeper {
     return cells
   }
 
-  private func save(_ reports: [RouteReport], _ problems: Listeners.Problems, releasing deleted: [Resource])
+  private func save(_ reports: [RouteReport], _ problems: ListenerProblems, releasing deleted: [Resource])
     async throws(StoreError)
   {
     for route in deleted {

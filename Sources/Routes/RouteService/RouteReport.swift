@@ -13,7 +13,7 @@ struct RouteReport {
 
   init(_ route: Resource) { self.route = route }
 
-  func status(_ problems: Listeners.Problems, at now: Timestamp) -> JSON {
+  func status(_ problems: ListenerProblems, at now: Timestamp) -> JSON {
     let (phase, reason, message) = verdict(problems, at: now)
     let isReady = phase == "Ready"
     let earlier = route.status["conditions"].items.first { ($0["status"] == "True") == isReady }
@@ -36,7 +36,7 @@ struct RouteReport {
     return .object(status)
   }
 
-  private func verdict(_ problems: Listeners.Problems, at now: Timestamp) -> (String, String, String) {
+  private func verdict(_ problems: ListenerProblems, at now: Timestamp) -> (String, String, String) {
     if let refusal { return ("Failed", refusal.reason, refusal.message) }
     if let problem = certificate == nil ? problems.http : problems.https { return ("Failed", "NotListening", problem) }
     if let certificate, !certificate.isValid(at: now) {

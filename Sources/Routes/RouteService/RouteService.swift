@@ -6,7 +6,6 @@ import JSON
 import Model
 import Net
 import Node
-import Secrets
 import Store
 
 /// Routes, as the daemon serves them.
@@ -19,7 +18,7 @@ public struct RouteService: Service {
   private let store: ResourceStore
   private let keeper: RouteKeeper
 
-  public init(_ settings: RouteSettings, _ context: ServiceContext) throws {
+  public init(_ settings: RouteSettings, _ context: ServiceContext) async throws {
     guard let node = context.service((any NodeProvider).self)?.node else {
       throw APIError(.failedPrecondition, "routes need the service of cells")
     }
@@ -27,12 +26,14 @@ public struct RouteService: Service {
     store = context.store
     // Read when they are needed.
     context.membership.files.share("routes") {}
-    let proxy = ReverseProxy(node: node, settings: settings, metrics: context.metrics)
-    keeper = RouteKeeper(
-      store: store, proxy: proxy, listeners: Listeners(proxy, settings),
-      certificates: Certificates(
-        folders: context.folders, acme: settings.acme, challenges: proxy.challenges, store: store,
-        secrets: context.service((any SecretSource).self)))
+    let link = ProxyLink(node)
+    keeper = RouteKeeper(link, settings, context)
+    node.clients.proxy.withLock { $0 = link }
+    if store.shared == nil { await keeper.proxy.adopt() } else { await Self.endWork(settings, context.folders) }
+  }
+
+  public static func endWork(_ settings: RouteSettings, _ folders: ServiceFolders) async {
+    await ProxyKeeper.end(in: folders.runtime)
   }
 
   public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] {
@@ -67,7 +68,9 @@ public struct RouteService: Service {
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) -> @Sendable () async -> Void {
     let task = Task {
-      if await gateway.membership.leadership() { await keeper.run(on: gateway.membership.node, over: gateway.relay) }
+      if await gateway.membership.leadership() {
+        await keeper.run(on: gateway.membership.node, over: gateway.relay, group)
+      }
     }
     return {
       task.cancel()
@@ -75,10 +78,18 @@ public struct RouteService: Service {
     }
   }
 
-  public func stop(endsWork: Bool) {}
+  public func stop(endsWork: Bool) async {
+    if endsWork { await keeper.proxy.dismiss() } else { await keeper.proxy.leave() }
+  }
 }
 
 extension RouteSettings {
+  func url(of spec: RouteSpec) -> String {
+    let (scheme, port, usual) =
+      spec.certificate == nil ? ("http", http.first?.port, 80) : ("https", https.first?.port, 443)
+    return "\(scheme)://\(spec.host)" + (port.flatMap { $0 == usual ? nil : ":\($0)" } ?? "")
+  }
+
   /// Refuses a route that this daemon is not set up to serve.
   func check(_ spec: RouteSpec) throws(APIError) {
     if spec.certificate == nil, http.isEmpty {

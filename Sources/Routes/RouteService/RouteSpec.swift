@@ -2,8 +2,8 @@ import JSON
 import Model
 
 /// The specification of a route, validated and with every default filled in (schemas/route.json).
-struct RouteSpec: Sendable, Equatable {
-  struct Target: Sendable, Hashable, CustomStringConvertible {
+struct RouteSpec: Codable, Sendable, Equatable {
+  struct Target: Codable, Sendable, Hashable, CustomStringConvertible {
     /// `Pod`, `Deployment` or `Cell`.
     var kind: String
     var name: String
@@ -11,13 +11,13 @@ struct RouteSpec: Sendable, Equatable {
     var description: String { "\(kind.lowercased())/\(name)" }
   }
 
-  struct Path: Sendable, Equatable {
+  struct Path: Codable, Sendable, Equatable {
     var rule: PathRule
     var target: Target
     var port: UInt16
   }
 
-  enum CertificateSource: Sendable, Equatable {
+  enum CertificateSource: Codable, Sendable, Equatable {
     case node
     case acme
     case secret(String)

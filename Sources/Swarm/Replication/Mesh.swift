@@ -1,4 +1,5 @@
 import Consensus
+import Dialer
 import Glibc
 import Net
 
@@ -210,11 +211,18 @@ final class Mesh: @unchecked Sendable {
     dials[id] = (now + options.timeout * 2, attempts)
     Task(executorPreference: loop) { [self, options] in
       var failure: String?
-      do throws(NetError) {
-        _ = try await Connection.connect(to: endpoint, on: loop, options: options) { [self] in
+      do {
+        let addresses =
+          switch endpoint {
+          case .address(let address): try Dialer.shared.allowed([address], .init(.node))
+          case .host(let name, let port): try await Dialer.shared.addresses(of: name, port: port, .init(.node))
+          }
+        _ = try await Connection.connect(
+          to: .address(addresses.randomElement() ?? addresses[0]), on: loop, options: options
+        ) { [self] in
           Link($0, of: self, dialled: id)
         }
-      } catch { failure = error.description }
+      } catch { failure = "\(error)" }
       loop.execute { [self, failure] in
         dials[id] = (.now + .milliseconds(25 << min(attempts, 5)), attempts)
         if let failure { failures[id] = failure }

@@ -64,6 +64,14 @@ public struct WebAddress: Sendable {
     parameters = target[path.endIndex...].dropFirst().split(separator: UInt8(ascii: "&")).map(string)
   }
 
+  /// Where a redirect from this address leads.
+  public func resolve(_ location: String) -> String {
+    if WebAddress(location) != nil { return location }
+    if location.hasPrefix("//") { return origin.prefix { $0 != "/" } + location }
+    let folder = path[..<(path.lastIndex(of: "/") ?? path.endIndex)] + "/"
+    return origin + (location.hasPrefix("/") ? "" : location.hasPrefix("?") ? path : String(folder)) + location
+  }
+
   public var text: String {
     origin + path + (parameters.isEmpty ? "" : "?" + parameters.joined(separator: "&")) + fragment
   }

@@ -22,7 +22,7 @@ extension LocalSwarm {
   }
 
   private func carryOut(_ task: SwarmTask, of initiative: Initiative, lease: JSON, as member: View) async throws {
-    let (gateway, caller) = (try gateway(), caller(for: initiative))
+    let gateway = try gateway()
     let renewal = Duration.milliseconds(member.state.charter.rules.lease / 3)
     do {
       // After a restart the member may see a lease that has long ended, so the swarm confirms it first.
@@ -30,6 +30,7 @@ extension LocalSwarm {
       let report = try await withThrowingTaskGroup(of: JSON.self) { [key] group in
         group.addTask {
           do {
+            let caller = try await self.caller(for: initiative)
             let message = try await Gateway.$approvedBy.withValue(key) { try await gateway.perform(task, by: caller) }
             return ["succeeded": true, "message": .string(message)]
           } catch { return ["message": .string(APIError(wrapping: error).message)] }

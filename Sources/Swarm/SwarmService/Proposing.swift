@@ -72,7 +72,7 @@ extension LocalSwarm {
     try Source.requireNoKeys(in: Proposal(text))
     let rights = JSON.fields([
       "account": .string(caller.account), "roles": .array(caller.roles.sorted().map { .string($0) }),
-      "identity": caller.spiffeID.map { .string($0) },
+      "identity": caller.spiffeID.map { .string($0) }, "tenure": try gateway().tenure(of: caller).map(JSON.string),
     ]).text()
     let fields = fields.with([
       "proposal": .string(text), "proposer": .string(caller.account), "warrant": .string(seal(rights, text) + rights),
@@ -83,7 +83,7 @@ extension LocalSwarm {
 
   /// With whose rights a task runs here: the proposer's if it was proposed on this node, else the plain ones of the owner.
   /// A quorum cannot give itself more, since the warrant is sealed with a secret of this node.
-  func caller(for initiative: Initiative) -> Caller {
+  func caller(for initiative: Initiative) throws -> Caller {
     var caller = Caller(user: key.owner, expiresAt: .now() + .seconds(3600))
     let rights = String(initiative.warrant.dropFirst(64))
     guard constantTimeEqual(initiative.warrant.utf8.prefix(64), seal(rights, initiative.proposal.text).utf8),
@@ -92,6 +92,12 @@ extension LocalSwarm {
     (caller.account, caller.roles, caller.spiffeID) = (
       json["account"].text, Set(json["roles"].words), json["identity"]?.stringValue
     )
+    let access = try gateway().access
+    guard access.lasts(json["tenure"]?.stringValue) else {
+      throw APIError(.forbidden, "the rights of its proposer \(caller.account) have changed or ended; propose it again")
+    }
+    // Warrants of version 0.1.0 have no tenure.
+    if let roles = access.roles(ofUser: caller.account), json["tenure"] == nil { caller.roles = roles }
     return caller
   }
 

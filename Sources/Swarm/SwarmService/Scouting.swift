@@ -1,3 +1,4 @@
+import Dialer
 import Gateway
 import Governance
 import HTTPClient
@@ -55,11 +56,7 @@ struct Source: Sendable {
     let url = json["url"].text
     let response: HTTPClient.CompleteResponse
     do {
-      let client = try HTTPClient(
-        options: .init(totalTimeout: .seconds(Self.secondsMax), redirectsMax: Self.redirectsMax))
-      defer { client.close() }
-      response = try await client.fetch(
-        .init("GET", url, headers: ["Accept": "application/json, */*;q=0.5"]), bodyMax: Self.bytesMax)
+      response = try await Self.fetch(url)
     } catch {
       let problem =
         switch error.kind {
@@ -74,13 +71,37 @@ struct Source: Sendable {
     return try Feed.read(response.body, from: address, category: json["category"]?.stringValue, now: .now())
   }
 
+  /// Sources need the right to the node's network.
+  private static func request(_ url: String, within timeout: Duration) async throws(HTTPClientError)
+    -> HTTPClient.Request
+  {
+    let request = HTTPClient.Request("GET", url, headers: ["Accept": "application/json, */*;q=0.5"])
+    return try await Dialer.shared.confined(request, .init(totalTimeout: timeout), .init(.node))
+  }
+
+  private static func fetch(_ start: String) async throws(HTTPClientError) -> HTTPClient.CompleteResponse {
+    let client = try HTTPClient()
+    defer { client.close() }
+    let deadline = ContinuousClock.now + .seconds(secondsMax)
+    var url = start
+    for _ in 0...redirectsMax {
+      let response = try await client.fetch(
+        request(url, within: max(.milliseconds(1), deadline - .now)), bodyMax: bytesMax)
+      guard response.status / 100 == 3,
+        let next = response.headers["Location"].flatMap({ WebAddress(url)?.resolve($0) })
+      else { return response }
+      url = next
+    }
+    throw HTTPClientError(.tooManyRedirects, "too many redirects")
+  }
+
   /// Asks only the source's own server, since a feed must not choose where the daemon connects.
   func reaches(_ discovery: Discovery) async -> Bool {
     guard let address, WebAddress(discovery.url)?.origin == address.origin,
-      let client = try? HTTPClient(options: .init(totalTimeout: .seconds(5)))
+      let client = try? HTTPClient()
     else { return false }
     defer { client.close() }
-    return (try? await client.send(.init("GET", discovery.url)))?.status ?? 500 < 400
+    return (try? await client.send(Self.request(discovery.url, within: .seconds(5))))?.status ?? 500 < 400
   }
 }
 

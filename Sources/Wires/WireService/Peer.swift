@@ -1,4 +1,5 @@
 import Crypto
+import Dialer
 import Gateway
 import HTTPClient
 import JSON
@@ -88,19 +89,19 @@ struct Attempt: Sendable {
     return String(decoding: bytes, as: UTF8.self)
   }
 
+  var scope: Dialer.Scope {
+    var scope = Dialer.Scope(spec.allowsLocal ? .node : .privateNetwork, beyond: "allowLocal: true")
+    scope.isInside = surroundings.node.isInside
+    return scope
+  }
+
   /// An address of the host that the wire may use. Plain connections go to this very address; with TLS they go to the
   /// name, for which the other side needs a certificate.
   func address(of host: String, port: UInt16) async throws -> SocketAddress {
-    let found = try await Resolver.addresses(of: host, port: port, by: .now + .seconds(10))
-    for address in found {
-      guard let ip = IPNetwork(address.host), ip.reach != .forbidden else {
-        throw APIError(.forbidden, "\(host) is a link-local, multicast or metadata address, which wires never use")
-      }
-      guard spec.allowsLocal || !(ip.isGuarded || surroundings.node.isInside(ip)) else {
-        throw APIError(.forbidden, "\(host) is the node itself or one of its cells, which needs allowLocal: true")
-      }
+    let found: [SocketAddress]
+    do { found = try await Dialer.shared.addresses(of: host, port: port, scope) } catch let refusal as Dialer.Refusal {
+      throw APIError(.forbidden, "\(host): \(refusal)")
     }
-    guard !found.isEmpty else { throw APIError(.unavailable, "\(host) has no address") }
     return found[number % found.count]
   }
 

@@ -1,4 +1,5 @@
 import Bytes
+import Dialer
 import HTTPClient
 import JSON
 import Model
@@ -18,9 +19,7 @@ struct WebPeer: Peer {
     self.target = target
     self.attempt = attempt
     let origin = target.origin
-    let address = try await attempt.address(of: origin.host, port: origin.port)
-    base = origin.isSecure ? "https://\(origin.authority)" : "http://\(address)"
-    if !origin.isSecure { headers.add("Host", origin.authority) }
+    base = (origin.isSecure ? "https://" : "http://") + origin.authority
     for (name, value) in target.headers { headers.add(name, value) }
     options.tls.authority = attempt.text("ca").map { .text($0) }
     if let token = attempt.text("token") {
@@ -31,6 +30,11 @@ struct WebPeer: Peer {
       headers.add(name, value)
     } else if let name = target.secret, options.tls.authority == nil {
       throw APIError(.failedPrecondition, "secret \(name) needs token, username and password, or header and value")
+    }
+    do {
+      try await Dialer.shared.confine(&options, to: origin.authority, isSecure: origin.isSecure, attempt.scope)
+    } catch {
+      throw APIError(error.kind == .invalidRequest ? .forbidden : .unavailable, error.message)
     }
   }
 

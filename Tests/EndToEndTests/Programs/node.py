@@ -184,6 +184,10 @@ class Node:
     def get(self, what):
         return json.loads(self.sh(f"aether get {what} -o json"))
 
+    def confined(self, role):
+        """The pids of the daemon's children with that role."""
+        return [int(pid) for pid in self.result(f"pgrep -x -P {self.daemon.pid} aether-{role}").stdout.split()]
+
     def groups(self):
         parent = "aether-" + hashlib.sha256(self.root.encode()).hexdigest()[:12]
         roots = glob.glob(f"/sys/fs/cgroup/{parent}") + glob.glob(f"/sys/fs/cgroup/*/{parent}")

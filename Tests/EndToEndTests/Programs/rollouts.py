@@ -160,7 +160,8 @@ def probes_configs_and_handles(node):
 
     # The machine's own address is not one of the cell's.
     address = [*(word for word in node.sh("hostname -I").split() if "." in word), "127.1.2.3"][0]
-    for target, expected in [(port, address), (proxied, f"127.0.0.1 {address}")]:
+    proxy = "127.0.0.1" if address.startswith("127.") else "192.0.0.6"
+    for target, expected in [(port, address), (proxied, f"{proxy} {address}")]:
         same(node.sh(f"curl -s --interface {address} 127.0.0.1:{target}/client"), expected)
 
     os.kill(status(node, "process shop/web")["pid"], signal.SIGSTOP)

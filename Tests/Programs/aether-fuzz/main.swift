@@ -1,10 +1,18 @@
 // Fuzz targets for libFuzzer; scripts/fuzz builds and runs them. Without $TARGET it prints their names.
+import Bytes
 import CoAP
+import Consensus
 import Containerfile
 import DataItems
 import Glibc
+import Identity
 import JSON
+import NodeProtocol
+import Protobuf
 import YAML
+
+@testable import DeviceProtocol
+@testable import Node
 
 struct Target: Sendable {
   /// Where the search starts.
@@ -23,7 +31,26 @@ func roundTrip(
   }
 }
 
+@Sendable func readNames(_ bytes: [UInt8]) {
+  if bytes.count >= 12 { _ = NameMessage.reply(to: bytes, NameQuestion(bytes), .refused, reason: "no") }
+  if let question = NameQuestion(bytes, isAnswer: true) { _ = NameMessage.addresses(bytes, question) }
+}
+
+/// Also as the body of a frame, since the search would not get past the checksum.
+@Sendable func readDeviceFrame(_ bytes: [UInt8]) {
+  _ = SessionFrame(bytes)?.refusal()
+  _ = BridgeLine.decode(bytes)
+  _ = try? Version1.decode(bytes)
+  for form in MessageForm.allCases { _ = try? form.encode(form.decode(bytes)) }
+  guard let kind = bytes.first.flatMap(SessionFrame.Kind.init) else { return }
+  let frame = SessionFrame(kind, connection: 1, body: Array(bytes.dropFirst()))
+  _ = frame.refusal()
+  _ = Claim(frame)
+}
+
 enum Targets {
+  private static let cluster = Cluster(id: ID(1, 2), sha256: { _, _ in Hash() }, verifies: { _, _ in true })
+
   static let all: [String: Target] = [
     "json": Target(sample: Array(#"{"a": [1, -2.5e3, "\u00e9\ud83d\ude00\n", true, null], "b": {}}"#.utf8)) { bytes in
       guard let written = try? JSON.parse(bytes).bytes() else { return }
@@ -38,6 +65,26 @@ enum Targets {
     "coap": Target(sample: [0x41, 0x02, 0, 1, 7, 0xB1, 0x61, 0xFF, 0x31]) { bytes in
       guard let written = CoAPMessage(bytes)?.bytes else { return }
       precondition(CoAPMessage(written)?.bytes == written)
+    },
+    "dns": Target(
+      sample: [
+        0, 1, 1, 0, 0, 1, 0, 1, 0, 0, 0, 0, 1, 0x61, 0, 0, 1, 0, 1, 0xC0, 12, 0, 1, 0, 1, 0, 0, 0, 9, 0, 4, 1, 2, 3, 4,
+      ], run: readNames),
+    "device": Target(sample: [0xAE, 1, 1, 1, 0, 12] + repeatElement(0, count: 12), run: readDeviceFrame),
+    "swarm": Target(sample: [1] + repeatElement(0, count: 400)) { bytes in
+      guard let message = Consensus.Message(bytes: bytes, in: cluster) else { return }
+      precondition(message.bytes == bytes)
+    },
+    "protobuf": Target(sample: [0x1A, 8, 0x0A, 6, 0x0A, 0, 0x12, 2, 0x61, 0x62]) { bytes in
+      guard let written = try? Link.Up(serialized: bytes).serialized() else { return }
+      precondition((try? Link.Up(serialized: written))?.serialized().count == written.count)
+    },
+    "token": Target(
+      sample: Array((#"{"alg":"EdDSA","kid":"k","typ":"JWT"}"# + "\n" + #"{"sub":"a","exp":1}"# + "\nx").utf8)
+    ) { bytes in
+      // Encoded here too, since the search would not get through Base64.
+      let encoded = bytes.split(separator: 10).map { Base64.encode($0, .url) }.joined(separator: ".")
+      for token in [encoded, String(decoding: bytes, as: UTF8.self)] { _ = try? CompactJWS(token).claims() }
     },
     "cbor": roundTrip([0xA1, 0x61, 0x61, 0x82, 1, 0xF5], read: { try CBOR.decode($0) }, write: { CBOR.encode($0) }),
     "msgpack": roundTrip(

@@ -11,7 +11,7 @@ interface Quota {
   limit?: number;
 }
 
-const isBytes = (name: string) => ["storage", "memory", "logs", "requestBytes", "volumes"].includes(name);
+const isBytes = (name: string) => ["storage", "memory", "logs", "requestBytes", "volumes", "disk"].includes(name);
 const amount = (name: string, value: number) =>
   isBytes(name) ? bytes(value) : number(name === "cpu" ? value / 1000 : value);
 const actingAs = (owner: string) => owner === session.owner ? client : new Client({ ...client.options, owner });

@@ -58,7 +58,7 @@ CellSpecDevicesItem = TypedDict("CellSpecDevicesItem", {"source": Required[str],
 CellSpecEmptyDirsItem = TypedDict("CellSpecEmptyDirsItem", {"name": Required[str], "medium": Literal["disk", "memory"], "size": str | int}, total=False)
 CellSpecServicesItemCheck = TypedDict("CellSpecServicesItemCheck", {"http": str, "grpc": str, "exec": list[str], "port": int, "interval": str | float, "timeout": str | float, "failures": int}, total=False)
 CellSpecServicesItem = TypedDict("CellSpecServicesItem", {"name": Required[str], "port": Required[int], "protocol": Literal["tcp", "udp"], "check": CellSpecServicesItemCheck}, total=False)
-CellSpecPortsItem = TypedDict("CellSpecPortsItem", {"protocol": Literal["tcp", "udp", "http"], "clientAddress": Literal["hidden", "keep", "proxyProtocol"], "direct": bool, "port": Required[int], "hostPort": Required[int], "hostAddress": str}, total=False)
+CellSpecPortsItem = TypedDict("CellSpecPortsItem", {"protocol": Literal["tcp", "udp", "http"], "clientAddress": Literal["hidden", "keep", "proxyProtocol"], "loopback": bool, "direct": bool, "port": Required[int], "hostPort": Required[int], "hostAddress": str}, total=False)
 CellSpecNetworkOthersItem = TypedDict("CellSpecNetworkOthersItem", {"name": Required[str], "aliases": list[str], "address": str, "address6": str}, total=False)
 CellSpecNetworkBandwidth = TypedDict("CellSpecNetworkBandwidth", {"ingress": str | int, "egress": str | int}, total=False)
 CellSpecNetworkEgressItem = TypedDict("CellSpecNetworkEgressItem", {"to": Required[str], "ports": list[int | str], "protocol": Literal["tcp", "udp"]}, total=False)
@@ -90,7 +90,7 @@ MachineSpecKernel = TypedDict("MachineSpecKernel", {"path": Required[str], "init
 MachineSpecProcess = TypedDict("MachineSpecProcess", {"command": list[str], "args": list[str], "environment": dict[str, str], "directory": str, "user": int | str, "tty": bool}, total=False)
 MachineSpecStop = TypedDict("MachineSpecStop", {"gracePeriod": str | float}, total=False)
 MachineSpecDisksItem = TypedDict("MachineSpecDisksItem", {"source": Required[str], "target": str, "format": Literal["ext4", "xfs", "vfat"], "mode": Literal["readOnly", "readWrite"]}, total=False)
-MachineSpecPortsItem = TypedDict("MachineSpecPortsItem", {"protocol": Literal["tcp", "udp"], "port": Required[int], "hostPort": Required[int], "hostAddress": str}, total=False)
+MachineSpecPortsItem = TypedDict("MachineSpecPortsItem", {"protocol": Literal["tcp", "udp"], "port": Required[int], "loopback": bool, "hostPort": Required[int], "hostAddress": str}, total=False)
 MachineSpecNetwork = TypedDict("MachineSpecNetwork", {"name": str, "aliases": list[str], "address": str, "address6": str, "hosts": dict[str, str], "bandwidth": CellSpecNetworkBandwidth, "egress": Literal["none", "all"] | list[CellSpecNetworkEgressItem]}, total=False)
 MachineSpec = TypedDict("MachineSpec", {"image": str, "pull": Literal["missing", "always", "never"], "from": str, "kernel": MachineSpecKernel, "memory": str | int, "cpus": int, "disk": str | int, "driver": Literal["qemu", "firecracker", "cloud-hypervisor"], "state": Literal["running", "paused", "hibernated", "stopped"], "process": MachineSpecProcess, "stop": MachineSpecStop, "autoRemove": bool, "mounts": list[CellSpecMountsItem | CellSpecMountsItemFieldsFieldsFieldsFieldsFields], "disks": list[MachineSpecDisksItem], "ports": list[MachineSpecPortsItem], "network": MachineSpecNetwork}, total=False)
 NetworkSpecPolicyRulesItemFrom = TypedDict("NetworkSpecPolicyRulesItemFrom", {"owner": str, "network": str, "names": list[str], "labels": dict[str, str]}, total=False)
@@ -310,6 +310,8 @@ StatsListItemsItem = TypedDict("StatsListItemsItem", {"kind": Required[str], "na
 StatsList = TypedDict("StatsList", {"items": Required[list[StatsListItemsItem]]}, total=False)
 Quota = TypedDict("Quota", {"used": int, "limit": int}, total=False)
 Quotas = TypedDict("Quotas", {"owner": Required[str], "quotas": Required[dict[str, Quota]]}, total=False)
+OpenConnectionsItemsItem = TypedDict("OpenConnectionsItemsItem", {"id": Required[str], "user": Required[str], "owner": Required[str], "method": Required[str], "path": Required[str], "address": Required[str], "startedAt": Required[str]}, total=False)
+OpenConnections = TypedDict("OpenConnections", {"items": Required[list[OpenConnectionsItemsItem]]}, total=False)
 EventListItemsItem = TypedDict("EventListItemsItem", {"time": Required[str], "warning": Required[bool], "reason": Required[str], "message": Required[str]}, total=False)
 EventList = TypedDict("EventList", {"items": Required[list[EventListItemsItem]]}, total=False)
 LogEntry = TypedDict("LogEntry", {"time": Required[str], "stream": Required[Literal["stdout", "stderr"]], "line": Required[str]}, total=False)
@@ -617,6 +619,10 @@ class Typed(Untyped):
     def call(self, operation: Literal["GET /v1/users"], /, *, headers: Headers = ...) -> UserList: ...
     @overload
     def call(self, operation: Literal["POST /v1/users"], /, *, json: NewUser, headers: Headers = ...) -> User: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/connections"], /, *, headers: Headers = ...) -> OpenConnections: ...
+    @overload
+    def call(self, operation: Literal["DELETE /v1/connections/{id}"], /, *, id: str | int, headers: Headers = ...) -> None: ...
     @overload
     def call(self, operation: Literal["PUT /v1/users/{name}"], /, *, name: str | int, json: UserRoles, headers: Headers = ...) -> User: ...
     @overload

@@ -110,8 +110,8 @@ extension Agent {
   // MARK: Tokens
 
   /// Like the URLs of its ports, they end with `aether agent ports --revoke`. Each begins with the sandbox's id.
-  func token(_ token: Token) -> String? {
-    record.portKey.isEmpty ? nil : PortTicket.sign("\(key.name)-\(token)", key: record.portKey)
+  func token(_ token: Token, tenure: String?) -> String? {
+    record.portKey.isEmpty ? nil : PortTicket.sign("\(key.name)-\(token)", tenure: tenure, key: record.portKey)
   }
 
   // MARK: Metrics

@@ -82,7 +82,7 @@ struct E2BAPI: Sendable {
     async throws -> HTTPResponse?
   {
     if context[E2BTraffic.self] == nil, let traffic = await E2BTraffic(request, from: context.peer, fleet) {
-      return try await traffic.dispatch(fleet.gateway().router, from: context.peer)
+      return try await traffic.dispatch(fleet.gateway().router, from: context)
     }
     guard request.path.hasPrefix(prefix) else { return nil }
     var request = request

@@ -102,7 +102,7 @@ extension E2BAPI {
     let isSandbox = await agent.resource.spec["e2b"] != nil
     if timeout != nil || !isSandbox { try await agent.untilReady() }
     if let timeout { try await agent.run(for: timeout, shortens: true) }
-    return isSandbox ? try await handle(of: agent, request) : [:]
+    return isSandbox ? try await handle(of: agent, request, context) : [:]
   }
 
   /// The node's side of that. The gateway has created the agent, since it has the quotas.
@@ -139,12 +139,13 @@ extension E2BAPI {
   }
 
   /// What a client needs to use a sandbox.
-  private func handle(of agent: Agent, _ request: HTTPRequest) async throws -> JSON {
+  private func handle(of agent: Agent, _ request: HTTPRequest, _ context: HTTPContext) async throws -> JSON {
+    let tenure = try gateway.tenure(of: context.caller())
     try await agent.makePortKey()
     guard let sandbox = await agent.sandbox else { throw Self.missing(agent.key.name) }
     return sandbox.identity.with([
-      "domain": domain(request), "envdAccessToken": await agent.token(.envd).map(JSON.string),
-      "trafficAccessToken": await agent.token(.traffic).map(JSON.string),
+      "domain": domain(request), "envdAccessToken": await agent.token(.envd, tenure: tenure).map(JSON.string),
+      "trafficAccessToken": await agent.token(.traffic, tenure: tenure).map(JSON.string),
     ])
   }
 
@@ -200,7 +201,7 @@ extension E2BAPI {
     let wasPaused = try await agent.run(
       for: seconds ?? E2BSandbox.defaultTimeout, shortens: false, resumes: true, reboots: keepsMemory == false)
     try await agent.lease(for: .request, on: context.peer.loop).release()
-    return .json(try await handle(of: agent, request), status: wasPaused ? .created : .ok)
+    return .json(try await handle(of: agent, request, context), status: wasPaused ? .created : .ok)
   }
 
   // MARK: Forks and the network

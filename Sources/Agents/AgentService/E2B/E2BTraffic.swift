@@ -26,6 +26,8 @@ struct E2BTraffic: HTTPContextKey, Sendable {
   }
 
   fileprivate static let trafficHeader = "e2b-traffic-access-token"
+  /// In which the leader tells a node whose tokens may have signed a URL.
+  fileprivate static let tenuresHeader = "aether-tenures"
   private static let envdPrefix = "/e2b/envd"
 
   /// With the path that the sandbox gets.
@@ -69,6 +71,8 @@ struct E2BTraffic: HTTPContextKey, Sendable {
   }
 
   var isForRuntime: Bool { port == E2BSandbox.envdPort }
+  private var header: String { isForRuntime ? "x-access-token" : Self.trafficHeader }
+  private var tenure: String? { request.headers[header].flatMap(PortTicket.tenure) }
 
   /// - Parameter isPeerTrusted: public ports are for it. Ids are no secrets, so a daemon that nobody has given a domain
   ///   keeps them to its own machine.
@@ -77,16 +81,17 @@ struct E2BTraffic: HTTPContextKey, Sendable {
       return .refused(.badGateway, E2BAPI.missing(id).message)
     }
     if !isForRuntime, isPeerTrusted, sandbox.json["network"]?["allowPublicTraffic"] == true { return .admitted(agent) }
-    let header = isForRuntime ? "x-access-token" : Self.trafficHeader
-    guard let token = await agent.token(isForRuntime ? .envd : .traffic),
+    guard let token = await agent.token(isForRuntime ? .envd : .traffic, tenure: tenure),
       constantTimeEqual(token.utf8, (request.headers[header] ?? "").utf8)
     else { return .refused(isForRuntime ? .unauthorized : .forbidden, "\(header) is missing or not the sandbox's") }
     return .admitted(agent)
   }
 
   /// Calls of the runtime count as requests of the owner; a server's visitors are not limited, as with its other URLs.
-  func dispatch(_ router: Router, from peer: HTTPPeer) async throws -> HTTPResponse {
-    var (context, path) = (HTTPContext(peer: peer), "/e2b/traffic/")
+  func dispatch(_ router: Router, from origin: HTTPContext) async throws -> HTTPResponse {
+    var (context, path) = (HTTPContext(peer: origin.peer), "/e2b/traffic/")
+    context[RelayMark.self] = origin[RelayMark.self]
+    context[TenureKey.self] = tenure
     (context[Self.self], context[Admission.self]) = (self, .stranger)
     if case .admitted(let agent) = verdict {
       let owner = Caller(user: agent.key.owner, expiresAt: .now() + .seconds(E2BSandbox.timeouts.upperBound))
@@ -103,7 +108,9 @@ struct E2BTraffic: HTTPContextKey, Sendable {
   }
 
   /// The agent whose token has signed the URL.
-  fileprivate func signer(_ fleet: AgentFleet) async -> Verdict {
+  ///
+  /// - Parameter tenures: of those who may have a token for the sandboxes of an owner.
+  fileprivate func signer(_ fleet: AgentFleet, tenures: (String) -> [String]) async -> Verdict {
     let (path, user) = (request.query("path").first ?? "", request.query("username").first ?? "")
     let expiry = request.query("signature_expiration").first
     // A + that was not encoded has been read as a space.
@@ -112,11 +119,18 @@ struct E2BTraffic: HTTPContextKey, Sendable {
     let candidates = fleet.index.withLock {
       id.isEmpty ? Array($0.byE2BID.values) : [$0.byE2BID[id]].compactMap(\.self)
     }
+    var known: [ExactString: [String?]] = [:]
     for agent in candidates where !signature.isEmpty && [.get, .head, .post].contains(request.method) {
-      guard let token = await agent.token(.envd) else { continue }
-      let claim = ([path, operation, user, token] + [expiry].compactMap(\.self)).joined(separator: ":")
-      let expected = "v1_" + Base64.encode(Digest.sha256(claim.utf8)).prefix { $0 != "=" }
-      guard constantTimeEqual(expected.utf8, signature.utf8) else { continue }
+      let owner = ExactString(agent.key.owner)
+      known[owner] = known[owner] ?? [nil] + tenures(owner.text)
+      var isSigned = false
+      for tenure in known[owner] ?? [] where !isSigned {
+        guard let token = await agent.token(.envd, tenure: tenure) else { break }
+        let claim = ([path, operation, user, token] + [expiry].compactMap(\.self)).joined(separator: ":")
+        let expected = "v1_" + Base64.encode(Digest.sha256(claim.utf8)).prefix { $0 != "=" }
+        isSigned = constantTimeEqual(expected.utf8, signature.utf8)
+      }
+      guard isSigned else { continue }
       guard expiry.map({ Int64($0) ?? 0 >= Timestamp.now().milliseconds / 1000 }) != false else {
         return .refused(.unauthorized, "signature is already expired")
       }
@@ -139,7 +153,10 @@ extension E2BAPI {
     }
     var (verdict, head) = (traffic.verdict, traffic.request.head)
     if case .signed = verdict {
-      verdict = await traffic.signer(fleet)
+      let told = gateway.isVouchedFor(context) ? head.headers[E2BTraffic.tenuresHeader] : nil
+      verdict = await traffic.signer(fleet) {
+        told?.split(separator: ",").map(String.init) ?? gateway.tenures(reaching: $0)
+      }
       // Exactly what has been signed.
       head.query = ["path", "username"].compactMap { name in
         traffic.request.query(name).first.map { "\(name)=\(PercentCoding.encode($0))" }
@@ -178,6 +195,9 @@ extension E2BAPI {
   {
     var (request, owner) = (request, sandbox.metadata.owner)
     Self.removeCredentials(from: &request.head.headers)
+    if request.headers["x-access-token"] == nil {
+      request.head.headers.set(E2BTraffic.tenuresHeader, gateway.tenures(reaching: owner).joined(separator: ","))
+    }
     if gateway.hasApprovals(owner) {
       // The node has no approvers, and strangers must not make them vote.
       let headers: HTTPHeaders = [
@@ -196,7 +216,7 @@ extension E2BAPI {
   }
 
   private static func removeCredentials(from headers: inout HTTPHeaders) {
-    for name in ["x-api-key", "cookie", "aether-proof"] { headers.remove(name) }
+    for name in ["x-api-key", "cookie", "aether-proof", E2BTraffic.tenuresHeader] { headers.remove(name) }
     // It names a user of the sandbox; any other is a credential for the daemon.
     if headers["authorization"]?.hasPrefix("Basic ") == false { headers.remove("authorization") }
   }

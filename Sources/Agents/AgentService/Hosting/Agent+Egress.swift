@@ -66,6 +66,8 @@ extension Agent: EgressDelegate {
     return value
   }
 
+  nonisolated var owner: String { key.owner }
+  nonisolated var authoritiesFile: String { fleet.settings.authorities }
   nonisolated func clientTLS() throws -> TLSContext { try fleet.clientTLS() }
 
   nonisolated func note(_ call: String, isRefused: Bool) {

@@ -1,4 +1,5 @@
 import Control
+import Egress
 import Gateway
 import HTTPServer
 import Images
@@ -225,11 +226,7 @@ final class AgentFleet: Driver {
 
   func clientTLS() throws -> TLSContext {
     try tls.withLock { kept in
-      var configuration = TLSConfiguration()
-      (configuration.trustRoots, configuration.minimumVersion, configuration.alpn) = (
-        .file(settings.authorities), .tls12, ["http/1.1"]
-      )
-      let context = try kept ?? TLSContext(client: configuration)
+      let context = try kept ?? TLSContext(client: .ofEgress(trusting: .file(settings.authorities)))
       kept = context
       _ = try context.reloadIfChanged()
       return context

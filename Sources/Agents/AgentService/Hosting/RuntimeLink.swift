@@ -32,13 +32,19 @@ struct RuntimeLink {
   var remote: RemoteNetwork?
   /// For ::1, which only cells can be reached at.
   var usesIPv6 = false
+  /// For visitors of a server, who must not come from loopback.
+  var isProxy = false
 
   private func options(_ port: UInt16) -> ConnectOptions {
     var options = ConnectOptions()
     options.timeout = .seconds(30)
     options.openSocket = { () async throws(NetError) in
       if let remote { return try await remote.openSocket(port: port) }
-      guard let socket = try? await node.openSocket(cell: sandbox, family: usesIPv6 ? AF_INET6 : AF_INET) else {
+      let family = usesIPv6 ? AF_INET6 : AF_INET
+      guard
+        let socket = try? await isProxy
+          ? node.openProxySocket(cell: sandbox, family: family) : node.openSocket(cell: sandbox, family: family)
+      else {
         throw .system(call: "socket", errno: ENETDOWN)
       }
       setsockopt(socket, Int32(IPPROTO_TCP), TCP_NODELAY, [Int32(1)], 4)
@@ -72,7 +78,8 @@ struct RuntimeLink {
   func connect(toLocalhost port: UInt16) async throws -> ByteStream {
     do { return try await connect(port: port) } catch {
       guard remote == nil,
-        let stream = try? await Self(sandbox: sandbox, node: node, loop: loop, usesIPv6: true).connect(port: port)
+        let stream = try? await Self(sandbox: sandbox, node: node, loop: loop, usesIPv6: true, isProxy: isProxy)
+          .connect(port: port)
       else { throw error }
       return stream
     }

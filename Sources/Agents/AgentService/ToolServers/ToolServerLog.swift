@@ -74,6 +74,8 @@ extension ToolServerLog: EgressDelegate {
     return value
   }
 
+  var owner: String { agent.owner }
+  var authoritiesFile: String { agent.authoritiesFile }
   func clientTLS() throws -> TLSContext { try agent.clientTLS() }
 
   func note(_ call: String, isRefused: Bool) { agent.note("server \(name): \(hide(call))", isRefused: isRefused) }

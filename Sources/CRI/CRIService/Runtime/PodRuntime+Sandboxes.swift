@@ -1,3 +1,4 @@
+import Dialer
 import GRPC
 import JSON
 import Logging

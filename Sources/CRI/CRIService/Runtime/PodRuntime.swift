@@ -1,5 +1,6 @@
 import Bytes
 import Crypto
+import Dialer
 import GRPC
 import Gateway
 import Images

@@ -14,6 +14,12 @@ extension CellService: DataOwner, BackupParticipant {
     return ["layer": folder.path]
   }
 
+  public func temporaryFiles(of resource: Resource) -> [String] {
+    let uid = resource.metadata.uid
+    let layer = LayerFolder(ofCell: uid, state: state)
+    return ["\(state)/node/cells/\(uid)/emptyDirs"] + (layer.isKept ? [] : [layer.path])
+  }
+
   public func copy(of resource: Resource) -> Resource { resource.bareCell }
   /// Adopting it does that.
   public func reassign(_ folder: String, to resource: Resource) {}

@@ -42,6 +42,11 @@ final class WritableLayers: Sendable {
   /// - Returns: the image below the files that it has from before; `nil`: it has none.
   func reopen(_ cell: CellConfiguration, _ spec: CellSpec) async throws -> StoredImage? {
     try await exclusively(cell.id) {
+      if !folder(cell.id).isKept, Files.exists(folder(cell.id).path),
+        let stored = try await store.find(ResourceKey(owner: cell.owner, kind: "Cell", name: cell.name))
+      {
+        try await recover(stored)
+      }
       guard let record = try folder(cell.id).read() else { return nil }
       let isAdopted = record.cell.metadata.name != cell.name
       guard isAdopted || [spec.fingerprint.text, spec.earlierFingerprint?.text].contains(record.fingerprint) else {
@@ -63,19 +68,42 @@ final class WritableLayers: Sendable {
   }
 
   /// Makes the files of a cell that exists on the node outlast it.
-  func keep(_ cell: CellConfiguration) async {
+  func keep(_ cell: CellConfiguration) async throws {
     guard cell.root.isImage, case .overlay(upper: .some) = cell.root.mode,
       let fingerprint = cell.labels[CellDriver.Label.fingerprint], let image = images.heldImage(of: cell.id)
     else { return }
-    await attempt("the files of cell \(cell.name) will not outlast a reboot") {
-      let earlier = try folder(cell.id).read()
-      guard earlier?.fingerprint != fingerprint || earlier?.cell.metadata.name != cell.name,
-        var resource = try await store.find(ResourceKey(owner: cell.owner, kind: "Cell", name: cell.name)),
-        resource.metadata.uid == cell.id, resource.spec["autoRemove"] != true
-      else { return }
-      resource.status = [:]
-      try await write(LayerFolder.Record(cell: resource, image: image, fingerprint: fingerprint), to: folder(cell.id))
+    let earlier = try folder(cell.id).read()
+    guard earlier?.fingerprint != fingerprint || earlier?.cell.metadata.name != cell.name,
+      var resource = try await store.find(ResourceKey(owner: cell.owner, kind: "Cell", name: cell.name)),
+      resource.metadata.uid == cell.id, resource.spec["autoRemove"] != true
+    else { return }
+    resource.status = [:]
+    try await write(LayerFolder.Record(cell: resource, image: image, fingerprint: fingerprint), to: folder(cell.id))
+  }
+
+  /// At the start, for layers without a record: those of earlier versions, and those that have lost it.
+  func record(running: [CellConfiguration], declared: [Resource]) async {
+    for cell in running {
+      await attempt("the files of cell \(cell.name) will not outlast a reboot") { try await keep(cell) }
     }
+    for cell in declared {
+      await attempt("cannot record the files of cell \(cell.metadata.name)") { try await recover(cell) }
+    }
+  }
+
+  private func recover(_ cell: Resource) async throws {
+    let folder = folder(cell.metadata.uid)
+    guard !folder.isKept, Files.exists(folder.path), try !Files.names(in: folder.path).isEmpty,
+      let image = images.heldImage(of: cell.metadata.uid), cell.spec["autoRemove"] != true
+    else { return }
+    let spec = try CellSpec(cell.spec)
+    var record = LayerFolder.Record(cell: cell, image: image, fingerprint: "")
+    record.cell.status = [:]
+    // Otherwise they may be from another specification, and go to the trash.
+    if case .image(let name, _) = spec.root, (try? images.image(name, owner: cell.metadata.owner))?.digest == image {
+      record.fingerprint = spec.fingerprint.text
+    }
+    try await write(record, to: folder)
   }
 
   private func write(_ record: LayerFolder.Record, to folder: LayerFolder) async throws {

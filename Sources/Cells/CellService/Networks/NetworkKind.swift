@@ -1,4 +1,5 @@
 import Control
+import Dialer
 import JSON
 import Model
 import Node

@@ -1,4 +1,5 @@
 import Control
+import Dialer
 import Gateway
 import HTTPServer
 import JSON

@@ -10,13 +10,10 @@ import Store
 import Synchronization
 import Tunnels
 
-/// Marks a request that another daemon has sent, which is not sent on to the leader.
-enum RelayMark: HTTPContextKey { typealias Value = Bool }
-
 /// The side of the node that has the work, and of the leader towards followers.
 extension Forwarding {
   /// As often as the gateway checks the callers of long responses.
-  private static let admissionInterval = Duration.seconds(15)
+  private static let admissionInterval = Duration.seconds(2)
 
   func answer(_ request: RelayedRequest, of peer: Peer, on stream: any Tunnel) async throws {
     try requireControlPlane(peer)

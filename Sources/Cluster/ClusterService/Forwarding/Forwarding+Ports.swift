@@ -1,4 +1,5 @@
 import ClusterAPI
+import Confinement
 import JSON
 import Model
 import Net
@@ -23,16 +24,14 @@ extension Forwarding {
     return Set(answers.flatMap(\.1) + represented.map(\.metadata.uid))
   }
 
-  func connect(
-    toPort port: UInt16, of cell: Resource, on loop: EventLoop,
-    makeHandler: @escaping @Sendable (Connection) -> any ConnectionHandler
-  ) async throws {
+  func connect(toPort port: UInt16, of cell: Resource, on loop: EventLoop) async throws -> Int32 {
+    let ends = try Descriptor.pair()
     guard let stream = try await atMost(Self.connectTimeout, { try await self.stream(toPort: port, of: cell) }) else {
       throw NetError.connectTimeout
     }
-    let far = ByteStream(on: loop)
-    _ = try await loop.run { try Connection.pair(on: loop, near: makeHandler, far: far.handler(of:)) }
+    let far = try await ByteStream(adopting: ends.1.duplicate(), on: loop)
     Task(executorPreference: loop) { await far.carry(over: stream, isClient: true) }
+    return ends.0.duplicate()
   }
 
   private func stream(toPort port: UInt16, of cell: Resource) async throws -> any Tunnel {
@@ -52,7 +51,7 @@ extension Forwarding {
     else { throw APIError(.unavailable, "the cell takes no clients") }
     defer { withExtendedLifetime(client) {} }
     let target = try await TCPStream(toLoopbackPort: port, on: serving().group.next()) {
-      try await runtime.openSocket(cell: client.cell, family: $0)
+      try await runtime.openProxySocket(cell: client.cell, family: $0)
     }
     defer { target.bytes.close() }
     try await stream.write([10])

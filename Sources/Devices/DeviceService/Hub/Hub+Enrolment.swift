@@ -30,7 +30,7 @@ extension Hub {
 
   func usableTokens(of owner: String) -> [JSON] {
     let now = Timestamp.now()
-    return tokens.values.filter { $0.terms.owner.isExactly(owner) && $0.problem(at: now) == nil }
+    return tokens.values.filter { $0.terms.owner.isExactly(owner) && $0.problem(at: now, gateway?.access) == nil }
       .filter { $0.terms.uid.map { entries[$0] != nil } ?? true }
       .sorted { ($0.terms.createdAt, $0.terms.id) < ($1.terms.createdAt, $1.terms.id) }.map(\.json)
   }
@@ -72,7 +72,7 @@ extension Hub {
 
   /// Whether a token waits for exactly this device.
   func isReserved(_ device: Entry) -> Bool {
-    tokens.values.contains { $0.terms.uid == device.uid && $0.problem(at: .now()) == nil }
+    tokens.values.contains { $0.terms.uid == device.uid && $0.problem(at: .now(), gateway?.access) == nil }
   }
 
   // MARK: Devices
@@ -106,7 +106,7 @@ extension Hub {
     let key = DeviceKind.key(first, of: terms.owner)
     await acquire(.name(key))
     defer { release(.name(key)) }
-    if let problem = token.problem(at: .now()) { throw APIError(.forbidden, problem) }
+    if let problem = token.problem(at: .now(), gateway?.access) { throw APIError(.forbidden, problem) }
 
     let claimed = token.claims.sorted { $0.value < $1.value }.compactMap { entries[$0.key] }
     if let device = claimed.first(where: { $0.credential?.claimant == instance }) {

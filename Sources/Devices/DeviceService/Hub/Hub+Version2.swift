@@ -59,7 +59,7 @@ extension Hub {
     var problem: String?
     if let id = EnrolmentToken.id(inKeyID: keyID) {
       peer.token = tokens[String(decoding: id, as: UTF8.self)].flatMap { tries([$0.terms.key]) ? $0 : nil }
-      problem = peer.token.map { $0.problem(at: .now()) } ?? "its token is unknown, revoked or used up"
+      problem = peer.token.map { $0.problem(at: .now(), gateway?.access) } ?? "its token is unknown, revoked or used up"
     } else {
       peer.device = named[String(decoding: keyID, as: UTF8.self)]?.first { tries($0.credential?.keys ?? []) }
       problem = peer.device.map { $0.spec.isDisabled ? "it is disabled" : nil } ?? "its key is not that of a device"

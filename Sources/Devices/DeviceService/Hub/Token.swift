@@ -1,5 +1,6 @@
 import Bytes
 import Control
+import Gateway
 import JSON
 import Model
 
@@ -12,6 +13,8 @@ struct TokenTerms: Sendable {
   /// The one device that it is for.
   let name: String?
   var uid: WorkloadID?
+  /// Of the user who made it.
+  var tenure: String?
   let prefix: String
   let labels: [String: String]
   let uses: Int
@@ -58,7 +61,10 @@ struct TokenTerms: Sendable {
   }
 
   var stored: JSON {
-    json(used: released).with(["key": .string(Hex.encode(key)), "owner": .string(owner), "uid": uid.map(JSON.string)])
+    json(used: released).with([
+      "key": .string(Hex.encode(key)), "owner": .string(owner), "uid": uid.map(JSON.string),
+      "tenure": tenure.map(JSON.string),
+    ])
   }
 
   init?(stored: JSON) {
@@ -68,6 +74,7 @@ struct TokenTerms: Sendable {
     (self.key, self.createdAt, self.expiresAt) = (key, createdAt, expiresAt)
     (id, owner, prefix) = (stored["id"].text, stored["owner"].text, stored["prefix"].text)
     (name, uid) = (stored["name"]?.stringValue, stored["uid"]?.stringValue)
+    tenure = stored["tenure"]?.stringValue
     (uses, released) = (Int(stored["uses"].whole), Int(stored["used"].whole))
     labels = (stored["labels"]?.objectValue?.members ?? []).reduce(into: [:]) { $0[$1.name] = $1.value.stringValue }
   }
@@ -93,8 +100,9 @@ final class Token: @unchecked Sendable {
   var isUsedUp: Bool { used >= terms.uses }
   var json: JSON { terms.json(used: used) }
 
-  func problem(at now: Timestamp) -> String? {
-    terms.expiresAt <= now
+  func problem(at now: Timestamp, _ access: Access?) -> String? {
+    if access?.lasts(terms.tenure) == false { return "its token has ended with the rights of the user who made it" }
+    return terms.expiresAt <= now
       ? "its token has expired" : isUsedUp && claims.isEmpty && beginning == 0 ? "its token is used up" : nil
   }
 }

@@ -102,7 +102,7 @@ struct DDIRoutes: Sendable {
     let refusal = APIError(
       .unauthenticated, "the token is missing, or not valid for this target", field: "Authorization",
       accepted: "TargetToken TOKEN, GatewayToken TOKEN")
-    guard words.count == 2, let grant = targets.grant(of: words[1]),
+    guard words.count == 2, let grant = targets.grant(of: words[1]), gateway.access.lasts(grant.tenure),
       words[0].lowercased() == (grant.device == nil ? "gatewaytoken" : "targettoken"),
       grant.device.map({ $0.name == name }) ?? true
     else { throw refusal }

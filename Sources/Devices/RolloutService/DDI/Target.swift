@@ -111,6 +111,8 @@ struct Grant: Sendable {
   /// For the devices that a gateway creates.
   var labels: [String: String] = [:]
   var createdAt = Timestamp.now()
+  /// Of the user who made the token of a gateway. That of a device is the device's own.
+  var tenure: String?
 
   static func digest(of token: some StringProtocol) -> String { Hex.encode(Digest.sha256(Array(token.utf8))) }
 

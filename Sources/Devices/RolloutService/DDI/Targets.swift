@@ -44,7 +44,8 @@ final class Targets: Sendable {
     for (digest, json) in try await records.all(.token) {
       let grant = Grant(
         digest: digest, owner: json["owner"].text, device: json["uid"]?.stringValue.map { (json["device"].text, $0) },
-        labels: json["labels"].texts, createdAt: Timestamp(json["createdAt"].text) ?? .now())
+        labels: json["labels"].texts, createdAt: Timestamp(json["createdAt"].text) ?? .now(),
+        tenure: json["tenure"]?.stringValue)
       if let device = grant.device {
         guard state.targets[.device(device.name, of: grant.owner)]?.uid == device.uid else {
           try await records.remove(.token, digest)
@@ -169,7 +170,10 @@ final class Targets: Sendable {
 
   /// A device's previous token ends.
   func add(_ grant: Grant) async throws(StoreError) {
-    let record = grant.json.with(["owner": .string(grant.owner), "uid": grant.device.map { .string($0.uid) }])
+    let record = grant.json.with([
+      "owner": .string(grant.owner), "uid": grant.device.map { .string($0.uid) },
+      "tenure": grant.tenure.map(JSON.string),
+    ])
     if let previous = state.withLock({ state in grant.device.flatMap { state.tokens[$0.uid] } }) {
       try await revoke(previous)
     }

@@ -56,7 +56,8 @@ extension Resource {
     try fields["namespaces"].allow(
       "user", only: ["mount": true, "pid": true, "network": true, "ipc": true, "uts": true, "cgroup": true])
     for port in fields["ports"].items {
-      try port.allow("port", "hostPort", "hostAddress", "protocol", "direct", only: ["clientAddress": "hidden"])
+      try port.allow(
+        "port", "hostPort", "hostAddress", "protocol", "direct", only: ["clientAddress": "hidden", "loopback": false])
     }
     for mount in fields["mounts"].items {
       if mount.json?["source"] != nil {

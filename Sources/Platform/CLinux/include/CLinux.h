@@ -54,6 +54,21 @@ int clinux_tell_destinations(int fd, int family);  // must be called before the 
 ssize_t clinux_receive_datagram(int fd, void *bytes, size_t count, struct clinux_way *way);
 int clinux_send_datagram(int fd, const void *bytes, size_t count, const struct clinux_way *way);  // replies to `way`
 
+// Inside every cell: where clients arrive who must not reach loopback, and where those come from whose own address cannot be
+// shown. RFC 7335 reserves 192.0.0.0/29 for translation inside a host.
+#define CLINUX_ENTRY "192.0.0.5"
+#define CLINUX_ENTRY_6 "fd61:6574:6865:72ff::5"
+#define CLINUX_STAND_IN "192.0.0.6"
+#define CLINUX_STAND_IN_6 "fd61:6574:6865:72ff::6"
+// The source ports of UDP clients from outside; Linux itself does not choose these.
+#define CLINUX_FLOW_PORT_FIRST 63000
+#define CLINUX_FLOW_PORTS 2048
+// `netlink` is a socket of rtnetlink(7) in that network; `tap` is the link to the guest in a jail, else 0. All can be repeated.
+int clinux_open_entry(int netlink, uint32_t tap);
+int clinux_open_entry_for_datagrams(int netlink, uint16_t port);
+int clinux_open_entry_in_guest(int netlink, uint32_t link, const char *jail, const char *jail6);
+int clinux_bind_stand_in(int fd, int family);
+
 // Creates a socket in the network namespace of descriptor `network`; -1: the caller's namespace.
 int clinux_socket_in(int network, int family, int type, int protocol);  // close-on-exec
 // Creates a tap device that lasts as long as the namespace.
@@ -84,6 +99,7 @@ int clinux_pipe(int *ends);
 // Keeps cgroup migrations fast while the descriptor is open: a separate named v1 hierarchy, which is not mounted
 // anywhere, with favordynmods (which applies globally).
 int clinux_favor_dynamic_groups(const char *name);
+uid_t clinux_file_user(void);  // who owns new files; a confined child has another user for all else
 uint64_t clinux_effective_capabilities(void);
 int clinux_terminal_size(int fd, unsigned short rows, unsigned short columns);
 

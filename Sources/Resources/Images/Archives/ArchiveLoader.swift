@@ -2,20 +2,6 @@ import Archive
 import Bytes
 import System
 
-/// What an archive contained. The layers lie in a temporary folder until the store takes them.
-struct LoadedArchive: Sendable {
-  struct Layer: Sendable {
-    var contents: LayerContents
-    /// `nil`: the owner has the layer already.
-    var folder: String?
-  }
-
-  /// Empty for a root file system.
-  var images: [ImageLayout.Image] = []
-  /// By digest of the uncompressed contents; of a root file system the only one.
-  var layers: [String: Layer] = [:]
-}
-
 /// Reads an archive of images, or a root file system, in one pass and with little memory.
 ///
 /// Which files are layers is known only at the end, since the manifest often comes last. So each file that is not a document
@@ -25,7 +11,7 @@ struct ArchiveLoader {
   private static let filesMax = 20_000
 
   private let archive: TarReader
-  private let folder: String
+  private let place: LayerPlace
   private let isKnown: @Sendable (String) -> Bool
   private var documents: [TreePath: [UInt8]] = [:]
   private var documentBytes = 0
@@ -41,10 +27,10 @@ struct ArchiveLoader {
   }
 
   /// - Parameters:
-  ///   - folder: an empty one for the layers, which the caller deletes.
+  ///   - place: for all its layers.
   ///   - isKnown: whether the owner has a layer, by the digits of its digest.
   static func load(
-    _ content: ContentReader, into folder: String, isKnown: @escaping @Sendable (String) -> Bool
+    _ content: ContentReader, into place: LayerPlace, isKnown: @escaping @Sendable (String) -> Bool
   ) throws(ImageError) -> LoadedArchive {
     let archive = try LayerWriter.reading { () throws(TarError) in try TarReader { content.next() } }
     var first: [TarEntry] = []
@@ -53,20 +39,20 @@ struct ArchiveLoader {
       guard let path = TreePath(entry.name), !path.isTop else { continue }
       if isPart(path, entry) {
         content.stopHashing()
-        var loader = ArchiveLoader(archive: archive, folder: folder, isKnown: isKnown)
+        var loader = ArchiveLoader(archive: archive, place: place, isKnown: isKnown)
         return try loader.load(path, entry)
       }
       break
     }
     guard !first.isEmpty else { throw ImageError(.refused, "the archive is empty") }
-    var contents = try LayerWriter.unpack(archive, first: first, into: folder)
+    var contents = try LayerWriter.unpack(archive, first: first, into: place)
     contents.digest = content.finish()
-    return LoadedArchive(layers: [contents.digest: LoadedArchive.Layer(contents: contents, folder: folder)])
+    return LoadedArchive(layers: [LoadedArchive.Layer(contents: contents, folder: place.folder)])
   }
 
-  private init(archive: TarReader, folder: String, isKnown: @escaping @Sendable (String) -> Bool) {
+  private init(archive: TarReader, place: LayerPlace, isKnown: @escaping @Sendable (String) -> Bool) {
     self.archive = archive
-    self.folder = folder
+    self.place = place
     self.isKnown = isKnown
   }
 
@@ -93,11 +79,11 @@ struct ArchiveLoader {
     let images = try ImageLayout.images { name throws(ImageError) in
       TreePath(Array(name.utf8)).flatMap { whole.documents[whole.resolved($0)] }
     }
-    var loaded = LoadedArchive(images: images)
+    var needed: [String: LoadedArchive.Layer] = [:]
     for image in images {
-      for (file, digest) in zip(image.files, image.document.layers) { loaded.layers[digest] = try layer(file, digest) }
+      for (file, digest) in zip(image.files, image.document.layers) { needed[digest] = try layer(file, digest) }
     }
-    return loaded
+    return LoadedArchive(images: images.map(LoadedArchive.Image.init), layers: Array(needed.values))
   }
 
   private mutating func add(_ path: TreePath, _ entry: TarEntry) throws(ImageError) {
@@ -151,10 +137,10 @@ struct ArchiveLoader {
 
   private func unpack(_ path: TreePath, _ first: UnsafeRawBufferPointer?) throws(ImageError) -> Member {
     let digits = String(decoding: path.name.prefix(64), as: UTF8.self)
-    let target = isKnown(digits) ? nil : "\(folder)/\(fileCount)"
+    let target = isKnown(digits) ? nil : "\(place.folder)/\(fileCount)"
     if let target { try withDisk { () throws(SystemError) in try Files.makeDirectory(target, mode: 0o700) } }
-    let stream = try DecodingStream("image-layer", isHashed: true) { content throws(ImageError) in
-      if let target { return try LayerWriter.unpack(content, into: target) }
+    let stream = try DecodingStream("image-layer", isHashed: true) { [place] content throws(ImageError) in
+      if let target { return try LayerWriter.unpack(content, into: LayerPlace(folder: target, reserve: place.reserve)) }
       return LayerContents(digest: content.finish())
     }
     defer { stream.cancel() }

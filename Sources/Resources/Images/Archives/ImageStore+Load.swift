@@ -53,23 +53,23 @@ extension ImageStore {
 
   private func load(
     _ wanted: ImageReference?, _ file: ImageReference?, _ owner: String,
-    _ feed: (StreamFeeder<LoadedArchive>) async throws(ImageError) -> Void
+    _ feed: (StreamFeeder) async throws(ImageError) -> Void
   ) async throws(ImageError) -> StoredImage {
     let folder = try withDisk { () throws(SystemError) in try store.folder.makeTemporary() }
     let result: Result<StoredImage, ImageError>
     do throws(ImageError) {
       let image = try await importing(owner) { id throws(ImageError) in
-        let isKnown: @Sendable (String) -> Bool = { [store] layer in store.state.withLock { $0.keepOwn(layer, id) } }
-        let (archive, _) = try await StreamFeeder<LoadedArchive>.run(
-          "image-archive",
-          read: { content throws(ImageError) in try ArchiveLoader.load(content, into: folder, isKnown: isKnown) },
-          feed: feed)
-        for (digest, layer) in archive.layers {
-          guard let folder = layer.folder else { continue }
-          try await self.writer.adopt(folder, as: StoreFolder.digits(digest), layer.contents, id)
+        let archive = try await StreamFeeder.run(Unpacker(.archive, into: folder, store, id), feed: feed)
+        var images = try archive.images.map { image throws(ImageError) in try image.checked(among: archive.layers) }
+        for layer in archive.layers {
+          let name = StoreFolder.digits(layer.contents.digest)
+          if let folder = layer.folder, !name.isEmpty {
+            try await self.writer.adopt(folder, as: name, layer.contents, id)
+          } else if !store.state.withLock({ $0.keepOwn(name, id) }) {
+            throw LoadedArchive.wrongAnswer
+          }
         }
-        let images =
-          archive.images.isEmpty ? archive.layers.keys.map(ImageLayout.Image.init(rootFileSystem:)) : archive.images
+        if images.isEmpty { images = archive.layers.map { .init(rootFileSystem: $0.contents.digest) } }
         return try await self.register(images, wanted, file, owner, id)
       }
       result = .success(image)
@@ -143,7 +143,7 @@ extension ImageStore {
     let result = await Thread.run(name: "image-folder") { () -> Result<LayerContents, ImageError> in
       do throws(ImageError) {
         let stream = try DecodingStream("image-layer", isHashed: false) { content throws(ImageError) in
-          try LayerWriter.unpack(content, into: folder)
+          try LayerWriter.unpack(content, into: LayerPlace(folder: folder) { _ in })
         }
         defer { stream.cancel() }
         try stream.write(archiveOf: path)
@@ -154,6 +154,7 @@ extension ImageStore {
       let contents = try result.get()
       return try await importing(owner) { id throws(ImageError) in
         try await self.writer.adopt(folder, as: StoreFolder.digits(contents.digest), contents, id)
+        try await store.reserve(0, id)
         return try await self.register([ImageLayout.Image(rootFileSystem: contents.digest)], wanted, file, owner, id)
       }
     } catch {

@@ -26,6 +26,7 @@ extension LayerWriter {
     guard contents.entryCount <= Limits.entriesMax else {
       throw refused("it has more than \(Limits.entriesMax) entries")
     }
+    try reserve()
     if path.name == Self.opaqueMarker { return try hideLower(path.parent) }
     if path.firstPart.starts(with: Self.metadataPrefix) {
       if let top = TreePath.top.appending(path.firstPart) { foreignMetadata.insert(top) }
@@ -75,6 +76,8 @@ extension LayerWriter {
     let file = try place(path) { path throws(SystemError) in try tree.makeFile(path, mode: mode) }
     var end: Int64 = 0
     while let block = try Self.reading({ () throws(TarError) in try archive.nextBlock() }) {
+      contents.byteCount += block.bytes.count
+      try reserve()
       try Self.onDisk { () throws(SystemError) in
         if block.offset != end, lseek(file.raw, off_t(block.offset), SEEK_SET) < 0 {
           throw SystemError("seek", path.description, errno: errno)
@@ -82,7 +85,6 @@ extension LayerWriter {
         try file.writeAll(block.bytes)
       }
       end = block.offset + Int64(block.bytes.count)
-      contents.byteCount += block.bytes.count
     }
     try Self.onDisk { () throws(SystemError) in
       if end < size, ftruncate(file.raw, off_t(size)) != 0 {

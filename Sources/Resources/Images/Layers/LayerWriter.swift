@@ -3,7 +3,7 @@ import Glibc
 import System
 
 /// What is known of a layer that lies on the disk.
-struct LayerContents: Sendable, Equatable {
+struct LayerContents: Codable, Sendable, Equatable {
   /// SHA-256 of the uncompressed archive, which configurations call `diff_id`.
   var digest = ""
   var entryCount = 0
@@ -11,6 +11,16 @@ struct LayerContents: Sendable, Equatable {
   var byteCount = 0
   /// Whether the layer hides everything below it.
   var hidesLower = false
+  /// Folders that hide those below, and still lack the mark that only root can set.
+  var unmarkedFolders: [[UInt8]] = []
+}
+
+/// Where a layer is unpacked.
+struct LayerPlace: Sendable {
+  /// An empty one. After an error the caller removes it.
+  var folder: String
+  /// Asked before bytes are written.
+  var reserve: @Sendable (Int) throws(ImageError) -> Void
 }
 
 /// Unpacks a layer into a folder that overlayfs can stack on others.
@@ -39,9 +49,12 @@ final class LayerWriter {
   /// What Docker's former storage driver (AUFS) kept in layers. Hard links may lead there.
   var foreignMetadata: Set<TreePath> = []
   var contents = LayerContents()
+  private let destination: LayerPlace
+  private var reservedBytes = 0
 
-  private init(_ folder: String) throws(SystemError) {
-    tree = try FileTree(folder, clearsUmask: true)
+  private init(_ place: LayerPlace) throws(SystemError) {
+    destination = place
+    tree = try FileTree("\(place.folder)/\(Self.filesName)", clearsUmask: true)
     folders = [.top: Folder(attributes: FileAttributes(mode: 0o755), createdMode: 0o700, isImplied: true)]
     foldersInOrder = [.top]
   }
@@ -51,26 +64,34 @@ final class LayerWriter {
   /// - Parameters:
   ///   - archive: read up to `first`.
   ///   - first: entries that were read before.
-  ///   - folder: an empty one. After an error the caller removes it.
   static func unpack(
-    _ archive: TarReader, first: [TarEntry] = [], into folder: String
+    _ archive: TarReader, first: [TarEntry] = [], into place: LayerPlace
   ) throws(ImageError) -> LayerContents {
     let writer = try onDisk { () throws(SystemError) in
-      try Files.makeDirectory("\(folder)/\(filesName)", mode: 0o700)
-      return try LayerWriter("\(folder)/\(filesName)")
+      try Files.makeDirectory("\(place.folder)/\(filesName)", mode: 0o700)
+      return try LayerWriter(place)
     }
     for entry in first { try writer.add(entry, archive) }
     while let entry = try reading({ () throws(TarError) in try archive.nextEntry() }) { try writer.add(entry, archive) }
-    try writer.finish(folder)
+    try writer.finish(place.folder)
     return writer.contents
   }
 
   /// Unpacks a layer from its uncompressed bytes.
-  static func unpack(_ content: ContentReader, into folder: String) throws(ImageError) -> LayerContents {
+  static func unpack(_ content: ContentReader, into place: LayerPlace) throws(ImageError) -> LayerContents {
     let archive = try reading { () throws(TarError) in try TarReader { content.next() } }
-    var contents = try unpack(archive, into: folder)
+    var contents = try unpack(archive, into: place)
     contents.digest = content.finish()
     return contents
+  }
+
+  /// Keeps the reservation ahead of ``contents``, in steps that are small beside it.
+  func reserve() throws(ImageError) {
+    let missing = contents.byteCount + contents.entryCount * Limits.entryBytes - reservedBytes
+    guard missing > 0 else { return }
+    let step = missing + max(64 << 10, reservedBytes / 32)
+    try destination.reserve(step)
+    reservedBytes += step
   }
 
   private func finish(_ folder: String) throws(ImageError) {
@@ -96,7 +117,11 @@ final class LayerWriter {
       if [ENOENT, ENOTDIR, ELOOP].contains(error.errno) { return false }
       throw error
     }
-    if folder.isOpaque { try tree.hideLower(descriptor, path) }
+    if folder.isOpaque, tree.keepsOwners, geteuid() != 0 {
+      contents.unmarkedFolders.append(Array(path.bytes))
+    } else if folder.isOpaque {
+      try tree.hideLower(descriptor, path)
+    }
     try tree.apply(folder.attributes, to: descriptor, path, createdMode: folder.createdMode)
     return true
   }

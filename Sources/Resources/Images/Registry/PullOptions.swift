@@ -19,7 +19,9 @@ public struct PullOptions: Sendable {
   public var mirrors: [String: [String]] = [:]
   /// Registries and mirrors without TLS. On loopback it is used where it is offered.
   public var plainHTTP: Set<String> = []
-  /// If not, a registry on loopback needs TLS like any other, so that no request reaches other services of the machine.
+  /// Those that the configuration names.
+  public var registries: Set<String> = []
+  /// If not, only those may be on this machine, so that no request reaches its other services.
   public var allowsPlainLoopback = true
   /// A certificate authority that is trusted in addition to those of the system.
   public var authority: HTTPClient.PEM?

@@ -1,5 +1,6 @@
 import Archive
 import Bytes
+import Dialer
 import HTTPClient
 import JSON
 import Synchronization
@@ -27,6 +28,8 @@ final class Repository: Sendable {
   /// A registry that wants a longer pause is left to the caller.
   private static let pauseMax = Duration.seconds(5)
 
+  private let scope: Dialer.Scope
+
   /// - Parameter mirror: as in ``PullOptions/mirrors``; `nil`: the registry itself.
   init(_ reference: ImageReference, mirror: String? = nil, options: PullOptions, client: HTTPClient) {
     let parts = (mirror ?? reference.registry).split(separator: "/", maxSplits: 1)
@@ -35,6 +38,9 @@ final class Repository: Sendable {
     name = "\(registry)/\(path)"
     self.options = options
     self.client = client
+    let isTrusted = options.allowsPlainLoopback || mirror != nil || options.registries.contains(registry)
+    scope = Dialer.Scope(
+      isTrusted ? .node : .privateNetwork, beyond: "an entry in images.registries of the daemon's configuration")
     let isPlain =
       options.plainHTTP.contains(registry)
       || ((options.allowsPlainLoopback || mirror != nil) && WebAddress.isLoopback(registry) && options.authority == nil)
@@ -115,16 +121,16 @@ final class Repository: Sendable {
     _ method: String, _ address: WebAddress, _ headers: HTTPClient.Headers
   ) async throws(HTTPClientError) -> HTTPClient.Response {
     // HTTP/1.1 gives each layer a connection of its own, which a slow disk holds up alone.
-    var request = HTTPClient.Request(
-      method, address.description, headers: headers,
-      options: HTTPClient.Options(
-        tls: HTTPClient.TLS(authority: options.authority), version: .http1,
-        minimumRate: HTTPClient.Rate(bytesPerSecond: 1, over: .seconds(60)), proxy: options.proxy))
+    var confined = HTTPClient.Options(
+      tls: HTTPClient.TLS(authority: options.authority), version: .http1,
+      minimumRate: HTTPClient.Rate(bytesPerSecond: 1, over: .seconds(60)), proxy: options.proxy)
+    try await Dialer.shared.confine(&confined, to: address.host, isSecure: address.isEncrypted, scope)
+    var request = HTTPClient.Request(method, address.description, headers: headers, options: confined)
     do throws(HTTPClientError) {
       return try await client.send(request)
     } catch {
       guard error.kind == .serverNotTrusted, options.authority != nil else { throw error }
-      request.options?.tls = HTTPClient.TLS()
+      request.options?.tls = HTTPClient.TLS(authority: Dialer.shared.authorities.map(HTTPClient.PEM.file))
       return try await client.send(request)
     }
   }

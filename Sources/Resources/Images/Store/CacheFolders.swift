@@ -18,6 +18,7 @@ public final class CacheFolder: Sendable {
 extension ImageStore {
   private var caches: String { "\(store.folder.path)/caches" }
   private func digits(_ text: String) -> String { Hex.encode(Digest.sha256(text.utf8)) }
+  func cacheFolders(of owner: String) -> String { "\(caches)/\(digits(owner))" }
 
   /// Finds or creates a folder, in which each owner has their own files.
   ///
@@ -25,7 +26,7 @@ extension ImageStore {
   public func cacheFolder(
     _ id: String, owner: String, isExclusive: Bool, mode: UInt32, user: UInt32, group: UInt32
   ) throws(ImageError) -> CacheFolder? {
-    let folder = "\(caches)/\(digits(owner))/\(digits("\(mode) \(user) \(group) \(id)"))"
+    let folder = "\(cacheFolders(of: owner))/\(digits("\(mode) \(user) \(group) \(id)"))"
     return try withDisk { () throws(SystemError) in
       try Files.makeDirectories(folder, mode: 0o700)
       let lock = try FileDescriptor.directory(folder)

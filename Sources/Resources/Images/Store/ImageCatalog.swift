@@ -19,6 +19,8 @@ struct ImageCatalog: Sendable, Equatable {
     var byteCount: Int
     var entryCount: Int
     var hidesLower: Bool
+
+    var diskBytes: Int { byteCount + entryCount * Limits.entryBytes }
   }
 
   /// By owner and digest. Whoever looks for an image sees those of one owner only.

@@ -30,8 +30,6 @@ extension ImageStore {
     return try result.get()
   }
 
-  typealias LayerFeeder = StreamFeeder<LayerContents>
-
   /// Brings a layer into the store, unless its owner has it. Imports of the same layer share the work.
   ///
   /// - Parameters:
@@ -39,7 +37,7 @@ extension ImageStore {
   ///   - blob: digest of what `feed` gives, if it is known.
   /// - Returns: whether `feed` was needed.
   func obtain(
-    _ digest: String, blob: String?, _ id: Int, feed: (LayerFeeder) async throws(ImageError) -> Void
+    _ digest: String, blob: String?, _ id: Int, feed: (StreamFeeder) async throws(ImageError) -> Void
   ) async throws(ImageError) -> Bool {
     let name = StoreFolder.digits(digest)
     while true {
@@ -48,18 +46,15 @@ extension ImageStore {
       case .none: return false
       case .wait(let end): for await _ in end {}
       case .verify:
-        _ = try await receive(digest, blob, feed) { content throws(ImageError) in
-          LayerContents(digest: content.finish())
-        }
+        try await store.reserve(0, id)
+        _ = try await receive(digest, blob, feed, into: nil, id)
         store.state.withLock { $0.show(name, id) }
         return true
       case .unpack:
         defer { store.state.withLock { $0.finish(name) } }
         let folder = try withDisk { () throws(SystemError) in try store.folder.makeTemporary() }
         do throws(ImageError) {
-          let contents = try await receive(digest, blob, feed) { content throws(ImageError) in
-            try LayerWriter.unpack(content, into: folder)
-          }
+          let contents = try await receive(digest, blob, feed, into: folder, id)
           try await writer.adopt(folder, as: name, contents, id)
           return true
         } catch {
@@ -72,12 +67,15 @@ extension ImageStore {
 
   /// Receives a layer and verifies both of its digests.
   private func receive(
-    _ digest: String, _ blob: String?, _ feed: (LayerFeeder) async throws(ImageError) -> Void,
-    read: @escaping DecodingStream<LayerContents>.Read
+    _ digest: String, _ blob: String?, _ feed: (StreamFeeder) async throws(ImageError) -> Void,
+    into folder: String?, _ id: Int
   ) async throws(ImageError) -> LayerContents {
     do throws(ImageError) {
-      let (contents, compressed) = try await LayerFeeder.run("image-layer", isHashed: true, read: read, feed: feed)
-      let received = compressed ?? contents.digest
+      let loaded = try await StreamFeeder.run(Unpacker(.layer, into: folder, store, id), feed: feed)
+      guard let contents = loaded.layers.first(where: { $0.folder == folder })?.contents else {
+        throw LoadedArchive.wrongAnswer
+      }
+      let received = loaded.compressedDigest ?? contents.digest
       guard blob == nil || received == blob else {
         throw ImageError(.refused, "what arrived has the digest \(received)")
       }

@@ -25,6 +25,8 @@ struct StepCache: Sendable, Equatable {
 
   var layers: [String] { entries.values.flatMap(\.values).compactMap(\.layer.name) }
 
+  func layers(of owner: ExactString) -> [String] { entries[owner]?.values.compactMap(\.layer.name) ?? [] }
+
   func layer(_ key: String, owner: ExactString) -> BuiltLayer? { entries[owner]?[key]?.layer }
 
   /// Adds or renews entries, then drops those that were not used for the longest time.

@@ -13,6 +13,9 @@ struct StoreState: Sendable {
 
   private struct Import {
     var owner: ExactString
+    var workspace: String?
+    /// For layers that are being unpacked.
+    var reservedBytes = 0
     /// Must not be deleted.
     var layers: Set<String> = []
     /// The owner has shown that he has their contents.
@@ -23,13 +26,31 @@ struct StoreState: Sendable {
 
   // MARK: Imports
 
-  mutating func beginImport(owner: ExactString) -> Int {
+  mutating func beginImport(owner: ExactString, workspace: String? = nil) -> Int {
     importCount += 1
-    imports[importCount] = Import(owner: owner)
+    imports[importCount] = Import(owner: owner, workspace: workspace)
     return importCount
   }
 
   mutating func endImport(_ id: Int) { imports[id] = nil }
+
+  func owner(of id: Int) -> String? { imports[id]?.owner.text }
+  func workspaces(of owner: ExactString) -> [String] {
+    imports.values.filter { $0.owner == owner }.compactMap(\.workspace)
+  }
+
+  /// - Parameter bytes: negative once they are counted in another way.
+  mutating func reserve(_ bytes: Int, _ id: Int) {
+    let reserved = imports[id]?.reservedBytes ?? 0
+    imports[id]?.reservedBytes = max(0, reserved + bytes)
+  }
+
+  func bytes(of owner: ExactString) -> Int {
+    let running = imports.values.filter { $0.owner == owner }
+    let layers = Set((catalog.images[owner] ?? [:]).values.flatMap(\.layers))
+      .union(catalog.steps.layers(of: owner)).union(running.flatMap(\.layers))
+    return layers.reduce(0) { $0 + (catalog.layers[$1]?.diskBytes ?? 0) } + running.reduce(0) { $0 + $1.reservedBytes }
+  }
 
   /// What a pull has to do for a layer.
   enum Claim {

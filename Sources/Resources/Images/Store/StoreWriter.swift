@@ -7,6 +7,7 @@ import System
 final class StoreReader: Sendable {
   let folder: StoreFolder
   let state: Mutex<StoreState>
+  let quota = Mutex<(any ImageQuota)?>(nil)
 
   init(_ folder: StoreFolder, _ state: StoreState) {
     self.folder = folder
@@ -38,6 +39,7 @@ actor StoreWriter {
     store.state.withLock {
       $0.catalog.layers[name] = layer
       $0.show(name, id)
+      $0.reserve(-layer.diskBytes, id)
     }
   }
 

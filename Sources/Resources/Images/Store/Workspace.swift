@@ -26,7 +26,7 @@ public final class Workspace: Sendable {
 
   public init(in images: ImageStore, owner: String) throws(ImageError) {
     folder = try withDisk { () throws(SystemError) in try images.store.folder.makeTemporary() }
-    id = images.store.state.withLock { $0.beginImport(owner: ExactString(owner)) }
+    id = images.store.state.withLock { [folder] in $0.beginImport(owner: ExactString(owner), workspace: folder) }
     self.images = images
     self.owner = owner
   }
@@ -81,11 +81,19 @@ public final class Workspace: Sendable {
   ///
   /// - Returns: the folder with its files.
   public func unpack(_ next: () async throws -> [UInt8]?) async throws(ImageError) -> String {
-    let folder = try makeFolder()
-    _ = try await ImageStore.LayerFeeder.run("build-context") { content throws(ImageError) in
-      content.stopHashing()
-      return try LayerWriter.unpack(content, into: folder)
-    } feed: { feeder throws(ImageError) in
+    let folder = try withDisk { () throws(SystemError) in try store.folder.makeTemporary() }
+    do throws(ImageError) {
+      return try keep(await receive(into: folder, next), from: folder) + "/" + LayerWriter.filesName
+    } catch {
+      await remove(folder)
+      throw error
+    }
+  }
+
+  private func receive(into folder: String, _ next: () async throws -> [UInt8]?) async throws(ImageError)
+    -> LoadedArchive
+  {
+    try await StreamFeeder.run(Unpacker(.context, into: folder, store, id)) { feeder throws(ImageError) in
       while true {
         let bytes: [UInt8]?
         do { bytes = try await next() } catch {
@@ -95,7 +103,34 @@ public final class Workspace: Sendable {
         try await feeder.write(bytes[...])
       }
     }
-    return "\(folder)/\(LayerWriter.filesName)"
+  }
+
+  /// Moves what was unpacked into the workspace, which is measured for the quota instead.
+  private func keep(_ loaded: LoadedArchive, from source: String) throws(ImageError) -> String {
+    guard let contents = loaded.layers.first(where: { $0.folder == source })?.contents else {
+      throw LoadedArchive.wrongAnswer
+    }
+    let folder = try makeFolder()
+    try withDisk { () throws(SystemError) in try store.folder.move(source, to: folder) }
+    store.state.withLock { $0.reserve(-contents.byteCount - contents.entryCount * Limits.entryBytes, id) }
+    return folder
+  }
+
+  /// Runs a step that writes here, and cancels it when the owner's disk quota is used up.
+  public func withinQuota<Value: Sendable>(_ step: @escaping @Sendable () async throws -> Value) async throws -> Value {
+    guard store.isMetered(id) else { return try await step() }
+    return try await withThrowingTaskGroup(of: Value.self) { [store, id] group in
+      group.addTask(operation: step)
+      group.addTask {
+        while true {
+          try await Task.sleep(for: .seconds(1))
+          try await store.reserve(0, id)
+        }
+      }
+      defer { group.cancelAll() }
+      guard let value = try await group.next() else { throw CancellationError() }
+      return value
+    }
   }
 
   /// The same for a file, which may be compressed. Blocks, and needs a thread of its own.
@@ -105,15 +140,15 @@ public final class Workspace: Sendable {
   public func unpack(
     _ file: borrowing FileDescriptor, size: Int, proceeds: @escaping () -> Bool
   ) throws(ImageError) -> (files: String, implied: Set<TreePath>)? {
-    let (raw, buffer) = (file.raw, UnsafeMutableRawBufferPointer.allocate(byteCount: 64 << 10, alignment: 4096))
-    defer { buffer.deallocate() }
-    let archive = try? TarReader(inflatedBytesMax: max(Limits.inflationFloor, size * Limits.inflationMax)) {
-      let count = proceeds() ? read(raw, buffer.baseAddress, buffer.count) : 0
-      return count > 0 ? UnsafeRawBufferPointer(rebasing: buffer[..<count]) : nil
-    }
-    guard let archive, let first = try? archive.nextEntry() else { return nil }
-    let folder = try makeFolder()
-    _ = try LayerWriter.unpack(archive, first: [first], into: folder)
+    let temporary = try withDisk { () throws(SystemError) in try store.folder.makeTemporary() }
+    // What stays there is deleted at the next start.
+    defer { try? FileTree.remove(temporary) }
+    let unpacker = try Unpacker(.file(size: size), into: temporary, store, id)
+    defer { unpacker.end() }
+    try unpacker.write(file: file) { _ in proceeds() }
+    let loaded = try unpacker.finish()
+    guard !loaded.layers.isEmpty else { return nil }
+    let folder = try keep(loaded, from: temporary)
     let list = try withDisk { () throws(SystemError) in
       try Files.read("\(folder)/\(LayerWriter.impliedName)", limit: .max)
     }
@@ -132,7 +167,7 @@ public final class Workspace: Sendable {
   public func unpack(write: (@escaping Sink) throws -> Void) throws -> Unpacked {
     let folder = try makeFolder()
     let stream = try DecodingStream("build-layer", isHashed: false) { content throws(ImageError) in
-      try LayerWriter.unpack(content, into: folder)
+      try LayerWriter.unpack(content, into: LayerPlace(folder: folder) { _ in })
     }
     defer { stream.cancel() }
     var failure: ImageError?
@@ -164,6 +199,7 @@ public final class Workspace: Sendable {
   public func add(_ unpacked: Unpacked, key: String) async throws(ImageError) -> BuiltLayer {
     let name = unpacked.contents.entryCount == 0 ? nil : StoreFolder.digits(unpacked.contents.digest)
     if let name { try await images.writer.adopt(unpacked.folder, as: name, unpacked.contents, id) }
+    try await store.reserve(0, id)
     let layer = BuiltLayer(name: name, createdAt: .now())
     steps.withLock { $0[key] = layer }
     return layer

@@ -1,3 +1,5 @@
+import Dialer
+
 /// One link of a cell: a virtual Ethernet pair whose end on the node is routed, or a port of a network's bridge.
 struct Attachment: Equatable {
   /// The name of the end on the node.

@@ -1,3 +1,5 @@
+import Dialer
+
 /// Network access of a cell.
 extension Cell {
   /// Connects a running cell to its declared network.

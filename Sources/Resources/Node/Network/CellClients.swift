@@ -1,5 +1,13 @@
 import Synchronization
 
+/// Leads clients into cells from another process.
+public protocol ClientProxy: Sendable {
+  /// The node has decided whether the cell serves. Must not block.
+  func servingChanged(of cell: String)
+  /// Asked after that.
+  func clientCount(of cell: String) async -> Int
+}
+
 /// The clients that the daemon itself leads into cells. Like those of published ports, they are let in only while a cell
 /// serves, and a cell that drains waits for them.
 public final class CellClients: Sendable {
@@ -19,6 +27,9 @@ public final class CellClients: Sendable {
   }
 
   private let cells = Mutex<[String: State]>([:])
+  public let proxy = Mutex<(any ClientProxy)?>(nil)
+
+  public init() {}
 
   /// - Returns: `nil` if the cell does not serve.
   public func admit(to cell: String) -> Client? {
@@ -32,9 +43,12 @@ public final class CellClients: Sendable {
 
   public func isServing(_ cell: String) -> Bool { cells.withLock { $0[cell]?.isServing == true } }
 
-  func count(of cell: String) -> Int { cells.withLock { $0[cell]?.count ?? 0 } }
+  public func count(of cell: String) -> Int { cells.withLock { $0[cell]?.count ?? 0 } }
 
-  func setServing(_ cell: String, _ isOn: Bool) { change(cell) { $0.isServing = isOn } }
+  public func setServing(_ cell: String, _ isOn: Bool) {
+    change(cell) { $0.isServing = isOn }
+    proxy.withLock { $0 }?.servingChanged(of: cell)
+  }
 
   private func change(_ cell: String, _ body: (inout State) -> Void) {
     cells.withLock { cells in

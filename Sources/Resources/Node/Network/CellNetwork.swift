@@ -1,3 +1,4 @@
+import Dialer
 import JSON
 
 /// Network access of a cell beyond its loopback.

@@ -1,4 +1,5 @@
 import CLinux
+import Dialer
 import Glibc
 import Linux
 import System

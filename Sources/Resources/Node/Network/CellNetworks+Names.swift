@@ -1,3 +1,4 @@
+import Dialer
 import Linux
 import Net
 
@@ -135,7 +136,7 @@ extension CellNetworks {
   /// Whether an address is one of the node's own, or one that its cells can have.
   func isInside(_ address: IPNetwork) -> Bool {
     let ranges = state.withLock { $0.declared.values.flatMap(\.ranges) }
-    return (ranges + [options.pool, options.pool6]).contains { $0.contains(address) } || Surroundings.isOwn(address)
+    return (ranges + [options.pool, options.pool6]).contains { $0.contains(address) } || address.isOwn
   }
 
   /// Allows connections to the addresses of a name before the cell receives the answer.

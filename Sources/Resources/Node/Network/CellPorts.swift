@@ -1,4 +1,5 @@
 import CLinux
+import Dialer
 import Glibc
 import Net
 
@@ -17,12 +18,8 @@ extension PublishedPort {
     return "\(transport.rawValue)-\(String(address))-\(hostPort)" + (hostPort == 0 ? "-\(cellPort)" : "")
   }
 
-  fileprivate var flags: UInt16 {
-    let flags: [(Bool, ai_port_flag)] = [
-      (transport == .udp, AI_PORT_DATAGRAMS), (isHTTP, AI_PORT_HTTP), (clientAddress == .keep, AI_PORT_CLIENT_ADDRESS),
-      (clientAddress == .proxyProtocol, AI_PORT_PROXY_PROTOCOL),
-    ]
-    return flags.reduce(0) { $1.0 ? $0 | UInt16($1.1.rawValue) : $0 }
+  fileprivate var reservation: String? {
+    ReservedPorts.reason(against: hostPort, at: hostAddress, isUDP: transport == .udp)
   }
 
   fileprivate func bind() throws(NodeError) -> Int32 {
@@ -85,7 +82,7 @@ extension Cell {
     isOpeningPorts = true
     defer { isOpeningPorts = false }
     let wanted = ports
-    await closePorts(otherThan: wanted)
+    await closePorts(otherThan: wanted.filter { $0.reservation == nil })
     var faults: [PublishedPort: NodeError] = [:]
     for port in wanted where openPorts[port] == nil {
       do throws(NodeError) { try await open(port) } catch { faults[port] = error }
@@ -117,7 +114,8 @@ extension Cell {
   }
 
   private func open(_ port: PublishedPort) async throws(NodeError) {
-    guard supervisorVersion >= 4 || (!port.isHTTP && port.clientAddress == .hidden) else {
+    if let reason = port.reservation { throw .invalid(field: "ports.hostPort", message: reason) }
+    guard supervisorVersion >= 4 || (!port.isHTTP && port.clientAddress ?? .hidden == .hidden) else {
       throw .invalid(
         field: "ports", message: "http and clientAddress need a cell that was created by this version; create it again")
     }
@@ -138,7 +136,7 @@ extension Cell {
   private func publish(_ port: PublishedPort, socket: Int32?) async throws(NodeError) {
     let answer = try await request(AI_PUBLISH, descriptors: socket.map { [$0] } ?? []) {
       $0.field(AI_TAG_ID, port.socketName)
-      $0.field(AI_TAG_PORT, numbers: port.cellPort, port.flags)
+      $0.field(AI_TAG_PORT, numbers: port.cellPort, flags(of: port))
       if socket != nil { $0.field(AI_TAG_FD_ROLES, [UInt8(AI_FD_LISTENER.rawValue)]) }
     }
     defer { answer.closeDescriptors() }
@@ -171,7 +169,8 @@ extension Cell {
       count = try await request(AI_SERVE) { $0.field(AI_TAG_NUMBER, numbers: UInt32(isOn ? 1 : 0)) }.reply.number
     }
     if isOn != serving.isOn { noteServing(isOn) }
-    return Int(count ?? 0) + context.clients.count(of: id) + directConnectionCount()
+    let routed = isOn ? 0 : await context.clients.proxy.withLock { $0 }?.clientCount(of: id) ?? 0
+    return Int(count ?? 0) + routed + context.clients.count(of: id) + directConnectionCount()
   }
 
   func noteServing(_ isOn: Bool?) {

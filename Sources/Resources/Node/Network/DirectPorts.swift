@@ -1,3 +1,4 @@
+import Dialer
 import System
 
 /// Published ports that the kernel forwards (DNAT).

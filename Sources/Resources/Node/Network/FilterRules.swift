@@ -1,3 +1,5 @@
+import Dialer
+
 /// The nftables tables that filter the traffic of one daemon's cells, as text.
 ///
 /// Packets from a link must carry a source address of its cell; from then on that address stands for the cell. A cell

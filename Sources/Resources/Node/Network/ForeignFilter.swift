@@ -1,3 +1,4 @@
+import Dialer
 import System
 
 /// Firewall rules of other programs, such as Docker, ufw and firewalld, that block the traffic of cells.

@@ -1,4 +1,5 @@
 import CLinux
+import Dialer
 import Glibc
 import Linux
 import System
@@ -13,6 +14,7 @@ public enum GuestLink {
   public static let hardwareAddress = "02:ae:00:00:00:02"
   private static let guestHardware = hardwareAddress.split(separator: ":").compactMap { UInt8($0, radix: 16) }
   private static let loopback: [UInt8] = [127, 0, 0, 1]
+  private static let gateway4: [UInt8] = [169, 254, 0, 1]
 
   /// The user of the jail who may open the tap device: nobody.
   public static let user: UInt32 = 65_534
@@ -33,7 +35,19 @@ public enum GuestLink {
       try links.setUp(link)
       try links.add(address: CellResolver.address, to: link)
       try forward(loopback, links)
+      try forward(IPNetwork(CLINUX_ENTRY)?.address ?? [], links)
+      // The node may have no IPv6.
+      try? forward(IPNetwork(CLINUX_ENTRY_6)?.address ?? [], links)
+      try withNetlink(in: namespace.raw) { clinux_open_entry($0, link) }
     } catch { throw NodeError(error, step: "network") }
+  }
+
+  /// - Parameter namespace: -1: that of this process.
+  private static func withNetlink(in namespace: Int32, _ change: (Int32) -> Int32) throws(SystemError) {
+    let netlink = clinux_socket_in(namespace, AF_NETLINK, Int32(SOCK_RAW.rawValue | SOCK_CLOEXEC.rawValue), 0)
+    defer { if netlink >= 0 { close(netlink) } }
+    let status = netlink < 0 ? netlink : change(netlink)
+    if status < 0 { throw SystemError("route", CLINUX_ENTRY, errno: -status) }
   }
 
   static func forward(_ address: [UInt8], _ links: borrowing NetworkLinks) throws(SystemError) {
@@ -80,6 +94,7 @@ public enum GuestLink {
     let link = if_nametoindex("eth0")
     try Surroundings.set("ipv4/conf/eth0/route_localnet", "1")
     try Surroundings.set("ipv6/conf/eth0/accept_ra", "0")
+    try Surroundings.set("ipv6/ip_nonlocal_bind", "1")
     try links.setUp(if_nametoindex("lo"))
     try links.setUp(link)
     try reachJail(links, link)
@@ -88,13 +103,17 @@ public enum GuestLink {
   private static func reachJail(_ links: borrowing NetworkLinks, _ link: UInt32) throws(SystemError) {
     try links.add(neighbor: CellResolver.address, hardwareAddress: CellNetworks.nodeHardware, on: link)
     try links.route(to: CellResolver.address, gateway: nil, through: link, localSource: loopback)
+    let gateways = [gateway4, CellNetworks.gateway6]
+    for gateway in gateways { try links.add(neighbor: gateway, hardwareAddress: CellNetworks.nodeHardware, on: link) }
+    let names = gateways.map { IPNetwork($0).description }
+    try withNetlink(in: -1) { clinux_open_entry_in_guest($0, link, names[0], names[1]) }
   }
 
   /// Replaces the guest's addresses; it has a default route for each.
   public static func readdress(from old: [[UInt8]], to new: [[UInt8]], mtu: UInt32) throws(SystemError) {
     let links = try NetworkLinks()
     let link = if_nametoindex("eth0")
-    func gateway(_ address: [UInt8]) -> [UInt8] { address.count == 16 ? CellNetworks.gateway6 : [169, 254, 0, 1] }
+    func gateway(_ address: [UInt8]) -> [UInt8] { address.count == 16 ? CellNetworks.gateway6 : gateway4 }
     // The guest's root may have removed them already.
     for address in old {
       try? links.remove(defaultRouteVia: gateway(address))
@@ -105,7 +124,6 @@ public enum GuestLink {
     try reachJail(links, link)
     for address in new {
       try links.add(address: address, to: link)
-      try links.add(neighbor: gateway(address), hardwareAddress: CellNetworks.nodeHardware, on: link)
       try links.route(to: nil, gateway: gateway(address), through: link)
     }
   }

@@ -1,3 +1,4 @@
+import Dialer
 import JSON
 
 /// Bytes per second in each direction, as a cell sees them; `nil`: no limit.

@@ -1,3 +1,5 @@
+import Dialer
+
 /// The question section of a DNS message (RFC 1035), and the answers of a message.
 struct NameQuestion: Equatable {
   /// In lower case, without the trailing dot.

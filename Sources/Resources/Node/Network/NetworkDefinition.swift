@@ -1,3 +1,4 @@
+import Dialer
 import JSON
 
 /// Names a network. Compared as bytes: strings that only look equal are different owners.

@@ -1,3 +1,5 @@
+import Dialer
+
 /// A packet that stands for a kind of traffic, to find out what the rules of another firewall do with it.
 struct SamplePacket {
   enum End {

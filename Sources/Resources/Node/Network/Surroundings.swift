@@ -1,3 +1,4 @@
+import Dialer
 import System
 import Glibc
 import Linux
@@ -61,32 +62,6 @@ struct Surroundings {
 
   static func set(_ name: String, _ value: String) throws(SystemError) {
     if get(name) != value { try Files.write(value, to: "/proc/sys/net/\(name)") }
-  }
-
-  /// Whether an address belongs to the node.
-  static func isOwn(_ address: IPNetwork) -> Bool {
-    var first: UnsafeMutablePointer<ifaddrs>?
-    guard getifaddrs(&first) == 0 else { return false }
-    defer { freeifaddrs(first) }
-    var next = first
-    while let entry = next?.pointee {
-      next = entry.ifa_next
-      guard let raw = entry.ifa_addr else { continue }
-      let bytes: [UInt8]
-      switch Int32(raw.pointee.sa_family) {
-      case AF_INET:
-        bytes = raw.withMemoryRebound(to: sockaddr_in.self, capacity: 1) { four in
-          withUnsafeBytes(of: four.pointee.sin_addr) { Array($0) }
-        }
-      case AF_INET6:
-        bytes = raw.withMemoryRebound(to: sockaddr_in6.self, capacity: 1) { six in
-          withUnsafeBytes(of: six.pointee.sin6_addr) { Array($0) }
-        }
-      default: continue
-      }
-      if bytes == address.address { return true }
-    }
-    return false
   }
 }
 

@@ -15,16 +15,16 @@ actor ACMEIssuer {
   let settings: RouteSettings.ACME
   /// One for each directory, so that certificates of a staging server are not served after the change to the real one.
   private let folder: String
-  private let challenges: Challenges
+  private let proxy: ProxyLink
   /// Files are read and written here.
   private let executor = QueueExecutor("aether.acme")
 
   nonisolated var unownedExecutor: UnownedSerialExecutor { executor.asUnownedSerialExecutor() }
 
-  init(_ settings: RouteSettings.ACME, folder: String, challenges: Challenges) {
+  init(_ settings: RouteSettings.ACME, folder: String, proxy: ProxyLink) {
     self.settings = settings
     self.folder = "\(folder)/\(Hex.encode(Digest.sha256(settings.directory.utf8).prefix(8)))"
-    self.challenges = challenges
+    self.proxy = proxy
   }
 
   /// A host may be as long as the name of a file.
@@ -66,8 +66,9 @@ actor ACMEIssuer {
     guard let challenge = authorization["challenges"].items.first(where: { $0["type"] == .string(type.rawValue) }),
       let token = challenge["token"]?.stringValue
     else { throw ACMEFailure("the ACME authority does not offer the challenge \(type.rawValue) for \(host)") }
-    try challenges.open(type, of: host, token: token, authorization: session.keyAuthorization(token))
-    defer { challenges.close(of: host) }
+    try await proxy.show(
+      ChallengeAnswer(type, of: host, token: token, authorization: session.keyAuthorization(token)), for: host)
+    defer { proxy.removeChallenge(of: host) }
     if challenge["status"] == "pending" { _ = try await session.post(ACMESession.url(challenge["url"]), [:]) }
     _ = try await wait(for: url, toBe: "valid", &session)
   }

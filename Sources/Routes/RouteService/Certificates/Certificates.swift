@@ -36,13 +36,13 @@ actor Certificates {
   nonisolated var unownedExecutor: UnownedSerialExecutor { executor.asUnownedSerialExecutor() }
 
   init(
-    folders: ServiceFolders, acme: RouteSettings.ACME?, challenges: Challenges, store: ResourceStore,
+    folders: ServiceFolders, acme: RouteSettings.ACME?, proxy: ProxyLink, store: ResourceStore,
     secrets: (any SecretSource)?
   ) {
     self.folders = folders
     self.store = store
     self.secrets = secrets
-    self.acme = acme.map { ACMEIssuer($0, folder: folders.state + "/routes/acme", challenges: challenges) }
+    self.acme = acme.map { ACMEIssuer($0, folder: folders.state + "/routes/acme", proxy: proxy) }
   }
 
   func keepOnly(_ routes: Set<String>) {
@@ -136,7 +136,7 @@ actor Certificates {
   /// Starts orders, unless their challenges could not be answered.
   ///
   /// - Parameter changed: called when one has ended.
-  func orderWhatIsDue(listeners problems: Listeners.Problems, changed: @escaping @Sendable () -> Void) {
+  func orderWhatIsDue(listeners problems: ListenerProblems, changed: @escaping @Sendable () -> Void) {
     guard let acme, (acme.settings.challenge == .http ? problems.http : problems.https) == nil else { return }
     let now = Timestamp.now()
     recentOrders.removeAll { $0.at + .seconds(3600) <= now }

@@ -15,7 +15,7 @@ struct CertificateProblem: Error {
 
 /// A certificate with its key, ready for handshakes.
 struct ServedCertificate: Sendable {
-  let context: TLSContext
+  let pair: KeyPair
   let issuer: String
   let notBefore: Timestamp
   let notAfter: Timestamp
@@ -30,9 +30,8 @@ struct ServedCertificate: Sendable {
     guard names.contains(where: { $0 == host || $0 == HostPattern.wildcard(of: host) }) else {
       throw CertificateProblem("the certificate does not have \(host) among its alternative names")
     }
-    var configuration = TLSConfiguration.ofRoutes
-    configuration.identity = .init(chain: .text(chain), key: .text(key.exposed()))
-    do { context = try TLSContext(server: configuration) } catch {
+    pair = KeyPair(chain: chain, key: key.exposed())
+    do { _ = try pair.context() } catch {
       guard case .configuration(let reason) = error else { throw CertificateProblem(error) }
       throw CertificateProblem("certificate and key cannot be used: \(reason)")
     }

@@ -76,7 +76,7 @@ final class Exchange: HTTPStreamHandler, @unchecked Sendable {
   private func attempt() {
     guard let client = backend.admit(to: proxy.targets, except: avoided) else { return wait() }
     self.client = client
-    let key = UpstreamPool.Key(cell: client.cell, port: backend.port)
+    let key = Target(cell: client.cell, port: backend.port)
     if repeats == 0, let upstream = pool.take(key, onlyFresh: !isRepeatable) { return send(on: upstream) }
     schedule(after: site.spec.timeout) { $0.fail(.gatewayTimeout, "the target did not accept a connection in time") }
     pool.connect(key) { [self] upstream in
@@ -155,7 +155,7 @@ final class Exchange: HTTPStreamHandler, @unchecked Sendable {
   // MARK: The response
 
   func responseBegan(_ response: HTTPResponseHead, body: HTTP1BodyLength) {
-    site.figures.latency.observe(stream.loop.now - startedAt)
+    site.figures.count(latency: stream.loop.now - startedAt)
     if response.status == .switchingProtocols, !upgrades || !response.headers.contains("upgrade", token: "websocket") {
       return fail(.badGateway, "the target switched to a protocol that was not asked for")
     }

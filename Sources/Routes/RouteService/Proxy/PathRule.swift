@@ -1,7 +1,7 @@
 import HTTP
 
 /// One path of a route. A value without I/O.
-struct PathRule: Sendable, Equatable {
+struct PathRule: Codable, Sendable, Equatable {
   static let accepted =
     "a path such as /api, of letters, digits and -._~!$&'()+,=:@, without the segments . and .. and without //"
 

@@ -2,47 +2,41 @@ import HTTP
 import HTTPServer
 import Model
 import Net
-import Node
 import Synchronization
-import Telemetry
 
 /// Finds the route of each request and handshake. Shared by the threads of all listeners.
 final class ReverseProxy: Sendable {
   let targets: Targets
-  let settings: RouteSettings
-  let figures: ProxyFigures
-  let challenges = Challenges()
+  /// Of each listener; as many requests may be in progress in all.
+  let connectionsMax: Int
+  let securePort = Atomic<UInt16>(443)
+  /// By host.
+  let challenges = Mutex<[String: ChallengeAnswer]>([:])
   /// Requests in progress, of all routes.
   let active = Atomic(0)
+  let unrouted = Atomic<UInt64>(0)
   private let sites = Mutex<[String: Site]>([:])
 
-  init(node: NodeRuntime, settings: RouteSettings, metrics: MetricsRegistry) {
-    targets = Targets(node)
-    self.settings = settings
-    figures = ProxyFigures(metrics)
+  init(_ targets: Targets, connectionsMax: Int) {
+    self.targets = targets
+    self.connectionsMax = connectionsMax
   }
 
   /// Replaces all routes; requests in progress end with the one that they began with.
   func serve(_ all: [Site]) {
     let byHost = Dictionary(all.map { ($0.spec.host, $0) }) { first, _ in first }
     sites.withLock { $0 = byHost }
-    figures.show(all)
+    targets.keepOnly(Set(all.flatMap(\.plan.targets)))
   }
 
   private func site(of host: String) -> Site? {
     sites.withLock { sites in sites[host] ?? HostPattern.wildcard(of: host).flatMap { sites[$0] } }
   }
 
-  func url(of site: Site) -> String {
-    let (scheme, port, usual) =
-      site.spec.certificate == nil
-      ? ("http", settings.http.first?.port, 80) : ("https", settings.https.first?.port, 443)
-    return "\(scheme)://\(site.spec.host)" + (port.flatMap { $0 == usual ? nil : ":\($0)" } ?? "")
-  }
-
   func context(for name: String?, onlyProtocol: String?) -> TLSContext? {
     guard let host = name.flatMap(Forwarding.host)?.name else { return nil }
-    return onlyProtocol == Challenges.protocolName ? challenges.context(of: host) : site(of: host)?.certificate?.context
+    return onlyProtocol == ChallengeAnswer.protocolName
+      ? challenges.withLock { $0[host] }?.context : site(of: host)?.context
   }
 
   /// - Parameter port: that of the listener.
@@ -51,7 +45,7 @@ final class ReverseProxy: Sendable {
     // HTTP/2 allows this field instead of `:authority`.
     if request.authority.isEmpty, let host = request.headers["host"] { request.authority = host }
     guard let host = Forwarding.host(of: request.authority), let site = site(of: host.name) else {
-      figures.unrouted.increment()
+      unrouted.add(1, ordering: .relaxed)
       return stream.fail(HTTPFailure(.notFound, "no route has this host name"))
     }
     func refuse(_ failure: HTTPFailure) {
@@ -63,12 +57,14 @@ final class ReverseProxy: Sendable {
     if stream.peer.isSecure {
       // A client may reuse the connection of another host whose certificate has this name, too.
       guard site.spec.certificate != nil else { return refuse(HTTPFailure(HTTPStatus(421), "this host has no HTTPS")) }
-    } else if site.spec.certificate == .acme, let answer = challenges.answer(of: host.name, path: request.path) {
+    } else if site.spec.certificate == .acme,
+      case .http(request.path, let answer) = challenges.withLock({ $0[host.name] })
+    {
       let head = HTTPResponseHead(status: .ok, headers: ["content-type": "application/octet-stream"])
       return stream.respond(head, content: Array(answer.utf8))
     } else if site.spec.redirects, request.path.hasPrefix("/") {
       // A client that names no port, yet arrives at another one than 80, came through a translation of ports.
-      let secure = host.hasPort || port == 80 ? settings.https.first?.port ?? 443 : 443
+      let secure = host.hasPort || port == 80 ? securePort.load(ordering: .relaxed) : 443
       let location = "https://\(host.name)\(secure == 443 ? "" : ":\(secure)")\(request.target)"
       return refuse(HTTPFailure(.permanentRedirect, "use HTTPS", headers: ["location": location]))
     }
@@ -77,8 +73,8 @@ final class ReverseProxy: Sendable {
     case .none: refuse(HTTPFailure(.notFound, "the route has no such path"))
     case .rule(let index):
       // One route cannot take all.
-      guard active.load(ordering: .relaxed) < settings.connections,
-        site.figures.active.load(ordering: .relaxed) < settings.connections / 2
+      guard active.load(ordering: .relaxed) < connectionsMax,
+        site.figures.active.load(ordering: .relaxed) < connectionsMax / 2
       else {
         return refuse(HTTPFailure(.serviceUnavailable, "too many requests at once", headers: ["retry-after": "1"]))
       }

@@ -1,28 +1,30 @@
-import Model
+import Net
+import Node
 import Synchronization
 
-/// One generation of a route, as the proxy's threads see it.
+/// One version of a route, as the proxy's threads see it.
 final class Site: Sendable {
-  let key: ResourceKey
-  let generation: Int64
+  let plan: SitePlan
   let spec: RouteSpec
   let table: PathTable
   /// One for each of `spec.paths`.
   let backends: [Backend]
   let figures: RouteFigures
-  private let served = Mutex<ServedCertificate?>(nil)
+  let context: TLSContext?
 
-  init(_ route: Resource, _ spec: RouteSpec, figures: RouteFigures) {
-    (key, generation) = (route.key, route.metadata.generation)
-    self.spec = spec
-    self.figures = figures
+  init(_ plan: SitePlan, after earlier: Site?) {
+    self.plan = plan
+    spec = plan.spec
+    figures = earlier?.figures ?? RouteFigures()
     table = PathTable(spec.paths.map(\.rule))
-    backends = spec.paths.map { Backend(port: $0.port) }
-  }
-
-  var certificate: ServedCertificate? {
-    get { served.withLock { $0 } }
-    set { served.withLock { $0 = newValue } }
+    // The daemon has tried the pair.
+    context = earlier?.plan.identity == plan.identity ? earlier?.context : try? plan.identity?.context()
+    // Requests that wait for a replica see the new ones.
+    backends =
+      if let earlier, earlier.spec == plan.spec { earlier.backends } else {
+        plan.spec.paths.map { Backend(port: $0.port) }
+      }
+    for (backend, cells) in zip(backends, plan.cells) { backend.cells = cells }
   }
 }
 
@@ -44,7 +46,7 @@ final class Backend: Sendable {
     state.withLock { state in
       for offset in state.cells.indices {
         let index = (state.next + offset) % state.cells.count
-        guard !avoided.contains(state.cells[index]), let client = targets.admit(to: state.cells[index]) else {
+        guard !avoided.contains(state.cells[index]), let client = targets.clients.admit(to: state.cells[index]) else {
           continue
         }
         state.next = index + 1

@@ -1,38 +1,68 @@
-import ClusterAPI
-import Model
+import Confinement
+import Net
 import Node
 import Synchronization
 
-/// Which cells take requests: those of this node, and in a cluster those of others.
+/// The cells that take requests, and the ways into them.
 final class Targets: Sendable {
-  /// While it is held, a cell of this node counts the request. One of another node counts the connection.
-  struct Client: Sendable {
-    let cell: String
-    fileprivate let local: CellClients.Client?
+  /// While it is held, its cell counts the request.
+  typealias Client = CellClients.Client
+
+  private struct State {
+    var daemon: Channel?
+    var all: Set<Target> = []
+    var connectors: [Target: Connector] = [:]
   }
 
-  let node: NodeRuntime
-  private let others = Mutex<(cells: [String: Resource], relay: (any Relay)?)>(([:], nil))
+  let clients = CellClients()
+  private let loop: EventLoop
+  private let state = Mutex(State())
 
-  init(_ node: NodeRuntime) { self.node = node }
+  init(loop: EventLoop) { self.loop = loop }
 
-  /// - Returns: `nil` if the cell does not serve.
-  func admit(to cell: String) -> Client? {
-    if let local = node.clients.admit(to: cell) { return Client(cell: cell, local: local) }
-    return elsewhere(cell).map { _ in Client(cell: cell, local: nil) }
+  var serving: Set<String> { Set(state.withLock { $0.all }.map(\.cell).filter(clients.isServing)) }
+  /// Whether any can be reached without the daemon.
+  var hasConnectors: Bool { state.withLock { $0.connectors.values.contains(where: \.isOpen) } }
+
+  func use(_ daemon: Channel) { state.withLock { $0.daemon = daemon } }
+
+  func keepOnly(_ targets: Set<Target>) {
+    state.withLock { state in
+      state.all = targets
+      for target in state.connectors.keys where !targets.contains(target) {
+        state.connectors.removeValue(forKey: target)?.close()
+      }
+    }
+    askForConnectors(where: clients.isServing)
   }
 
-  func isServing(_ cell: String) -> Bool { node.clients.isServing(cell) || elsewhere(cell) != nil }
-
-  /// - Returns: `nil` unless it serves on another node.
-  func elsewhere(_ cell: String) -> (cell: Resource, relay: any Relay)? {
-    others.withLock { others in others.cells[cell].flatMap { cell in others.relay.map { (cell, $0) } } }
+  func setServing(_ cells: [String: Bool]) {
+    for (cell, isOn) in cells { clients.setServing(cell, isOn) }
+    askForConnectors { cells[$0] == true }
   }
 
-  /// Asks their nodes which of these cells serve.
-  func update(_ cells: [Resource], over relay: any Relay) async {
-    let serving = await relay.serving(among: cells)
-    let byUID = cells.filter { serving.contains($0.metadata.uid) }.reduce(into: [:]) { $0[$1.metadata.uid] = $1 }
-    others.withLock { $0 = (byUID, relay) }
+  /// Ahead of the first request, when the daemon may be down.
+  private func askForConnectors(where isWanted: (String) -> Bool) {
+    let now = state.withLock { $0 }
+    for target in now.all where isWanted(target.cell) && now.connectors[target]?.isOpen != true {
+      now.daemon?.ask(ProxyQuestion.connector(target)) { [self] (answer: Result<Descriptor, ChildError>) in
+        state.withLock { state in
+          guard case .success(let socket) = answer, state.all.contains(target), state.connectors[target]?.isOpen != true
+          else { return }
+          state.connectors[target] = Connector(socket, on: loop)
+        }
+      }
+    }
+  }
+
+  /// A socket that is connected from inside of the cell, or is being connected; `nil` if that has failed already.
+  ///
+  /// - Parameter attempt: 0 for IPv4, 1 for IPv6.
+  func connect(_ target: Target, attempt: UInt8) async -> Int32? {
+    let (connector, daemon) = state.withLock { ($0.connectors[target], $0.daemon) }
+    if let connector, connector.isOpen { return await connector.connect(attempt: attempt) }
+    return try? await daemon?.ask(
+      ProxyQuestion.connect(target, attempt: attempt), for: Descriptor.self, within: .seconds(10)
+    ).duplicate()
   }
 }

@@ -11,7 +11,7 @@ final class Upstream: ConnectionHandler, HTTP1ParserDelegate {
   }()
 
   let connection: Connection
-  let key: UpstreamPool.Key
+  let key: Target
   var idleSince = MonotonicInstant(nanoseconds: 0)
   /// Whether an earlier exchange has used it.
   private(set) var isReused = false
@@ -26,7 +26,7 @@ final class Upstream: ConnectionHandler, HTTP1ParserDelegate {
   private var trailers = HTTPHeaders()
   private lazy var parser = HTTP1Parser(role: .responses, limits: Self.limits, delegate: self)
 
-  init(_ connection: Connection, key: UpstreamPool.Key, connected: @escaping @Sendable (Upstream?) -> Void) {
+  init(_ connection: Connection, key: Target, connected: @escaping @Sendable (Upstream?) -> Void) {
     self.connection = connection
     self.key = key
     whenConnected = connected

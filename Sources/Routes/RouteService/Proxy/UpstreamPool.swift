@@ -1,4 +1,3 @@
-import ClusterAPI
 import Glibc
 import Net
 import Node
@@ -6,11 +5,6 @@ import Node
 /// The connections to targets that one loop keeps open between requests; confined to it.
 final class UpstreamPool: @unchecked Sendable {
   // Sendable: constants are set once; everything else is used on `loop` only.
-  struct Key: Hashable, Sendable {
-    var cell: String
-    var port: UInt16
-  }
-
   private static let idleCountMax = 256
   private static let idleTimeMax = Duration.seconds(30)
   /// A server may close an idle connection just as a request is sent, and some do after two seconds. A request that
@@ -22,7 +16,7 @@ final class UpstreamPool: @unchecked Sendable {
   let loop: EventLoop
   private let targets: Targets
   /// The most recently used one is the last.
-  private var idle: [Key: [Upstream]] = [:]
+  private var idle: [Target: [Upstream]] = [:]
   private var isSweeping = false
 
   init(loop: EventLoop, targets: Targets) {
@@ -30,7 +24,7 @@ final class UpstreamPool: @unchecked Sendable {
     self.targets = targets
   }
 
-  func take(_ key: Key, onlyFresh: Bool) -> Upstream? {
+  func take(_ key: Target, onlyFresh: Bool) -> Upstream? {
     guard let index = idle.index(forKey: key) else { return nil }
     while let last = idle.values[index].last {
       if onlyFresh, loop.now - last.idleSince >= Self.freshTime { return nil }
@@ -55,7 +49,7 @@ final class UpstreamPool: @unchecked Sendable {
   /// Also closes those of cells that drain: some servers do not end while a connection is open.
   private func sweep() {
     for (key, upstreams) in idle {
-      let isServing = targets.isServing(key.cell)
+      let isServing = targets.clients.isServing(key.cell)
       for upstream in upstreams where !isServing || loop.now - upstream.idleSince >= Self.idleTimeMax {
         upstream.close()
       }
@@ -68,31 +62,22 @@ final class UpstreamPool: @unchecked Sendable {
   /// Connects from inside of the cell, so that nothing is reached that the cell cannot reach itself.
   ///
   /// - Parameter done: called on the loop, with `nil` if nothing accepts the connection.
-  func connect(_ key: Key, done: @escaping @Sendable (Upstream?) -> Void) {
-    if let (cell, relay) = targets.elsewhere(key.cell) {
-      Task(executorPreference: loop) { [loop] in
-        do {
-          try await relay.connect(toPort: key.port, of: cell, on: loop) { Upstream($0, key: key, connected: done) }
-        } catch { loop.execute { done(nil) } }
-      }
-      return
-    }
-    var options = ConnectOptions()
-    options.timeout = Self.connectTimeout
-    options.openSocket = { [node = targets.node] () async throws(NetError) in
-      guard let socket = try? await node.openSocket(cell: key.cell) else {
-        throw .system(call: "socket", errno: ENETDOWN)
-      }
-      var isOn: Int32 = 1
-      setsockopt(socket, Int32(IPPROTO_TCP), TCP_NODELAY, &isOn, socklen_t(MemoryLayout<Int32>.size))
-      return socket
-    }
-    Task(executorPreference: loop) { [loop, options] in
-      do throws(NetError) {
-        _ = try await Connection.connect(to: .address(.loopback(port: key.port)), on: loop, options: options) {
+  func connect(_ key: Target, done: @escaping @Sendable (Upstream?) -> Void) {
+    Task(executorPreference: loop) { [loop, targets] in
+      for attempt: UInt8 in 0...1 {
+        guard let socket = await targets.connect(key, attempt: attempt) else { continue }
+        setsockopt(socket, Int32(IPPROTO_TCP), TCP_NODELAY, [Int32(1)], 4)
+        var options = ConnectOptions()
+        options.timeout = Self.connectTimeout
+        options.adopt(socket)
+        let connection = try? await Connection.connect(
+          to: .address(.loopback(port: key.port)), on: loop, options: options
+        ) {
           Upstream($0, key: key, connected: done)
         }
-      } catch { loop.execute { done(nil) } }
+        if connection != nil { return }
+      }
+      loop.execute { done(nil) }
     }
   }
 }

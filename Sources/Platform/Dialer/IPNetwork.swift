@@ -60,7 +60,7 @@ public struct IPNetwork: Sendable, Hashable, CustomStringConvertible {
   public var isGuarded: Bool { IPNetwork.guarded.contains { $0.overlaps(self) } }
 
   /// The address at that offset from the first one.
-  func address(_ offset: UInt32) -> IPNetwork {
+  public func address(_ offset: UInt32) -> IPNetwork {
     var bytes = address
     var carry = offset
     for index in bytes.indices.reversed() where carry > 0 {
@@ -72,7 +72,7 @@ public struct IPNetwork: Sendable, Hashable, CustomStringConvertible {
   }
 
   /// One of the networks of a longer prefix length into which it divides.
-  func part(_ index: UInt32, length: Int) -> IPNetwork {
+  public func part(_ index: UInt32, length: Int) -> IPNetwork {
     var bytes = address
     for bit in 0..<min(32, length - self.length) where index >> bit & 1 == 1 {
       bytes[(length - 1 - bit) / 8] |= 0x80 >> UInt8((length - 1 - bit) % 8)
@@ -81,7 +81,7 @@ public struct IPNetwork: Sendable, Hashable, CustomStringConvertible {
   }
 
   /// The address that a name below `in-addr.arpa` or `ip6.arpa` asks about.
-  init?(reverseName name: String) {
+  public init?(reverseName name: String) {
     let labels = name.split(separator: ".").reversed().map(String.init)
     if labels.count == 6, labels[..<2] == ["arpa", "in-addr"] {
       self.init(address: labels[2...].joined(separator: "."))
@@ -101,33 +101,4 @@ public struct IPNetwork: Sendable, Hashable, CustomStringConvertible {
     }
     return length == address.count * 8 ? text : "\(text)/\(length)"
   }
-}
-
-extension IPNetwork {
-  private static func list(_ texts: String...) -> [IPNetwork] { texts.compactMap { IPNetwork($0) } }
-
-  /// Never outside addresses: this machine, link-local and multicast networks, and the addresses of cloud metadata
-  /// services, which return credentials.
-  public static let guarded = list(
-    "0.0.0.0/8", "127.0.0.0/8", "169.254.0.0/16", "224.0.0.0/4", "240.0.0.0/4", "100.100.100.200", "168.63.129.16",
-    "192.0.0.192", "::/127", "fe80::/10", "ff00::/8", "fd00:ec2::254", "fd20:ce::254", "64:ff9b::a9fe:0/112")
-  /// Where an address is, seen from this machine.
-  public enum Reach: Sendable {
-    case internet
-    /// This machine, or a private network.
-    case local
-    /// Link-local, multicast, or cloud metadata.
-    case forbidden
-  }
-
-  public var reach: Reach {
-    // NAT64 (RFC 6052) leads to the IPv4 address at the end.
-    if Self.list("64:ff9b::/96")[0].contains(self) { return IPNetwork(Array(address.suffix(4))).reach }
-    if Self.list("127.0.0.0/8", "::1").contains(where: { $0.contains(self) }) { return .local }
-    if isGuarded { return .forbidden }
-    return Self.private.contains { $0.contains(self) } || Surroundings.isOwn(self) ? .local : .internet
-  }
-
-  /// Private networks (RFC 1918, 6598, 4193): `all` does not include them.
-  public static let `private` = list("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "fc00::/7")
 }

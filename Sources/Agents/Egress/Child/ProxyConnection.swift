@@ -11,7 +11,7 @@ struct ProxyConnection {
   private static let established = Array("HTTP/1.1 200 Connection established\r\n\r\n".utf8)
   private static let ownBytesMax = 1 << 20
 
-  let proxy: EgressProxy
+  let proxy: WayOut
   let client: ByteStream
   /// After a CONNECT whose content the proxy reads: where all further requests go.
   private var tunnel: (destination: Destination, isTLS: Bool)?
@@ -19,7 +19,7 @@ struct ProxyConnection {
   private var hasResponded = false
   private var subject = ""
 
-  init(proxy: EgressProxy, client: ByteStream) { (self.proxy, self.client) = (proxy, client) }
+  init(proxy: WayOut, client: ByteStream) { (self.proxy, self.client) = (proxy, client) }
 
   mutating func run() async {
     // The client has left, or does not speak HTTP.
@@ -30,7 +30,7 @@ struct ProxyConnection {
         let refusal = error as? APIError
         if refusal == nil, hasResponded, await client.hasEnded { break }
         let reason = refusal?.message ?? "\(error)"
-        proxy.delegate.note("\(subject) \(refusal == nil ? "failed" : "refused"): \(reason)", isRefused: true)
+        proxy.note("\(subject) \(refusal == nil ? "failed" : "refused"): \(reason)", isRefused: true)
         if hasResponded { return client.abort() }
         let body = APIError(refusal?.code ?? .unavailable, "egress proxy: \(subject): \(reason)").json().bytes()
         try? await respond(refusal == nil ? .badGateway : .forbidden, body)
@@ -38,7 +38,7 @@ struct ProxyConnection {
       break
     }
     if tunnel?.isTLS == true, subject.hasPrefix("CONNECT") {
-      proxy.delegate.note(
+      proxy.note(
         "\(subject): no request has followed; the program may not trust $SSL_CERT_FILE", isRefused: true)
     }
     client.close()
@@ -61,15 +61,16 @@ struct ProxyConnection {
     }
     if tunnel == nil, reader.targetScheme == nil || head.authority == EgressProxy.address {
       let size = if case .known(let count) = reader.length { count } else { reader.length == .none ? 0 : Int.max }
-      try await proxy.pace(bytes: min(size, Self.ownBytesMax))
-      let (status, content) = try await answer(head, content: reader.collect(upTo: Self.ownBytesMax))
-      try? await respond(status, content)
+      let _: Bool = try await proxy.ask(.turn(bytes: UInt32(min(size, Self.ownBytesMax))))
+      let answer = try await answer(head, content: reader.collect(upTo: Self.ownBytesMax))
+      try? await respond(HTTPStatus(answer.status), answer.content)
       return false
     }
     let isTLS = tunnel?.isTLS ?? (reader.targetScheme == "https")
     // Queries are left out, since they often carry tokens.
     subject = "\(head.method) \(isTLS ? "https" : "http")://\((head.authority + head.path).prefix(500))"
-    let (destination, rule) = try allowed(head.authority, port: tunnel?.destination.port ?? (isTLS ? 443 : 80))
+    let (destination, rule) = try proxy.rules.allowed(
+      head.authority, port: tunnel?.destination.port ?? (isTLS ? 443 : 80))
     guard destination == tunnel?.destination ?? destination else {
       throw APIError(.forbidden, "the tunnel is for another host")
     }
@@ -77,36 +78,25 @@ struct ProxyConnection {
   }
 
   /// A call of an MCP server is cancelled when the client leaves. Others may only have shut their side down.
-  private func answer(_ head: HTTPRequestHead, content: [UInt8]) async throws -> (HTTPStatus, [UInt8]) {
-    let work = Task { [proxy] in try await proxy.delegate.answer(head, content: content) }
+  private func answer(_ head: HTTPRequestHead, content: [UInt8]) async throws -> NodeAnswer {
     // It ends with the connection, which carries no further request.
-    if head.path == "/internal/tools" { Task { [client] in if (try? await client.read()) == nil { work.cancel() } } }
-    return try await work.value
-  }
-
-  /// Before the name is resolved, since a query would carry data, too.
-  private func allowed(_ authority: String, port: UInt16?) throws -> (Destination, EgressRule) {
-    guard let destination = Destination(authority, port: port) else {
-      throw APIError(.forbidden, "that is not a host name")
+    if head.path == "/internal/tools" {
+      Task { [client, proxy] in if (try? await client.read()) == nil { proxy.post(.abandon) } }
     }
-    guard let rule = proxy.rules.rule(for: destination) else {
-      throw APIError(
-        .forbidden,
-        destination.isAddress ? "an address instead of a name of spec.egress" : "\(destination) is not in spec.egress")
-    }
-    return (destination, rule)
+    return try await proxy.ask(.node(method: head.method.name, path: head.path, content: content))
   }
 
   // MARK: Tunnels
 
   private mutating func connect(_ authority: String) async throws -> Bool {
-    let (destination, rule) = try allowed(authority, port: nil)
-    if rule.credential != nil, !rule.allowsPlainText, let authority = proxy.authority {
-      try await client.acceptTLS(authority.context(for: destination), after: Self.established)
+    let (destination, rule) = try proxy.rules.allowed(authority, port: nil)
+    if rule.credential != nil, !rule.allowsPlainText, proxy.intercepts {
+      let leaf: Leaf = try await proxy.ask(.leaf(destination: destination.description))
+      try await client.acceptTLS(proxy.process.context(showing: leaf), after: Self.established)
       tunnel = (destination, true)
       return true
     }
-    let server = try await proxy.dial(destination, rule, isTLS: false)
+    let server = try await proxy.dial(destination, isTLS: false)
     defer { server.close() }
     hasResponded = true
     try await client.write(Self.established)
@@ -118,7 +108,7 @@ struct ProxyConnection {
     await client.unread(start)
     guard start[0] == ClientHello.recordType else {
       // Some clients tunnel plain HTTP, too.
-      proxy.delegate.note("\(subject): not TLS, so only HTTP is passed on", isRefused: false)
+      proxy.note("\(subject): not TLS, so only HTTP is passed on", isRefused: false)
       tunnel = (destination, false)
       return true
     }
@@ -126,7 +116,7 @@ struct ProxyConnection {
       names.map({ Destination($0, port: destination.port) }) == [destination]
         || (names.isEmpty && destination.isAddress)
     else { throw APIError(.forbidden, "the TLS server name is not that of the tunnel") }
-    proxy.delegate.note("\(subject): tunnelled", isRefused: false)
+    proxy.note("\(subject): tunnelled", isRefused: false)
     await client.splice(with: server)
     return false
   }
@@ -144,18 +134,18 @@ struct ProxyConnection {
     var secrets: [[UInt8]] = []
     if let credential = rule.credential {
       guard isTLS || rule.allowsPlainText else { throw APIError(.forbidden, "its credential is sent only with https") }
-      secrets = try await proxy.add(credential, to: &head)
+      secrets = try credential.add(await proxy.ask(.credential(destination: destination.description)), to: &head)
     } else if reader.request.headers.contains("upgrade", token: "websocket") {
       head.headers.set("upgrade", "websocket")
     }
-    let server = try await proxy.dial(destination, rule, isTLS: isTLS)
+    let server = try await proxy.dial(destination, isTLS: isTLS)
     defer { server.close() }
     // A model would go on, at a price, for a turn that has been cancelled.
     await client.tie(server)
     let answer = try await MessageReader.response(to: head, reader.length, on: server) { write in
       while let piece = try await reader.next() { try await write(piece) }
     }
-    proxy.delegate.note(
+    proxy.note(
       "\(subject): \(answer.response.status.code)" + (rule.credential.map { ", with secret \($0.secret)" } ?? ""),
       isRefused: false)
     guard secrets.isEmpty || answer.response.headers.values(of: "content-encoding").allSatisfy({ $0 == "identity" })

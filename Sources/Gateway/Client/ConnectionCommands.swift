@@ -1,0 +1,34 @@
+import Arguments
+import JSON
+import Model
+
+enum ConnectionCommands {
+  static let list = Command(
+    "connections", "List open terminals, tunnels and streams",
+    options: [.value("output", "o", "FORMAT", "Output format", default: "table", choices: ["table", "json"])]
+  ) { arguments in
+    let answer = try await APIClient(arguments).call("GET", "/v1/connections")
+    var table = Table(["ID", "USER", "FROM", "AGE", "PATH"])
+    let now = Timestamp.now()
+    for item in answer["items"].items {
+      let age = Readable.age(now - (Timestamp(item["startedAt"].text) ?? now))
+      table.add(
+        [item["id"].text, item["user"].text, item["address"].text, age, item["path"].text].map { Readable.line($0) })
+    }
+    let text = answer["items"].items.isEmpty ? "no connection is open\n" : table.text
+    try Output.write(arguments.value("output") == "json" ? answer.text() + "\n" : text)
+    return 0
+  }
+
+  static let end = Command(
+    "disconnect", "End open connections",
+    operands: [Operand("ID", "as `aether user connections` prints it", .atLeastOne)]
+  ) { arguments in
+    let client = try APIClient(arguments)
+    for id in arguments.allOperands("ID") {
+      _ = try await client.call("DELETE", "/v1/connections/" + APIClient.segment(id))
+      try Output.write("connection \(id) ended\n")
+    }
+    return 0
+  }
+}

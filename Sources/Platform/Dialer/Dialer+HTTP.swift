@@ -1,0 +1,73 @@
+import Bytes
+import HTTPClient
+import Net
+
+extension Dialer {
+  /// Makes the options of one request lead only where the scope allows. A redirect needs new ones.
+  ///
+  /// - Parameter authority: `HOST` or `HOST:PORT`, exactly as in the URL.
+  public func confine(_ options: inout HTTPClient.Options, to authority: String, isSecure: Bool, _ scope: Scope)
+    async throws(HTTPClientError)
+  {
+    guard let (host, port) = Self.split(authority, standard: isSecure ? 443 : 80) else {
+      throw HTTPClientError(.invalidRequest, "\(authority.prefix(80)) is no host, or host and port")
+    }
+    options.redirectsMax = 0
+    options.tls.authority = options.tls.authority ?? authorities.map(HTTPClient.PEM.file)
+    do {
+      // A proxy that the caller has chosen gets all requests.
+      guard options.proxy == nil else {
+        if let found = try? await Resolver.addresses(of: host, port: port, by: .now + .seconds(2)) {
+          _ = try allowed(found, scope)
+        }
+        return
+      }
+      switch try await route(to: host, port: port, scope) {
+      case .direct(let addresses):
+        let list = addresses.map { Self.bracketed($0.host) }.joined(separator: ",")
+        options.resolved = IPNetwork(host) == nil ? "\(host):\(port):\(list)" : nil
+      case .through(let proxy):
+        let login = proxy.credentials?.split(separator: ":", maxSplits: 1).map {
+          $0.utf8.map { "%" + Hex.encode([$0]) }.joined()
+        }
+        options.proxy =
+          "http://\(login.map { $0.joined(separator: ":") + "@" } ?? "")\(Self.bracketed(proxy.host)):\(proxy.port)"
+      }
+    } catch { throw HTTPClientError(error is Refusal ? .invalidRequest : .nameResolution, "\(authority): \(error)") }
+  }
+
+  /// The same for the URL of a request.
+  public func confined(_ request: HTTPClient.Request, _ options: HTTPClient.Options, _ scope: Scope)
+    async throws(HTTPClientError) -> HTTPClient.Request
+  {
+    var options = options
+    let url = request.url
+    let authority = url.drop { $0 != "/" }.dropFirst(2).prefix { !"/?#".contains($0) }.split(
+      separator: "@", maxSplits: 1
+    ).last
+    try await confine(&options, to: String(authority ?? ""), isSecure: url.lowercased().hasPrefix("https:"), scope)
+    var request = request
+    request.options = options
+    return request
+  }
+
+  private static func bracketed(_ host: String) -> String { host.contains(":") ? "[\(host)]" : host }
+
+  /// `nil` for anything that another parser of URLs might read differently.
+  public static func split(_ authority: String, standard: UInt16) -> (host: String, port: UInt16)? {
+    var rest = Substring(authority)
+    var port = standard
+    if !rest.hasSuffix("]"), let colon = rest.lastIndex(of: ":") {
+      let digits = rest[colon...].dropFirst()
+      guard digits.allSatisfy(\.isNumber), let number = UInt16(digits), number > 0 else { return nil }
+      port = number
+      rest = rest[..<colon]
+    }
+    let isBracketed = rest.hasPrefix("[") && rest.hasSuffix("]")
+    let host = String(isBracketed ? rest.dropFirst().dropLast() : rest)
+    guard (1...253).contains(host.count), !isBracketed || IPNetwork(host) != nil,
+      host.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber) || (isBracketed ? ":." : "-._").contains($0) })
+    else { return nil }
+    return (host, port)
+  }
+}

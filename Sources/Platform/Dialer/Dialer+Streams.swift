@@ -1,0 +1,100 @@
+import Bytes
+import Glibc
+import Net
+import System
+
+/// A TCP connection to a server, directly or through a proxy, on which one stream can follow another, as for STARTTLS.
+public final class DialedSocket: Sendable {
+  private let raw: Int32
+  private let address: SocketAddress
+  private let loop: EventLoop
+
+  fileprivate init(to address: SocketAddress, on loop: EventLoop) throws(NetError) {
+    let family = if case .ipv6 = address { AF_INET6 } else { AF_INET }
+    let raw = socket(family, Int32(SOCK_STREAM.rawValue | SOCK_NONBLOCK.rawValue | SOCK_CLOEXEC.rawValue), 0)
+    guard raw >= 0 else { throw .system(call: "socket", errno: errno) }
+    setsockopt(raw, Int32(IPPROTO_TCP), TCP_NODELAY, [Int32(1)], 4)
+    self.raw = raw
+    self.address = address
+    self.loop = loop
+  }
+
+  deinit { close(raw) }
+
+  public func duplicate() throws(NetError) -> Int32 {
+    // An aborted stream has set it to end with a reset, which would drop the last bytes of the next.
+    setsockopt(raw, SOL_SOCKET, SO_LINGER, [linger()], socklen_t(MemoryLayout<linger>.size))
+    let copy = fcntl(raw, F_DUPFD_CLOEXEC, 0)
+    guard copy >= 0 else { throw .system(call: "fcntl", errno: errno) }
+    return copy
+  }
+
+  /// Each gets a duplicate of the socket. An earlier one must have been aborted.
+  public func stream(_ options: ConnectOptions) async throws(NetError) -> ByteStream {
+    // An abort takes effect on the loop.
+    await loop.run {}
+    var options = options
+    options.openSocket = { [self] () throws(NetError) in try duplicate() }
+    return try await ByteStream(to: .address(address), on: loop, options: options)
+  }
+}
+
+extension Dialer.Route {
+  public typealias Opened = (stream: ByteStream, socket: DialedSocket)
+
+  /// - Parameter options: with TLS, they name the peer.
+  public func connect(to host: String, port: UInt16, on loop: EventLoop, options: ConnectOptions) async throws -> Opened
+  {
+    switch self {
+    case .direct(let addresses): return try await Self.connect(to: addresses, on: loop, options)
+    case .through(let proxy):
+      var plain = options
+      plain.tls = nil
+      let addresses = try await Resolver.addresses(of: proxy.host, port: proxy.port, by: .now + options.timeout)
+      let (stream, socket) = try await Self.connect(to: addresses, on: loop, plain)
+      let deadline = Task { if (try? await Task.sleep(for: .seconds(30))) != nil { stream.abort() } }
+      defer { deadline.cancel() }
+      do {
+        try await Self.tunnel(to: (host.contains(":") ? "[\(host)]" : host) + ":\(port)", through: proxy, stream)
+      } catch {
+        stream.abort()
+        throw error
+      }
+      guard options.tls != nil else { return (stream, socket) }
+      stream.abort()
+      return (try await socket.stream(options), socket)
+    }
+  }
+
+  private static func connect(to addresses: [SocketAddress], on loop: EventLoop, _ options: ConnectOptions) async throws
+    -> Opened
+  {
+    var failure: any Error = CancellationError()
+    // The last ones are of the other family, if there are two.
+    for address in addresses.prefix(1) + addresses.dropFirst().reversed().prefix(3) where !Task.isCancelled {
+      do {
+        let socket = try DialedSocket(to: address, on: loop)
+        return (try await socket.stream(options), socket)
+      } catch { failure = error }
+    }
+    throw failure
+  }
+
+  /// RFC 9110, section 9.3.6.
+  private static func tunnel(to target: String, through proxy: Dialer.Proxy, _ stream: ByteStream) async throws {
+    guard target.utf8.allSatisfy({ (33..<127).contains($0) }) else {
+      throw Dialer.Refusal(description: "the host has no valid name")
+    }
+    let login = proxy.credentials.map { "Proxy-Authorization: Basic \(Base64.encode($0.utf8))\r\n" } ?? ""
+    try await stream.write(Array("CONNECT \(target) HTTP/1.1\r\nHost: \(target)\r\n\(login)\r\n".utf8))
+    var head: [UInt8] = []
+    while head.count < 16 << 10, let piece = try await stream.read() {
+      head += piece
+      guard let end = head.firstRange(of: [13, 10, 13, 10])?.upperBound else { continue }
+      let status = Int(String(decoding: head.dropFirst("HTTP/1.1 ".count).prefix(3), as: UTF8.self)) ?? 0
+      guard status / 100 == 2 else { throw Dialer.Refusal(description: "outbound.proxy answers with status \(status)") }
+      return await stream.unread(Array(head[end...]))
+    }
+    throw Dialer.Refusal(description: "outbound.proxy gives no answer")
+  }
+}

@@ -1,0 +1,173 @@
+import ClusterAPI
+import Control
+import Gateway
+import HTTPServer
+import Images
+import JSON
+import Logging
+import Model
+import Net
+import Store
+import Synchronization
+import System
+import TrashService
+
+/// Holds owners to their disk quota on this node. Images are counted as they are unpacked; all else is measured.
+public final class DiskService: Service, DiskMeter, ImageQuota {
+  public struct Settings: ServiceSettings {
+    public static let section = "diskUse"
+    var interval = Duration.seconds(2)
+
+    public init() {}
+
+    public mutating func read(_ section: JSON) throws(APIError) {
+      var reader = try FieldReader(section, path: Self.section)
+      if let value = reader.optional("interval") {
+        guard let milliseconds = Quantity.parse(value, .duration), (1000...3_600_000).contains(milliseconds) else {
+          throw .invalid(reader.path("interval"), "is \(value.text().prefix(80))", accepted: "1s to 1h")
+        }
+        interval = .milliseconds(milliseconds)
+      }
+      try reader.refuseUnknown()
+    }
+  }
+
+  public static var contract: [UInt8] { [] }
+
+  /// Above the quota a workload may still write this much, so that it can be started to delete files.
+  private static let allowanceBytes: Int64 = 8 << 20
+
+  private let interval: Duration
+  private let store: ResourceStore
+  private let owners: [String: any DataOwner]
+  private let images: ImageStore?
+  private let trash: Trash?
+  private let gateway = Mutex<Gateway?>(nil)
+  private let measured = Mutex<[ExactString: DiskUse]>([:])
+  private let logger = Logger("quotas")
+
+  public init(_ settings: Settings, _ context: ServiceContext) {
+    interval = settings.interval
+    store = context.store
+    owners = context.dataOwners
+    images = context.service((any ImageLibrary).self)?.store
+    trash = context.service(TrashService.self)?.trash
+    images?.setQuota(self)
+  }
+
+  public func routes(_ gateway: Gateway) -> [Route] { [] }
+  public func stop(endsWork: Bool) { gateway.withLock { $0 = nil } }
+
+  public func serve(_ gateway: Gateway, on group: EventLoopGroup) -> @Sendable () async -> Void {
+    self.gateway.withLock { $0 = gateway }
+    let task = Task { await watch(gateway) }
+    return {
+      task.cancel()
+      await task.value
+    }
+  }
+
+  // MARK: Measuring
+
+  private func limit(of owner: String) -> Int64 { gateway.withLock { $0 }?.limits(of: owner)[.disk] ?? .max }
+
+  /// A pull may begin just before the quotas are known.
+  public func isLimited(_ owner: String) -> Bool { gateway.withLock { $0 == nil } || limit(of: owner) != .max }
+
+  /// - Parameter isExact: false takes a recent measurement.
+  private func use(of owner: String, isExact: Bool) async throws -> DiskUse {
+    if let known = measured.withLock({ $0[ExactString(owner)] }), known.isFresh,
+      !isExact || known.duration > .seconds(1)
+    {
+      return known
+    }
+    var paths: [ResourceKey: [String]] = [:]
+    for (kind, service) in owners {
+      for resource in try await store.all(kind: kind, owner: owner) {
+        // One with an unreadable record does not run, and must not keep the others from being measured.
+        let files = (try? await service.files(of: resource)) ?? [:]
+        paths[resource.key] = files.values + service.temporaryFiles(of: resource)
+      }
+    }
+    let others = (await trash?.folders(of: owner) ?? []) + (images?.buildFolders(of: owner) ?? [])
+    let use = await Thread.run(name: "disk-use") { [paths] in DiskUse(paths, others: others) }
+    measured.withLock { $0[ExactString(owner)] = use }
+    return use
+  }
+
+  private func total(_ use: DiskUse, _ owner: String) -> Int64 { use.bytes + Int64(images?.bytes(of: owner) ?? 0) }
+
+  public func bytes(of owner: String) async throws -> Int64 { total(try await use(of: owner, isExact: true), owner) }
+
+  private func excess(_ bytes: Int64, _ owner: String) -> APIError? {
+    guard case let limit = limit(of: owner), bytes > limit else { return nil }
+    var error = APIError.quotaExceeded(.disk, owner: owner, amount: (bytes >> 20 + 1) << 20, limit: limit)
+    error.message += "; delete images or data, and purge them from `aether trash`"
+    return error
+  }
+
+  public func requireRoom(for owner: String) async throws {
+    guard limit(of: owner) != .max, excess(total(try await use(of: owner, isExact: false), owner), owner) != nil else {
+      return
+    }
+    // Something may have been deleted a moment ago.
+    if let error = excess(try await bytes(of: owner), owner) { throw error }
+  }
+
+  public func check(_ owner: String) async throws(ImageError) {
+    do { try await requireRoom(for: owner) } catch { throw ImageError(.storage, APIError(wrapping: error).message) }
+  }
+
+  // MARK: Workloads that keep writing
+
+  private func watch(_ gateway: Gateway) async {
+    /// What each resource had when its owner was last within the quota, or when it was last stopped.
+    var floors: [ExactString: [ResourceKey: Int64]] = [:]
+    var pause = interval
+    while (try? await Task.sleep(for: pause)) != nil {
+      guard gateway.limitsAnybody(.disk) else { continue }
+      let began = ContinuousClock.now
+      do {
+        var names: Set<ExactString> = []
+        for kind in owners.keys {
+          names.formUnion(try await store.all(kind: kind).map { ExactString($0.metadata.owner) })
+        }
+        pause = max(interval, (.now - began) * 20)
+        for owner in names where isLimited(owner.text) {
+          floors[owner] = try await review(owner.text, since: floors[owner], gateway)
+        }
+      } catch {
+        if !Task.isCancelled { logger.warning("cannot check the disk quotas", ["error": .init(error)]) }
+      }
+    }
+  }
+
+  private func review(_ owner: String, since floors: [ResourceKey: Int64]?, _ gateway: Gateway) async throws
+    -> [ResourceKey: Int64]
+  {
+    let use = try await use(of: owner, isExact: false)
+    var next = use.byResource
+    guard let floors, let excess = excess(total(use, owner), owner) else { return next }
+    for (key, bytes) in use.byResource {
+      next[key] = min(bytes, floors[key] ?? 0)
+      guard bytes > (floors[key] ?? 0) + Self.allowanceBytes else { continue }
+      do {
+        for writer in try await store.writers(of: key) { try await stop(writer, because: excess.message, gateway) }
+        next[key] = bytes
+      } catch {
+        logger.warning("cannot stop a workload above its disk quota", ["resource": .init(key), "error": .init(error)])
+      }
+    }
+    return next
+  }
+
+  private func stop(_ key: ResourceKey, because reason: String, _ gateway: Gateway) async throws {
+    guard var resource = try await store.find(key), let spec = resource.stoppedSpec, spec != resource.spec else {
+      return
+    }
+    resource.spec = spec
+    resource.metadata.annotations["aether/disk-quota"] = "stopped at \(Timestamp.now()): \(reason)"
+    _ = try await gateway.declare(resource, isControl: true)
+    logger.warning("stopped a workload that kept writing above its disk quota", ["resource": .init(key)])
+  }
+}

@@ -1,0 +1,84 @@
+// Chooses the addresses with which the client of a published port appears in the cell (docs/internals/ports.md).
+#include "init.h"
+
+#include <arpa/inet.h>
+#include <errno.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "CLinux.h"
+
+int open_entry(uint16_t flags, uint16_t cell_port) {
+  static int is_open;
+  if (!(flags & (AI_PORT_ENTRY | AI_PORT_CLIENT_ADDRESS))) return 0;
+  // Only in a network namespace of the cell's own.
+  errno = EOPNOTSUPP;
+  if (!(cell.flags & AI_CELL_LOOPBACK_UP) && !(flags & AI_PORT_GUEST)) return -1;
+  int netlink = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, 0);
+  if (netlink < 0) return -1;
+  int error = is_open || flags & AI_PORT_GUEST ? 0 : clinux_open_entry(netlink, 0);
+  is_open = !error;
+  if (!error && flags & AI_PORT_DATAGRAMS) error = clinux_open_entry_for_datagrams(netlink, cell_port);
+  close(netlink);
+  errno = -error;
+  return error;
+}
+
+void unmap_address(union address *address) {
+  if (address->any.sa_family != AF_INET6 || !IN6_IS_ADDR_V4MAPPED(&address->six.sin6_addr)) return;
+  struct sockaddr_in four = {.sin_family = AF_INET, .sin_port = address->six.sin6_port};
+  memcpy(&four.sin_addr, address->six.sin6_addr.s6_addr + 12, 4);
+  address->four = four;
+}
+
+static union address named(sa_family_t family, const char *four, const char *six) {
+  union address address = {.six = {.sin6_family = family}};
+  if (family == AF_INET)
+    inet_pton(family, four, &address.four.sin_addr);
+  else
+    inet_pton(family, six, &address.six.sin6_addr);
+  return address;
+}
+
+static int is_loopback(const union address *address) {
+  return address->any.sa_family == AF_INET ? ntohl(address->four.sin_addr.s_addr) >> 24 == 127
+                                           : IN6_IS_ADDR_LOOPBACK(&address->six.sin6_addr);
+}
+
+// The port is at the same offset in both families.
+static int bind_source(int fd, union address from, int is_datagram) {
+  static uint16_t turn;
+  int yes = 1;
+  if (setsockopt(fd, IPPROTO_IP, IP_TRANSPARENT, &yes, sizeof yes)) return -1;
+  setsockopt(fd, IPPROTO_IP, IP_BIND_ADDRESS_NO_PORT, &yes, sizeof yes);
+  for (int i = 0; i < CLINUX_FLOW_PORTS; i++) {
+    from.four.sin_port = is_datagram ? htons((uint16_t)(CLINUX_FLOW_PORT_FIRST + turn++ % CLINUX_FLOW_PORTS)) : 0;
+    if (!bind(fd, &from.any, sizeof from)) return 0;
+    if (errno != EADDRINUSE) break;
+  }
+  return -1;
+}
+
+int open_upstream(const struct port *port, const union address *client, int attempt, union address *to) {
+  uint16_t flags = port->flags;
+  int is_local = is_loopback(client), is_datagram = flags & AI_PORT_DATAGRAMS;
+  int is_six = client->any.sa_family == AF_INET6;
+  int keeps = flags & AI_PORT_CLIENT_ADDRESS && !(is_local && flags & (AI_PORT_NO_LOOPBACK | AI_PORT_GUEST)) &&
+              !(is_six && IN6_IS_ADDR_LINKLOCAL(&client->six.sin6_addr));
+  sa_family_t family = (is_six && keeps) == (attempt == 0) ? AF_INET6 : AF_INET;
+  // No link carries ::1.
+  int enters = flags & AI_PORT_NO_LOOPBACK || (flags & AI_PORT_GUEST && family == AF_INET6);
+  *to = enters ? named(family, CLINUX_ENTRY, CLINUX_ENTRY_6) : named(family, "127.0.0.1", "::1");
+  to->four.sin_port = htons(port->cell_port);
+  int fd = socket(family, (is_datagram ? SOCK_DGRAM : SOCK_STREAM) | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+  if (fd < 0) return -1;
+  int error = 0;
+  if (keeps && attempt == 0)
+    error = bind_source(fd, *client, is_datagram);
+  else if (enters || (flags & AI_PORT_ENTRY && !is_local))
+    error = bind_source(fd, named(family, CLINUX_STAND_IN, CLINUX_STAND_IN_6), is_datagram);
+  else if (is_datagram)
+    error = connect(fd, &to->any, sizeof *to);
+  if (error) close(fd);
+  return error ? -1 : fd;
+}

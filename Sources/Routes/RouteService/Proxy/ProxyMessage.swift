@@ -1,0 +1,80 @@
+import Confinement
+import Net
+
+/// From the daemon to the proxy. The first three also reach proxies of earlier versions, so they must keep their form.
+enum ProxyMessage: Codable, Sendable {
+  /// Answered with a ``ProxyGreeting``.
+  case hello
+  /// Answered with its sockets.
+  case share(RoutePort)
+  /// Finish what is in progress, and exit.
+  case retire
+  /// - Parameter daemons: where later daemons connect.
+  case begin(stamp: String, daemons: Descriptor?, connections: Int)
+  case listen(RoutePort, [Descriptor])
+  case close(RoutePort)
+  /// - Parameter all: the uids of all routes.
+  case routes(changed: [SitePlan], all: Set<String>, securePort: UInt16?)
+  case serving([String: Bool])
+  case challenge(host: String, ChallengeAnswer?)
+  /// Answered with the number of requests in progress.
+  case count(cell: String)
+  /// Answered with ``Traffic``.
+  case traffic
+}
+
+/// From the proxy to the daemon; both are answered with a socket.
+enum ProxyQuestion: Codable, Sendable {
+  case connector(Target)
+  /// For targets without a connector: those of other nodes, and of supervisors of earlier versions.
+  case connect(Target, attempt: UInt8)
+}
+
+struct ProxyGreeting: Codable, Sendable {
+  /// Differs when its program or its settings are not those of this daemon.
+  var stamp: String
+  var ports: [RoutePort]
+  var serving: Set<String>
+}
+
+struct RoutePort: Codable, Hashable, Sendable {
+  var address: SocketAddress
+  var isSecure: Bool
+}
+
+struct Target: Codable, Hashable, Sendable {
+  var cell: String
+  var port: UInt16
+}
+
+/// All that the proxy knows of a route.
+struct SitePlan: Codable, Equatable, Sendable {
+  var uid: String
+  var spec: RouteSpec
+  /// For each of `spec.paths`, whether they are ready or not.
+  var cells: [[String]] = []
+  var identity: KeyPair?
+
+  var targets: [Target] {
+    zip(spec.paths, cells).flatMap { path, cells in cells.map { Target(cell: $0, port: path.port) } }
+  }
+}
+
+/// In PEM.
+struct KeyPair: Codable, Equatable, Sendable {
+  var chain: [UInt8]
+  var key: [UInt8]
+
+  func context(_ configuration: TLSConfiguration = .ofRoutes) throws(TLSError) -> TLSContext {
+    var configuration = configuration
+    configuration.identity = .init(chain: .text(chain), key: .text(key))
+    return try TLSContext(server: configuration)
+  }
+}
+
+/// What has been counted since the daemon last asked.
+struct Traffic: Codable, Sendable {
+  var unrouted: UInt64
+  /// By uid, without those that were idle.
+  var routes: [String: RouteFigures.Counts]
+}

@@ -1,0 +1,117 @@
+import CLinux
+import Confinement
+import Dispatch
+import Glibc
+import HTTPServer
+import Net
+import Node
+
+extension Role {
+  /// Serves routes. It outlives the daemon for as long as it can reach a target.
+  public static let routes = Role(
+    "routes", prepare: { _ = try? TLSContext(server: .ofRoutes) { _, _ in nil } }, serve: { try ProxyProcess().run($0) }
+  )
+}
+
+/// The main thread of the proxy, which does what one daemon after the other says.
+final class ProxyProcess {
+  static let threadCount = min(sysconf(Int32(_SC_NPROCESSORS_ONLN)), 4)
+
+  /// For requests in progress when a listener closes.
+  private static let grace = Duration.seconds(5)
+  /// For downloads and WebSockets when another proxy has taken over.
+  private static let retirement = Duration.seconds(600)
+
+  private let group: EventLoopGroup
+  private let targets: Targets
+  private let pools: [UpstreamPool]
+  private var setup: (stamp: String, daemons: Descriptor?, proxy: ReverseProxy)?
+  /// By the uid of their routes.
+  private var sites: [String: Site] = [:]
+  private var listeners: [RoutePort: (server: HTTPServer, sockets: [Descriptor])] = [:]
+  private let closing = DispatchGroup()
+  private var isRetired = false
+
+  fileprivate init() throws {
+    group = try EventLoopGroup(count: Self.threadCount, name: "routes")
+    let targets = Targets(loop: group.loops[0])
+    self.targets = targets
+    pools = group.loops.map { UpstreamPool(loop: $0, targets: targets) }
+  }
+
+  fileprivate func run(_ first: Channel) {
+    for daemon in sequence(first: first, next: { _ in self.nextDaemon() }) {
+      targets.use(daemon)
+      daemon.serve { (message: ProxyMessage, call) in
+        do { call.answer(try answer(message)) } catch { call.fail("\(error)") }
+      }
+    }
+    setup = nil
+    for port in listeners.keys { close(port, grace: isRetired ? Self.retirement : Self.grace) }
+    closing.wait()
+  }
+
+  private func nextDaemon() -> Channel? {
+    while let daemons = setup?.daemons, !isRetired, targets.hasConnectors {
+      daemons.wait(for: POLLIN, milliseconds: 500)
+      if case let socket = clinux_accept(daemons.raw), socket >= 0 { return Channel(Descriptor(owning: socket)) }
+    }
+    return nil
+  }
+
+  private func answer(_ message: ProxyMessage) throws -> any Encodable {
+    if case .begin(let stamp, let daemons, let connections) = message {
+      if let daemons { Glibc.listen(daemons.raw, 4) }
+      setup = (stamp, daemons, ReverseProxy(targets, connectionsMax: connections))
+    }
+    guard let (stamp, _, proxy) = setup else { return false }
+    switch message {
+    case .begin: break
+    case .hello: return ProxyGreeting(stamp: stamp, ports: Array(listeners.keys), serving: targets.serving)
+    case .share(let port): return listeners[port]?.sockets ?? []
+    case .retire: isRetired = true
+    case .listen(let port, let sockets):
+      if listeners[port] == nil { listeners[port] = (try serve(port, sockets, proxy), sockets) }
+    case .close(let port): close(port, grace: Self.grace)
+    case .routes(let changed, let all, let securePort):
+      sites = sites.filter { all.contains($0.key) }
+      for plan in changed { sites[plan.uid] = Site(plan, after: sites[plan.uid]) }
+      proxy.securePort.store(securePort ?? 443, ordering: .relaxed)
+      proxy.serve(Array(sites.values))
+    case .serving(let cells): targets.setServing(cells)
+    case .challenge(let host, let answer): proxy.challenges.withLock { $0[host] = answer }
+    case .count(let cell): return targets.clients.count(of: cell)
+    case .traffic:
+      return Traffic(
+        unrouted: proxy.unrouted.exchange(0, ordering: .relaxed), routes: sites.compactMapValues { $0.figures.take() })
+    }
+    return true
+  }
+
+  private func serve(_ port: RoutePort, _ sockets: [Descriptor], _ proxy: ReverseProxy) throws -> HTTPServer {
+    var configuration = HTTPServerConfiguration()
+    configuration.limits.connections = proxy.connectionsMax
+    // Content is streamed; the target decides how much it takes.
+    configuration.limits.bodyBytes = 1 << 50
+    // Each stream may need a connection to a target.
+    configuration.limits.http2.concurrentStreams = 128
+    return try HTTPServer.bind(
+      port.address, group: group, tls: port.isSecure ? TLSContext(server: .ofRoutes, choose: proxy.context) : nil,
+      configuration: configuration, sockets: sockets.map { $0.duplicate() },
+      streams: { [pools] stream in
+        proxy.accept(stream, port: port.address.port, pool: pools.first { $0.loop === stream.loop } ?? pools[0])
+      })
+  }
+
+  private func close(_ port: RoutePort, grace: Duration) {
+    guard let server = listeners.removeValue(forKey: port)?.server else { return }
+    closing.enter()
+    Task { [closing] in
+      await server.windDown()
+      // Clients that are busy leave with their next response.
+      for _ in 0..<100 where server.connectionCount > 0 { try? await Task.sleep(for: .milliseconds(20)) }
+      await server.shutdown(grace: grace)
+      closing.leave()
+    }
+  }
+}

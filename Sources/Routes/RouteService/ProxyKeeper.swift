@@ -1,0 +1,161 @@
+import Confinement
+import Glibc
+import Net
+import System
+
+/// Why an address is not open.
+struct ListenerProblems: Sendable {
+  var http: String?
+  var https: String?
+}
+
+/// Keeps a proxy of this version running while there are routes. The listening sockets pass from each to the next, so that
+/// no client is refused in between.
+actor ProxyKeeper {
+  private static let socketName = "routes.sock"
+
+  private let link: ProxyLink
+  private let settings: RouteSettings
+  /// Where the next daemon finds the proxy. `nil` among several control planes, where it ends with its daemon: balancers
+  /// find the leader by its open ports.
+  private let folder: String?
+  private let stamp: String
+  private let wake: @Sendable () -> Void
+  private var proxy: Child?
+  /// Of another version; it serves until ``proxy`` does.
+  private var predecessor: Child?
+  private var sockets: [RoutePort: [Descriptor]] = [:]
+  /// What ``proxy`` has; the routes by uid.
+  private var sent: (ports: Set<RoutePort>, routes: [String: SitePlan]) = ([], [:])
+
+  /// - Parameter wake: asks for another ``serve(_:)``.
+  init(_ link: ProxyLink, _ settings: RouteSettings, folder: String?, wake: @escaping @Sendable () -> Void) {
+    self.link = link
+    self.settings = settings
+    self.folder = folder
+    self.wake = wake
+    var program = stat()
+    stat("/proc/self/exe", &program)
+    stamp = "\(program.st_ino) \(program.st_size) \(program.st_mtim.tv_sec) \(settings.connections)"
+  }
+
+  /// Ends the proxy that a daemon has left running.
+  static func end(in folder: String) async {
+    await Thread.run(name: "routes") { Child(listeningAt: socketName, in: folder)?.killAndWait() }
+  }
+
+  /// Takes that proxy over, before the control loop decides anything.
+  func adopt() async {
+    guard let folder, let found = Child(listeningAt: Self.socketName, in: folder) else { return }
+    do {
+      try listen(to: found)
+      let greeting: ProxyGreeting = try await found.channel.ask(ProxyMessage.hello, within: ProxyLink.patience)
+      for port in greeting.ports {
+        sockets[port] = try await found.channel.ask(
+          ProxyMessage.share(port), for: [Descriptor].self, within: ProxyLink.patience)
+      }
+      link.use(found.channel, serving: greeting.serving)
+      if greeting.stamp == stamp { proxy = found } else { predecessor = found }
+      await link.forgetEndedCells()
+      // Another listener of the daemon may have got the port.
+      closeAll(except: ports(https: true))
+    } catch { found.kill() }
+  }
+
+  private func listen(to child: Child) throws {
+    let since = ContinuousClock.now
+    try child.listen { [link] (question: ProxyQuestion, call) in
+      call.run { try await link.answer(question) }
+    } ended: { [wake] in
+      // One that fails at once waits for the next regular round.
+      if .now - since > .seconds(1) { wake() }
+    }
+  }
+
+  private func running() throws -> Child {
+    if let proxy, proxy.channel.isOpen { return proxy }
+    // Its successor takes the socket at which it could be found.
+    predecessor?.channel.post(ProxyMessage.retire)
+    let daemons = try folder.map { try Descriptor.bound(to: Self.socketName, in: $0) }
+    let child = try Child(.routes)
+    try listen(to: child)
+    child.channel.post(ProxyMessage.begin(stamp: stamp, daemons: daemons, connections: settings.connections))
+    link.use(child.channel)
+    proxy = child
+    sent = ([], [:])
+    return child
+  }
+
+  /// Returns when they are in effect.
+  func serve(_ routes: [String: SitePlan]) async -> ListenerProblems {
+    guard !routes.isEmpty else {
+      dismiss()
+      return ListenerProblems()
+    }
+    let wanted = ports(https: routes.values.contains { $0.spec.certificate != nil })
+    closeAll(except: wanted)
+    let problems = open(wanted)
+    do {
+      let channel = try running().channel
+      link.allow(Set(routes.values.flatMap(\.targets)))
+      var messages = sockets.filter { !sent.ports.contains($0.key) }.map { ProxyMessage.listen($0, $1) }
+      if routes != sent.routes {
+        let changed = routes.values.filter { sent.routes[$0.uid] != $0 }
+        messages.insert(.routes(changed: changed, all: Set(routes.keys), securePort: settings.https.first?.port), at: 0)
+      }
+      sent = (Set(sockets.keys), routes)
+      for message in messages { _ = try await channel.ask(message, for: Bool.self, within: ProxyLink.patience) }
+      predecessor.take()?.leave()
+      return problems
+    } catch {
+      proxy.take()?.kill()
+      let message = "the proxy does not run, retrying: \(error)"
+      return ListenerProblems(http: message, https: message)
+    }
+  }
+
+  private func ports(https: Bool) -> [RoutePort] {
+    settings.http.map { RoutePort(address: $0, isSecure: false) }
+      + (https ? settings.https : []).map { RoutePort(address: $0, isSecure: true) }
+  }
+
+  private func open(_ wanted: [RoutePort]) -> ListenerProblems {
+    var problems = ListenerProblems()
+    for port in wanted where sockets[port] == nil {
+      do throws(NetError) {
+        sockets[port] = try Listener.sockets(for: port.address, count: ProxyProcess.threadCount).map(
+          Descriptor.init(owning:))
+      } catch {
+        let advice =
+          error == .system(call: "bind", errno: EACCES) ? "; a port below 1024 needs root or CAP_NET_BIND_SERVICE" : ""
+        let setting = port.isSecure ? "routes.https" : "routes.http"
+        let message = "cannot listen on \(port.address) (\(setting)), retrying: \(error)\(advice)"
+        if port.isSecure { problems.https = message } else { problems.http = message }
+      }
+    }
+    return problems
+  }
+
+  private func closeAll(except wanted: [RoutePort]) {
+    for port in sockets.keys where !wanted.contains(port) {
+      // This frees the port at once, whoever else has the socket.
+      for socket in sockets.removeValue(forKey: port) ?? [] { shutdown(socket.raw, Int32(SHUT_RDWR)) }
+      (proxy ?? predecessor)?.channel.post(ProxyMessage.close(port))
+      sent.ports.remove(port)
+    }
+  }
+
+  /// Closes the ports; the proxy exits after its requests.
+  func dismiss() {
+    closeAll(except: [])
+    for child in [proxy, predecessor] { child?.channel.post(ProxyMessage.retire) }
+    leave()
+  }
+
+  /// The proxy goes on with what it knows.
+  func leave() {
+    link.use(nil)
+    for child in [proxy.take(), predecessor.take()] { child?.leave() }
+    sockets = [:]
+  }
+}

@@ -1,0 +1,74 @@
+import Model
+import Synchronization
+import Telemetry
+
+/// The metrics of all routes.
+final class RouteMetrics: Sendable {
+  private struct Row {
+    var key: ResourceKey
+    var expiry: Timestamp?
+    var counts = RouteFigures.Counts()
+
+    var labels: [String] { [key.owner, key.name] }
+  }
+
+  private let unrouted: Counter
+  private let latencies: MetricFamily<Histogram>
+  /// By uid.
+  private let rows = Mutex<[String: Row]>([:])
+
+  init(_ metrics: MetricsRegistry, _ proxy: ProxyLink) {
+    let labels = ["owner", "route"]
+    unrouted = metrics.counter("aether_route_unrouted_requests_total", help: "Requests for a host that no route has.")
+    latencies = metrics.histograms(
+      "aether_route_response_seconds", help: "Time until the target began its response.", labels: labels)
+    metrics.beforeSnapshot { [self] in proxy.collect(add) }
+    metrics.observe(
+      "aether_route_requests_total", help: "Requests that were answered, by class of status.", kind: .counter,
+      labels: labels + ["code"], isBounded: true
+    ) { [self] in
+      rows.withLock { $0 }.values.flatMap { row in
+        row.counts.responses.enumerated().filter { $0.element > 0 }.map {
+          MetricsRegistry.Observation(Double($0.element), labels: row.labels + ["\($0.offset)xx"])
+        }
+      }
+    }
+    func observe(_ name: String, _ help: String, _ read: @escaping @Sendable (Row) -> Int?) {
+      metrics.observe(
+        "aether_route_\(name)", help: help, kind: name.hasSuffix("_total") ? .counter : .gauge, labels: labels,
+        isBounded: true
+      ) { [self] in
+        rows.withLock { $0 }.values.compactMap { row in read(row).map { .init(Double($0), labels: row.labels) } }
+      }
+    }
+    observe("active_requests", "Requests and WebSockets in progress.") { $0.counts.active }
+    observe("retries_total", "Attempts that failed and were repeated.") { $0.counts.retries }
+    observe("certificate_expiry_timestamp_seconds", "When the certificate in use expires.") {
+      $0.expiry.map { Int($0.milliseconds / 1000) }
+    }
+  }
+
+  @Sendable private func add(_ traffic: Traffic) {
+    unrouted.increment(by: traffic.unrouted)
+    rows.withLock { rows in
+      for (uid, var row) in rows {
+        let new = traffic.routes[uid] ?? RouteFigures.Counts()
+        row.counts.active = new.active
+        row.counts.retries &+= new.retries
+        for (index, count) in zip(row.counts.responses.indices, new.responses) { row.counts.responses[index] &+= count }
+        latencies[row.key.owner, row.key.name].add(counts: new.latencies, sum: new.seconds)
+        rows[uid] = row
+      }
+    }
+  }
+
+  func show(_ routes: [String: ServedRoute]) {
+    rows.withLock { rows in
+      for (uid, row) in rows where routes[uid] == nil {
+        latencies.remove(row.key.owner, row.key.name)
+        rows[uid] = nil
+      }
+      for (uid, route) in routes { rows[uid, default: Row(key: route.key)].expiry = route.certificate?.notAfter }
+    }
+  }
+}

@@ -1,0 +1,77 @@
+import Crypto
+import Dialer
+import Glibc
+import JSON
+import Model
+import System
+
+/// The section `outbound` of the configuration.
+struct OutboundSettings: Sendable {
+  private static let systemAuthorities = ["/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt"]
+
+  private var dialer = Dialer()
+  private var authority: String?
+  private var credentialsFile: String?
+
+  init() {}
+
+  init(_ json: JSON, path: String) throws(APIError) {
+    var reader = try FieldReader(json, path: path)
+    if let url = try reader.optionalString("proxy") {
+      let authority = url.dropFirst("http://".count).dropLast(url.hasSuffix("/") ? 1 : 0)
+      guard url.hasPrefix("http://"), let (host, port) = Dialer.split(String(authority), standard: 80) else {
+        throw .invalid(
+          reader.path("proxy"), "is not valid", accepted: "http://HOST:PORT; a login goes in proxyLoginFile")
+      }
+      dialer.proxy = Dialer.Proxy(host: host, port: port, credentials: nil)
+    }
+    dialer.direct = try reader.stringArray("noProxy").map {
+      String($0.lowercased().trimmingPrefix("*").trimmingPrefix("."))
+    }
+    if let entry = dialer.direct.first(where: { IPNetwork($0) == nil && Dialer.split($0, standard: 1)?.host != $0 }) {
+      throw .invalid(reader.path("noProxy"), "has \"\(entry.prefix(80))\"", accepted: "a list of domains and networks")
+    }
+    for text in try reader.stringArray("deny") {
+      guard let network = IPNetwork(text) else {
+        throw .invalid(reader.path("deny"), "has \"\(text.prefix(80))\"", accepted: "networks such as 10.0.0.0/8")
+      }
+      dialer.denied.append(network)
+    }
+    authority = try reader.optionalString("ca")
+    credentialsFile = try reader.optionalString("proxyLoginFile")
+    try reader.refuseUnknown()
+  }
+
+  /// Before any service starts.
+  func apply(runtime: String) throws {
+    var dialer = dialer
+    if let credentialsFile {
+      let lines = try read(credentialsFile, "proxyLoginFile").split(whereSeparator: \.isNewline)
+      guard lines.count == 1, lines[0].contains(":") else {
+        throw APIError.invalid("outbound.proxyLoginFile", "has no login", accepted: "one line USER:PASSWORD")
+      }
+      dialer.proxy?.credentials = String(lines[0])
+    }
+    if let authority {
+      let own = try read(authority, "ca")
+      guard (try? Certificate(pem: own)) != nil else {
+        throw APIError.invalid("outbound.ca", "has no certificate", accepted: "a PEM file")
+      }
+      let path = runtime + "/authorities.pem"
+      let usual = try Self.systemAuthorities.first(where: Files.exists).map { try read($0, "ca") } ?? ""
+      try Files.replace(path, with: Array("\(own)\n\(usual)".utf8), mode: 0o644)
+      dialer.authorities = path
+      // For all that use OpenSSL's defaults, libraries too.
+      setenv("SSL_CERT_FILE", path, 1)
+    }
+    Dialer.shared = dialer
+  }
+
+  private func read(_ path: String, _ field: String) throws(APIError) -> String {
+    do {
+      return String(decoding: try Files.read(path, limit: 4 << 20).trimmingPrefix([0xEF, 0xBB, 0xBF]), as: UTF8.self)
+    } catch {
+      throw .invalid("outbound." + field, "cannot be read: \(error)")
+    }
+  }
+}

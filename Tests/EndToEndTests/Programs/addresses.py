@@ -1,0 +1,146 @@
+"""A client in another network namespace never looks local to a program, and the daemon keeps its own ports."""
+
+import glob
+import json
+import os
+import subprocess
+
+from holders import document, import_box
+from node import free_port, main, same, scenario, until, write
+
+# Tells each client its address, over TCP, HTTP and UDP. The port says where it listens.
+SERVER = """import select, socket
+every = []
+for port, host in [(1, "::"), (2, "0.0.0.0"), (3, "127.0.0.1"), (4, "::1")]:
+    for kind in [socket.SOCK_STREAM, socket.SOCK_DGRAM]:
+        every.append(socket.socket(socket.AF_INET6 if ":" in host else socket.AF_INET, kind))
+        every[-1].bind((host, 8000 + port))
+    every[-2].listen()
+while True:
+    for one in select.select(every, [], [])[0]:
+        if one.type == socket.SOCK_DGRAM:
+            peer = one.recvfrom(99)[1]
+            one.sendto(peer[0].encode(), peer)
+        else:
+            client, peer = one.accept()
+            if client.recv(9999):
+                client.send(b"HTTP/1.0 200 OK\\r\\n\\r\\n" + peer[0].encode())
+            client.close()"""
+CLIENT = """import socket, sys
+kind, host, port = sys.argv[1:]
+one = socket.socket(socket.AF_INET6 if ":" in host else socket.AF_INET, socket.SOCK_DGRAM if kind == "udp" else socket.SOCK_STREAM)
+one.settimeout(3)
+one.connect((host, int(port)))
+one.send(b"?")
+print(one.recv(999).decode().split()[-1].removeprefix("::ffff:"))"""
+NODE, NEIGHBOUR = ["198.18.0.1", "2001:db8::1"], ["198.18.0.2", "2001:db8::2"]
+STAND_IN, STAND_IN_6 = "192.0.0.6", "fd61:6574:6865:72ff::6"
+
+
+def add_neighbour(node):
+    """Returns the prefix of commands that run there."""
+    pid = node.spawn("unshare -n sleep 900").pid
+    until(lambda: os.readlink(f"/proc/{pid}/ns/net") != os.readlink("/proc/self/ns/net"))
+    there = f"nsenter -t {pid} -n"
+    until(lambda: node.succeeds(f"ip link add near type veth peer name far netns {pid}"))
+    for prefix, link, (four, six) in [("", "near", NODE), (there, "far", NEIGHBOUR)]:
+        node.sh(f"{prefix} ip -batch -", f"addr add {four}/24 dev {link}\naddr add {six}/64 dev {link} nodad\nlink set {link} up\n")
+    return there
+
+
+def check(node, there, table, port_fields=None, **spec):
+    """`table` has, for the program's ports, how it sees the neighbour over IPv4 and IPv6; "" for not at all."""
+    ports = {inner: free_port() for inner in table}
+    published = [
+        {"port": inner, "hostPort": outer, "hostAddress": "::", "protocol": kind} | (port_fields or {})
+        for inner, outer in ports.items()
+        for kind in ["tcp", "udp"]
+    ]
+    node.apply("Cell", "web", ports=published, **spec)
+    node.apply("Process", "web/main", command=["/usr/bin/python3", "-c", SERVER], probes={"readiness": {"tcp": 8003}})
+    for inner, expected in table.items():
+        for kind in ["tcp", "udp"]:
+            commands = [[*there.split(), "python3", "-c", CLIENT, kind, host, str(ports[inner])] for host in NODE]
+            seen = [subprocess.run(words, capture_output=True, text=True, check=False).stdout.strip() for words in commands]
+            same((inner, kind, seen), (inner, kind, expected))
+
+
+@scenario
+def ports_and_routes_of_cells(node):
+    there, proxy = add_neighbour(node), free_port()
+    node.start(routes={"http": f"0.0.0.0:{proxy}"})
+    only_four = [NEIGHBOUR[0], STAND_IN]
+    check(node, there, {8001: NEIGHBOUR, 8002: only_four, 8003: only_four, 8004: [STAND_IN_6, NEIGHBOUR[1]]})
+    assert "only on loopback" in node.get("cell web")["status"]["notice"]
+    paths = [{"path": f"/{port}", "cell": "web", "port": port} for port in [8003, 8004]]
+    node.apply("Route", "web", wait="Ready", host="web.localhost", paths=paths)
+    for port, expected in [(8003, STAND_IN), (8004, STAND_IN_6)]:
+        same(node.sh(f"{there} curl -s -H 'Host: web.localhost' {NODE[0]}:{proxy}/{port}"), expected)
+    node.sh("aether delete cell web")
+    check(node, there, {8001: NEIGHBOUR, 8003: ["", ""]}, {"loopback": False}, network={"name": "shop"})
+    node.sh("aether delete cell web")
+    check(node, there, {8002: [STAND_IN] * 2}, {"clientAddress": "hidden"}, namespaces={"user": False})
+
+
+@scenario
+def ports_of_a_machine(node):
+    there = add_neighbour(node)
+    node.start()
+    check(node, there, {8001: NEIGHBOUR, 8003: [NEIGHBOUR[0], STAND_IN]}, isolation="machine")
+    node.sh("aether delete cell web")
+    check(node, there, {8001: NEIGHBOUR, 8003: ["", ""]}, {"loopback": False}, isolation="machine", network={"name": "shop"})
+
+
+@scenario
+def postgresql_asks_a_neighbour_for_the_password(node):
+    there = add_neighbour(node)
+    node.start()
+    programs = max(glob.glob("/usr/lib/postgresql/*/bin"))
+    # As the image of PostgreSQL sets it up.
+    node.sh(f"""mkdir -m 777 seed; echo secret >password
+        setpriv --reuid 65534 {programs}/initdb -N -U db --wal-segsize 1 --pwfile password -A trust --no-locale seed/db
+        echo host all all all scram-sha-256 >>seed/db/pg_hba.conf; rm -r seed/db/base/[14]; chmod -R a+rX seed
+        mkdir -p files/etc files{programs} files/usr/share/postgresql; mkdir -m 1777 files/tmp; cp /etc/passwd files/etc; mv seed/db files
+        cp --parents -rL {programs}/postgres $(ldd {programs}/postgres | grep -o '/[^ ]*') /usr/share/postgresql/*/timezonesets files
+        mkdir files{programs}/../lib; sed -i /timezone/d files/db/postgresql.conf""")
+    write(node.folder + "/files/serve", f"cp -r /db /tmp; chmod 700 /tmp/db; exec {programs}/postgres -D /tmp/db -k '' -h '*' -F -B 128 -c dynamic_shared_memory_type=mmap")
+    import_box(node, 1)
+    ways = {way: free_port() for way in ["cell", "pod", "isolated", "deployment", "machine", "run", "compose"]}
+    process = {"command": ["sh", "/serve"], "user": 65534}
+
+    def ports(way):
+        return [{"port": 5432, "hostPort": ways[way], "hostAddress": "::"}]
+
+    containers = [{"name": "main", "image": "box"} | process]
+    documents = [
+        document("Cell", "cell", root={"image": "box"}, ports=ports("cell")),
+        document("Process", "cell/main", **process),
+        document("Pod", "pod", containers=containers, ports=ports("pod")),
+        document("Pod", "isolated", containers=containers, ports=ports("isolated"), isolation="machine"),
+        document("Deployment", "deployment", cell={"root": {"image": "box"}, "ports": ports("deployment")}, process=process),
+        document("Machine", "machine", image="box", process=process, ports=ports("machine")),
+    ]
+    node.sh("aether apply -f -", json.dumps(documents))
+    node.sh(f"aether run -d -u 65534 -p '[::]:{ways['run']}:5432' --image box -- sh /serve")
+    service = {"image": "box", "command": "sh /serve", "user": "65534", "ports": [f"[::]:{ways['compose']}:5432"]}
+    node.sh("cat >compose.yaml; aether compose -p shop up -d", json.dumps({"services": {"db": service}}))
+    for way, port in ways.items():
+        for host, client in zip(NODE, NEIGHBOUR, strict=True):
+            psql = f"{there} {programs}/psql 'host={host} port={port} user=db dbname=postgres connect_timeout=20' -wXAtc 'select inet_client_addr()'"
+            same((way, until(lambda psql=psql: node.result("PGPASSWORD=secret " + psql).stdout.strip())), (way, client))
+            node.refuses(psql, "no password supplied")
+
+
+@scenario
+def the_ports_of_the_daemon_are_reserved(node):
+    proxy = free_port()
+    node.start(routes={"http": f"127.0.0.1:{proxy}"})
+    token = node.sh("aether user add bob >&2; aether user token bob")
+    for port in [node.port, proxy]:
+        cell = json.dumps(document("Cell", "web", ports=[{"port": 80, "hostPort": port, "hostAddress": "0.0.0.0"}]))
+        node.refuses(f"AETHER_TOKEN={token} aether apply -f -", "is the daemon's own", cell)
+    node.sh("aether apply -f -", cell)
+    until(lambda: "routes.http" in node.get("cell web")["status"].get("message", ""))
+
+
+main()

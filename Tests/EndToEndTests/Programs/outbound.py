@@ -1,0 +1,58 @@
+"""One policy, proxy and CA for what the daemon calls. Tinyproxy alone knows the name of the server."""
+
+import http.server
+import ssl
+import threading
+
+from node import free_port, main, read, same, scenario, until, write
+
+
+def serve(node):
+    """Returns the port of a server with the company's certificate, and the paths that it is asked for."""
+    paths = []
+
+    class Handler(http.server.BaseHTTPRequestHandler):
+        def do_GET(self):
+            self.rfile.read(int(self.headers["content-length"] or 0))
+            paths.append(self.path)
+            self.wfile.write(b"HTTP/1.0 %d \r\nContent-Length: 2\r\n\r\n{}" % (404 if "manifests" in self.path else 200))
+
+        do_POST = do_GET
+
+    node.sh("""openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout key.pem -out company.pem \
+        -subj /CN=company -addext subjectAltName=DNS:far.test""")
+    tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    tls.load_cert_chain(node.folder + "/company.pem", node.folder + "/key.pem")
+    server = http.server.ThreadingHTTPServer(("127.0.0.1", free_port()), Handler)
+    server.socket = tls.wrap_socket(server.socket, server_side=True)
+    threading.Thread(target=server.serve_forever, daemon=True).start()
+    return server.server_port, paths
+
+
+@scenario
+def through_the_proxy_of_a_company(node):
+    port, paths = serve(node)
+    proxy = free_port()
+    write(node.folder + "/hosts", "127.0.0.1 far.test\n")
+    write(node.folder + "/tinyproxy.conf", f"Port {proxy}\nListen 127.0.0.1\nBasicAuth ada hunter2\n")
+    node.spawn("unshare -m sh -c 'mount --bind hosts /etc/hosts; exec tinyproxy -d -c tinyproxy.conf' >tinyproxy.log")
+    outbound = {"proxy": f"http://127.0.0.1:{proxy}", "proxyLoginFile": write(node.folder + "/login", "ada:hunter2\r\n")}
+    node.start(outbound=outbound | {"ca": node.folder + "/company.pem", "deny": ["203.0.113.0/24"]})
+    node.sh("aether secret create key value=0123456789")
+    far, denied = f"far.test:{port}", "203.0.113.7"
+    node.sh(f"aether agent create scout --isolation cell --egress {far}=key --egress {denied}")
+
+    same(node.sh(f"aether agent exec scout -- curl -sS https://{far}/agent"), "{}")
+    node.apply("Alert", "all", wait="Ready", webhook={"url": f"https://{far}/alert"})
+    node.sh("aether alert test all")
+    node.result(f"aether image pull {far}/shop")
+    until(lambda: {"/agent", "/alert", "/v2/shop/manifests/latest"} <= set(paths))
+
+    assert "outbound.deny" in node.sh(f"aether agent exec scout -- curl -sS {denied}")
+    node.refuses(f"aether image pull {denied}/shop", "outbound.deny")
+    node.apply("Alert", "all", wait=None, webhook={"url": f"https://{denied}/"})
+    node.refuses("aether alert test all >&2", "outbound.deny")
+    assert "hunter2" not in read(node.folder + "/log")
+
+
+main()

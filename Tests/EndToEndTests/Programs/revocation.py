@@ -1,0 +1,150 @@
+"""What a user has opened or derived ends with the user's rights."""
+
+import contextlib
+import io
+import json
+import socket
+import tarfile
+
+import requests
+import yaml
+from chats import FAST, User
+from fleet import Fleet
+from holders import declare_backup, document, fill, import_box
+from node import free_port, main, same, scenario, until
+
+STREAMS = {"application/x-ndjson", "application/x-tar", "application/octet-stream", "text/event-stream"}
+UPGRADE = "Connection: upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n"
+NAMES = {"agents": "scout", "apps": "ledger", "automata": "thermostat", "backups": "all", "cells": "web", "devices": "pump"}
+NAMES |= {"images": "box", "machines": "dev", "processes": "web%2Fmain", "volumes": "data"}
+# More than sockets hold for a client that does not read.
+LARGE = "head -c 16000000 /dev/urandom >"
+
+
+def lasting_routes(user):
+    """All that stream or upgrade. ContractTests shows that the description has every route of the daemon."""
+    description = yaml.safe_load(user.send("GET", "/v1/openapi.yaml").text)
+
+    def resolved(item):
+        return description["components"][item["$ref"].split("/")[2]][item["$ref"].split("/")[3]] if "$ref" in item else item
+
+    for path, operations in description["paths"].items():
+        for method in operations.keys() & {"get", "post", "put", "patch", "delete"}:
+            responses = {str(code): resolved(one) for code, one in operations[method]["responses"].items()}
+            follows = any(resolved(one)["name"] == "follow" for one in operations[method].get("parameters", []))
+            if follows or "101" in responses or any(STREAMS & set(one.get("content", [])) for one in responses.values()):
+                yield method.upper(), path, "101" in responses, follows
+
+
+def send(user, method, target, upgrades=False, body=b"", kind="application/json"):
+    connection = user.tls.wrap_socket(socket.create_connection(("127.0.0.1", user.node.port), 60), server_hostname="localhost")
+    more = UPGRADE if upgrades else f"Content-Type: {kind}\r\nContent-Length: {len(body)}\r\n"
+    connection.sendall(f"{method} {target} HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer {user.token}\r\n{more}\r\n".encode() + body)
+    return connection
+
+
+def listed(node, name):
+    items = json.loads(node.sh("aether user connections -o json"))["items"]
+    return {item["path"]: item["id"] for item in items if item["user"] == name}
+
+
+def rest(connection):
+    """Until the daemon closes the connection."""
+    pieces = []
+    with connection, contextlib.suppress(ConnectionError):
+        while piece := connection.recv(1 << 20):
+            pieces.append(piece)
+    return b"".join(pieces)
+
+
+def containerfile(text):
+    archive = io.BytesIO()
+    with tarfile.open(fileobj=archive, mode="w") as files:
+        entry = tarfile.TarInfo("Containerfile")
+        entry.size = len(text)
+        files.addfile(entry, io.BytesIO(text.encode()))
+    return archive.getvalue()
+
+
+@scenario
+def every_route_that_streams_or_upgrades(node):
+    node.environment["HOME"] = node.folder
+    node.start(apps={"allowUnsigned": True}, rate=FAST)
+    ada = User(node, "ada", role="admin")
+    node.environment["AETHER_TOKEN"] = ada.token
+    fill(node)
+    node.sh(f"mkdir files; {LARGE}files/large")
+    import_box(node, 1)
+    node.apply("Cell", "web", root={"image": "box"}, mounts=[{"volume": "data", "target": "/srv"}])
+    node.apply("Process", "web/main", command=["httpd", "-f", "-p", "8000"], probes={"readiness": {"tcp": 8000}})
+    node.apply("Device", "pump", wait=None)
+    node.sh(f"aether exec web -- cp /large /srv; aether agent exec scout -- sh -c '{LARGE}large'")
+    silent = socket.create_server(("127.0.0.1", free_port()))
+    address = f"127.0.0.1:{silent.getsockname()[1]}"
+    del node.environment["AETHER_TOKEN"]
+    particulars = {
+        "/v1/agents/{name}/exec": {"query": "command=sleep&command=999"},
+        "/v1/agents/{name}/file": {"query": "path=large"},
+        "/v1/cells/{name}/exec": {"query": "command=sleep&command=999"},
+        "/v1/cells/{name}/files": {"query": "path=/large"},
+        "/v1/cells/{name}/port-forward": {"query": "port=8000"},
+        "/v1/image-builds": {"body": containerfile("FROM box\nRUN sleep 999"), "kind": "application/x-tar"},
+        "/v1/image-pulls": {"body": json.dumps({"image": address + "/none"}).encode()},
+        "/v1/machines/{name}/exec": {"query": "command=sleep&command=999"},
+    }
+    opened = {}
+    for method, pattern, upgrades, follows in lasting_routes(ada):
+        options = particulars.get(pattern, {})
+        path = pattern.replace("{name}", NAMES.get(pattern.split("/")[2], ""))
+        query = options.pop("query", "follow=true" if follows else "")
+        opened[path] = send(ada, method, f"{path}?{query}", upgrades, **options)
+    import time; time.sleep(4)
+    l = listed(node, "ada")
+    for p, c in opened.items():
+        if p not in l: c.settimeout(1); r = c.recv(2000); print("NOT", p, r[:13], r.split(b"\r\n\r\n")[-1][:300])
+    node.sh("aether user remove ada")
+    time.sleep(4)
+    print("LEFT", listed(node, "ada"))
+    for p, c in opened.items():
+        c.settimeout(0.5)
+        try: r = rest(c); print(p, r[:13], len(r), r[-20:])
+        except TimeoutError: print("OPEN", p)
+
+
+@scenario
+def every_change_of_rights(node):
+    node.start()
+    for number, change in enumerate(["remove {0}", "team {0} shop", "role {0} viewer", "revoke {0}", "disconnect {1}"]):
+        user = User(node, f"user{number}")
+        watch = send(user, "GET", "/v1/watch", upgrades=True)
+        assert watch.recv(12).endswith(b"101")
+        node.sh("aether user " + change.format(user.name, listed(node, user.name)["/v1/watch"]))
+        rest(watch)
+
+
+@scenario
+def what_a_member_of_a_team_has_derived(node):
+    fleet = Fleet(node, agents={"isolation": "cell"})
+    ada, bob = User(node, "ada"), User(node, "bob")
+    node.sh("aether user team ada shop; aether user team bob shop")
+    name = ada.call("POST", "/e2b/sandboxes", {"templateID": "base", "timeout": 600}, 201)["sandboxID"]
+    node.sh(f"aether --owner shop agent exec {name} -- sh -c 'echo hello >/tmp/index.html; busybox httpd -p 8000 -h /tmp'")
+
+    def derive(user):
+        sandbox = user.call("POST", f"/e2b/sandboxes/{name}/connect", {"timeout": 600})["envdAccessToken"]
+        url = user.call("POST", f"/v1/agents/{name}/ports", {"port": 8000}, 201)["url"]
+        enrolment = node.sh(f"AETHER_TOKEN={user.token} aether device token --uses 9")
+        headers = {"x-access-token": sandbox, "e2b-sandbox-id": name, "e2b-sandbox-port": "49983"}
+        return lambda device: [
+            requests.get(f"https://127.0.0.1:{node.port}/files?path=/tmp/index.html", headers=headers, verify=user.authority, timeout=60).text == "hello\n",
+            requests.get(url, verify=user.authority, timeout=60).text == "hello\n",
+            node.succeeds(f"aether device enrol --once --server {fleet.servers['udp']} --name {device} --token {enrolment} --state {device}"),
+        ]
+
+    hers, his = derive(ada), derive(bob)
+    same([hers("a"), his("b")], [[True] * 3] * 2)
+    node.sh("aether user remove bob; aether user add bob --team shop")
+    same([hers("c"), his("d")], [[True] * 3, [False] * 3])
+
+
+main()
