@@ -172,6 +172,7 @@ let platform: [Module] = [
   c("CConfinement", ["CLinux"]),
   library(
     "Confinement", in: "Sources/Platform", ["Bytes", "CConfinement", "CLinux", "JSON", "Linux", "Logging", "System"]),
+  tests("Confinement", ["System"]),
   system("CWslay", apt: "libwslay-dev"),
   library("WebSocket", in: "Sources/Platform", ["COpenSSL", "COpenSSLShim", "CWslay", "HTTP", "HTTPServer", "Net"]),
   tests("WebSocket", ["HTTP", "HTTPServer", "Net", "PythonPeer"]),
@@ -538,8 +539,8 @@ let host: [Module] = [
   library(
     "HostUpdate", in: "Sources/Host",
     [
-      "Bytes", "Crypto", "HTTPClient", "HostPackages", "JSON", "Linux", "Logging", "Packages", "Records", "Signing",
-      "System", "Update",
+      "Bytes", "Crypto", "Dialer", "HTTPClient", "HostPackages", "JSON", "Linux", "Logging", "Packages", "Records",
+      "Signing", "System", "Update",
     ]),
   tests(
     "HostUpdate",
@@ -595,7 +596,7 @@ let routes: [Module] = [
   library(
     "RouteService", in: "Sources/Routes",
     [
-      "Bytes", "CLinux", "ClusterAPI", "Confinement", "Control", "Crypto", "Gateway", "HTTP", "HTTPClient",
+      "Bytes", "CLinux", "ClusterAPI", "Confinement", "Control", "Crypto", "Dialer", "Gateway", "HTTP", "HTTPClient",
       "HTTPServer", "Identity", "JSON", "Linux", "Logging", "Model", "Net", "Node", "Secrets", "Store", "System",
       "Telemetry",
     ], resources: [.embedInCode("Contract")]),
@@ -687,8 +688,8 @@ let recovery: [Module] = [
   library(
     "DiskService", in: "Sources/Recovery",
     [
-      "Archive", "ClusterAPI", "Control", "Gateway", "HTTPServer", "Images", "JSON", "Logging", "Model", "Net", "Store",
-      "System", "TrashService",
+      "Archive", "CLinux", "ClusterAPI", "Control", "Gateway", "HTTPServer", "Images", "JSON", "Logging", "Model",
+      "Net", "Node", "Store", "System", "TrashService",
     ]),
   library(
     "TrashService", in: "Sources/Recovery",

@@ -26,7 +26,7 @@ struct OutboundSettings: Sendable {
       dialer.proxy = Dialer.Proxy(host: host, port: port, credentials: nil)
     }
     dialer.direct = try reader.stringArray("noProxy").map {
-      String($0.lowercased().trimmingPrefix("*").trimmingPrefix("."))
+      String($0.lowercased().trimmingPrefix("*.").trimmingPrefix("."))
     }
     if let entry = dialer.direct.first(where: { IPNetwork($0) == nil && Dialer.split($0, standard: 1)?.host != $0 }) {
       throw .invalid(reader.path("noProxy"), "has \"\(entry.prefix(80))\"", accepted: "a list of domains and networks")
@@ -47,10 +47,13 @@ struct OutboundSettings: Sendable {
     var dialer = dialer
     if let credentialsFile {
       let lines = try read(credentialsFile, "proxyLoginFile").split(whereSeparator: \.isNewline)
+        .map { String($0.drop(while: \.isWhitespace).reversed().drop(while: \.isWhitespace).reversed()) }.filter {
+          !$0.isEmpty
+        }
       guard lines.count == 1, lines[0].contains(":") else {
         throw APIError.invalid("outbound.proxyLoginFile", "has no login", accepted: "one line USER:PASSWORD")
       }
-      dialer.proxy?.credentials = String(lines[0])
+      dialer.proxy?.credentials = lines[0]
     }
     if let authority {
       let own = try read(authority, "ca")

@@ -16,8 +16,11 @@ struct AudienceTests {
     let claims: JSON = ["iss": "accounts.google.com", "sub": "1", "email": "bob@example.com", "email_verified": "true"]
     #expect(try roles(settings, claims) == nil)
     #expect(try roles(settings, claims.with(["hd": "example.com"])) == [])
-    #expect(try roles(settings, claims.with(["email": "Ada@example.com"])) == ["admin"])
-    #expect(try roles(settings, claims.with(["email": "ada@example.com", "email_verified": false])) == nil)
+    #expect(try roles(settings, claims.with(["email": "Ada@example.com", "hd": "example.com"])) == ["admin"])
+    #expect(try roles(settings, claims.with(["email": "ada@example.com"])) == nil)
+    #expect(
+      try roles(settings, claims.with(["email": "ada@example.com", "email_verified": false, "hd": "other.example"]))
+        == nil)
   }
 
   @Test func entra() throws {

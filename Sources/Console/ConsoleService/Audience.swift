@@ -27,6 +27,8 @@ struct Audience: Sendable {
     // Anybody can keep a private account of Google with an address that was once theirs. Only `hd` says whose the account is.
     let isGoogle = claims["iss"].text.trimmingPrefix("https://") == ProviderSettings.google
     let domain = isGoogle ? claims["hd"]?.stringValue : address?.split(separator: "@").dropFirst().last.map(String.init)
+    let isHeld = !isGoogle || domain != nil || address?.hasSuffix("@gmail.com") == true
+    let users = users.filter { isHeld || !$0.contains("@") }
     return domain.map(domains.contains) == true || users.contains { $0.isExactly(user) || $0.lowercased() == address }
       || theirs.contains { group in groups.contains { $0.isExactly(group) || ("/" + $0).isExactly(group) } }
   }

@@ -23,7 +23,7 @@ public enum JOSEAlgorithm: String, Sendable, CaseIterable {
 /// A signed token in compact serialization (RFC 7515 section 7.1), parsed but not yet verified.
 public struct CompactJWS: Sendable {
   /// Maximum length of a token in bytes.
-  public static let sizeMax = 8 << 10
+  public static let sizeMax = 24 << 10
 
   public let algorithm: JOSEAlgorithm
   public let keyID: String?

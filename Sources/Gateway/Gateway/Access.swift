@@ -1,4 +1,5 @@
 import Crypto
+import Dialer
 import Glibc
 import HTTPClient
 import Identity
@@ -176,7 +177,7 @@ extension Access.Settings {
     if keySet.hasPrefix("https://") || isLoopback {
       let client = try HTTPClient(options: HTTPClient.Options(totalTimeout: .seconds(10)))
       source = KeySetSource {
-        let response = try await client.fetch(HTTPClient.Request("GET", keySet), bodyMax: KeySet.sizeMax)
+        let response = try await client.fetch(client.outbound(.init("GET", keySet)), bodyMax: KeySet.sizeMax)
         guard response.isSuccess else {
           throw IdentityError.keysUnavailable("\(keySet) responded with status \(response.status)")
         }

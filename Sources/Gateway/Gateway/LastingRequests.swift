@@ -57,6 +57,8 @@ extension Gateway {
             }
             defer { group.cancelAll() }
             try await group.next()
+            // What was cancelled must not look complete.
+            if share.request.isEnded { throw Self.ended }
           }
         }
       }

@@ -190,7 +190,7 @@ extension Gateway {
     resource.metadata.node = previous?.metadata.node
     try kind.check(resource, previous: previous)
     try requireDeclaredLimits(resource, kind)
-    if previous == nil, kind.keepsData(resource) {
+    if previous == nil, kind.hasData(resource) {
       try await service((any DiskMeter).self)?.requireRoom(for: resource.metadata.owner)
     }
     try await checkApproval(of: resource, kind, previous: previous, by: caller)

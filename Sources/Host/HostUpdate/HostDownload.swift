@@ -1,3 +1,4 @@
+import Dialer
 import Records
 import System
 import Glibc
@@ -81,7 +82,9 @@ struct HostDownload: Sendable {
       if let validator = source?.validator, !validator.isEmpty { request.headers.add("if-range", validator) }
     }
     let response: HTTPClient.Response
-    do throws(HTTPClientError) { response = try await client.send(request) } catch { return try obstacle(url, error) }
+    do throws(HTTPClientError) { response = try await client.send(client.outbound(request)) } catch {
+      return try obstacle(url, error)
+    }
     var start = 0
     switch response.status {
     case 200: break

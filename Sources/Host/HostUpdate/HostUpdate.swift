@@ -1,3 +1,4 @@
+import Dialer
 import Records
 import Signing
 import Packages
@@ -124,7 +125,7 @@ public final class HostUpdate: Sendable {
     try checkAddress(url)
     let trust = try requiredTrust()
     let response: HTTPClient.Response
-    do throws(HTTPClientError) { response = try await client.send(HTTPClient.Request("GET", url)) } catch {
+    do throws(HTTPClientError) { response = try await client.send(client.outbound(.init("GET", url))) } catch {
       throw HostUpdateProblem(.failed, "\(url): \(error)")
     }
     guard response.status == 200 else {

@@ -95,6 +95,9 @@ static int open_entry(int netlink, uint8_t family, uint32_t tap) {
   int error = make_local(netlink, family, family == AF_INET ? CLINUX_STAND_IN : CLINUX_STAND_IN_6, link);
   if (!error && !tap) error = make_local(netlink, family, family == AF_INET ? CLINUX_ENTRY : CLINUX_ENTRY_6, link);
   if (!error) error = make_local(netlink, family, NULL, link);
+  struct request marked = rule(family, BEFORE_MAIN - 1);
+  add(&marked, FRA_FWMARK, &(uint32_t){CLINUX_ENTRY_MARK}, 4);
+  if (!error && !tap) error = submit(netlink, &marked);
   return error ? error : catch_answers(netlink, family, BEFORE_MAIN);
 }
 

@@ -1,6 +1,7 @@
 #define _GNU_SOURCE
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/magic.h>
 #include <linux/capability.h>
 #include <linux/mount.h>
 #include <linux/openat2.h>
@@ -13,6 +14,7 @@
 #include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
+#include <sys/statfs.h>
 #include <sys/syscall.h>
 #include <sys/un.h>
 #include <sys/wait.h>
@@ -259,3 +261,8 @@ int clinux_close_on_exec_from(int first) {
 void clinux_name_thread(const char *name) { pthread_setname_np(pthread_self(), name); }
 
 uid_t clinux_file_user(void) { return (uid_t)syscall(SYS_setfsuid, -1); }
+
+int clinux_is_in_memory(const char *path) {
+  struct statfs status;
+  return statfs(path, &status) ? -errno : status.f_type == TMPFS_MAGIC;
+}

@@ -71,3 +71,16 @@ extension Dialer {
     return (host, port)
   }
 }
+
+extension HTTPClient {
+  /// For a URL that the administrator has chosen: it is not restricted, but uses the daemon's proxy and authorities.
+  public func outbound(_ request: Request) async -> Request {
+    var request = request
+    var own = request.options ?? options
+    let dialer = Dialer.shared
+    own.tls.authority = own.tls.authority ?? dialer.authorities.map(PEM.file)
+    if dialer.proxy != nil { own.proxy = try? await dialer.confined(request, own, .init(.node)).options?.proxy }
+    request.options = own
+    return request
+  }
+}

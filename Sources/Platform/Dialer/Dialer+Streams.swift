@@ -50,8 +50,14 @@ extension Dialer.Route {
     case .through(let proxy):
       var plain = options
       plain.tls = nil
-      let addresses = try await Resolver.addresses(of: proxy.host, port: proxy.port, by: .now + options.timeout)
-      let (stream, socket) = try await Self.connect(to: addresses, on: loop, plain)
+      let stream: ByteStream
+      let socket: DialedSocket
+      do {
+        let addresses = try await Resolver.addresses(of: proxy.host, port: proxy.port, by: .now + options.timeout)
+        (stream, socket) = try await Self.connect(to: addresses, on: loop, plain)
+      } catch let error as NetError {
+        throw NetError.resolution(host: host, reason: "outbound.proxy cannot be reached: \(error)")
+      }
       let deadline = Task { if (try? await Task.sleep(for: .seconds(30))) != nil { stream.abort() } }
       defer { deadline.cancel() }
       do {

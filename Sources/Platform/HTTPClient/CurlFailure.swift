@@ -17,7 +17,9 @@ enum CurlFailure {
   static func error(_ facts: Facts, request: HTTPClient.Request, options: HTTPClient.Options) -> HTTPClientError {
     let kind = kind(facts, options)
     var message = facts.message
-    if kind == .connectionLost, request.url.hasPrefix("https:"), !facts.hasAnswer, options.tls.certificate == nil {
+    if kind == .connectionLost, request.url.hasPrefix("https:"), !facts.hasAnswer, options.proxy == nil,
+      options.tls.certificate == nil
+    {
       // TLS 1.3 servers reject a missing certificate only after the client has finished its handshake.
       message += " (the server may require a client certificate)"
     }

@@ -120,7 +120,10 @@ public final class MosquittoClient: @unchecked Sendable {
     }
     switch options.security {
     case .plain: break
-    case .tls: try useTLS(file: nil, folder: "/etc/ssl/certs")
+    case .tls:
+      try useTLS(
+        file: getenv("SSL_CERT_FILE").map { String(cString: $0) }.flatMap { Files.exists($0) ? $0 : nil },
+        folder: "/etc/ssl/certs")
     case .tlsTrusting(let file): try useTLS(file: file, folder: nil)
     }
     mosquitto_connect_callback_set(handle) { _, client, code in

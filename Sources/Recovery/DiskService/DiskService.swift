@@ -7,6 +7,7 @@ import JSON
 import Logging
 import Model
 import Net
+import Node
 import Store
 import Synchronization
 import System
@@ -41,6 +42,7 @@ public final class DiskService: Service, DiskMeter, ImageQuota {
   private let store: ResourceStore
   private let owners: [String: any DataOwner]
   private let images: ImageStore?
+  private let node: NodeRuntime?
   private let trash: Trash?
   private let gateway = Mutex<Gateway?>(nil)
   private let measured = Mutex<[ExactString: DiskUse]>([:])
@@ -51,6 +53,7 @@ public final class DiskService: Service, DiskMeter, ImageQuota {
     store = context.store
     owners = context.dataOwners
     images = context.service((any ImageLibrary).self)?.store
+    node = context.service((any NodeProvider).self)?.node
     trash = context.service(TrashService.self)?.trash
     images?.setQuota(self)
   }
@@ -82,15 +85,21 @@ public final class DiskService: Service, DiskMeter, ImageQuota {
       return known
     }
     var paths: [ResourceKey: [String]] = [:]
+    var supervisors: [ResourceKey: Int32] = [:]
     for (kind, service) in owners {
       for resource in try await store.all(kind: kind, owner: owner) {
         // One with an unreadable record does not run, and must not keep the others from being measured.
         let files = (try? await service.files(of: resource)) ?? [:]
         paths[resource.key] = files.values + service.temporaryFiles(of: resource)
+        if kind == "Cell" {
+          supervisors[resource.key] = try? await node?.status(cell: resource.metadata.uid).supervisorPid
+        }
       }
     }
     let others = (await trash?.folders(of: owner) ?? []) + (images?.buildFolders(of: owner) ?? [])
-    let use = await Thread.run(name: "disk-use") { [paths] in DiskUse(paths, others: others) }
+    let use = await Thread.run(name: "disk-use") { [paths, supervisors] in
+      DiskUse(paths, supervisors: supervisors, others: others)
+    }
     measured.withLock { $0[ExactString(owner)] = use }
     return use
   }

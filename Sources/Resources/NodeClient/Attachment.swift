@@ -113,7 +113,7 @@ public struct Attachment {
   ///
   /// - Returns: its exit status; `nil` when the cell of a run has become ready.
   public func receive() async throws -> Int32? {
-    while let message = try await socket.receive() {
+    while let message = try await next() {
       guard case .binary(let bytes) = message, let channel = bytes.first else { continue }
       let content = Array(bytes.dropFirst())
       switch channel {
@@ -128,6 +128,13 @@ public struct Attachment {
       }
     }
     throw APIError(.unavailable, "the connection ended before the command did")
+  }
+
+  private func next() async throws -> WebSocketMessage? {
+    do { return try await socket.receive() } catch WebSocketError.closed {
+      throw APIError(
+        .unavailable, "the connection was closed: the daemon has stopped, or your token or permissions have ended")
+    }
   }
 
   /// The exit status to end with, from the last message of the exec session.

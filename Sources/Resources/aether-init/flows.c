@@ -11,7 +11,7 @@
 #include "CLinux.h"
 
 #define IDLE_NS (120 * 1000000000ull)
-#define REPEATED_MAX 1500
+#define KEPT_BYTES_MAX (2 << 20)  // of all first datagrams
 
 static struct flow {
   const struct port *port;  // NULL: free
@@ -25,10 +25,17 @@ static struct flow {
 } flows[AI_FLOWS_MAX];
 static uint32_t flow_count;  // slots that have ever been used
 static char datagram[65536];
+static size_t kept_bytes;
+
+static void forget_first(struct flow *flow) {
+  if (flow->first) kept_bytes -= flow->first_count;
+  free(flow->first);
+  flow->first = NULL;
+}
 
 static void end_flow(struct flow *flow) {
   if (flow->port) close(flow->fd);
-  free(flow->first);
+  forget_first(flow);
   memset(flow, 0, sizeof *flow);
 }
 
@@ -70,7 +77,10 @@ static struct flow *find_flow(const struct port *port, const struct clinux_way *
   if (flow_count < AI_FLOWS_MAX && (!flow_count || oldest->port)) oldest = &flows[flow_count++];
   end_flow(oldest);
   *oldest = (struct flow){.port = port, .way = *way, .fd = -1, .first_count = count};
-  if (count <= REPEATED_MAX && (oldest->first = malloc(count + 1))) memcpy(oldest->first, datagram, count);
+  if (kept_bytes < KEPT_BYTES_MAX && (oldest->first = malloc(count + 1))) {
+    memcpy(oldest->first, datagram, count);
+    kept_bytes += count;
+  }
   return open_flow(oldest) ? oldest : NULL;
 }
 
@@ -97,8 +107,7 @@ void handle_flow(uint32_t slot) {
   }
   // A later refusal means that the server has gone. The next datagram then starts over.
   flow->attempts = ATTEMPTS_MAX;
-  free(flow->first);
-  flow->first = NULL;
+  forget_first(flow);
   flow->used_ns = now_ns();
   clinux_send_datagram(flow->port->fd, datagram, (size_t)count, &flow->way);
 }

@@ -60,6 +60,7 @@ struct cell {
   struct ai_bytes filter;
   struct process **processes;  // slots never move: epoll events carry their index
   uint32_t process_count;
+  int reflects_marks;          // answers have the mark of the socket that has asked
   int is_serving;              // its ports take new clients
   uint32_t connection_count;
   int kept[AI_KEPT_MAX];       // mounts with AI_MOUNT_KEEP

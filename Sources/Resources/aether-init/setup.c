@@ -51,9 +51,14 @@ static void open_network(void) {
                                             {"/proc/sys/net/ipv4/ping_group_range", "0 0"},
                                             {"/proc/sys/net/ipv4/ping_group_range", "0 2147483647"},
                                             // Lets a server answer datagrams from CLINUX_ENTRY_6.
-                                            {"/proc/sys/net/ipv6/ip_nonlocal_bind", "1"}};
+                                            {"/proc/sys/net/ipv6/ip_nonlocal_bind", "1"},
+                                            // For CLINUX_ENTRY_MARK; the last one is essential.
+                                            {"/proc/sys/net/ipv6/fwmark_reflect", "1"},
+                                            {"/proc/sys/net/ipv4/fwmark_reflect", "1"},
+                                            {"/proc/sys/net/ipv4/tcp_fwmark_accept", "1"}};
   for (size_t i = 0; i < sizeof settings / sizeof settings[0]; i++) {
     int fd = open(settings[i][0], O_WRONLY | O_CLOEXEC);
+    cell.reflects_marks = fd >= 0;
     if (fd < 0) continue;
     (void)!write(fd, settings[i][1], strlen(settings[i][1]));
     close(fd);

@@ -3,6 +3,8 @@
 
 #include <arpa/inet.h>
 #include <errno.h>
+#include <ifaddrs.h>
+#include <net/if.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -59,6 +61,27 @@ static int bind_source(int fd, union address from, int is_datagram) {
   return -1;
 }
 
+// Replaces the entry by the cell's first address in a network, if it has one: some programs accept clients only there.
+static void use_own_address(union address *to) {
+  static union address own[2];
+  static uint64_t read_ns;
+  struct ifaddrs *all;
+  if (now_ns() - read_ns > 100000000 && !getifaddrs(&all)) {
+    read_ns = now_ns();
+    memset(own, 0, sizeof own);
+    for (struct ifaddrs *one = all; one; one = one->ifa_next) {
+      const union address *address = (const union address *)one->ifa_addr;
+      if (!address || one->ifa_flags & IFF_LOOPBACK) continue;
+      if (address->any.sa_family == AF_INET && !own[0].any.sa_family) own[0].four = address->four;
+      if (address->any.sa_family == AF_INET6 && !own[1].any.sa_family && !IN6_IS_ADDR_LINKLOCAL(&address->six.sin6_addr))
+        own[1].six = address->six;
+    }
+    freeifaddrs(all);
+  }
+  int is_six = to->any.sa_family == AF_INET6;
+  if (own[is_six].any.sa_family) *to = own[is_six];
+}
+
 int open_upstream(const struct port *port, const union address *client, int attempt, union address *to) {
   uint16_t flags = port->flags;
   int is_local = is_loopback(client), is_datagram = flags & AI_PORT_DATAGRAMS;
@@ -69,9 +92,12 @@ int open_upstream(const struct port *port, const union address *client, int atte
   // No link carries ::1.
   int enters = flags & AI_PORT_NO_LOOPBACK || (flags & AI_PORT_GUEST && family == AF_INET6);
   *to = enters ? named(family, CLINUX_ENTRY, CLINUX_ENTRY_6) : named(family, "127.0.0.1", "::1");
-  to->four.sin_port = htons(port->cell_port);
   int fd = socket(family, (is_datagram ? SOCK_DGRAM : SOCK_STREAM) | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
   if (fd < 0) return -1;
+  if (enters && !(flags & AI_PORT_GUEST) && !setsockopt(fd, SOL_SOCKET, SO_MARK, &(int){CLINUX_ENTRY_MARK}, sizeof(int)) &&
+      cell.reflects_marks)
+    use_own_address(to);
+  to->four.sin_port = htons(port->cell_port);
   int error = 0;
   if (keeps && attempt == 0)
     error = bind_source(fd, *client, is_datagram);

@@ -10,8 +10,9 @@ from node import free_port, main, same, scenario, until, write
 
 # Tells each client its address, over TCP, HTTP and UDP. The port says where it listens.
 SERVER = """import select, socket
-every = []
-for port, host in [(1, "::"), (2, "0.0.0.0"), (3, "127.0.0.1"), (4, "::1")]:
+every, own = [], socket.socket(type=socket.SOCK_DGRAM)
+own.connect_ex(("198.18.0.9", 1))
+for port, host in [(1, "::"), (2, "0.0.0.0"), (3, "127.0.0.1"), (4, "::1"), (5, own.getsockname()[0])]:
     for kind in [socket.SOCK_STREAM, socket.SOCK_DGRAM]:
         every.append(socket.socket(socket.AF_INET6 if ":" in host else socket.AF_INET, kind))
         every[-1].bind((host, 8000 + port))
@@ -31,7 +32,7 @@ kind, host, port = sys.argv[1:]
 one = socket.socket(socket.AF_INET6 if ":" in host else socket.AF_INET, socket.SOCK_DGRAM if kind == "udp" else socket.SOCK_STREAM)
 one.settimeout(3)
 one.connect((host, int(port)))
-one.send(b"?")
+one.send(b"?" * (3000 if kind == "udp" else 1))
 print(one.recv(999).decode().split()[-1].removeprefix("::ffff:"))"""
 NODE, NEIGHBOUR = ["198.18.0.1", "2001:db8::1"], ["198.18.0.2", "2001:db8::2"]
 STAND_IN, STAND_IN_6 = "192.0.0.6", "fd61:6574:6865:72ff::6"
@@ -77,7 +78,7 @@ def ports_and_routes_of_cells(node):
     for port, expected in [(8003, STAND_IN), (8004, STAND_IN_6)]:
         same(node.sh(f"{there} curl -s -H 'Host: web.localhost' {NODE[0]}:{proxy}/{port}"), expected)
     node.sh("aether delete cell web")
-    check(node, there, {8001: NEIGHBOUR, 8003: ["", ""]}, {"loopback": False}, network={"name": "shop"})
+    check(node, there, {8001: NEIGHBOUR, 8002: only_four, 8003: ["", ""], 8005: only_four}, {"loopback": False}, network={"name": "shop"})
     node.sh("aether delete cell web")
     check(node, there, {8002: [STAND_IN] * 2}, {"clientAddress": "hidden"}, namespaces={"user": False})
 
@@ -121,7 +122,7 @@ def postgresql_asks_a_neighbour_for_the_password(node):
         document("Machine", "machine", image="box", process=process, ports=ports("machine")),
     ]
     node.sh("aether apply -f -", json.dumps(documents))
-    node.sh(f"aether run -d -u 65534 -p '[::]:{ways['run']}:5432' --image box -- sh /serve")
+    node.sh(f"aether run -d -u 65534 -p '[::]:{ways['run']}:5432' box -- sh /serve")
     service = {"image": "box", "command": "sh /serve", "user": "65534", "ports": [f"[::]:{ways['compose']}:5432"]}
     node.sh("cat >compose.yaml; aether compose -p shop up -d", json.dumps({"services": {"db": service}}))
     for way, port in ways.items():

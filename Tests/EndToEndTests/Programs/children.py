@@ -7,13 +7,8 @@ import signal
 import subprocess
 
 import wasmtime
-from holders import APP, import_box
+from holders import APP, NGINX, import_box
 from node import PROGRAMS, free_port, main, read, same, scenario, until
-
-NGINX = """daemon off; master_process off; pid /tmp/pid; events {}
-http { access_log off; client_body_temp_path /tmp; proxy_temp_path /tmp; fastcgi_temp_path /tmp; uwsgi_temp_path /tmp;
-  scgi_temp_path /tmp; server { listen 8000; keepalive_requests 20; return 200 hello; } }"""
-SERVER = ["sh", "-c", f"echo '{NGINX}' >/tmp/conf; exec /usr/sbin/nginx -e stderr -c /tmp/conf"]
 
 
 def status(pid):
@@ -40,7 +35,7 @@ def is_gone(pid):
 def routes_serve_through_a_crash_and_an_upgrade_of_the_daemon(node):
     port = free_port()
     node.start(routes={"http": f"127.0.0.1:{port}"})
-    container = {"name": "main", "command": SERVER, "user": 65534, "probes": {"readiness": {"tcp": 8000}}}
+    container = {"name": "main", "command": NGINX, "user": 65534, "probes": {"readiness": {"tcp": 8000}}}
     node.apply("Pod", "web", replicas=2, containers=[container], rollout={"minReady": 0})
     same(node.confined("routes"), [])
     node.apply("Route", "web", wait="Ready", host="web.test", paths=[{"pod": "web", "port": 8000}])

@@ -11,9 +11,9 @@ FILL = "for i in $(seq 200); do head -c 4000000 /dev/zero >/srv/$i; sleep 0.2; d
 
 def start(node):
     node.start(quotas={"users": {"bob": {"disk": "24Mi"}}}, diskUse={"interval": "1s"})
-    node.environment["AETHER_TOKEN"] = node.sh("aether user add bob >&2; aether user token bob")
-    node.sh("mkdir -p files/srv")
     import_box(node, 1)
+    node.environment["AETHER_TOKEN"] = node.sh("aether user add bob >&2; aether user token bob")
+    node.sh("mkdir files/srv; tar cf box.tar -C files .; aether image import box.tar")
 
 
 def used(node):
@@ -31,7 +31,7 @@ def images_and_builds(node):
     for step in ["ADD large.tgz /", "RUN " + FILL]:
         node.refuses("cat >context/Containerfile; aether image build context", REFUSAL, "FROM box\n" + step)
     until(lambda: used(node) == before)
-    node.sh("AETHER_TOKEN= aether image import context/large.tgz")
+    node.sh("env -u AETHER_TOKEN aether image import context/large.tgz")
     same(used(node), before)
 
 
@@ -40,8 +40,9 @@ def what_keeps_writing_is_stopped(node):
     start(node)
     node.apply("Pod", "quiet", containers=[{"name": "main", "image": "box", "command": ["sleep", "999"]}], rollout={"minReady": 0})
     node.sh("aether volume create data")
-    for name, mount in [("layer", None), ("scratch", {"emptyDir": "work"}), ("volume", {"volume": "data"})]:
-        container = {"name": "main", "image": "box", "command": ["sh", "-c", FILL], "stop": {"gracePeriod": "100ms"}}
+    unlinked = "exec 3>/file; rm /file; " + FILL.replace("/srv/$i", "&3")
+    for name, mount in [("layer", None), ("unlinked", None), ("scratch", {"emptyDir": "work"}), ("volume", {"volume": "data"})]:
+        container = {"name": "main", "image": "box", "command": ["sh", "-c", unlinked if name == "unlinked" else FILL], "stop": {"gracePeriod": "100ms"}}
         node.apply("Pod", name, wait=None, containers=[container | {"mounts": [mount | {"target": "/srv"}] if mount else []}])
         until(lambda name=name: node.get("pod " + name)["status"].get("phase") == "Stopped")
         assert REFUSAL in node.get("pod " + name)["metadata"]["annotations"]["aether/disk-quota"]

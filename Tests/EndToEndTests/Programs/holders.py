@@ -31,6 +31,10 @@ READERS = {
     "swarm/board": "aether swarm show board 1",
     "volume/data": "aether run --rm -v data:/srv -- cat /srv/note",
 }
+NGINX_SETTINGS = """daemon off; master_process off; pid /tmp/pid; events {}
+http { access_log off; client_body_temp_path /tmp; proxy_temp_path /tmp; fastcgi_temp_path /tmp; uwsgi_temp_path /tmp;
+  scgi_temp_path /tmp; server { listen 8000; keepalive_requests 20; return 200 hello; } }"""
+NGINX = ["sh", "-c", f"echo '{NGINX_SETTINGS}' >/tmp/conf; exec /usr/sbin/nginx -e stderr -c /tmp/conf"]
 WITHOUT_OWN_DATA = {"Cell", "Process", "Wire"}
 
 
@@ -87,11 +91,11 @@ def import_box(node, version):
         echo {version} >files/version; aether image import ./files --name box""")
 
 
-def declare_backup(node, repository=None, variables=None, **spec):
-    """Declares the backup `all`, and leaves its password in the environment."""
+def declare_backup(node, repository=None, variables=None, name="all", **spec):
+    """Declares a backup, and leaves its password in the environment."""
     values = {"RESTIC_PASSWORD": "correct horse"} | (variables or {})
     node.environment |= values
-    backup = document("Backup", "all", repository=repository or node.folder + "/repository", secret="restic", **spec)
+    backup = document("Backup", name, repository=repository or node.folder + "/repository", secret="restic", **spec)
     node.sh("aether apply --wait -f -", json.dumps([document("Secret", "restic", data=values), backup]))
 
 

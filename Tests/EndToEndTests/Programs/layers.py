@@ -37,6 +37,12 @@ def a_pod_keeps_its_files_while_it_is_stopped(node):
     node.sh("aether start db")
     has(node, "db", "rows")
 
+    # As version 0.1.0 leaves it.
+    shut_down(node)
+    node.sh("rm state/images/snapshots/*/record")
+    node.start()
+    has(node, "db", "rows")
+
     node.sh("aether stop db")
     apply_pod(node, "2")
     until(lambda: trash(node) == ["cell/db/v1-1/main"])

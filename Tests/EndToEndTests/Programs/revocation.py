@@ -1,24 +1,22 @@
 """What a user has opened or derived ends with the user's rights."""
 
 import contextlib
-import io
 import json
 import socket
-import tarfile
 
 import requests
 import yaml
 from chats import FAST, User
 from fleet import Fleet
-from holders import declare_backup, document, fill, import_box
+from holders import declare_backup, fill, import_box
 from node import free_port, main, same, scenario, until
 
 STREAMS = {"application/x-ndjson", "application/x-tar", "application/octet-stream", "text/event-stream"}
 UPGRADE = "Connection: upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n"
-NAMES = {"agents": "scout", "apps": "ledger", "automata": "thermostat", "backups": "all", "cells": "web", "devices": "pump"}
+NAMES = {"agents": "scout", "apps": "ledger", "automata": "thermostat", "cells": "web", "devices": "pump"}
 NAMES |= {"images": "box", "machines": "dev", "processes": "web%2Fmain", "volumes": "data"}
 # More than sockets hold for a client that does not read.
-LARGE = "head -c 16000000 /dev/urandom >"
+LARGE = "head -c 48000000 /dev/urandom >"
 
 
 def lasting_routes(user):
@@ -38,7 +36,7 @@ def lasting_routes(user):
 
 def send(user, method, target, upgrades=False, body=b"", kind="application/json"):
     connection = user.tls.wrap_socket(socket.create_connection(("127.0.0.1", user.node.port), 60), server_hostname="localhost")
-    more = UPGRADE if upgrades else f"Content-Type: {kind}\r\nContent-Length: {len(body)}\r\n"
+    more = UPGRADE if upgrades else f"Connection: close\r\nContent-Type: {kind}\r\nContent-Length: {len(body)}\r\n"
     connection.sendall(f"{method} {target} HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer {user.token}\r\n{more}\r\n".encode() + body)
     return connection
 
@@ -57,15 +55,6 @@ def rest(connection):
     return b"".join(pieces)
 
 
-def containerfile(text):
-    archive = io.BytesIO()
-    with tarfile.open(fileobj=archive, mode="w") as files:
-        entry = tarfile.TarInfo("Containerfile")
-        entry.size = len(text)
-        files.addfile(entry, io.BytesIO(text.encode()))
-    return archive.getvalue()
-
-
 @scenario
 def every_route_that_streams_or_upgrades(node):
     node.environment["HOME"] = node.folder
@@ -81,34 +70,42 @@ def every_route_that_streams_or_upgrades(node):
     node.sh(f"aether exec web -- cp /large /srv; aether agent exec scout -- sh -c '{LARGE}large'")
     silent = socket.create_server(("127.0.0.1", free_port()))
     address = f"127.0.0.1:{silent.getsockname()[1]}"
-    del node.environment["AETHER_TOKEN"]
+    for purpose in ["runs", "verifications", "restores"]:
+        declare_backup(node, f"s3:http://{address}/{purpose}", {"AWS_ACCESS_KEY_ID": "a", "AWS_SECRET_ACCESS_KEY": "b"}, name=purpose)
+    session = ada.call("POST", "/v1/agents/scout/sessions", status=201)["session_id"]
+    for _ in range(10):
+        ada.turn("scout", "x" * 900_000)
+    sleep = {"query": "command=sleep&command=999"}
     particulars = {
-        "/v1/agents/{name}/exec": {"query": "command=sleep&command=999"},
+        "/v1/agents/{name}/exec": sleep,
         "/v1/agents/{name}/file": {"query": "path=large"},
-        "/v1/cells/{name}/exec": {"query": "command=sleep&command=999"},
+        "/v1/backups/{name}/restores": {"body": b'{"kind": "Volume", "name": "data", "as": "copy"}'},
+        "/v1/cells/{name}/exec": sleep,
         "/v1/cells/{name}/files": {"query": "path=/large"},
         "/v1/cells/{name}/port-forward": {"query": "port=8000"},
-        "/v1/image-builds": {"body": containerfile("FROM box\nRUN sleep 999"), "kind": "application/x-tar"},
-        "/v1/image-pulls": {"body": json.dumps({"image": address + "/none"}).encode()},
-        "/v1/machines/{name}/exec": {"query": "command=sleep&command=999"},
+        "/v1/image-builds": {"body": b'{"containerfile": "FROM box\\nRUN sleep 999"}\n' + bytes(1024), "kind": "application/octet-stream"},
+        "/v1/image-pulls": {"body": json.dumps({"name": address + "/none"}).encode()},
+        "/v1/machines/{name}/exec": sleep,
     }
     opened = {}
     for method, pattern, upgrades, follows in lasting_routes(ada):
-        options = particulars.get(pattern, {})
-        path = pattern.replace("{name}", NAMES.get(pattern.split("/")[2], ""))
-        query = options.pop("query", "follow=true" if follows else "")
-        opened[path] = send(ada, method, f"{path}?{query}", upgrades, **options)
-    import time; time.sleep(4)
-    l = listed(node, "ada")
-    for p, c in opened.items():
-        if p not in l: c.settimeout(1); r = c.recv(2000); print("NOT", p, r[:13], r.split(b"\r\n\r\n")[-1][:300])
-    node.sh("aether user remove ada")
-    time.sleep(4)
-    print("LEFT", listed(node, "ada"))
-    for p, c in opened.items():
-        c.settimeout(0.5)
-        try: r = rest(c); print(p, r[:13], len(r), r[-20:])
-        except TimeoutError: print("OPEN", p)
+        # It takes its token in a message, and is tried below.
+        if pattern == "/socket/websocket":
+            continue
+        options = {"query": "follow=true" if follows else ""} | particulars.get(pattern, {})
+        path = pattern.format(name=NAMES.get(pattern.split("/")[2], pattern.split("/")[-1]), session=session)
+        opened[path] = send(ada, method, f"{path}?{options.pop('query')}", upgrades, **options)
+    del node.environment["AETHER_TOKEN"]
+    with ada.socket("/socket/websocket?token=" + ada.token) as phoenix:
+        phoenix.send(json.dumps(["1", "1", "gateway:control", "phx_join", {}]))
+        assert '"ok"' in (joined := phoenix.recv()), joined
+        until(lambda: opened.keys() <= listed(node, "ada").keys())
+        node.sh("aether user remove ada")
+        until(lambda: "phx_error" in phoenix.recv(60))
+    until(lambda: not listed(node, "ada"))
+    for path, connection in opened.items():
+        response = rest(connection)
+        assert response[9:12] in [b"101", b"200", b"401"] and not response.endswith(b"\r\n0\r\n\r\n"), (path, response[:400])
 
 
 @scenario
@@ -124,7 +121,7 @@ def every_change_of_rights(node):
 
 @scenario
 def what_a_member_of_a_team_has_derived(node):
-    fleet = Fleet(node, agents={"isolation": "cell"})
+    fleet = Fleet(node, agents={"e2b": {"isolation": "cell"}, "spares": 0}, policy={"root": "overlay"})
     ada, bob = User(node, "ada"), User(node, "bob")
     node.sh("aether user team ada shop; aether user team bob shop")
     name = ada.call("POST", "/e2b/sandboxes", {"templateID": "base", "timeout": 600}, 201)["sandboxID"]
@@ -136,7 +133,7 @@ def what_a_member_of_a_team_has_derived(node):
         enrolment = node.sh(f"AETHER_TOKEN={user.token} aether device token --uses 9")
         headers = {"x-access-token": sandbox, "e2b-sandbox-id": name, "e2b-sandbox-port": "49983"}
         return lambda device: [
-            requests.get(f"https://127.0.0.1:{node.port}/files?path=/tmp/index.html", headers=headers, verify=user.authority, timeout=60).text == "hello\n",
+            requests.get(f"https://127.0.0.1:{node.port}/e2b/envd/files?path=/tmp/index.html", headers=headers, verify=user.authority, timeout=60).text == "hello\n",
             requests.get(url, verify=user.authority, timeout=60).text == "hello\n",
             node.succeeds(f"aether device enrol --once --server {fleet.servers['udp']} --name {device} --token {enrolment} --state {device}"),
         ]

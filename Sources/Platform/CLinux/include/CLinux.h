@@ -60,6 +60,8 @@ int clinux_send_datagram(int fd, const void *bytes, size_t count, const struct c
 #define CLINUX_ENTRY_6 "fd61:6574:6865:72ff::5"
 #define CLINUX_STAND_IN "192.0.0.6"
 #define CLINUX_STAND_IN_6 "fd61:6574:6865:72ff::6"
+// Tells answers to clients from outside from those to neighbours, when both come to the cell's own address.
+#define CLINUX_ENTRY_MARK 0xAE7
 // The source ports of UDP clients from outside; Linux itself does not choose these.
 #define CLINUX_FLOW_PORT_FIRST 63000
 #define CLINUX_FLOW_PORTS 2048
@@ -99,6 +101,7 @@ int clinux_pipe(int *ends);
 // Keeps cgroup migrations fast while the descriptor is open: a separate named v1 hierarchy, which is not mounted
 // anywhere, with favordynmods (which applies globally).
 int clinux_favor_dynamic_groups(const char *name);
+int clinux_is_in_memory(const char *path);  // 1 on a tmpfs
 uid_t clinux_file_user(void);  // who owns new files; a confined child has another user for all else
 uint64_t clinux_effective_capabilities(void);
 int clinux_terminal_size(int fd, unsigned short rows, unsigned short columns);

@@ -96,6 +96,8 @@ public enum GuestLink {
     try Surroundings.set("ipv6/conf/eth0/accept_ra", "0")
     try Surroundings.set("ipv6/ip_nonlocal_bind", "1")
     try links.setUp(if_nametoindex("lo"))
+    // Linux refuses a datagram only from an address that is on a link. The kernel may have no IPv6.
+    try? links.add(address: IPNetwork(CLINUX_ENTRY_6)?.address ?? [], to: if_nametoindex("lo"))
     try links.setUp(link)
     try reachJail(links, link)
   }

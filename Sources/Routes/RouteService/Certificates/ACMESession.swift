@@ -1,5 +1,6 @@
 import Bytes
 import Crypto
+import Dialer
 import HTTPClient
 import Identity
 import JSON
@@ -88,7 +89,7 @@ struct ACMESession {
 
   private mutating func send(_ request: HTTPClient.Request) async throws(ACMEFailure) -> Answer {
     let response: HTTPClient.CompleteResponse
-    do { response = try await client.fetch(request, bodyMax: 1 << 20) } catch {
+    do { response = try await client.fetch(client.outbound(request), bodyMax: 1 << 20) } catch {
       throw ACMEFailure("cannot reach the ACME authority: \(error)", isUnreached: account == nil)
     }
     nonce = response.headers["replay-nonce"]

@@ -1,0 +1,88 @@
+"""What runs in confined children, against the programs of another build (--peer), such as one that does it in the daemon."""
+
+import argparse
+import base64
+import platform
+import statistics
+import sys
+import time
+from collections.abc import Callable
+from pathlib import Path
+
+sys.path += [str(Path(__file__).resolve().parents[2] / folder) for folder in ["Benchmarks", "Tests/EndToEndTests/Programs"]]
+
+import wasmtime
+from holders import NGINX
+from node import PROJECT, Node, free_port, same
+from single_run import report, save
+
+APP = """(module
+  (import "env" "settings_get" (func $get (param i32 i32 i32) (result i32)))
+  (memory (export "memory") 1 1)
+  (data (i32.const 16) "note\\00")
+  (func (export "main") (result i32) (local $left i32)
+    (local.set $left (i32.const 2000000))
+    (loop
+      (drop (call $get (i32.const 16) (i32.const 64) (i32.const 32)))
+      (br_if 0 (local.tee $left (i32.sub (local.get $left) (i32.const 1)))))
+    (i32.const 0)))"""
+
+
+def prepare(node: Node) -> dict[str, Callable[[], float]]:
+    """Each job returns its time in milliseconds."""
+    route, port = free_port(), free_port()
+    node.start(routes={"http": f"127.0.0.1:{route}"}, apps={"allowUnsigned": True}, agents={"spares": 0}, trash={"keep": 0})
+    server = {"name": "main", "command": [word.replace("requests 20", "requests 1000") for word in NGINX], "user": 65534}
+    node.apply("Pod", "web", containers=[server], ports=[{"port": 8000, "hostPort": port}])
+    node.apply("Route", "web", wait="Ready", host="web.test", paths=[{"pod": "web", "port": 8000}])
+    files = free_port()
+    node.sh("truncate -s 512M large")
+    node.spawn(f"busybox httpd -f -p 127.0.0.1:{files}")
+    node.apply("Agent", "scout", wait=None, isolation="cell", egress=[{"host": f"127.0.0.1:{one}", "private": True} for one in [port, files]])
+    source = {"data": base64.b64encode(wasmtime.wat2wasm(APP)).decode()}
+    node.apply("App", "calls", wait=None, source=source, capabilities=["settings"], autostart=False)
+    node.sh("aether wait agent/scout app/calls --for ready")
+    image = node.sh(f"cd {PROJECT}; realpath $(scripts/debian-image)")
+
+    def timed(command: str, after: str = ":") -> float:
+        start = time.monotonic()
+        same(node.spawn(f"{command} >/dev/null").wait(), 0)
+        seconds = time.monotonic() - start
+        node.sh(after)
+        return seconds * 1000
+
+    def load(options: str) -> float:
+        printed = node.sh(f"wrk -t1 -c64 -d2 {options} -H 'Host: web.test' http://127.0.0.1:{route}")
+        assert "Non-2xx" not in printed, printed
+        return 1e7 / float(printed.split("Requests/sec:")[1].split()[0])
+
+    curl = "aether agent exec scout -- curl -fsS --noproxy '' -o /dev/null"
+    return {
+        "10,000 requests through a route": lambda: load(""),
+        "the same, with a connection for each": lambda: load("-H 'Connection: close'"),
+        "1,000 requests of an agent, one after the other": lambda: timed(f"{curl} 127.0.0.1:{port}/[1-1000]"),
+        "an agent downloads 512 MiB": lambda: timed(f"{curl} 127.0.0.1:{files}/large"),
+        "import of Debian's image": lambda: timed(f"aether image import {image} --name debian", "aether image remove debian; sync"),
+        "an app starts, makes 2 million calls and ends": lambda: timed("sh -ec 'aether app start calls; until aether app info calls | grep -qi stopped; do :; done'"),
+    }
+
+
+parser = argparse.ArgumentParser(description=__doc__)
+parser.add_argument("--peer", help="a folder with aetherd, aether and aether-agent")
+parser.add_argument("--runs", type=int, default=7)
+parser.add_argument("--output")
+options = parser.parse_args()
+nodes = [Node() for _ in range(2 if options.peer else 1)]
+if options.peer:
+    nodes[1].environment["PATH"] = f"{Path(options.peer).resolve()}:{nodes[1].environment['PATH']}"
+try:
+    builds = [prepare(node) for node in nodes]
+    for metric in builds[0]:
+        runs = [[jobs[metric]() for jobs in builds] for _ in range(options.runs)]
+        report(metric, "ms", statistics.median(run[0] for run in runs))
+        if options.peer:
+            report(metric + ", against the peer", "%", statistics.median(100 * ours / peer for ours, peer in runs))
+finally:
+    for node in nodes:
+        node.remove()
+save(options.output, platform.platform())
