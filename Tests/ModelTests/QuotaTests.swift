@@ -22,9 +22,9 @@ import Testing
 
   @Test(arguments: [
     (#"{"memory":0}"#, "quotas.memory"), (#"{"resources":"many"}"#, "quotas.resources"),
-    (#"{"resources":1.5}"#, "quotas.resources"), (#"{"cpu":"-1"}"#, "quotas.cpu"), (#"{"disk":1}"#, "quotas.disk"),
+    (#"{"resources":1.5}"#, "quotas.resources"), (#"{"cpu":"-1"}"#, "quotas.cpu"), (#"{"disks":1}"#, "quotas.disks"),
     (#"{"users":[]}"#, "quotas.users"), (#"{"users":{"ada":{"memory":"1Q"}}}"#, "quotas.users.ada.memory"),
-    (#"{"users":{"ada":{"users":{}}}}"#, "quotas.users.ada.users"),
+    (#"{"users":{"ada":{"users":{}}}}"#, "quotas.users.ada.users"), (#"{"disk":"much"}"#, "quotas.disk"),
   ])
   func namesTheFaultyField(_ text: String, _ field: String) throws {
     do {
