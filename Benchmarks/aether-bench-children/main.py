@@ -17,13 +17,12 @@ from node import PROJECT, Node, free_port, same
 from single_run import report, save
 
 APP = """(module
-  (import "env" "settings_get" (func $get (param i32 i32 i32) (result i32)))
+  (import "akira_time" "get_time_ms" (func $now (result i64)))
   (memory (export "memory") 1 1)
-  (data (i32.const 16) "note\\00")
   (func (export "main") (result i32) (local $left i32)
-    (local.set $left (i32.const 2000000))
+    (local.set $left (i32.const 10000000))
     (loop
-      (drop (call $get (i32.const 16) (i32.const 64) (i32.const 32)))
+      (drop (call $now))
       (br_if 0 (local.tee $left (i32.sub (local.get $left) (i32.const 1)))))
     (i32.const 0)))"""
 
@@ -31,7 +30,7 @@ APP = """(module
 def prepare(node: Node) -> dict[str, Callable[[], float]]:
     """Each job returns its time in milliseconds."""
     route, port = free_port(), free_port()
-    node.start(routes={"http": f"127.0.0.1:{route}"}, apps={"allowUnsigned": True}, agents={"spares": 0}, trash={"keep": 0})
+    node.start(routes={"http": f"127.0.0.1:{route}"}, apps={"allowUnsigned": True}, agents={"spares": 0}, trash={"keep": "0s"})
     server = {"name": "main", "command": [word.replace("requests 20", "requests 1000") for word in NGINX], "user": 65534}
     node.apply("Pod", "web", containers=[server], ports=[{"port": 8000, "hostPort": port}])
     node.apply("Route", "web", wait="Ready", host="web.test", paths=[{"pod": "web", "port": 8000}])
@@ -40,7 +39,7 @@ def prepare(node: Node) -> dict[str, Callable[[], float]]:
     node.spawn(f"busybox httpd -f -p 127.0.0.1:{files}")
     node.apply("Agent", "scout", wait=None, isolation="cell", egress=[{"host": f"127.0.0.1:{one}", "private": True} for one in [port, files]])
     source = {"data": base64.b64encode(wasmtime.wat2wasm(APP)).decode()}
-    node.apply("App", "calls", wait=None, source=source, capabilities=["settings"], autostart=False)
+    node.apply("App", "calls", wait=None, source=source, autostart=False)
     node.sh("aether wait agent/scout app/calls --for ready")
     image = node.sh(f"cd {PROJECT}; realpath $(scripts/debian-image)")
 
@@ -63,7 +62,7 @@ def prepare(node: Node) -> dict[str, Callable[[], float]]:
         "1,000 requests of an agent, one after the other": lambda: timed(f"{curl} 127.0.0.1:{port}/[1-1000]"),
         "an agent downloads 512 MiB": lambda: timed(f"{curl} 127.0.0.1:{files}/large"),
         "import of Debian's image": lambda: timed(f"aether image import {image} --name debian", "aether image remove debian; sync"),
-        "an app starts, makes 2 million calls and ends": lambda: timed("sh -ec 'aether app start calls; until aether app info calls | grep -qi stopped; do :; done'"),
+        "an app starts, makes 10 million calls and ends": lambda: timed("timeout 60 sh -ec 'aether app start calls; until aether get app calls | grep -q Completed; do sleep 0.01; done'"),
     }
 
 

@@ -28,17 +28,17 @@ public actor MessageReader {
     self.message = message
   }
 
-  /// Sends a request as the only one on the stream, and returns the response, which may come before all is sent.
+  /// Sends a request, as the last one on the stream unless `keepsOpen`, and returns the response, which may come before all is sent.
   ///
   /// - Parameter capitalizes: writes `User-Agent` for `user-agent`, for servers that compare names exactly.
   public static func response(
     to head: HTTPRequestHead, _ length: HTTP1BodyLength = .none, on stream: ByteStream, capitalizes: Bool = false,
-    content: @escaping Content
+    keepsOpen: Bool = false, content: @escaping Content
   )
     async throws -> MessageReader
   {
     var head = head
-    head.headers.set("connection", head.headers.contains("upgrade") ? "upgrade" : "close")
+    head.headers.set("connection", head.headers.contains("upgrade") ? "upgrade" : keepsOpen ? "keep-alive" : "close")
     switch length {
     case .known(let count): head.headers.set("content-length", "\(count)")
     case .chunked, .untilClose: head.headers.set("transfer-encoding", "chunked")

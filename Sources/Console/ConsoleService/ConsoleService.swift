@@ -88,7 +88,10 @@ public final class ConsoleService: Service {
   func caller(named user: String, _ basis: Session.Basis, _ access: Access) throws(APIError) -> Caller {
     switch basis {
     case .credential(let credential): return try access.authenticate(credential)
-    case .provider(let issuer, let roles):
+    case .provider(let issuer, let roles, let tenure):
+      guard access.lasts(tenure) else {
+        throw APIError(.unauthenticated, "the rights of \(user) have changed; sign in again")
+      }
       guard let provider = provider?.settings, provider.basis == issuer else {
         throw APIError(
           .unauthenticated, "the provider of this session is no longer configured, or admits other people now")

@@ -11,8 +11,8 @@ struct Session: Sendable, Equatable {
   /// On what the session's rights rest.
   enum Basis: Sendable, Equatable {
     case credential(Credential)
-    /// What the provider said at sign-in.
-    case provider(issuer: String, roles: Set<String>)
+    /// What the provider said at sign-in, and the tenure of the user of that name in the daemon's list.
+    case provider(issuer: String, roles: Set<String>, tenure: String? = nil)
   }
 
   /// Not secret: for listing and ending it.
@@ -77,7 +77,9 @@ extension Session.Basis {
         "until": .integer(expiresAt.milliseconds),
       ]
     case .credential(.certificate(let der)): return ["type": "certificate", "der": .string(Base64.encode(der))]
-    case .provider(let issuer, let roles): return ["type": "provider", "issuer": .string(issuer), "roles": list(roles)]
+    case .provider(let issuer, let roles, let tenure):
+      let json: JSON = ["type": "provider", "issuer": .string(issuer), "roles": list(roles)]
+      return json.with(["tenure": tenure.map { .string($0) }])
     }
   }
 
@@ -93,7 +95,7 @@ extension Session.Basis {
     case "certificate":
       guard let der = try? Base64.decode(json["der"].text) else { return nil }
       self = .credential(.certificate(der: der))
-    case "provider": self = .provider(issuer: issuer, roles: roles)
+    case "provider": self = .provider(issuer: issuer, roles: roles, tenure: json["tenure"]?.stringValue)
     default: return nil
     }
   }

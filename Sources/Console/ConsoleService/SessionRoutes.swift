@@ -124,7 +124,8 @@ struct SessionRoutes: Sendable {
       try reader.refuseUnknown()
       let provider = try provider()
       let (user, roles) = try await provider.finish(code: code, state: state, attempt: attempt, origin: origin)
-      return (.provider, user, .provider(issuer: provider.settings.basis, roles: roles))
+      let tenure = gateway.tenure(of: gateway.access.caller(owning: user))
+      return (.provider, user, .provider(issuer: provider.settings.basis, roles: roles, tenure: tenure))
     } else {
       throw .invalid("body", "has no credential", accepted: "ticket, token, or code with state and attempt")
     }

@@ -10,11 +10,15 @@ import Node
 struct ProxyConnection {
   private static let established = Array("HTTP/1.1 200 Connection established\r\n\r\n".utf8)
   private static let ownBytesMax = 1 << 20
+  /// Shorter than any firewall remembers a connection.
+  private static let idleTime = Duration.seconds(15)
 
   let proxy: WayOut
   let client: ByteStream
   /// After a CONNECT whose content the proxy reads: where all further requests go.
   private var tunnel: (destination: Destination, isTLS: Bool)?
+  /// The connection of the last request, for a following one that may be repeated if the server has just closed it.
+  private var idle: (destination: Destination, isTLS: Bool, stream: ByteStream, until: ContinuousClock.Instant)?
   /// Of the request in progress.
   private var hasResponded = false
   private var subject = ""
@@ -22,6 +26,7 @@ struct ProxyConnection {
   init(proxy: WayOut, client: ByteStream) { (self.proxy, self.client) = (proxy, client) }
 
   mutating func run() async {
+    defer { idle?.stream.close() }
     // The client has left, or does not speak HTTP.
     while !Task.isCancelled, let reader = try? await MessageReader(client) {
       hasResponded = false
@@ -138,13 +143,10 @@ struct ProxyConnection {
     } else if reader.request.headers.contains("upgrade", token: "websocket") {
       head.headers.set("upgrade", "websocket")
     }
-    let server = try await proxy.dial(destination, isTLS: isTLS)
-    defer { server.close() }
-    // A model would go on, at a price, for a turn that has been cancelled.
-    await client.tie(server)
-    let answer = try await MessageReader.response(to: head, reader.length, on: server) { write in
-      while let piece = try await reader.next() { try await write(piece) }
-    }
+    let isRepeatable = head.method == .get && reader.length == .none
+    let answer = try await send(head, reader, to: destination, isTLS: isTLS, isRepeatable: isRepeatable)
+    let server = answer.stream
+    defer { if idle == nil { server.close() } }
     proxy.note(
       "\(subject): \(answer.response.status.code)" + (rule.credential.map { ", with secret \($0.secret)" } ?? ""),
       isRefused: false)
@@ -161,7 +163,35 @@ struct ProxyConnection {
     }
     let isReusable = await reader.isReusable
     try await relay(answer, without: secrets, canChunk: reader.request.version == .http1_1, closes: !isReusable)
+    if isRepeatable, await answer.isReusable { idle = (destination, isTLS, server, .now + Self.idleTime) }
     return isReusable
+  }
+
+  private mutating func send(
+    _ head: HTTPRequestHead, _ reader: MessageReader, to destination: Destination, isTLS: Bool, isRepeatable: Bool
+  ) async throws -> MessageReader {
+    let client = client
+    func answer(of server: ByteStream) async throws -> MessageReader {
+      // A model would go on, at a price, for a turn that has been cancelled.
+      await client.tie(server)
+      do {
+        return try await MessageReader.response(to: head, reader.length, on: server, keepsOpen: isRepeatable) { write in
+          while let piece = try await reader.next() { try await write(piece) }
+        }
+      } catch {
+        server.close()
+        throw error
+      }
+    }
+    if let last = idle.take() {
+      if isRepeatable, last.destination == destination, last.isTLS == isTLS, last.until > .now,
+        await !last.stream.hasEnded
+      {
+        do { return try await answer(of: last.stream) } catch { if await client.hasEnded { throw error } }
+      }
+      last.stream.close()
+    }
+    return try await answer(of: proxy.dial(destination, isTLS: isTLS))
   }
 
   private func relay(_ answer: MessageReader, without secrets: [[UInt8]], canChunk: Bool, closes: Bool) async throws {
