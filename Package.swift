@@ -39,7 +39,8 @@ func library(
 func executable(_ name: String, in folder: String, _ dependencies: [String]) -> Module {
   Module(
     name: name, path: "\(folder)/\(name)", kind: .executable, dependencies: dependencies,
-    linker: [.unsafeFlags(["-use-ld=lld", "-Xlinker", "-rpath=$ORIGIN/../lib/aether"])])
+    linker: [.unsafeFlags(["-use-ld=lld", "-Xlinker", "-rpath=$ORIGIN/../lib/aether"])]
+      + (name == "aether-fuzz" ? [.unsafeFlags(["-sanitize=fuzzer"])] : []))
 }
 /// Sanitizers need the dynamic loader.
 let isSanitized = Context.environment["AETHER_TEST_FLAGS"]?.contains("--sanitize") == true

@@ -48,6 +48,7 @@ public struct Access: Sendable {
   /// `nil` unless the development issuer is enabled.
   let development: DevelopmentIssuer?
   let accounts = LocalAccounts()
+  let issuedRoles = IssuedRoles()
   private let verifier: TokenVerifier
   private let namesAreAccounts: Bool
   private let zidIssuer: String?
@@ -121,6 +122,7 @@ public struct Access: Sendable {
         name, roles, "token",
         remedy: "if both are the same person, set tokens: {namesAreAccounts: true} in the daemon's configuration")
     }
+    if issuer != UserIssuer.issuerName { issuedRoles.note(roles, of: name, until: expiresAt) }
     let id = isOwn ? try? WorkloadIdentity.client(name).spiffeID(in: certificates.trustDomain) : nil
     return Caller(user: name, expiresAt: expiresAt, roles: roles, spiffeID: id?.description)
   }

@@ -12,7 +12,8 @@ public struct Caller: Sendable, Equatable {
   public var spiffeID: String?
   /// An administrator requested the resources of all owners. Only for lists.
   public var seesAllOwners = false
-  /// When the token or certificate expires. Open connections end then.
+  /// When the token or certificate expires. Watches end then and can be reopened with a new one; `exec` sessions
+  /// continue.
   public var expiresAt: Timestamp
   /// The `roles` claim, or the roles of the user in the daemon's list.
   public var roles: Set<String>

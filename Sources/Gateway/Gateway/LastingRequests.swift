@@ -21,10 +21,13 @@ extension Gateway {
     }
     let head = HTTPRequest(head: request.head)
     let admitted = caller.map { Admitted($0, access) }
+    let ownTenure = caller.flatMap(self.tenure(of:))
     let open = OpenRequest(.init(request, context, account: maker ?? caller?.account ?? "")) { [self] in
       guard access.lasts(tenure) else { return false }
       guard let caller else { return true }
-      return caller.expiresAt > .now() ? await isAdmitted(head, context, as: admitted) : false
+      if caller.expiresAt > .now(), await isAdmitted(head, context, as: admitted) { return true }
+      // An expired token cannot be verified again, so any revocation for its user counts.
+      return caller.expiresAt <= .now() && access.lasts(ownTenure) && Admitted(caller, access) == admitted
     }
     // A quota that is too small must not prevent its own correction.
     let isCorrection = caller?.isAdministrator == true && request.method == .put && request.path == "/v1/quota"
@@ -46,13 +49,14 @@ extension Gateway {
       }
     }
     switch response.body {
+    case .stream where share.request.isEnded, .upgrade where share.request.isEnded: throw Self.ended
     case .stream(let length, let produce):
       response.body = .stream(length: length) { writer in
         try await Share.$current.withValue(share) {
           try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { try await produce(writer) }
             group.addTask {
-              try await share.request.untilEnded()
+              try await share.request.untilEnded(atExpiry: length == nil)
               throw Self.ended
             }
             defer { group.cancelAll() }
@@ -72,10 +76,11 @@ extension Gateway {
     return response
   }
 
-  /// In the body of a WebSocket: returns shortly before the gateway closes it, so that it can say why.
+  /// In the body of a WebSocket: returns shortly before the gateway closes it, so that it can say why. That
+  /// also happens when the token expires.
   public static func untilCallerIsRefused() async throws {
     guard let request = Share.current?.request else { return try await Task.sleep(for: Access.localLifetime) }
-    try await request.untilEnded()
+    try await request.untilEnded(atExpiry: true)
   }
 
   /// What decided, besides the token, that a request was allowed.
@@ -135,7 +140,8 @@ extension OpenRequest.Facts {
   init(_ request: HTTPRequest, _ context: HTTPContext, account: String) {
     self.init(
       id: context[RequestIDKey.self] ?? RequestID.make(), account: account, owner: context[CallerKey.self]?.user ?? "",
-      method: request.method.name, path: request.path, address: context.peer.address)
+      method: request.method.name, path: request.path, address: context.peer.address,
+      expiresAt: context[CallerKey.self]?.expiresAt)
   }
 
   fileprivate var json: JSON {

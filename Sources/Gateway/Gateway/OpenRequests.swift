@@ -11,12 +11,15 @@ final class OpenRequest: Sendable {
     var method: String
     var path: String
     var address: SocketAddress
+    /// Of the caller's token or certificate.
+    var expiresAt: Timestamp?
     var startedAt = Timestamp.now()
   }
 
   private struct State: @unchecked Sendable {
     // Sendable: `handler` is only cancelled, under the lock, while its task is known to run.
     var isEnded = false
+    var endsAtExpiry = false
     var handler: UnsafeCurrentTask?
     var connection: Connection?
     var waiters: [AsyncStream<Never>.Continuation] = []
@@ -51,7 +54,13 @@ final class OpenRequest: Sendable {
     return try await body()
   }
 
-  func untilEnded() async throws {
+  fileprivate var hasExpired: Bool {
+    state.withLock { $0.endsAtExpiry && !$0.isEnded } && facts.expiresAt.map { $0 <= .now() } == true
+  }
+
+  /// - Parameter atExpiry: for what a client can open again with a new token. Commands and transfers outlive theirs.
+  func untilEnded(atExpiry: Bool) async throws {
+    if atExpiry { state.withLock { $0.endsAtExpiry = true } }
     let (signal, waiter) = AsyncStream.makeStream(of: Never.self)
     state.withLock { if $0.isEnded { waiter.finish() } else { $0.waiters.append(waiter) } }
     for await _ in signal {}
@@ -94,6 +103,7 @@ final class OpenRequests: Sendable {
   private func watch() async {
     for second in 1... {
       try? await Task.sleep(for: .seconds(1))
+      for request in all where request.hasExpired { request.end() }
       // A request that revokes its own token gets its answer.
       let now = MonotonicInstant.now
       for request in all

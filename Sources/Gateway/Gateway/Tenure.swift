@@ -35,7 +35,8 @@ extension Access {
 
   /// An owner with the roles of this moment, for work that acts without a request.
   public func caller(owning name: String) -> Caller {
-    let roles = roles(ofUser: name) ?? (accounts.isAdministrator(named: name) ? [Caller.administrator] : [])
+    let roles =
+      roles(ofUser: name) ?? (accounts.isAdministrator(named: name) ? [Caller.administrator] : issuedRoles[name])
     return Caller(user: name, expiresAt: .now(), roles: roles)
   }
 }

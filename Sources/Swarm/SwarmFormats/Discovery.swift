@@ -66,7 +66,7 @@ public struct WebAddress: Sendable {
 
   /// Where a redirect from this address leads.
   public func resolve(_ location: String) -> String {
-    if WebAddress(location) != nil { return location }
+    if location.first(where: ":/?#".contains) == ":" { return location }
     if location.hasPrefix("//") { return origin.prefix { $0 != "/" } + location }
     let folder = path[..<(path.lastIndex(of: "/") ?? path.endIndex)] + "/"
     return origin + (location.hasPrefix("/") ? "" : location.hasPrefix("?") ? path : String(folder)) + location

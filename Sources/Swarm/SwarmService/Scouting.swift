@@ -90,6 +90,11 @@ struct Source: Sendable {
       guard response.status / 100 == 3,
         let next = response.headers["Location"].flatMap({ WebAddress(url)?.resolve($0) })
       else { return response }
+      guard WebAddress(next) != nil else {
+        let scheme = next.prefix { $0 != ":" }.prefix(20)
+        throw HTTPClientError(
+          .invalidRequest, "a redirect to this \"\(scheme)\" URL is not followed; accepted: valid http and https URLs")
+      }
       url = next
     }
     throw HTTPClientError(.tooManyRedirects, "too many redirects")

@@ -123,6 +123,7 @@ def in_a_browser(node):
         expect(page.get_by_role("heading", name="Sign in to Aether")).to_be_visible()
 
         user.origins.append(provider["issuer"])
+        node.sh("aether user add grace")
         for name in ["root", "grace"]:
             user.go("cells")
             user.press("Sign in with Example")
@@ -147,6 +148,10 @@ def in_a_browser(node):
         page.keyboard.press("Enter")
         expect(rows).to_have_count(2)
         expect(first.get_by_text("The session has ended")).to_be_visible()
+
+        node.sh("aether user remove grace")
+        page.reload()
+        expect(page.get_by_role("heading", name="Sign in to Aether")).to_be_visible()
 
         link = user.link(options="--tls")
         expect_user(user.visit(link, ignore_https_errors=True), "root")

@@ -42,6 +42,12 @@ class Mock(http.server.BaseHTTPRequestHandler):
             {},
             "hello " + self.headers.get("authorization", "stranger"),
         )
+        self.served = getattr(self, "served", 0) + 1
+        if self.path == "/count":
+            content = f"{self.served} "
+            self.close_connection |= self.served == 4
+            if self.served == 4:
+                return
         if self.path == "/away":
             status, headers = 302, {"location": "https://closed.test/"}
         if self.path.startswith("/v1/"):
@@ -217,6 +223,18 @@ def the_list_holds(node):
     assert "403" in eve.ask("a", "fetch https://api.test")
     node.sh("aether agent create given --owner eve --isolation cell --egress localhost")
     eve.declare("fork", 403, **{"from": {"agent": "given"}})
+
+
+@scenario
+def connections_to_servers_are_used_again(node):
+    world(node)
+    node.sh("aether agent create cell --isolation cell --egress api.test=key --egress open.test --egress a.wild.test")
+    curl = "aether agent exec cell -- curl -sS"
+    for url in [" http://open.test/count", " https://api.test/count"]:
+        # The server hangs up on each fourth request of a connection.
+        same(node.sh(curl + url * 5).split(), list("12312"))
+        same(node.sh(curl + " -d order" + url * 2).split(), list("11"))
+    same(node.sh(curl + " open.test/count a.wild.test/count").split(), list("11"))
 
 
 def stream(*events, **headers):

@@ -144,4 +144,19 @@ def what_a_member_of_a_team_has_derived(node):
     same([hers("c"), his("d")], [[True] * 3, [False] * 3])
 
 
+@scenario
+def a_command_that_has_outlived_its_token(node):
+    node.start()
+    node.sh("aether user add eve; aether apply --owner eve --wait -f -", "{kind: Cell, metadata: {name: web}}")
+    eve = f"env AETHER_SERVER=https://localhost:{node.port} aether"
+    node.sh(f"aether user token eve --for 10s | {eve} login --token -")
+    command = node.spawn(f"{eve} exec web -- sleep 900")
+    until(lambda: listed(node, "eve"))
+    until(lambda: "expired" in node.result(f"{eve} get cells").stderr)
+    node.sh("sleep 3")
+    same(command.poll(), None)
+    node.sh("aether user revoke eve")
+    assert command.wait(60) != 0
+
+
 main()

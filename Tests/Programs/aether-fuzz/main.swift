@@ -32,7 +32,7 @@ func roundTrip(
 }
 
 @Sendable func readNames(_ bytes: [UInt8]) {
-  if bytes.count >= 12 { _ = NameMessage.reply(to: bytes, NameQuestion(bytes), .refused, reason: "no") }
+  if bytes.count >= 12 { _ = NameMessage.reply(to: bytes, NameQuestion(bytes), .noSuchName, reason: "no") }
   if let question = NameQuestion(bytes, isAnswer: true) { _ = NameMessage.addresses(bytes, question) }
 }
 
@@ -49,7 +49,7 @@ func roundTrip(
 }
 
 enum Targets {
-  private static let cluster = Cluster(id: ID(1, 2), sha256: { _, _ in Hash() }, verifies: { _, _ in true })
+  private static let cluster = Cluster(id: ID(1, 2), sha256: { _, _ in .zero }, verifies: { _, _ in true })
 
   static let all: [String: Target] = [
     "json": Target(sample: Array(#"{"a": [1, -2.5e3, "\u00e9\ud83d\ude00\n", true, null], "b": {}}"#.utf8)) { bytes in

@@ -91,7 +91,10 @@ struct E2BTraffic: HTTPContextKey, Sendable {
   func dispatch(_ router: Router, from origin: HTTPContext) async throws -> HTTPResponse {
     var (context, path) = (HTTPContext(peer: origin.peer), "/e2b/traffic/")
     context[RelayMark.self] = origin[RelayMark.self]
-    context[TenureKey.self] = tenure
+    switch verdict {
+    case .admitted, .elsewhere: context[TenureKey.self] = tenure
+    case .signed, .refused: break
+    }
     (context[Self.self], context[Admission.self]) = (self, .stranger)
     if case .admitted(let agent) = verdict {
       let owner = Caller(user: agent.key.owner, expiresAt: .now() + .seconds(E2BSandbox.timeouts.upperBound))
