@@ -148,8 +148,8 @@ def what_a_member_of_a_team_has_derived(node):
 def a_command_that_has_outlived_its_token(node):
     node.start()
     node.sh("aether user add eve; aether apply --owner eve --wait -f -", "{kind: Cell, metadata: {name: web}}")
-    eve = f"env AETHER_SERVER=https://localhost:{node.port} aether"
-    node.sh(f"aether user token eve --for 10s | {eve} login --token -")
+    eve = "env -u AETHER_SERVER AETHER_CONFIG=eve.yaml aether"
+    node.sh(f"aether user token eve --for 10s | {eve} login --server https://localhost:{node.port} --token -")
     command = node.spawn(f"{eve} exec web -- sleep 900")
     until(lambda: listed(node, "eve"))
     until(lambda: "expired" in node.result(f"{eve} get cells").stderr)
