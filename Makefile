@@ -36,7 +36,7 @@ setup-test: ## Also install what the tests need: browsers, emulators, brokers, o
 	@scripts/setup-helm
 
 helper: $(HELPER)
-$(HELPER): $(wildcard Sources/Resources/aether-init/*.c Sources/Resources/aether-init/*.h) scripts/build-init
+$(HELPER): $(wildcard Sources/Node/aether-init/*.c Sources/Node/aether-init/*.h) scripts/build-init
 	@scripts/build-init $@
 
 console: setup ## Build the console's pages and the studio's engine, which the next build of aetherd embeds

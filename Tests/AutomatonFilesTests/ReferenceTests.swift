@@ -95,7 +95,7 @@ import Testing
   @Test func everyRuleIsListed() throws {
     let document = try document()
     let source = try String(
-      contentsOf: ExampleTests.root.appendingPathComponent("Sources/Automata/AutomatonFiles/FileProblem.swift"),
+      contentsOf: ExampleTests.root.appendingPathComponent("Sources/Systems/Automata/AutomatonFiles/FileProblem.swift"),
       encoding: .utf8)
     let rules = source.components(separatedBy: "= Rule(\"").dropFirst().map { $0.components(separatedBy: "\"")[0] }
     #expect(rules.count > 20)

@@ -14,9 +14,12 @@ SCENARIOS: dict[str, list[str]] = PLAN["scenarios"]
 LISTED = list(dict.fromkeys(entry for entries in SCENARIOS.values() for entry in entries))
 MODULES = sorted(folder.name.removesuffix("Tests") for folder in Path("Tests").glob("*Tests") if any(folder.glob("*.swift")))
 FILES = {file.name: file for name in ["EndToEnd", "Console"] for file in Path(f"Tests/{name}Tests/Programs").glob("*.py")}
+# Layers and systems, such as Platform, Containers and Jobs.
+GROUPS = {readme.parent.name: readme.parent for readme in Path("Sources").rglob("README.md")}
 UNITS = [module for module in MODULES if module not in LISTED and module != "EndToEnd"]
 # The build folder of scripts/test-sanitize, or the usual one.
 BUILD = Path((re.findall(r"--scratch-path (\S+)", os.environ.get("AETHER_TEST_FLAGS", "")) or [".build"])[0]) / "debug"
+FORMER_NAMES = {"Agent": "Agents", "Device": "Devices", "Machine": "Machines", "Base": "Platform", "Fleet": "ControlPlane", "Resources": "Node"}
 PROGRAMS = "aetherd,aether,aether-agent"
 # A network of its own, without a route out, so that no test takes another's port or sees its firewall rules.
 ISOLATED = ["unshare", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "-"] if os.geteuid() == 0 else []
@@ -34,15 +37,15 @@ def select(name: str) -> list[str]:
     """The unit tests and scenarios of a system, a module, a suite or a file."""
     if name == "--release":
         return list(PLAN["order"]["release"])
-    # Names that modules of scenarios had.
-    name = {"Agent": "Agents", "Device": "Devices", "Machine": "Machines"}.get(name := name.removesuffix("Scenario"), name)
-    own = {name} | {folder.name for folder in Path("Sources", name).glob("*")}
-    entries = [module for module in UNITS if module in own] + SCENARIOS.get(name, [])
+    name = FORMER_NAMES.get(name := name.removesuffix("Scenario"), name)
+    groups = [group for group in GROUPS.values() if name in group.parts]
+    own = {name} | {folder.name for group in groups for folder in group.iterdir()}
+    entries = [module for module in UNITS if module in own]
+    entries += [entry for system in dict.fromkeys([name, *(group.name for group in groups)]) for entry in SCENARIOS.get(system, [])]
     entries += [entry for entry in LISTED if own & {entry, entry.partition(".")[0]} and not entry.endswith(".py")]
     entries += [name] if name in LISTED else []
     if not entries:
-        systems = sorted(folder.name for folder in Path("Sources").iterdir() if folder.is_dir() and folder.name != "aetherd")
-        sys.exit(f"test: nothing is called {name}; accepted: a module with tests, an entry of Tests/plan.toml, or {', '.join(systems)}")
+        sys.exit(f"test: nothing is called {name}; accepted: a module with tests, an entry of Tests/plan.toml, or {', '.join(sorted(GROUPS))}")
     return entries
 
 

@@ -1,4 +1,4 @@
-// Generated from the table of native functions (Sources/Apps/AppABI). Do not edit.
+// Generated from the table of native functions (Sources/Systems/Apps/AppABI). Do not edit.
 // Functions that return int32_t return 0 or more, or a negative error: -AETHER_EPERM and so on. Strings are NUL-terminated.
 #pragma once
 #include <stdint.h>

@@ -1,4 +1,4 @@
-// Generated from the table of native functions (Sources/Apps/AppABI). Do not edit.
+// Generated from the table of native functions (Sources/Systems/Apps/AppABI). Do not edit.
 // Used together with Guest.swift, which has Text, Ring and AppError.
 
 // MARK: Constants

@@ -1,4 +1,4 @@
-// Generated from the table of native functions (Sources/Apps/AppABI). Do not edit.
+// Generated from the table of native functions (Sources/Systems/Apps/AppABI). Do not edit.
 // Used together with lib.rs, which has Text, Ring and Error.
 
 /// Errors by name.

@@ -1,1 +1,0 @@
-../../../../schemas/agents.yaml

@@ -1,1 +1,0 @@
-../../../../schemas/device-telemetry.yaml

@@ -1,1 +1,0 @@
-../../../../schemas/builds.yaml

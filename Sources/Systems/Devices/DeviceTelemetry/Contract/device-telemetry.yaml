@@ -1,0 +1,1 @@
+../../../../../schemas/device-telemetry.yaml
