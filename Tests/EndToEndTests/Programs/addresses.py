@@ -3,10 +3,12 @@
 import glob
 import json
 import os
+import re
 import subprocess
 
 from holders import document, import_box
-from node import free_port, main, same, scenario, until, write
+from node import free_port, main, read, same, scenario, until, write
+from voting import found, status
 
 # Tells each client its address, over TCP, HTTP and UDP. The port says where it listens.
 SERVER = """import select, socket
@@ -142,6 +144,35 @@ def the_ports_of_the_daemon_are_reserved(node):
         node.refuses(f"AETHER_TOKEN={token} aether apply -f -", "is the daemon's own", cell)
     node.sh("aether apply -f -", cell)
     until(lambda: "routes.http" in node.get("cell web")["status"].get("message", ""))
+
+
+@scenario
+def so_are_those_that_it_chooses_itself(node):
+    node.start()
+    token = node.sh("aether user add bob >&2; aether user token bob")
+
+    def cell(port, protocol="tcp"):
+        return json.dumps(document("Cell", f"at-{port}-{protocol}", ports=[{"port": 80, "hostPort": port, "protocol": protocol}]))
+
+    node.refuses(f"AETHER_TOKEN={token} aether apply -f -", "is the daemon's own (the console)", cell(7480))
+    origin = re.search(r"http://[\d.:]+", node.sh("aether console --no-open"))[0]
+    node.sh("aether device token")
+    devices = json.loads(read(node.root + "/device-ports.json"))
+    found(node)
+    member = int(status(node)["members"][0]["address"].split(":")[1])
+    ports = [(int(origin.split(":")[2]), "tcp"), (devices["websocket"], "tcp"), (devices["udp"], "udp"), (member, "tcp")]
+    for port in ports:
+        node.refuses(f"AETHER_TOKEN={token} aether apply -f -", "is the daemon's own", cell(*port))
+        node.sh("aether apply -f -", cell(*port))
+    # They would get the ports now, since cells start before the daemon listens.
+    node.kill()
+    node.start()
+    for port, protocol in ports:
+        until(lambda name=f"at-{port}-{protocol}": "is the daemon's own" in node.get("cell " + name)["status"].get("message", ""))
+    assert origin + "/" in node.sh("aether console --no-open")
+    same(json.loads(read(node.root + "/device-ports.json")), devices)
+    node.sh("aether delete swarm s")
+    node.sh(f"aether wait cell at-{member}-tcp --for phase=Running --timeout 120s")
 
 
 main()

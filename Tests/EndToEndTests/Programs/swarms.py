@@ -5,6 +5,8 @@ import glob
 import hashlib
 import json
 import os
+import select
+import socket
 import time
 
 from chats import User
@@ -258,6 +260,19 @@ def members_join_change_and_leave(node):
         assert "Recover" in other.sh("aether swarm status s", status=1)
     finally:
         other.remove()
+
+
+@scenario
+def members_do_not_call_a_service_that_has_the_port_of_one(node):
+    node.start()
+    with socket.create_server(("127.0.0.1", free_port())) as service:
+        taken = {"name": "taken", "listen": f"127.0.0.1:{service.getsockname()[1]}"}
+        swarm = {"kind": "Swarm", "metadata": {"name": "s"}, "spec": {"voters": PEOPLE, "members": [taken, *({"name": name} for name in "abcd")]}}
+        node.refuses("aether swarm create -f -", "is in use", json.dumps(swarm))
+        until(lambda: status(node)["quorum"])
+        propose(node)
+        same(select.select([service], [], [], 0)[0], [])
+    until(lambda: status(node)["members"][0]["mode"] == "normal")
 
 
 main()

@@ -1,4 +1,5 @@
 import DeviceModel
+import Dialer
 import HTTPClient
 import JSON
 import Logging
@@ -90,7 +91,7 @@ final class OTLPExporter: Sendable {
     for attempt in 0..<Self.attemptsMax {
       var seconds = 1 << attempt
       do {
-        let response = try await client.fetch(request, bodyMax: 1 << 20)
+        let response = try await client.fetch(client.outbound(request), bodyMax: 1 << 20)
         if response.isSuccess { return nil }
         problem = "the collector answers \(response.status)"
         guard Self.retried.contains(response.status) else { break }

@@ -56,6 +56,7 @@ final class Mesh: @unchecked Sendable {
   var deliver: ((Message, Link) -> Void)?
   private(set) var scores: [ID: Score] = [:]
   private(set) var dropped = 0
+  var mayDial: @Sendable (ID) -> Bool = { _ in true }
   /// Why the last attempt to reach a replica failed.
   private(set) var failures: [ID: String] = [:]
 
@@ -202,7 +203,7 @@ final class Mesh: @unchecked Sendable {
 
   private func dial(_ contact: Contact, at now: MonotonicInstant) {
     let (id, last) = (contact.id, dials[contact.id] ?? (now, 0))
-    guard last.at <= now, scores[id].map({ $0.bannedUntil <= now }) ?? true,
+    guard last.at <= now, scores[id].map({ $0.bannedUntil <= now }) ?? true, mayDial(id),
       let endpoint = contact.address.flatMap(Contact.endpoint)
     else { return }
     var options = ConnectOptions()

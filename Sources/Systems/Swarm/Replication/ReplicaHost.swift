@@ -16,6 +16,8 @@ public struct ReplicaSetup: Sendable {
   public var keys: [SigningKey]
   /// Whom to trust until it has caught up with the membership.
   public var hints: [Contact] = []
+  /// Asked before each attempt to reach a member.
+  public var mayDial: @Sendable (ID) -> Bool = { _ in true }
   public var logger = Logger("swarm")
 
   public init(id: ID, cluster: ID, genesis: Configuration, folder: String, listen: SocketAddress, keys: [SigningKey]) {
@@ -80,6 +82,7 @@ public final class ReplicaHost<App: Application & SendableMetatype>: @unchecked 
     session = Session(cluster, chain: replica.chain, parameters: setup.parameters, key: setup.keys[0], loop: mesh.loop)
     loop.execute { [self] in
       (mesh.admits, mesh.deliver, session.send) = (self.application.admits, receive, sendAsClient)
+      mesh.mayDial = setup.mayDial
       for worker in [workers.primary, workers.others] { worker.deliver = { self.step(.received($0, from: $1)) } }
       tick()
     }

@@ -1,5 +1,6 @@
 import Consensus
 import Control
+import Dialer
 import Gateway
 import Governance
 import JSON
@@ -31,7 +32,12 @@ actor LocalSwarm {
   nonisolated let latest = Mutex<[(name: String, status: ReplicaStatus)]>([])
   let logger: Logger
   let folder: SwarmFolder
-  var record: SwarmRecord?
+  var record: SwarmRecord? {
+    didSet {
+      if !isStopped { reservePorts(of: record) }
+      noteMembersDown()
+    }
+  }
   var node: Node?
   /// Tasks and validations that are being carried out.
   var jobs: [String: Task<Void, Never>] = [:]
@@ -45,7 +51,9 @@ actor LocalSwarm {
   private let verifier = Verifier()
   private let executor = QueueExecutor("swarm")
   private let wakeups = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
-  private var hosts: [String: Host] = [:]
+  private var hosts: [String: Host] = [:] { didSet { noteMembersDown() } }
+  /// Members of this node that do not listen. Another service may have their port, so the others do not connect to it.
+  private nonisolated let down = Mutex<Set<Consensus.ID>>([])
   private var attemptedAt: [String: ContinuousClock.Instant] = [:]
   /// The only one that stops hosts while the swarm runs.
   private var worker: Task<Void, Never>?
@@ -65,6 +73,21 @@ actor LocalSwarm {
     self.folder = folder
     founders = resource.spec["members"].items.count
     logger = Logger("swarm").with("swarm", .init(resource.key))
+    // Before any workload starts. An unreadable record is reported when the members start.
+    reservePorts(of: try? folder.read())
+  }
+
+  /// Those that the daemon has chosen.
+  private nonisolated func reservePorts(of record: SwarmRecord?) {
+    let spec = resource.withLock(\.spec)
+    let chosen = Set(spec["members"].items.filter { $0["listen"] == nil }.map { $0["name"].text })
+    let members = spec["joined"] == nil ? record?.members.filter { chosen.contains($0.name) } : nil
+    ReservedPorts.keep(members?.map(\.listen.port) ?? [], for: "a member of a swarm", holder: folder.path)
+  }
+
+  private func noteMembersDown() {
+    let ids = Set((record?.members ?? []).filter { hosts[$0.name] == nil }.map(\.id))
+    down.withLock { $0 = ids }
   }
 
   /// By `spec.stopped`.
@@ -103,6 +126,7 @@ actor LocalSwarm {
     wakeups.continuation.finish()
     await worker?.value
     await stopMembers()
+    reservePorts(of: nil)
     node = nil
   }
 
@@ -177,6 +201,7 @@ actor LocalSwarm {
         id: member.id, cluster: genesis.id, genesis: genesis.configuration, folder: folder.folder(of: member),
         listen: member.listen, keys: member.keys)
       (setup.parameters, setup.hints) = (genesis.parameters, record.seats.flatMap(\.contacts))
+      setup.mayDial = { [weak self] id in self?.down.withLock { $0.contains(id) } != true }
       setup.logger = logger.with("member", .string(member.name))
       attempt("member \(member.name)") {
         try Files.makeDirectories(setup.folder, mode: 0o700)

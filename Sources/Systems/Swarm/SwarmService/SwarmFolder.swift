@@ -1,6 +1,7 @@
 import Bytes
 import Consensus
 import Crypto
+import Dialer
 import Glibc
 import Governance
 import JSON
@@ -102,6 +103,7 @@ struct SwarmFolder: Sendable {
   private static func freePort(besides taken: [SocketAddress]) throws -> SocketAddress {
     for _ in 0..<1000 {
       let address = SocketAddress.loopback(port: .random(in: 20_000..<32_768))
+      if ReservedPorts.reason(against: address.port) != nil { continue }
       if !taken.contains(address), Listener.problem(binding: address) == nil { return address }
     }
     throw APIError(.unavailable, "no port of 127.0.0.1 from 20000 to 32767 is free")

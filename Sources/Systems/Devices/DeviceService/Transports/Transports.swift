@@ -1,5 +1,6 @@
 import DataItems
 import DeviceModel
+import Dialer
 import Glibc
 import HTTP
 import HTTPServer
@@ -37,6 +38,17 @@ actor Transports {
     serial = SerialLines(hub)
     portsFile = state + "/device-ports.json"
     emulatorSocket = runtime + "/devices.sock"
+    Self.reserve(Self.ports(in: portsFile))
+  }
+
+  /// Those that ``listenByDefault()`` has chosen, by transport.
+  private static func ports(in file: String) -> JSONObject { (try? JSON.parse(Files.read(file)))?.objectValue ?? [:] }
+
+  private static func reserve(_ ports: JSONObject) {
+    for name in ["udp", "websocket"] {
+      let port = ports[name]?.integerValue.flatMap(UInt16.init(exactly:))
+      ReservedPorts.keep(port.map { [$0] } ?? [], isUDP: name == "udp", for: "devices", holder: "devices " + name)
+    }
   }
 
   nonisolated var unownedExecutor: UnownedSerialExecutor { hub.loop.asUnownedSerialExecutor() }
@@ -129,11 +141,12 @@ actor Transports {
 
   /// On loopback, at free ports that are used again after a restart, since devices have stored them.
   private func listenByDefault() async throws {
-    var ports = (try? JSON.parse(Files.read(portsFile)))?.objectValue ?? [:]
+    var ports = Self.ports(in: portsFile)
     for name in ["udp", "websocket"] where addresses[name] == nil {
       let earlier = ports[name]?.integerValue.flatMap(UInt16.init(exactly:))
       // Below the ports that the kernel gives to outgoing connections, which could take it while the daemon is away.
-      let wishes = (earlier.map { [$0] } ?? []) + (0..<16).map { _ in UInt16.random(in: 12000..<20000) }
+      let others = (0..<16).map { _ in UInt16.random(in: 12000..<20000) }
+      let wishes = (earlier.map { [$0] } ?? []) + others.filter { ReservedPorts.reason(against: $0) == nil }
       for port in wishes where addresses[name] == nil {
         do {
           if name == "udp" {
@@ -148,6 +161,7 @@ actor Transports {
       }
     }
     advertise()
+    Self.reserve(ports)
     try Files.replace(portsFile, with: JSON.object(ports).bytes(), mode: 0o600, durable: true)
     do { addresses["serial"] = try listen(.unix(emulatorSocket)) { [hub] _ in EmulatorHandler(hub) } } catch {
       logger.warning("emulated boards cannot connect", ["error": .init(error)])

@@ -26,6 +26,7 @@ public final class ConsoleService: Service {
     store = SessionStore(folder: context.folders.state + "/console", settings, shared: shared)
     provider = settings.isEnabled ? try settings.provider.map { try Provider($0, key: Self.providerKey(context)) } : nil
     site = Site(folder: settings.folder)
+    if settings.isEnabled, settings.listen == .automatic { LoopbackListener.reserve(last: store.port.withLock { $0 }) }
   }
 
   /// A browser may come back from the provider to another control plane than it has left.

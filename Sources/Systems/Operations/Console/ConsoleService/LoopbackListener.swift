@@ -1,3 +1,4 @@
+import Dialer
 import Gateway
 import HTTP
 import HTTPServer
@@ -21,6 +22,11 @@ final class LoopbackListener: Sendable {
 
   init(_ listen: ConsoleSettings.Listen, _ store: SessionStore, _ gateway: Gateway, _ group: EventLoopGroup) {
     (self.listen, self.store, self.gateway, self.group) = (listen, store, gateway, group)
+  }
+
+  /// A workload there would serve its own pages to browsers that have the console open.
+  static func reserve(last port: UInt16?) {
+    ReservedPorts.keep([defaultPort, port].compactMap(\.self), for: "the console", holder: "console")
   }
 
   /// Starts listening unless it does already.
@@ -47,6 +53,7 @@ final class LoopbackListener: Sendable {
       }
       guard let server = state.server else { throw APIError(.unavailable, "the console cannot listen on \(reason)") }
       store.port.withLock { $0 = server.address.port }
+      if listen == .automatic { Self.reserve(last: server.address.port) }
       Logger("console").info("console listens", ["address": .string("http://\(server.address)\(Site.prefix)")])
       return "http://\(server.address)"
     }
