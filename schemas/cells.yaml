@@ -134,6 +134,7 @@ paths:
       parameters:
         - {$ref: "#/components/parameters/Name"}
         - {name: port, in: query, required: true, schema: {type: integer, minimum: 1, maximum: 65535}}
+        - {name: outside, in: query, description: "The connection is for a client on another machine, and does not come from loopback", schema: {type: boolean}}
       responses:
         "101":
           description: "The connection has been upgraded to a WebSocket"

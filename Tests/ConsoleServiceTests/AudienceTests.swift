@@ -1,3 +1,4 @@
+import Bytes
 import JSON
 import Testing
 
@@ -47,7 +48,32 @@ struct AudienceTests {
     #expect(try roles(settings, claims.with(["groups": ["/guests/staff"]]), access: access) == nil)
   }
 
-  @Test(arguments: [JSON.null, [:], ["domains": []], ["domains": ["*.example.com"]], ["domain": ["example.com"]]])
+  @Test func tooManyGroupsRefuseOnlyThoseWhoNeedOne() throws {
+    let id = "7F3A0000-0000-4000-8000-00000000000A"
+    let settings: JSON = ["allow": ["users": ["ada"], "groups": [.string(id)]]]
+    let overage: JSON = ["_claim_names": ["groups": "src1"]]
+    #expect(try roles(settings, overage.with(["sub": "ada"])) == [])
+    #expect(try roles(settings, overage.with(["sub": "bob"])) == nil)
+    #expect(try roles(settings, ["sub": "bob", "groups": [.string(id.lowercased())]]) == [])
+  }
+
+  @Test func anAccessTokenOfAnySizeAndAlgorithmHasItsRoles() {
+    let claims: JSON = ["roles": ["viewer"], "groups": .array((0..<4000).map { .string("group-\($0)") })]
+    let token = [Array(#"{"alg":"PS512"}"#.utf8), claims.bytes(), [0]].map { Base64.encode($0, .url) }
+    #expect(Provider.claims(ofAccessToken: token.joined(separator: "."))["roles"] == ["viewer"])
+    #expect(Provider.claims(ofAccessToken: "ya29.opaque").isEmpty)
+  }
+
+  @Test func sessionsRestOnTheRoles() throws {
+    let settings: JSON = ["issuer": "https://login.example", "clientId": "aether"]
+    let mapped = try ProviderSettings(settings.with(["roles": ["ops": "admin"]]), path: "oidc")
+    #expect(try mapped.basis != ProviderSettings(settings.with(["roles": ["ops": "viewer"]]), path: "oidc").basis)
+  }
+
+  @Test(arguments: [
+    JSON.null, [:], ["domains": []], ["domains": ["*.example.com"]], ["domain": ["example.com"]],
+    ["users": ["*@example.com"]],
+  ])
   func aListThatNamesNobodyIsRefused(allow: JSON) {
     #expect(throws: (any Error).self) { try roles(["allow": allow], [:]) }
   }

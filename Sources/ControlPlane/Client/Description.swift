@@ -31,6 +31,7 @@ public enum Description {
     line("Phase", status?["phase"]?.stringValue ?? "Pending")
     line("Reason", status?["reason"]?.stringValue)
     line("Message", status?["message"]?.stringValue)
+    line("Notice", status?["notice"]?.stringValue)
 
     text += "\nSpec:\n" + outline(resource["spec"] ?? [:], level: 1)
     var rest = status?.objectValue ?? [:]

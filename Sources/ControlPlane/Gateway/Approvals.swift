@@ -86,7 +86,9 @@ extension Gateway {
     else { return route }
     var route = route
     route.handler = route.handler.wrapped { [self] request, context, next in
-      try await requireApproval(toAccess: try key(kind: kind.kind, context), by: try context.caller())
+      let key = try self.key(kind: kind.kind, context)
+      if action == .exec { try await requireFormerRights(toEnter: key, by: try context.caller()) }
+      try await requireApproval(toAccess: key, by: try context.caller())
       return try await next(request, context)
     }
     return route

@@ -63,6 +63,21 @@ extension Gateway {
     for request in kind.rights(resource) { try authorize(request, by: caller) }
   }
 
+  /// Commands in a workload have its rights to the node. Who has lost a role since it was created needs them all.
+  func requireFormerRights(toEnter key: ResourceKey, by caller: Caller) async throws {
+    guard !caller.isAdministrator, let demotedAt = access.users.user(named: caller.account)?.demotedAt,
+      let kind = kinds[key.kind]
+    else { return }
+    if let resource = try await present(key), resource.metadata.createdAt < Timestamp(demotedAt) + .seconds(1) {
+      do throws(APIError) { for request in kind.rights(resource) { try authorize(request, by: caller) } } catch {
+        throw APIError(
+          .forbidden, "\(kind.singular) \(key.name) is from before \(caller.account) lost a role: \(error.message)")
+      }
+    }
+    guard let parentKind = kind.parentKind, let parent = ResourceName.parent(key.name) else { return }
+    try await requireFormerRights(toEnter: ResourceKey(owner: key.owner, kind: parentKind, name: parent), by: caller)
+  }
+
   /// Who acts for another owner has their own rights to the node, not those of that owner.
   public func authorize(_ request: NodeRight.Request, by caller: Caller) throws(APIError) {
     guard !caller.isAdministrator else { return }

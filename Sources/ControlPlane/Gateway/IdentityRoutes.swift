@@ -116,7 +116,14 @@ extension Gateway {
   {
     try requireAdministrator(request, context)
     let name = context.parameter("name")
+    let valid = access.certificates.issued
     let count = try await told { () throws(IdentityError) in try await access.certificates.revoke(name) }
+    let holders = Set(valid.filter { access.certificates.revocation(of: $0.serial) != nil }.map(\.holder))
+    if !holders.isEmpty {
+      try await change(access.users) { (list) throws(IdentityError) in
+        for holder in holders { list.endTenure(of: holder) }
+      }
+    }
     return .json(["revoked": .integer(Int64(count))])
   }
 

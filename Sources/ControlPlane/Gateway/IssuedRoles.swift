@@ -8,6 +8,8 @@ final class IssuedRoles: Sendable {
 
   private let known = Mutex<[ExactString: (roles: Set<String>, expiresAt: Timestamp)]>([:])
 
+  var users: [String] { known.withLock { $0.keys.map(\.text) } }
+
   subscript(user: String) -> Set<String> {
     guard let entry = known.withLock({ $0[ExactString(user)] }), entry.expiresAt > .now() else { return [] }
     return entry.roles

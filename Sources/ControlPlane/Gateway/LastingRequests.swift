@@ -16,15 +16,18 @@ extension Gateway {
     let tenure = context[TenureKey.self].flatMap { isVouchedFor(context) ? nil : $0 }
     guard caller != nil || tenure != nil else { return try await next(request, context) }
     let maker = tenure.flatMap(access.holder(ofTenure:))
-    guard tenure == nil || maker != nil else {
+    guard access.lasts(tenure) else {
       throw APIError(.unauthenticated, "this URL or token has ended with the rights of the user who made it")
     }
     let head = HTTPRequest(head: request.head)
     let admitted = caller.map { Admitted($0, access) }
     let ownTenure = caller.flatMap(self.tenure(of:))
+    let isOfOtherIssuer = caller?.spiffeID == nil && !context.isWorkload
     let open = OpenRequest(.init(request, context, account: maker ?? caller?.account ?? "")) { [self] in
       guard access.lasts(tenure) else { return false }
       guard let caller else { return true }
+      // The credential of another issuer cannot be revoked here, so any revocation for its user counts.
+      if isOfOtherIssuer, !access.lasts(ownTenure) { return false }
       if caller.expiresAt > .now(), await isAdmitted(head, context, as: admitted) { return true }
       // An expired token cannot be verified again, so any revocation for its user counts.
       return caller.expiresAt <= .now() && access.lasts(ownTenure) && Admitted(caller, access) == admitted

@@ -14,6 +14,17 @@ public protocol DiskMeter: Sendable {
 
 /// Quotas of owners and their current use.
 extension Gateway {
+  /// - Throws: if the owner's disk quota is used up.
+  public func requireDiskRoom(for owner: String) async throws {
+    try await service((any DiskMeter).self)?.requireRoom(for: owner)
+  }
+
+  /// The bytes that are left of it; `nil` without a quota.
+  public func diskRoom(for owner: String) async throws -> Int64? {
+    guard case let limit = limits(of: owner)[.disk], limit != .max else { return nil }
+    return limit - (try await service((any DiskMeter).self)?.bytes(of: owner) ?? 0)
+  }
+
   var quotaRoutes: [Route] {
     [Route(.get, "/v1/quota", quota), Route(.put, "/v1/quota", setQuotas), Route(.get, "/v1/stats", stats)]
   }

@@ -190,13 +190,17 @@ extension Gateway {
     resource.metadata.node = previous?.metadata.node
     try kind.check(resource, previous: previous)
     try requireDeclaredLimits(resource, kind)
-    if previous == nil, kind.hasData(resource) {
-      try await service((any DiskMeter).self)?.requireRoom(for: resource.metadata.owner)
-    }
+    if previous == nil, kind.hasData(resource) { try await requireDiskRoom(for: resource.metadata.owner) }
     try await checkApproval(of: resource, kind, previous: previous, by: caller)
     try await requireParent(of: resource, kind, among: together)
     try await requirePeers(of: resource, kind, among: together)
     try authorize(resource, kind, previous: previous, by: caller)
+    if let parentKind = kind.parentKind, let parent = ResourceName.parent(resource.metadata.name),
+      previous?.spec != resource.spec
+    {
+      let key = ResourceKey(owner: resource.metadata.owner, kind: parentKind, name: parent)
+      try await requireFormerRights(toEnter: key, by: caller)
+    }
     let whole = try await admitted(inheritingApproval(resource, previous: previous), previous: previous)
     // What it inherits needs the same rights as what it declares.
     if whole.spec != resource.spec { try authorize(whole, kind, previous: previous, by: caller) }

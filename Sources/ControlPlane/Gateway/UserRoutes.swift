@@ -128,8 +128,12 @@ extension Gateway {
   @Sendable private func revokeTokens(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     let id = context.parameter("id")
     let name = context.parameter("name")
-    let count = try await change(try administered(request, context)) { (list) throws(IdentityError) in
-      try list.revoke(id.isEmpty ? nil : id, of: name)
+    let users = try administered(request, context)
+    let isOfOtherIssuer = id.isEmpty && access.hasOtherIssuers && users.user(named: name) == nil
+    let count = try await change(users) { (list) throws(IdentityError) -> Int in
+      guard isOfOtherIssuer else { return try list.revoke(id.isEmpty ? nil : id, of: name) }
+      list.endTenure(of: name)
+      return 0
     }
     return .json(["revoked": .integer(Int64(count))])
   }

@@ -86,6 +86,9 @@ public final class UserIssuer: Sendable {
 
   public func user(withTenure tenure: String) -> UserList.User? { list.withLock { $0.user(withTenure: tenure) } }
 
+  /// - Parameter digest: from ``UserList/digest(of:)``.
+  public func endingCount(ofDigest digest: String) -> Int64 { list.withLock { $0.endingCount(ofDigest: digest) } }
+
   /// Whether an administrator has set it for any owner.
   public func hasQuota(_ name: String) -> Bool { list.withLock { $0.hasQuota(name) } }
 

@@ -36,6 +36,8 @@ public struct UserList: Sendable, Equatable {
     /// Marks what the user derives, such as the URL of a port. A revocation or a change of rights replaces it, which ends
     /// all of that. It is no secret.
     public var tenure = User.newTenure()
+    /// When the user last lost a role.
+    public var demotedAt: UnixTime?
 
     fileprivate static func newTenure() -> String { Hex.encode(SecureRandom.bytes(8)) }
   }
@@ -43,6 +45,9 @@ public struct UserList: Sendable, Equatable {
   private var byName: [String: User] = [:]
   /// By owner, which may be a team; as in the configuration.
   private var quotas: [String: JSONObject] = [:]
+
+  /// How often the rights of a name have ended, by ``digest(of:)``. It also covers names that are not in the list.
+  private var endings: [String: Int64] = [:]
 
   public init() {}
 
@@ -81,10 +86,13 @@ public struct UserList: Sendable, Equatable {
       throw .invalidArgument(field: "name", reason: "the maximum of \(UserList.usersMax) users is reached")
     }
     byName[name] = User(name: name, roles: roles, createdAt: now)
+    endTenure(of: name)
   }
 
-  public mutating func setRoles(_ roles: [String], of name: String) throws(IdentityError) {
-    if try Set(user(name).roles) != Set(roles) { endTenure(of: name) }
+  public mutating func setRoles(_ roles: [String], of name: String, now: UnixTime = .now()) throws(IdentityError) {
+    let earlier = Set(try user(name).roles)
+    if earlier != Set(roles) { endTenure(of: name) }
+    if !earlier.subtracting(["viewer"]).isSubset(of: roles) { byName[name]?.demotedAt = now }
     byName[name]?.roles = roles
   }
 
@@ -105,7 +113,16 @@ public struct UserList: Sendable, Equatable {
     byName[name]?.access = rules
   }
 
-  private mutating func endTenure(of name: String) { byName[name]?.tenure = User.newTenure() }
+  /// Ends what was derived under that name, whether or not it is in the list.
+  public mutating func endTenure(of name: String) {
+    if Self.isName(name) { byName[name]?.tenure = User.newTenure() }
+    endings[Self.digest(of: name), default: 0] += 1
+  }
+
+  /// 16 digits.
+  public static func digest(of name: String) -> String { Hex.encode(Digest.sha256(name.utf8).prefix(8)) }
+
+  func endingCount(ofDigest digest: String) -> Int64 { endings[digest] ?? 0 }
 
   public func user(withTenure tenure: String) -> User? { byName.values.first { $0.tenure == tenure } }
 
@@ -125,6 +142,7 @@ public struct UserList: Sendable, Equatable {
 
   public mutating func remove(_ name: String) throws(IdentityError) {
     _ = try user(name)
+    endTenure(of: name)
     byName[name] = nil
   }
 
@@ -180,8 +198,11 @@ extension UserList {
           ]
           return entry.with([
             "team": user.team.map { .string($0) }, "access": user.access.isEmpty ? .none : .array(user.access),
+            "demotedAt": user.demotedAt.map(time),
           ])
         }),
+      "endings": .object(
+        JSONObject(uniqueMembers: endings.sorted { $0.key < $1.key }.map { .init($0.key, .integer($0.value)) })),
       "quotas": .object(
         JSONObject(uniqueMembers: quotas.sorted { $0.key < $1.key }.map { .init($0.key, .object($0.value)) })),
     ]
@@ -200,6 +221,7 @@ extension UserList {
       var user = User(
         name: name, roles: item["roles"]?.arrayValue?.compactMap(\.stringValue) ?? [], createdAt: UnixTime(createdAt))
       (user.team, user.access) = (item["team"]?.stringValue, item["access"].items)
+      user.demotedAt = item["demotedAt"]?.integerValue.map { UnixTime($0) }
       // Version 0.1.0 wrote none, and it must be the same at each start.
       user.tenure = item["tenure"]?.stringValue ?? Hex.encode(Digest.sha256("\(name) \(createdAt)".utf8).prefix(8))
       for token in item["tokens"]?.arrayValue ?? [] {
@@ -210,6 +232,7 @@ extension UserList {
       }
       byName[name] = user
     }
+    for ending in json["endings"]?.objectValue?.members ?? [] { endings[ending.name] = ending.value.integerValue }
     for owner in json["quotas"]?.objectValue?.members ?? [] { quotas[owner.name] = owner.value.objectValue }
   }
 }

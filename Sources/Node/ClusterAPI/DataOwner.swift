@@ -13,6 +13,8 @@ public protocol DataOwner: Service {
   func files(of resource: Resource) async throws -> [String: String]
   /// Further folders that it writes to, which are not kept but count for the disk quota.
   func temporaryFiles(of resource: Resource) -> [String]
+  /// Files of the node that are linked into the folders of resources, and count for nobody's quota.
+  var nodeFiles: [String] { get }
   /// Makes the files of a deleted resource complete, and ready to be moved. Its driver removes it afterwards.
   func retire(_ resource: Resource) async throws
   /// Called once, before the control loop starts.
@@ -33,6 +35,7 @@ extension DataOwner {
   public var trash: String { staging[..<(staging.lastIndex(of: "/") ?? staging.endIndex)] + "/trash" }
 
   public func temporaryFiles(of resource: Resource) -> [String] { [] }
+  public var nodeFiles: [String] { [] }
   public func use(_ trash: any DataTrash) {}
   public func copy(of resource: Resource) -> Resource { resource }
   public func retire(_ resource: Resource) async throws {}

@@ -11,7 +11,14 @@
 #include "CLinux.h"
 
 #define IDLE_NS (120 * 1000000000ull)
-#define KEPT_BYTES_MAX (2 << 20)  // of all first datagrams
+#define KEPT_MAX 16               // first datagrams of a flow
+#define KEPT_BYTES_MAX (2 << 20)  // of all flows
+
+struct kept {
+  struct kept *next;
+  size_t count;
+  char bytes[];
+};
 
 static struct flow {
   const struct port *port;  // NULL: free
@@ -20,17 +27,29 @@ static struct flow {
   uint64_t used_ns;
   union address server;
   int attempts;
-  char *first;  // until the server has answered: the first datagram, for the next attempt
-  size_t first_count;
+  struct kept *first;  // until the server has answered: the first datagrams, for the next attempt
 } flows[AI_FLOWS_MAX];
 static uint32_t flow_count;  // slots that have ever been used
 static char datagram[65536];
 static size_t kept_bytes;
 
 static void forget_first(struct flow *flow) {
-  if (flow->first) kept_bytes -= flow->first_count;
-  free(flow->first);
-  flow->first = NULL;
+  while (flow->first) {
+    struct kept *kept = flow->first;
+    flow->first = kept->next;
+    kept_bytes -= sizeof *kept + kept->count;
+    free(kept);
+  }
+}
+
+static void keep_datagram(struct flow *flow, size_t count) {
+  struct kept **end = &flow->first;
+  int kept_count = 0;
+  for (; *end; end = &(*end)->next) kept_count++;
+  if (kept_count == KEPT_MAX || kept_bytes >= KEPT_BYTES_MAX || !(*end = malloc(sizeof **end + count))) return;
+  **end = (struct kept){.count = count};
+  memcpy((*end)->bytes, datagram, count);
+  kept_bytes += sizeof **end + count;
 }
 
 static void end_flow(struct flow *flow) {
@@ -67,7 +86,7 @@ static void send_to_server(const struct flow *flow, const char *bytes, size_t co
   sendto(flow->fd, bytes, count, MSG_NOSIGNAL, &flow->server.any, sizeof flow->server);
 }
 
-static struct flow *find_flow(const struct port *port, const struct clinux_way *way, uint64_t now, size_t count) {
+static struct flow *find_flow(const struct port *port, const struct clinux_way *way, uint64_t now) {
   struct flow *oldest = flows;
   for (struct flow *flow = flows; flow < flows + flow_count; flow++) {
     if (flow->port && now - flow->used_ns > IDLE_NS) end_flow(flow);
@@ -76,11 +95,7 @@ static struct flow *find_flow(const struct port *port, const struct clinux_way *
   }
   if (flow_count < AI_FLOWS_MAX && (!flow_count || oldest->port)) oldest = &flows[flow_count++];
   end_flow(oldest);
-  *oldest = (struct flow){.port = port, .way = *way, .fd = -1, .first_count = count};
-  if (kept_bytes < KEPT_BYTES_MAX && (oldest->first = malloc(count + 1))) {
-    memcpy(oldest->first, datagram, count);
-    kept_bytes += count;
-  }
+  *oldest = (struct flow){.port = port, .way = *way, .fd = -1};
   return open_flow(oldest) ? oldest : NULL;
 }
 
@@ -89,8 +104,9 @@ int receive_datagram(const struct port *port) {
   ssize_t count = clinux_receive_datagram(port->fd, datagram, sizeof datagram, &way);
   if (count < 0) return 0;
   uint64_t now = now_ns();
-  struct flow *flow = find_flow(port, &way, now, (size_t)count);
+  struct flow *flow = find_flow(port, &way, now);
   if (!flow) return 1;
+  if (flow->attempts < ATTEMPTS_MAX) keep_datagram(flow, (size_t)count);
   flow->used_ns = now;
   send_to_server(flow, datagram, (size_t)count);
   return 1;
@@ -99,12 +115,16 @@ int receive_datagram(const struct port *port) {
 void handle_flow(uint32_t slot) {
   struct flow *flow = &flows[slot];
   if (!flow->port) return;
-  ssize_t count = recv(flow->fd, datagram, sizeof datagram, 0);
+  union address from = {.six = {0}};
+  ssize_t count = recvfrom(flow->fd, datagram, sizeof datagram, 0, &from.any, &(socklen_t){sizeof from});
   if (count < 0) {
     int is_refused = recv(flow->fd, datagram, sizeof datagram, MSG_ERRQUEUE) >= 0;
-    if (is_refused && open_flow(flow) && flow->first) send_to_server(flow, flow->first, flow->first_count);
+    if (!is_refused || !open_flow(flow)) return;
+    for (const struct kept *kept = flow->first; kept; kept = kept->next) send_to_server(flow, kept->bytes, kept->count);
     return;
   }
+  // A guest chooses the address of a server that connects its socket, and that server then receives only there.
+  if (flow->port->flags & AI_PORT_GUEST && from.four.sin_port == flow->server.four.sin_port && !is_loopback(&from)) flow->server = from;
   // A later refusal means that the server has gone. The next datagram then starts over.
   flow->attempts = ATTEMPTS_MAX;
   forget_first(flow);

@@ -91,6 +91,7 @@ extern struct packet packet;
 // upstream.c
 #define ATTEMPTS_MAX 2  // one for each family: a program may listen on either alone
 int open_entry(uint16_t flags, uint16_t cell_port);
+int is_loopback(const union address *address);
 void unmap_address(union address *address);
 // A socket with the source address of that attempt, and where to send to; -1: none.
 int open_upstream(const struct port *port, const union address *client, int attempt, union address *to);

@@ -76,7 +76,7 @@ struct port *publish(const struct ai_small *request, struct failure *failure) {
     strcpy(ports[slot]->id, request->id);
   }
   struct port *port = ports[slot];
-  if (port->cell_port != request->cell_port) end_flows(port);
+  if (port->cell_port != request->cell_port || port->flags != request->port_flags) end_flows(port);
   port->cell_port = request->cell_port;
   port->flags = request->port_flags;
   port->is_wanted = 1;

@@ -42,7 +42,7 @@ static union address named(sa_family_t family, const char *four, const char *six
   return address;
 }
 
-static int is_loopback(const union address *address) {
+int is_loopback(const union address *address) {
   return address->any.sa_family == AF_INET ? ntohl(address->four.sin_addr.s_addr) >> 24 == 127
                                            : IN6_IS_ADDR_LOOPBACK(&address->six.sin6_addr);
 }
@@ -61,8 +61,8 @@ static int bind_source(int fd, union address from, int is_datagram) {
   return -1;
 }
 
-// Replaces the entry by the cell's first address in a network, if it has one: some programs accept clients only there.
-static void use_own_address(union address *to) {
+// The cell's first address in a network; NULL if it has none.
+static const union address *own_address(sa_family_t family) {
   static union address own[2];
   static uint64_t read_ns;
   struct ifaddrs *all;
@@ -78,8 +78,20 @@ static void use_own_address(union address *to) {
     }
     freeifaddrs(all);
   }
+  return own[family == AF_INET6].any.sa_family ? &own[family == AF_INET6] : NULL;
+}
+
+// Without this, only servers that do not connect their socket can answer; so a failure does not refuse the client.
+static void answer_from(const union address *to) {
+  static uint8_t last[2][16];
   int is_six = to->any.sa_family == AF_INET6;
-  if (own[is_six].any.sa_family) *to = own[is_six];
+  const void *address = is_six ? (const void *)&to->six.sin6_addr : (const void *)&to->four.sin_addr;
+  size_t count = is_six ? 16 : 4;
+  if (!memcmp(last[is_six], address, count)) return;
+  int netlink = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, 0);
+  if (netlink < 0) return;
+  if (!clinux_answer_datagrams_from(netlink, (uint8_t)to->any.sa_family, address)) memcpy(last[is_six], address, count);
+  close(netlink);
 }
 
 int open_upstream(const struct port *port, const union address *client, int attempt, union address *to) {
@@ -94,15 +106,21 @@ int open_upstream(const struct port *port, const union address *client, int atte
   *to = enters ? named(family, CLINUX_ENTRY, CLINUX_ENTRY_6) : named(family, "127.0.0.1", "::1");
   int fd = socket(family, (is_datagram ? SOCK_DGRAM : SOCK_STREAM) | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
   if (fd < 0) return -1;
+  // Some programs accept clients only at the cell's own address.
   if (enters && !(flags & AI_PORT_GUEST) && !setsockopt(fd, SOL_SOCKET, SO_MARK, &(int){CLINUX_ENTRY_MARK}, sizeof(int)) &&
-      cell.reflects_marks)
-    use_own_address(to);
+      cell.reflects_marks) {
+    const union address *own = own_address(family);
+    if (own) *to = *own;
+  }
+  if (is_datagram && flags & AI_PORT_ENTRY && !(flags & AI_PORT_GUEST)) answer_from(to);
   to->four.sin_port = htons(port->cell_port);
   int error = 0;
   if (keeps && attempt == 0)
     error = bind_source(fd, *client, is_datagram);
   else if (enters || (flags & AI_PORT_ENTRY && !is_local))
     error = bind_source(fd, named(family, CLINUX_STAND_IN, CLINUX_STAND_IN_6), is_datagram);
+  else if (flags & AI_PORT_NODE_NETWORK)
+    error = clinux_bind_own_address(fd, family);
   else if (is_datagram)
     error = connect(fd, &to->any, sizeof *to);
   if (error) close(fd);

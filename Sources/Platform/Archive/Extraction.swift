@@ -7,6 +7,8 @@ public final class Extraction {
   private let tree: FileTree
   private let isExact: Bool
   private let overlayMarks: [String]
+  /// How much it may still write; more fails with `EDQUOT`.
+  public var bytesLeft = Int64.max
   /// The folders around the current entry, which get their attributes when the archive leaves them.
   private var unfinished: [(path: TreePath, attributes: FileAttributes)] = []
 
@@ -32,6 +34,7 @@ public final class Extraction {
     while let entry = try archive.nextEntry() {
       guard let path = try placed(entry.name) else { continue }
       guard !path.isTop || entry.kind == .folder else { throw TarError("the top of the archive is not a folder") }
+      try spend(Self.entryBytes, on: path)
       try finishFolders { !path.isWithin($0) || path == $0 }
       let attributes = kept(entry.attributes)
       switch entry.kind {
@@ -50,6 +53,14 @@ public final class Extraction {
     }
     guard archive.hasEndMark else { throw TarError("it ends early") }
     try finishFolders { _ in true }
+  }
+
+  /// An inode and a name.
+  private static let entryBytes = 256
+
+  private func spend(_ bytes: Int, on path: TreePath) throws(SystemError) {
+    bytesLeft -= Int64(bytes)
+    if bytesLeft < 0 { throw SystemError("write", path.description, errno: EDQUOT) }
   }
 
   /// Labels and marks of overlayfs mean something on one machine only.
@@ -95,6 +106,7 @@ public final class Extraction {
       if block.offset != end, lseek(file.raw, off_t(block.offset), SEEK_SET) < 0 {
         throw SystemError("seek", path.description, errno: errno)
       }
+      try spend(block.bytes.count, on: path)
       do { try file.writeAll(block.bytes) } catch { throw SystemError("write", path.description, errno: error.errno) }
       end = block.offset + Int64(block.bytes.count)
     }

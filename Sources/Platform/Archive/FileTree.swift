@@ -125,6 +125,9 @@ public final class FileTree {
     if isForeign(attributes) { try check(fchown(file.raw, attributes.user, attributes.group), "chown") }
     // A change of the owner clears the set-id bits.
     if !hasNoUmask || attributes.mode != createdMode { try check(fchmod(file.raw, attributes.mode), "chmod") }
+    // Without root, even the owner needs the permission to write for this.
+    let unlocks = !keepsOwners && !attributes.extended.isEmpty && attributes.mode & S_IWUSR == 0
+    if unlocks { try check(fchmod(file.raw, attributes.mode | S_IWUSR), "chmod") }
     for attribute in attributes.extended {
       let result = fsetxattr(file.raw, attribute.name, attribute.value, attribute.value.count, 0)
       // Some file systems have no attributes of users; capabilities of programs need root.
@@ -133,6 +136,7 @@ public final class FileTree {
       }
       try check(result, "setxattr")
     }
+    if unlocks { try check(fchmod(file.raw, attributes.mode), "chmod") }
     try check(futimens(file.raw, times(attributes)), "utimens")
   }
 

@@ -3,8 +3,10 @@
 
 #include <arpa/inet.h>
 #include <errno.h>
+#include <ifaddrs.h>
 #include <linux/fib_rules.h>
 #include <linux/rtnetlink.h>
+#include <net/if.h>
 #include <string.h>
 #include <sys/socket.h>
 
@@ -126,6 +128,31 @@ int clinux_open_entry_for_datagrams(int netlink, uint16_t port) {
   return catch_datagrams(netlink, AF_INET, BEFORE_MAIN + 1, port);
 }
 
+// IPv6 takes only the address of a link as a source. As a deprecated one, it is not chosen for anything else.
+static int put_on_loopback(int netlink, const void *address) {
+  struct request request = begin(RTM_NEWADDR, (struct rtmsg){0});
+  struct ifaddrmsg body = {.ifa_family = AF_INET6, .ifa_prefixlen = 128, .ifa_flags = IFA_F_NODAD, .ifa_index = LOOPBACK_LINK};
+  memcpy(&request.body, &body, sizeof body);
+  request.header.nlmsg_len = NLMSG_LENGTH(sizeof body);
+  add(&request, IFA_LOCAL, address, 16);
+  add(&request, IFA_CACHEINFO, &(struct ifa_cacheinfo){.ifa_valid = UINT32_MAX}, sizeof(struct ifa_cacheinfo));
+  return submit(netlink, &request);
+}
+
+int clinux_answer_datagrams_from(int netlink, uint8_t family, const void *address) {
+  uint8_t entry[16];
+  inet_pton(AF_INET6, CLINUX_ENTRY_6, entry);
+  int error = family == AF_INET6 && !memcmp(address, entry, 16) ? put_on_loopback(netlink, entry) : 0;
+  const char *clients[] = {NULL, family == AF_INET ? CLINUX_STAND_IN : CLINUX_STAND_IN_6};
+  for (int i = 0; i < 2 && !error; i++) {
+    struct request request = route(family, clients[i] ? RT_TABLE_LOCAL : TABLE, RTN_LOCAL, clients[i], LOOPBACK_LINK);
+    request.header.nlmsg_flags ^= NLM_F_EXCL | NLM_F_REPLACE;
+    add(&request, RTA_PREFSRC, address, family == AF_INET ? 4 : 16);
+    error = submit(netlink, &request);
+  }
+  return error;
+}
+
 int clinux_open_entry_in_guest(int netlink, uint32_t link, const char *jail, const char *jail6) {
   open_guest(netlink, AF_INET6, link, jail6);
   return open_guest(netlink, AF_INET, link, jail);
@@ -140,4 +167,24 @@ int clinux_bind_stand_in(int fd, int family) {
   setsockopt(fd, IPPROTO_IP, IP_BIND_ADDRESS_NO_PORT, &(int){1}, sizeof(int));
   int status = family == AF_INET ? bind(fd, (void *)&four, sizeof four) : bind(fd, (void *)&six, sizeof six);
   return status ? -errno : 0;
+}
+
+int clinux_bind_own_address(int fd, int family) {
+  struct ifaddrs *all;
+  if (getifaddrs(&all)) return -errno;
+  setsockopt(fd, IPPROTO_IP, IP_BIND_ADDRESS_NO_PORT, &(int){1}, sizeof(int));
+  int status = 0;
+  for (struct ifaddrs *one = all; one; one = one->ifa_next) {
+    const struct sockaddr *address = one->ifa_addr;
+    if (!address || (address->sa_family != AF_INET && address->sa_family != AF_INET6) || !(one->ifa_flags & IFF_UP)) continue;
+    const struct sockaddr_in *four = (const void *)address;
+    const struct sockaddr_in6 *six = (const void *)address;
+    if (address->sa_family == AF_INET ? ntohl(four->sin_addr.s_addr) >> 24 == 127
+                                      : IN6_IS_ADDR_LOOPBACK(&six->sin6_addr) || IN6_IS_ADDR_LINKLOCAL(&six->sin6_addr))
+      continue;
+    status = address->sa_family == family && !bind(fd, address, family == AF_INET ? sizeof *four : sizeof *six) ? 0 : -EADDRNOTAVAIL;
+    if (!status) break;
+  }
+  freeifaddrs(all);
+  return status;
 }

@@ -51,6 +51,12 @@ extension Dialer {
     return request
   }
 
+  /// For a URL that the administrator has chosen; `nil`: it is reached directly.
+  public func proxyURL(for url: String) async -> String? {
+    guard proxy != nil else { return nil }
+    return try? await confined(.init("GET", url), .init(), .init(.node)).options?.proxy
+  }
+
   private static func bracketed(_ host: String) -> String { host.contains(":") ? "[\(host)]" : host }
 
   /// `nil` for anything that another parser of URLs might read differently.

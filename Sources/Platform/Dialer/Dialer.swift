@@ -48,6 +48,8 @@ public struct Dialer: Sendable {
   public var denied: [IPNetwork] = []
   /// A file with all trusted certificate authorities; `nil`: those of the system.
   public var authorities: String?
+  /// Those of the company alone, as PEM.
+  public var companyAuthorities: String?
 
   private static let current = Mutex(Dialer())
 
@@ -90,11 +92,17 @@ public struct Dialer: Sendable {
   }
 
   public func route(to host: String, port: UInt16, _ scope: Scope) async throws -> Route {
-    guard let proxy, !direct.contains(where: { ("." + host.lowercased()).hasSuffix("." + $0) }) else {
+    // Proxies drop the dots at the end of a name.
+    let name = String(host.lowercased().reversed().drop { $0 == "." }.reversed())
+    guard let proxy, !direct.contains(where: { ("." + name).hasSuffix("." + $0) }) else {
       return .direct(try await addresses(of: host, port: port, scope))
     }
     // Often only the proxy can resolve names of the Internet.
-    guard let found = try? await Resolver.addresses(of: host, port: port, by: .now + .seconds(2)) else {
+    guard let found = try? await Resolver.addresses(of: name, port: port, by: .now + .seconds(2)) else {
+      // The proxy would read these as addresses, or as its own host.
+      guard let last = name.split(separator: ".").last, last.first?.isLetter == true, last != "localhost" else {
+        throw Refusal(description: "the host has no address")
+      }
       return .through(proxy)
     }
     let allowed = try allowed(found, scope)

@@ -64,6 +64,8 @@ struct OutboundSettings: Sendable {
       let usual = try Self.systemAuthorities.first(where: Files.exists).map { try read($0, "ca") } ?? ""
       try Files.replace(path, with: Array("\(own)\n\(usual)".utf8), mode: 0o644)
       dialer.authorities = path
+      // The file may have a key too, and agents get this.
+      dialer.companyAuthorities = try Certificate.bundle(pem: own).map(\.pem).joined()
       // For all that use OpenSSL's defaults, libraries too.
       setenv("SSL_CERT_FILE", path, 1)
     }

@@ -36,6 +36,33 @@ one.settimeout(3)
 one.connect((host, int(port)))
 one.send(b"?" * (3000 if kind == "udp" else 1))
 print(one.recv(999).decode().split()[-1].removeprefix("::ffff:"))"""
+# Each port serves one client after the other with a connected socket, as iperf3 and servers of DTLS do.
+CONNECTING = """import socket, threading
+def serve(port, host):
+    while True:
+        with socket.socket(socket.AF_INET6 if ":" in host else socket.AF_INET, socket.SOCK_DGRAM) as one:
+            one.bind((host, port))
+            print("bound", flush=True)
+            first, peer = one.recvfrom(99)
+            one.connect(peer)
+            one.send(first)
+            one.send(one.recv(99))
+for place in [(8006, "::"), (8007, "0.0.0.0")]:
+    threading.Thread(target=serve, args=place).start()
+echo = socket.socket(type=socket.SOCK_DGRAM)
+echo.bind(("127.0.0.1", 8008))
+print("bound", flush=True)
+while True:
+    echo.sendto(*echo.recvfrom(99))"""
+# Sends groups of datagrams, each after the answers to the one before.
+TALKER = """import socket, sys
+host, port, *groups = sys.argv[1:]
+one = socket.socket(socket.AF_INET6 if ":" in host else socket.AF_INET, socket.SOCK_DGRAM)
+one.settimeout(20)
+for group in groups:
+    for letter in group:
+        one.sendto(letter.encode(), (host, int(port)))
+    print("".join(one.recv(99).decode() for _ in group))"""
 NODE, NEIGHBOUR = ["198.18.0.1", "2001:db8::1"], ["198.18.0.2", "2001:db8::2"]
 STAND_IN, STAND_IN_6 = "192.0.0.6", "fd61:6574:6865:72ff::6"
 
@@ -90,8 +117,54 @@ def ports_of_a_machine(node):
     there = add_neighbour(node)
     node.start()
     check(node, there, {8001: NEIGHBOUR, 8003: [NEIGHBOUR[0], STAND_IN]}, isolation="machine")
+    assert "only on loopback" in node.get("cell web")["status"]["notice"]
     node.sh("aether delete cell web")
     check(node, there, {8001: NEIGHBOUR, 8003: ["", ""]}, {"loopback": False}, isolation="machine", network={"name": "shop"})
+
+
+def check_connected_sockets(node, there, port_fields, **spec):
+    ports = {inner: free_port() for inner in [8006, 8007, 8008]}
+    published = [{"port": inner, "hostPort": outer, "hostAddress": "::", "protocol": "udp"} | port_fields for inner, outer in ports.items()]
+    node.apply("Cell", "udp", ports=published, **spec)
+    node.apply("Process", "udp/main", command=["/usr/bin/python3", "-c", CONNECTING], stop={"gracePeriod": "100ms"})
+    write(node.folder + "/talker.py", TALKER)
+    for done, (inner, host) in enumerate((inner, host) for inner in [8006, 8007] for host in NODE):
+        until(lambda done=done: node.sh("aether logs udp/main").count("bound") == 3 + done)
+        same((inner, host, node.result(f"{there} python3 talker.py {host} {ports[inner]} a b").stdout.split()), (inner, host, ["a", "b"]))
+    # The first attempt, over IPv6, is refused.
+    if port_fields.get("loopback", True):
+        for _ in range(10):
+            same(node.sh(f"{there} python3 talker.py {NODE[1]} {ports[8008]} abcde"), "abcde")
+    node.sh("aether delete cell udp")
+
+
+@scenario
+def servers_that_connect_their_udp_socket(node):
+    there = add_neighbour(node)
+    node.start()
+    for port_fields in [{}, {"clientAddress": "hidden"}, {"loopback": False}]:
+        check_connected_sockets(node, there, port_fields)
+    check_connected_sockets(node, there, {"loopback": False}, network={"name": "shop"})
+    check_connected_sockets(node, there, {}, isolation="machine", network={"name": "shop"})
+
+
+@scenario
+def other_ways_in(node):
+    there, proxy, forwarded = add_neighbour(node), free_port(), free_port()
+    node.start(routes={"http": f"0.0.0.0:{proxy}"})
+    process = {"command": ["/usr/bin/python3", "-c", SERVER], "probes": {"readiness": {"tcp": 8003}}}
+    node.apply("Cell", "shared", namespaces={"network": False})
+    node.apply("Process", "shared/main", **process)
+    paths = [{"path": f"/{port}", "cell": "shared", "port": port} for port in [8003, 8004]]
+    node.apply("Route", "shared", wait="Ready", host="web.localhost", paths=paths)
+    same([node.sh(f"{there} curl -s -H 'Host: web.localhost' {NODE[0]}:{proxy}/{port}") for port in [8003, 8004]], NODE)
+
+    ports = [{"port": 8003, "hostPort": free_port(), "hostAddress": "0.0.0.0"}]
+    node.apply("Pod", "web", containers=[{"name": "main", "command": ["/usr/bin/python3", "-c", SERVER.replace(", (5, own.getsockname()[0])", "")]}], ports=ports)
+    until(lambda: "listens only on loopback" in node.sh("aether describe pod web"))
+    node.spawn(f"aether port-forward --address 0.0.0.0 web {forwarded}:8003 >>log")
+    same(until(lambda: node.result(f"curl -s 127.0.0.1:{forwarded}").stdout), "127.0.0.1")
+    same(node.sh(f"{there} curl -s {NODE[0]}:{forwarded}"), STAND_IN)
 
 
 @scenario

@@ -55,4 +55,36 @@ def what_keeps_writing_is_stopped(node):
     node.sh("aether trash purge volume/data; aether volume create more")
 
 
+@scenario
+def caches_of_builds_make_room(node):
+    start(node)
+    node.sh("mkdir context other; head -c 14M /dev/zero >other/file; tar cf other.tar -C other .")
+    node.sh("cat >context/Containerfile; aether image build -t built context", "FROM box\nRUN head -c 14000000 /dev/zero >/file")
+    node.sh("aether image remove --purge built; aether image import other.tar")
+
+
+@scenario
+def restores_and_checkpoints(node):
+    start(node)
+    node.sh("""mkdir small large; head -c 14M /dev/zero >small/file; head -c 40M /dev/zero >large/file
+        tar cf small.tar -C small .; tar cf large.tar -C large .; aether volume create data""")
+    node.refuses("aether volume restore data large.tar", "Disk quota exceeded")
+    # The second replaces the first.
+    node.sh("aether volume restore data small.tar; aether volume restore data small.tar; aether delete --purge volume data")
+    node.sh("aether agent create scout --isolation cell; aether agent exec scout -- sh -c 'head -c 7M /dev/urandom >file'")
+    node.refuses("for i in $(seq 9); do aether agent checkpoint scout n$i; sleep 1; done", REFUSAL)
+
+
+@scenario
+def a_reader_goes_on_and_a_stopped_cell_starts_again(node):
+    start(node)
+    node.sh("aether volume create data")
+    node.apply("Cell", "reader", mounts=[{"volume": "data", "target": "/srv", "mode": "readOnly"}])
+    node.apply("Cell", "writer", root={"image": "box"}, mounts=[{"volume": "data", "target": "/srv"}])
+    node.result(f"aether exec writer -- sh -c '{FILL}'")
+    until(lambda: node.get("cell writer")["status"]["phase"] == "Stopped")
+    same(node.get("cell reader")["spec"].get("stopped"), None)
+    node.sh("aether start writer; aether exec writer -- sh -c 'rm /srv/*'; aether volume create more")
+
+
 main()

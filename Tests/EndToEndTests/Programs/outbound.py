@@ -4,6 +4,7 @@ import http.server
 import ssl
 import threading
 
+from holders import declare_backup
 from node import free_port, main, read, same, scenario, until, write
 
 
@@ -43,6 +44,12 @@ def through_the_proxy_of_a_company(node):
     node.sh(f"aether agent create scout --isolation cell --egress {far}=key --egress {denied}")
 
     same(node.sh(f"aether agent exec scout -- curl -sS https://{far}/agent"), "{}")
+    # Without a secret, the agent's own programs see the company's certificate.
+    node.sh(f"aether agent create plain --isolation cell --egress {far}")
+    same(node.sh(f"aether agent exec plain -- curl -sS https://{far}/plain"), "{}")
+    declare_backup(node, f"s3:https://{far}/bucket", {"AWS_ACCESS_KEY_ID": "a", "AWS_SECRET_ACCESS_KEY": "b"})
+    node.spawn("aether backup list all >>log 2>&1")
+    until(lambda: any(path.startswith("/bucket") for path in paths))
     node.apply("Alert", "all", wait="Ready", webhook={"url": f"https://{far}/alert"})
     node.sh("aether alert test all")
     node.result(f"aether image pull {far}/shop")
@@ -50,8 +57,9 @@ def through_the_proxy_of_a_company(node):
 
     assert "outbound.deny" in node.sh(f"aether agent exec scout -- curl -sS {denied}")
     node.refuses(f"aether image pull {denied}/shop", "outbound.deny")
-    node.apply("Alert", "all", wait=None, webhook={"url": f"https://{denied}/"})
-    node.refuses("aether alert test all >&2", "outbound.deny")
+    for host in [denied, denied + "."]:
+        node.apply("Alert", "all", wait=None, webhook={"url": f"https://{host}/"})
+        node.refuses("aether alert test all >&2", "outbound.deny")
     assert "hunter2" not in read(node.folder + "/log")
 
 

@@ -3,13 +3,16 @@
 import contextlib
 import json
 import socket
+import time
 
+import jwt
 import requests
 import yaml
 from chats import FAST, User
+from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from fleet import Fleet
-from holders import declare_backup, fill, import_box
-from node import free_port, main, same, scenario, until
+from holders import declare_backup, document, fill, import_box
+from node import free_port, main, same, scenario, until, write
 
 STREAMS = {"application/x-ndjson", "application/x-tar", "application/octet-stream", "text/event-stream"}
 UPGRADE = "Connection: upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n"
@@ -157,6 +160,61 @@ def a_command_that_has_outlived_its_token(node):
     same(command.poll(), None)
     node.sh("aether user revoke eve")
     assert command.wait(60) != 0
+
+
+@scenario
+def users_of_another_issuer_and_of_certificates(node):
+    key = Ed25519PrivateKey.generate()
+    keys = write(node.folder + "/keys.json", json.dumps({"keys": [jwt.algorithms.OKPAlgorithm.to_jwk(key.public_key(), as_dict=True)]}))
+    node.start(tokens={"issuer": "https://login.test", "keySet": keys})
+    claims = {"iss": "https://login.test", "aud": "aether", "sub": "zoe", "exp": int(time.time()) + 900}
+    zoe = User(node, "zoe", token=jwt.encode(claims, key, algorithm="EdDSA"))
+    zoe.create("scout")
+    node.sh("aether --owner zoe agent exec scout -- sh -c 'echo hello >/tmp/index.html; busybox httpd -p 8000 -h /tmp'")
+
+    def works(url):
+        return requests.get(url, verify=zoe.authority, timeout=60).text == "hello\n"
+
+    for ending in ["revoke zoe", "add zoe", "revoke zoe", "remove zoe"]:
+        url = zoe.call("POST", "/v1/agents/scout/ports", {"port": 8000}, 201)["url"]
+        watch = send(zoe, "GET", "/v1/watch", upgrades=True)
+        assert watch.recv(12).endswith(b"101") and works(url), ending
+        node.sh("aether user " + ending)
+        rest(watch)
+        assert not works(url), ending
+
+    node.sh("aether pki issue zoe --to zoe")
+    url = requests.post(
+        f"https://127.0.0.1:{node.port}/v1/agents/scout/ports",
+        json={"port": 8000},
+        cert=(node.folder + "/zoe/certificate.pem", node.folder + "/zoe/key.pem"),
+        verify=zoe.authority,
+        timeout=60,
+    ).json()["url"]
+    assert works(url)
+    node.sh("aether pki revoke zoe")
+    assert not works(url)
+
+
+@scenario
+def what_a_former_administrator_has_declared(node):
+    node.start()
+    token = node.sh("aether user add ada --role admin >&2; aether user token ada")
+    node.environment["AETHER_TOKEN"] = token
+    node.apply("Cell", "host", namespaces={"user": False})
+    node.apply("Cell", "plain")
+    declare_backup(node)
+    node.sh("aether exec host -- true; env -u AETHER_TOKEN aether user role ada none")
+    node.sh("aether exec plain -- true")
+    node.refuses("aether exec host -- true", "is from before ada lost a role")
+    node.refuses("aether apply -f -", "is from before ada lost a role", json.dumps(document("Process", "host/new", command=["true"])))
+    del node.environment["AETHER_TOKEN"]
+    node.refuses("aether --owner ada backup run all >&2", "is not an administrator")
+    assert not node.succeeds("ls repository")
+    # What an administrator declares for her from now on is hers to use.
+    node.sh("aether delete --owner ada cell host; sleep 1")
+    node.sh("aether apply --owner ada --wait -f -", json.dumps(document("Cell", "host", namespaces={"user": False})))
+    node.sh(f"AETHER_TOKEN={token} aether exec host -- true")
 
 
 main()

@@ -51,7 +51,11 @@ extension ImageStore {
   /// - Parameters:
   ///   - owner: `nil`: of all.
   ///   - keeps: is asked for each, the last used first, on a thread that may wait.
-  public func removeCacheFolders(owner: String?, keeps: @escaping @Sendable (String) -> Bool = { _ in false }) async {
+  /// - Returns: whether it has deleted any.
+  @discardableResult
+  public func removeCacheFolders(owner: String?, keeps: @escaping @Sendable (String) -> Bool = { _ in false }) async
+    -> Bool
+  {
     let unused = await Thread.run(name: "image-caches") { [self] () -> [String] in
       // Before the first build there is no folder.
       let owners = owner.map { [digits($0)] } ?? (try? Files.names(in: caches)) ?? []
@@ -72,5 +76,6 @@ extension ImageStore {
       }
     }
     await delete(unused)
+    return !unused.isEmpty
   }
 }

@@ -14,6 +14,16 @@ extension ImageStore {
   /// Of an owner's images, cached steps of builds, and running imports. A layer counts once for each owner who has it.
   public func bytes(of owner: String) -> Int { store.state.withLock { $0.bytes(of: ExactString(owner)) } }
 
+  /// Except what running builds use.
+  ///
+  /// - Returns: whether there was any.
+  public func dropBuildCache(of owner: String) async throws(ImageError) -> Bool {
+    let hadSteps = try await writer.remove { state throws(ImageError) in state.catalog.steps.forget(ExactString(owner))
+    }
+    if hadSteps { _ = await sweep() }
+    return await removeCacheFolders(owner: owner) || hadSteps
+  }
+
   /// Where the builds of an owner write, which must be measured.
   public func buildFolders(of owner: String) -> [String] {
     [cacheFolders(of: owner)] + store.state.withLock { $0.workspaces(of: ExactString(owner)) }

@@ -29,6 +29,9 @@ struct StepCache: Sendable, Equatable {
 
   func layer(_ key: String, owner: ExactString) -> BuiltLayer? { entries[owner]?[key]?.layer }
 
+  /// - Returns: whether it had any.
+  mutating func forget(_ owner: ExactString) -> Bool { entries.removeValue(forKey: owner)?.isEmpty == false }
+
   /// Adds or renews entries, then drops those that were not used for the longest time.
   mutating func use(
     _ used: [String: BuiltLayer], owner: ExactString, at now: Timestamp, bytesMax: Int,

@@ -12,6 +12,8 @@ extension Cell {
       && (supervisorVersion >= 5 || context.isRoot && configuration.namespaces.contains(.user))
   }
 
+  private var hasNodeNetwork: Bool { configuration.role != .jail && !configuration.namespaces.contains(.network) }
+
   func flags(of port: PublishedPort) -> UInt16 {
     let enters = canOpenEntry && (port.isPublic || port.clientAddress != nil || port.reachesLoopback == false)
     // An earlier supervisor hides clients behind 127.0.0.1.
@@ -26,6 +28,7 @@ extension Cell {
   }
 
   func openProxySocket(family: Int32) async throws(NodeError) -> Int32 {
+    if hasNodeNetwork { return try await openSocketAtNodeAddress(family: family) }
     guard canOpenEntry else { return try await openSocket(SOCK_STREAM, family: family) }
     if !hasEntry, configuration.role != .jail {
       let netlink = try await openSocket(SOCK_RAW, family: AF_NETLINK)
@@ -43,8 +46,19 @@ extension Cell {
     return socket
   }
 
+  private func openSocketAtNodeAddress(family: Int32) async throws(NodeError) -> Int32 {
+    let socket = try await openSocket(SOCK_STREAM, family: family)
+    let status = clinux_bind_own_address(socket, family)
+    guard status == 0 else {
+      close(socket)
+      throw .failed(step: "bind", subject: "an address of the node", errno: -status)
+    }
+    return socket
+  }
+
   func openConnector(port: UInt16) async throws(NodeError) -> Int32 {
-    let flags = (canOpenEntry ? AI_PORT_ENTRY.rawValue : 0) | (configuration.hasGuestEntry ? AI_PORT_GUEST.rawValue : 0)
+    let entry = hasNodeNetwork ? AI_PORT_NODE_NETWORK.rawValue : canOpenEntry ? AI_PORT_ENTRY.rawValue : 0
+    let flags = entry | (configuration.hasGuestEntry ? AI_PORT_GUEST.rawValue : 0)
     let answer = try await request(AI_CONNECTOR) { $0.field(AI_TAG_PORT, numbers: port, UInt16(flags)) }
     guard let socket = answer.descriptor(AI_FD_SOCKET) else { throw .supervisor("did not return a socket") }
     return socket
@@ -57,6 +71,12 @@ extension Cell {
     guard supervisorVersion >= 5, canOpenEntry else {
       return
         "it was started by an earlier version, so some clients of its ports still come from 127.0.0.1; stop and start it"
+    }
+    // The listeners of a guest cannot be seen from here.
+    if configuration.role == .jail {
+      return open.first { $0.reachesLoopback == nil }.map {
+        "other machines reach port \($0.cellPort) even if it listens only on loopback; set loopback to true or false for it"
+      }
     }
     guard let port = open.first(where: { $0.reachesLoopback != true && listensOnlyOnLoopback($0) }) else { return nil }
     return "port \(port.cellPort) listens only on loopback, "

@@ -68,8 +68,12 @@ int clinux_send_datagram(int fd, const void *bytes, size_t count, const struct c
 // `netlink` is a socket of rtnetlink(7) in that network; `tap` is the link to the guest in a jail, else 0. All can be repeated.
 int clinux_open_entry(int netlink, uint32_t tap);
 int clinux_open_entry_for_datagrams(int netlink, uint16_t port);
+// A server that connects its socket to a UDP client gets `address` (4 or 16 bytes) as its own, and then receives only there.
+int clinux_answer_datagrams_from(int netlink, uint8_t family, const void *address);
 int clinux_open_entry_in_guest(int netlink, uint32_t link, const char *jail, const char *jail6);
 int clinux_bind_stand_in(int fd, int family);
+// For the node's own network: binds to an address that is not loopback. A node without any, which no stranger reaches, binds nothing.
+int clinux_bind_own_address(int fd, int family);
 
 // Creates a socket in the network namespace of descriptor `network`; -1: the caller's namespace.
 int clinux_socket_in(int network, int family, int type, int protocol);  // close-on-exec

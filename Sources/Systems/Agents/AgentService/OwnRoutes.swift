@@ -22,6 +22,7 @@ extension AgentAPI {
           throw APIError.invalid(
             "checkpoint", "is \"\(name.prefix(80))\"", accepted: "1 to 63 of a-z, A-Z, 0-9, - and _")
         }
+        try await gateway.requireDiskRoom(for: agent.key.owner)
         try await explained { try await agent.takeCheckpoint(name) }
         return await checkpoints(of: agent)
       },

@@ -27,7 +27,7 @@ enum PortTicket: HTTPContextKey {
   /// What a ticket or token claims; its signature is not checked.
   static func tenure(in ticket: String) -> String? {
     ticket.split(separator: "-").dropLast().last.flatMap {
-      $0.count == 17 && $0.first == "t" ? String($0.dropFirst()) : nil
+      $0.count >= 17 && $0.first == "t" ? String($0.dropFirst()) : nil
     }
   }
 

@@ -25,6 +25,8 @@ public final class MachineFleet: Sendable {
   let sandboxChanges = AsyncStream.makeStream(of: String.self)
   let certificates: CertificateIssuer
   let base: BaseFiles
+  /// What all machines link to.
+  public nonisolated var guestFiles: [String] { base.guestFiles }
   let loop: EventLoop
   private let directory: String
   private let changed: AsyncStream<Machine>.Continuation

@@ -151,6 +151,7 @@ struct MachineDriver: Driver {
     for id in workloads where await fleet.snapshots.record(id) != nil {
       live[id] = ["spares": .integer(Int64(await fleet.snapshots.spareCount(id)))]
     }
+    for (id, notice) in await fleet.node.exposures(of: workloads) { live[id] = ["notice": .string(notice)] }
     guard let progress = MachineOptions.guestProgress else { return live }
     for id in workloads where live[id] == nil {
       if await fleet.machine(id)?.record.state ?? .stopped == .stopped { live[id] = ["message": .string(progress)] }

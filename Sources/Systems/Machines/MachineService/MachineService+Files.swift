@@ -7,6 +7,8 @@ extension MachineService: BackupParticipant {
     await machines.fleet.path(of: resource.metadata.uid).map { ["machine": $0] } ?? [:]
   }
 
+  public var nodeFiles: [String] { machines.fleet.guestFiles }
+
   public func retire(_ resource: Resource) async throws { _ = try await machines.fleet.halt(resource.metadata.uid) }
 
   public func reassign(_ folder: String, to resource: Resource) throws {

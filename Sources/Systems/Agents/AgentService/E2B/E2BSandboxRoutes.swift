@@ -217,6 +217,7 @@ extension E2BAPI {
     let checkpoint = count > 1 ? "fork-" + Hex.encode(SecureRandom.bytes(4)) : nil
     let path = "/v1/agents/\(sandbox.id)/checkpoints/\(checkpoint ?? "")"
     if let checkpoint, try await agents.ask(nodeOf: agent, .put, path, [:], context) == .none {
+      try await gateway.requireDiskRoom(for: agent.key.owner)
       try await agents.explained { try await agent.takeCheckpoint(checkpoint) }
     }
     let spec = sandbox.resource.spec.members("environment").with([

@@ -1,4 +1,5 @@
 import Crypto
+import Dialer
 import Egress
 import JSON
 import Model
@@ -29,6 +30,13 @@ extension Agent {
     return all
   }
 
+  /// What programs in the agent trust besides the CAs of their image: the egress proxy's, and the company's.
+  private var authorities: String? {
+    let own = record.lineage.flatMap { $0.authority.isEmpty ? nil : PEM.text("CERTIFICATE", $0.authority) }
+    let all = [own, Dialer.shared.companyAuthorities].compactMap(\.self)
+    return all.isEmpty ? nil : all.joined(separator: "\n")
+  }
+
   /// Of the programs in the agent.
   func environment(_ spec: AgentSpec) throws -> [String: String] {
     let (url, model) = ("http://" + EgressProxy.address, try model(spec).json)
@@ -37,7 +45,7 @@ extension Agent {
     // The node's root is read-only, and so is a pod's.
     if spec.json["image"] == nil || remote != nil { all["HOME"] = RuntimeLink.state + "/home" }
     if spec.servesItself { all["AURA_LISTEN_ADDR"] = "0.0.0.0:\(RuntimeLink.foreignPort)" }
-    if record.lineage?.authority.isEmpty == false {
+    if authorities != nil {
       for name in Self.bundleVariables { all[name] = RuntimeLink.state + "/config/authorities.pem" }
       (all["WGETRC"], all["APT_CONFIG"]) = (
         RuntimeLink.state + "/config/wgetrc", RuntimeLink.state + "/config/apt.conf"
@@ -70,7 +78,7 @@ extension Agent {
       "permissionTimeout": spec.json.quantity("permissionTimeout", .duration).map(JSON.integer),
       "directory": lineage.directory.isEmpty ? .none : .string(lineage.directory),
       "environment": .object(JSONObject(try environment(spec).map { ($0, .string($1)) })),
-      "authority": lineage.authority.isEmpty ? .none : .string(PEM.text("CERTIFICATE", lineage.authority)),
+      "authority": authorities.map(JSON.string),
     ])
     take(
       report: try await link.untilAnswered(on: host) {

@@ -1,4 +1,5 @@
 import Crypto
+import Dialer
 import Egress
 import HTTP
 import Images
@@ -59,9 +60,10 @@ actor CellTransport: ToolTransport {
     var cell = CellSandboxes.cell(id, owner: owner, ToolServerSpec.size(of: spec.json), image: image, upper: nil)
     if let image { try fleet.images.hold(image, by: id) } else { process.environment["HOME"] = "/tmp" }
     let authority = spec.egress.contains { $0.credential != nil } ? try Authority() : nil
-    if let authority {
+    if authority != nil || Dialer.shared.companyAuthorities != nil {
       let usual = try Files.read(fleet.settings.authorities, limit: 4 << 20)
-      try Files.replace(folder + "/trust/authorities.pem", with: authority.certificate.pem.utf8 + usual, mode: 0o644)
+      let own = Array((authority?.certificate.pem ?? "").utf8)
+      try Files.replace(folder + "/trust/authorities.pem", with: own + usual, mode: 0o644)
       cell.provided = [.bind(source: folder + "/trust", target: Self.trustFolder)]
       for name in Agent.bundleVariables { process.environment[name] = Self.trustFolder + "/authorities.pem" }
     }

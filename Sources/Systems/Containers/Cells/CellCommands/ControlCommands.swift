@@ -35,8 +35,9 @@ enum ControlCommands {
       let waits = action != "reload" && !arguments.flag("no-wait")
       let deadline = waits ? try Waiting.deadline(arguments) : .now
       let client = try APIClient(arguments)
-      for target in try await Workload.named([arguments.operand("NAME") ?? ""] + arguments.allOperands("MORE"), client)
-      {
+      var words = [arguments.operand("NAME") ?? ""] + arguments.allOperands("MORE")
+      if action == "start" { words = try await startStoppedCells(among: words, client, until: waits ? deadline : nil) }
+      for target in words.isEmpty ? [] : try await Workload.named(words, client) {
         let before = try await client.call("POST", target.path + "/control", body: ["action": .string(action)])
         if waits, target.hasReplicas {
           let hasEnded = ["Completed", "Failed"].contains(before["status"]?["phase"])
@@ -51,6 +52,36 @@ enum ControlCommands {
       }
       return 0
     }
+  }
+
+  /// Such as those that the disk quota has stopped. Their processes start with them.
+  ///
+  /// - Returns: the other words.
+  private static func startStoppedCells(
+    among words: [String], _ client: APIClient, until deadline: ContinuousClock.Instant?
+  ) async throws -> [String] {
+    var others: [String] = []
+    for word in words {
+      let name = String(word.trimmingPrefix("cell/"))
+      let path = "/v1/cells/" + APIClient.segment(name)
+      // A container of a pod has the name of its cell.
+      guard !name.contains("/"), let cell = try? await client.call("GET", path), let spec = cell["spec"],
+        spec["stopped"] == true
+      else {
+        others.append(word)
+        continue
+      }
+      _ = try await client.call("PUT", path, body: cell.with(["spec": spec.with(["stopped": .none]), "status": .none]))
+      if let deadline {
+        try await Waiting.poll(deadline) {
+          let now = try await client.call("GET", path)
+          let phase = now["status"]?["phase"]?.stringValue ?? "Pending"
+          return (now.isObserved && phase == "Running", "cell \(name) is \(phase)")
+        }
+      }
+      try Output.write("cell \(name) \(deadline == nil ? "is asked to start" : "started")\n")
+    }
+    return others == ["cell"] && words.count > 1 ? [] : others
   }
 
   private static func wait(

@@ -74,9 +74,11 @@ enum PortForwardCommand {
     options.connection = TCPStream.options
     return try Listener.bind(address, group: group, options: options) { connection in
       let local = TCPStream(ByteStream(on: connection.loop), connection)
+      let host = connection.remoteAddress.host.trimmingPrefix("::ffff:")
+      let isOutside = host != "::1" && !host.hasPrefix("127.")
       Task(executorPreference: connection.loop) {
         do {
-          let socket = try await target.connect(to: port)
+          let socket = try await target.connect(to: port, isOutside: isOutside)
           await socket.close(await local.relay(through: PortTunnel(socket)) ? .normal : .goingAway)
         } catch {
           Output.error("\(target.name): \((error as? APIError)?.message ?? "\(error)")")
@@ -103,18 +105,20 @@ private actor Destination {
     }
   }
 
-  func connect(to port: UInt16) async throws -> WebSocket {
+  /// - Parameter isOutside: the client is on another machine, and must not look local.
+  func connect(to port: UInt16, isOutside: Bool) async throws -> WebSocket {
     let tried = current
-    do { return try await connect(to: port, in: tried) } catch {
+    do { return try await connect(to: port, in: tried, isOutside: isOutside) } catch {
       let cell = try await Target.cell(named: name, client: sockets.client)
       guard cell != tried else { throw error }
       if exchange(&current, with: cell) != cell { Output.error("\(name): now forwarding to \(cell)") }
-      return try await connect(to: port, in: cell)
+      return try await connect(to: port, in: cell, isOutside: isOutside)
     }
   }
 
-  private func connect(to port: UInt16, in cell: String) async throws -> WebSocket {
-    let socket = try await sockets.connect(Self.path(cell, port), subprotocol: PortTunnel.subprotocol)
+  private func connect(to port: UInt16, in cell: String, isOutside: Bool) async throws -> WebSocket {
+    let path = Self.path(cell, port) + (isOutside ? "&outside=true" : "")
+    let socket = try await sockets.connect(path, subprotocol: PortTunnel.subprotocol)
     if case .text(let text) = try await socket.receive() {
       guard let error = APIError(envelope: try JSON.parse(text)) else { return socket }
       await socket.close()

@@ -10,7 +10,8 @@ extension CellRoutes {
   /// One connection to a port inside a cell. In the jail of a machine, 127.0.0.1 is the guest.
   @Sendable func forwardPort(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     let key = try gateway.key(kind: "Cell", context)
-    try request.checkQuery(["port"])
+    try request.checkQuery(["port", "outside"])
+    let isOutside = try request.queryFlag("outside")
     guard let port = try request.queryInteger("port", 1...65_535) else {
       throw APIError.invalid("port", "is missing", accepted: "1 to 65535")
     }
@@ -19,7 +20,7 @@ extension CellRoutes {
       let stream: TCPStream
       do {
         stream = try await TCPStream(toLoopbackPort: UInt16(port), on: socket.loop) {
-          try await node.openSocket(cell: cell, family: $0)
+          try await isOutside ? node.openProxySocket(cell: cell, family: $0) : node.openSocket(cell: cell, family: $0)
         }
       } catch {
         let reason = error is NodeError ? "the cell does not run" : "\(error)"

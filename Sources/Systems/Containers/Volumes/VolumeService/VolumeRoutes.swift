@@ -82,7 +82,12 @@ struct VolumeRoutes: Sendable {
     var failure: (any Error)?
     do {
       let storage = try await volume.stage()
-      try await TarStream.read(request.body) { try Extraction(into: storage.data, isExact: true).unpack($0) }
+      let room = try await room(for: volume)
+      try await TarStream.read(request.body) { archive in
+        let extraction = try Extraction(into: storage.data, isExact: true)
+        extraction.bytesLeft = room
+        try extraction.unpack(archive)
+      }
       try await volume.commit()
     } catch { failure = error }
     do { try await volume.unstage() } catch {
@@ -91,6 +96,17 @@ struct VolumeRoutes: Sendable {
     }
     if let failure { throw Self.explained(failure, volume) }
     return HTTPResponse(status: .noContent)
+  }
+
+  /// What the owner's disk quota allows, with the files that a restore replaces.
+  private func room(for volume: Volume) async throws -> Int64 {
+    guard let left = try await gateway.diskRoom(for: volume.key.owner) else { return .max }
+    let replaced = await Thread.run(name: "volume-size") { [folder = volume.folder.live.folder] in
+      var bytes: Int64 = 0
+      FileTree.visit(folder) { bytes += Int64($0.st_blocks) * 512 }
+      return bytes
+    }
+    return max(0, left) + replaced
   }
 
   private static func explained(_ error: any Error, _ volume: Volume) -> any Error {

@@ -32,6 +32,11 @@ actor BaseFiles {
     }
   }
 
+  /// Those of every version of the guest.
+  nonisolated var guestFiles: [String] {
+    ((try? Files.names(in: directory)) ?? []).filter { !$0.hasPrefix("image-") }.map { "\(directory)/\($0)" }
+  }
+
   /// The disk has the layers as folders 0, 1, …, which the guest stacks.
   func linkImage(layers: [String], into folder: Folder) async throws {
     let name = "image-" + Hex.encode(Digest.sha256(layers.joined(separator: "\n").utf8))

@@ -11,10 +11,16 @@ struct Audience: Sendable {
     var reader = try FieldReader(json, path: path)
     domains = try reader.stringArray("domains").map { $0.trimmingPrefix("@").lowercased() }
     users = try reader.stringArray("users")
-    groups = try reader.stringArray("groups")
+    // Entra writes the ids of groups in lower case.
+    groups = try reader.stringArray("groups").map { group in
+      group.count == 36 && group.allSatisfy { $0.isHexDigit || $0 == "-" } ? group.lowercased() : group
+    }
     try reader.refuseUnknown()
     if let wrong = domains.first(where: { $0.isEmpty || !$0.allSatisfy { $0.isASCII && !"*@/, ".contains($0) } }) {
       throw .invalid(path + ".domains", "has \"\(wrong.prefix(80))\"", accepted: "whole domains, such as example.com")
+    }
+    if let wrong = users.first(where: { $0.contains("*") }) {
+      throw .invalid(path + ".users", "has \"\(wrong.prefix(80))\"", accepted: "whole names; for a domain, use domains")
     }
     guard domains + users + groups != [] else {
       throw .invalid(path, "names nobody", accepted: "domains, users or groups")
@@ -26,8 +32,9 @@ struct Audience: Sendable {
     let address = claims.verifiedAddress.flatMap { $0.allSatisfy(\.isASCII) ? $0.lowercased() : nil }
     // Anybody can keep a private account of Google with an address that was once theirs. Only `hd` says whose the account is.
     let isGoogle = claims["iss"].text.trimmingPrefix("https://") == ProviderSettings.google
-    let domain = isGoogle ? claims["hd"]?.stringValue : address?.split(separator: "@").dropFirst().last.map(String.init)
-    let isHeld = !isGoogle || domain != nil || address?.hasSuffix("@gmail.com") == true
+    let own = address?.split(separator: "@").dropFirst().last.map(String.init)
+    let domain = isGoogle && own != "gmail.com" ? claims["hd"]?.stringValue : own
+    let isHeld = !isGoogle || domain != nil
     let users = users.filter { isHeld || !$0.contains("@") }
     return domain.map(domains.contains) == true || users.contains { $0.isExactly(user) || $0.lowercased() == address }
       || theirs.contains { group in groups.contains { $0.isExactly(group) || ("/" + $0).isExactly(group) } }

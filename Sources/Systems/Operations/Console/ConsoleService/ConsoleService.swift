@@ -26,6 +26,7 @@ public final class ConsoleService: Service {
     store = SessionStore(folder: context.folders.state + "/console", settings, shared: shared)
     provider = settings.isEnabled ? try settings.provider.map { try Provider($0, key: Self.providerKey(context)) } : nil
     site = Site(folder: settings.folder)
+    if let provider { Access.noteProvider(admitting: provider.settings.basis) }
     if settings.isEnabled, settings.listen == .automatic { LoopbackListener.reserve(last: store.port.withLock { $0 }) }
   }
 
@@ -90,12 +91,12 @@ public final class ConsoleService: Service {
     switch basis {
     case .credential(let credential): return try access.authenticate(credential)
     case .provider(let issuer, let roles, let tenure):
-      guard access.lasts(tenure) else {
-        throw APIError(.unauthenticated, "the rights of \(user) have changed; sign in again")
-      }
       guard let provider = provider?.settings, provider.basis == issuer else {
         throw APIError(
           .unauthenticated, "the provider of this session is no longer configured, or admits other people now")
+      }
+      guard access.lasts(tenure) else {
+        throw APIError(.unauthenticated, "the rights of \(user) have changed; sign in again")
       }
       if !provider.namesAreAccounts {
         try access.checkName(

@@ -72,7 +72,7 @@ struct ProviderSettings: Sendable {
   /// `nil`: all whom the provider admits.
   var allowed: Audience?
   var administrators: Audience?
-  /// What sessions rest on, so that they end when it changes: the issuer, and who is admitted.
+  /// What sessions rest on, so that they end when it changes: the issuer, who is admitted, and with which roles.
   var basis: String
 
   static let google = "accounts.google.com"
@@ -105,8 +105,8 @@ struct ProviderSettings: Sendable {
     }
     allowed = try audience("allow")
     administrators = try audience("admins")
-    let rules = json.members("allow", "admins")
-    basis = issuer + (json["allow"] == nil && json["admins"] == nil ? "" : "#" + Fingerprint(rules).text)
+    let rules = json.members("clientId", "userClaim", "allow", "admins", "rolesClaim", "groupsClaim", "roles")
+    basis = issuer + "#" + Fingerprint(rules).text
     try reader.refuseUnknown()
   }
 

@@ -85,9 +85,16 @@ final class Provider: Sendable {
     guard claims["nonce"] == .string(derive("nonce", attempt, origin)),
       claims["azp"] ?? .string(settings.clientID) == .string(settings.clientID)
     else { throw APIError(.unauthenticated, "the provider's ID token is for another sign-in") }
-    // It has come straight from the provider, over TLS, so its signature would add nothing.
-    let access = try? CompactJWS(answer["access_token"].text).claims()
-    return try settings.identity(of: claims, access: access ?? [:])
+    return try settings.identity(of: claims, access: Self.claims(ofAccessToken: answer["access_token"].text))
+  }
+
+  /// It has come straight from the provider, over TLS, so its signature would add nothing, whatever its algorithm or size.
+  ///
+  /// - Returns: none for one that is not a JWT.
+  static func claims(ofAccessToken token: String) -> JSONObject {
+    let parts = Array(token.utf8).split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
+    guard parts.count == 3, let payload = try? Base64.decode(parts[1], .url) else { return [:] }
+    return (try? JSON.parse(payload))?.objectValue ?? [:]
   }
 
   private func derive(_ purpose: String, _ attempt: String, _ origin: String) -> String {
@@ -213,10 +220,19 @@ extension ProviderSettings {
         .forbidden,
         "\(user) has too many \(name) for a token; have the provider send only those assigned to this application")
     }
-    let groups = [allowed, administrators].contains { $0?.groups.isEmpty == false } ? try list(groupsClaim) : []
+    let isAdmittedWithoutGroups =
+      administrators?.includes(user, claims, groups: []) == true || allowed?.includes(user, claims, groups: []) != false
+    var groups: [String] = []
+    if [allowed, administrators].contains(where: { $0?.groups.isEmpty == false }) {
+      // Groups only add rights.
+      do { groups = try list(groupsClaim) } catch { if !isAdmittedWithoutGroups { throw error } }
+    }
     let isAdministrator = administrators?.includes(user, claims, groups: groups) == true
     guard isAdministrator || allowed?.includes(user, claims, groups: groups) != false else {
-      throw APIError(.forbidden, "\(user) may not sign in here (console.oidc.allow)")
+      let hint =
+        claims.verifiedAddress == nil
+        ? "; the token has no verified address (email_verified, or xms_edov of Entra)" : ""
+      throw APIError(.forbidden, "\(user) may not sign in here (console.oidc.allow)" + hint)
     }
     let values = try list(rolesClaim)
     let found = Set(

@@ -11,7 +11,7 @@ struct Session: Sendable, Equatable {
   /// On what the session's rights rest.
   enum Basis: Sendable, Equatable {
     case credential(Credential)
-    /// What the provider said at sign-in, and the tenure of the user of that name in the daemon's list.
+    /// What the provider said at sign-in, and the user's tenure.
     case provider(issuer: String, roles: Set<String>, tenure: String? = nil)
   }
 

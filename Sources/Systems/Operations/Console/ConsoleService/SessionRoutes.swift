@@ -123,8 +123,9 @@ struct SessionRoutes: Sendable {
       let (state, attempt) = (try reader.string("state"), try reader.string("attempt"))
       try reader.refuseUnknown()
       let provider = try provider()
-      let (user, roles) = try await provider.finish(code: code, state: state, attempt: attempt, origin: origin)
-      let tenure = gateway.tenure(of: gateway.access.caller(owning: user))
+      let (name, roles) = try await provider.finish(code: code, state: state, attempt: attempt, origin: origin)
+      let user = provider.settings.userClaim == "email" ? gateway.access.listedName(forAddress: name) : name
+      let tenure = gateway.access.tenure(of: user)
       return (.provider, user, .provider(issuer: provider.settings.basis, roles: roles, tenure: tenure))
     } else {
       throw .invalid("body", "has no credential", accepted: "ticket, token, or code with state and attempt")

@@ -1,5 +1,6 @@
 import Bytes
 import Crypto
+import Dialer
 import Glibc
 import JSON
 import Linux
@@ -76,6 +77,17 @@ public struct Restic: Sendable {
     return (summary, lines.filter { $0["message_type"] == "error" }.map { $0["item"].text })
   }
 
+  /// The company's CA, and its proxy if the repository is reached through that.
+  private func outboundVariables() async -> [String: String] {
+    var variables: [String: String] = [:]
+    variables["SSL_CERT_FILE"] = Dialer.shared.authorities
+    guard repository.hasPrefix("s3:") else { return variables }
+    let place = String(repository.dropFirst("s3:".count))
+    let proxy = await Dialer.shared.proxyURL(for: place.contains("://") ? place : "https://" + place)
+    for name in ["HTTP_PROXY", "HTTPS_PROXY"] { variables[name] = proxy }
+    return variables
+  }
+
   /// Cancelling the task interrupts restic, which then removes its lock.
   ///
   /// - Returns: the lines of JSON that it has printed, except for those about its progress.
@@ -93,9 +105,8 @@ public struct Restic: Sendable {
       ]
       + options.map { "--option=" + $0 } + words
     let home = getpwuid(geteuid()).map { String(cString: $0.pointee.pw_dir) } ?? "/"
-    let variables = ["PATH": "/usr/local/bin:/usr/bin:/bin", "HOME": home, "RESTIC_PROGRESS_FPS": "1"].merging(
-      environment
-    ) { $1 }
+    let variables = ["PATH": "/usr/local/bin:/usr/bin:/bin", "HOME": home, "RESTIC_PROGRESS_FPS": "1"]
+      .merging(await outboundVariables()) { $1 }.merging(environment) { $1 }
     return try await Cancellation.onThread { cancellation in
       let child = try ChildProgram(command, environment: variables)
       var lines: [JSON] = []

@@ -129,6 +129,12 @@ actor Runner {
     -> BackupHistory.Run
   {
     var run = BackupHistory.Run(startedAt: .now(), finishedAt: .now())
+    guard gateway.access.isAdministered(backup.metadata.owner) else {
+      run.problems = [
+        "its owner \(backup.metadata.owner) is not an administrator in `aether user list`; declare it again as one"
+      ]
+      return run
+    }
     // The status must say that it runs before a hook does.
     await review()
     for hook in spec.hooks where !isInterrupted {

@@ -97,8 +97,8 @@ public final class DiskService: Service, DiskMeter, ImageQuota {
       }
     }
     let others = (await trash?.folders(of: owner) ?? []) + (images?.buildFolders(of: owner) ?? [])
-    let use = await Thread.run(name: "disk-use") { [paths, supervisors] in
-      DiskUse(paths, supervisors: supervisors, others: others)
+    let use = await Thread.run(name: "disk-use") { [paths, supervisors, owners] in
+      DiskUse(paths, supervisors: supervisors, others: others, free: owners.values.flatMap(\.nodeFiles))
     }
     measured.withLock { $0[ExactString(owner)] = use }
     return use
@@ -120,6 +120,8 @@ public final class DiskService: Service, DiskMeter, ImageQuota {
       return
     }
     // Something may have been deleted a moment ago.
+    guard excess(try await bytes(of: owner), owner) != nil else { return }
+    if try await images?.dropBuildCache(of: owner) == true { measured.withLock { $0[ExactString(owner)] = nil } }
     if let error = excess(try await bytes(of: owner), owner) { throw error }
   }
 
@@ -160,6 +162,11 @@ public final class DiskService: Service, DiskMeter, ImageQuota {
     for (key, bytes) in use.byResource {
       next[key] = min(bytes, floors[key] ?? 0)
       guard bytes > (floors[key] ?? 0) + Self.allowanceBytes else { continue }
+      if try await images?.dropBuildCache(of: owner) == true {
+        // That may have made room; the next round decides.
+        measured.withLock { $0[ExactString(owner)] = nil }
+        return floors
+      }
       do {
         for writer in try await store.writers(of: key) { try await stop(writer, because: excess.message, gateway) }
         next[key] = bytes

@@ -16,8 +16,10 @@ struct DiskUse: Sendable {
   /// - Parameters:
   ///   - supervisors: the pids of those of running cells.
   ///   - others: paths that belong to no resource.
-  init(_ paths: [ResourceKey: [String]], supervisors: [ResourceKey: Int32], others: [String]) {
+  ///   - free: files whose links do not count.
+  init(_ paths: [ResourceKey: [String]], supervisors: [ResourceKey: Int32], others: [String], free: [String]) {
     var linked: Set<[UInt]> = []
+    for path in free { FileTree.visit(path) { linked.insert([$0.st_dev, $0.st_ino]) } }
     func size(_ status: stat) -> Int64 {
       // Snapshots and their clones share files.
       let isShared = status.st_nlink != 1 && status.st_mode & S_IFMT != S_IFDIR

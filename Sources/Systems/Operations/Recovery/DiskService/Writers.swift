@@ -10,7 +10,7 @@ extension ResourceStore {
       let candidates = try await all(kind: "Cell", owner: key.owner) + all(kind: "Machine", owner: key.owner)
       direct = candidates.filter { workload in
         (workload.spec["mounts"].items + workload.spec["disks"].items).contains {
-          $0["volume"].text == key.name && $0["readOnly"] != true
+          $0["volume"].text == key.name && $0["readOnly"] != true && $0["mode"] != "readOnly"
         }
       }.map(\.key)
     }

@@ -132,7 +132,8 @@ struct ContainerRequests: Sendable {
   }
 
   private func forwardPort() throws -> HTTPResponse {
-    try request.checkQuery(["port"])
+    // Kubernetes connects from loopback in any case.
+    try request.checkQuery(["port", "outside"])
     guard let port = try request.queryInteger("port", 1...65_535) else {
       throw APIError.invalid("port", "is missing", accepted: "1 to 65535")
     }

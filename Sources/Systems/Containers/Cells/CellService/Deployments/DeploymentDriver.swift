@@ -4,6 +4,7 @@ import Gateway
 import JSON
 import Logging
 import Model
+import Node
 import Store
 import Synchronization
 
@@ -20,7 +21,22 @@ final class DeploymentDriver: Driver {
   /// Has the quotas and the policy. It exists a moment after the control loop has started.
   let gateway = Mutex<Gateway?>(nil)
 
-  init(_ store: ResourceStore) { self.store = store }
+  private let node: NodeRuntime?
+  /// The cell of the last replica of each.
+  private let samples = Mutex<[WorkloadID: WorkloadID]>([:])
+
+  init(_ store: ResourceStore, node: NodeRuntime? = nil) {
+    self.store = store
+    self.node = node
+  }
+
+  func liveStatus(of workloads: [WorkloadID]) async -> [WorkloadID: JSONObject] {
+    let cells = samples.withLock { all in workloads.compactMap { id in all[id].map { (whole: id, cell: $0) } } }
+    let notices = await node?.exposures(of: cells.map(\.cell)) ?? [:]
+    var statuses: [WorkloadID: JSONObject] = [:]
+    for (whole, cell) in cells { statuses[whole] = notices[cell].map { ["notice": .string($0)] } }
+    return statuses
+  }
 
   func perform(_ command: DeploymentCommand) async -> Result<(any WorkloadObservation)?, NodeFailure> {
     do throws(StoreError) {
@@ -145,6 +161,7 @@ final class DeploymentDriver: Driver {
     let (cells, processes) = (byName(all), byName(try await store.all(kind: "Process", inside: key)))
     let replicas = all.filter { ResourceName.parent($0.metadata.name) == key.name && $0.replicated == key }
       .map { Replica($0, cells: cells, processes: processes) }
+    samples.withLock { $0[resource.metadata.uid] = replicas.last?.uid }
     return DeploymentObservation(workload: resource.metadata.uid, key: key, revision: revision, replicas: replicas)
   }
 }

@@ -4,6 +4,7 @@ import HTTPServer
 import JSON
 import Model
 import Net
+import Node
 import Store
 
 /// Deployments and pods, as the daemon runs them.
@@ -21,7 +22,9 @@ public struct DeploymentService: Service {
 
   private let replicas: DeploymentDriver
 
-  public init(_ settings: Settings, _ context: ServiceContext) { replicas = DeploymentDriver(context.store) }
+  public init(_ settings: Settings, _ context: ServiceContext) {
+    replicas = DeploymentDriver(context.store, node: context.service((any NodeProvider).self)?.node)
+  }
 
   public var driver: (any Driver)? { replicas }
   public func routes(_ gateway: Gateway) -> [Route] { [] }
