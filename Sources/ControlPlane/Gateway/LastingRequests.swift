@@ -22,7 +22,7 @@ extension Gateway {
     let head = HTTPRequest(head: request.head)
     let admitted = caller.map { Admitted($0, access) }
     let ownTenure = caller.flatMap(self.tenure(of:))
-    let isOfOtherIssuer = caller?.spiffeID == nil && !context.isWorkload
+    let isOfOtherIssuer = caller?.spiffeID == nil && caller?.isRelayed != true && !context.isWorkload
     let open = OpenRequest(.init(request, context, account: maker ?? caller?.account ?? "")) { [self] in
       guard access.lasts(tenure) else { return false }
       guard let caller else { return true }
