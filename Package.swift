@@ -119,7 +119,7 @@ func imports(ofFile path: String) -> [String] {
     let line = buffer.withUnsafeBufferPointer { $0.baseAddress.map { String(cString: $0) } } ?? ""
     let start = line.drop { $0 == " " }
     if start == "\n" || start.hasPrefix("//") || start.hasPrefix("#") { continue }
-    let words = start.split(whereSeparator: \.isWhitespace)
+    let words = start.prefix { $0 != "/" }.split(whereSeparator: \.isWhitespace)
     guard words.dropLast().contains("import"), let name = words.last?.prefix(while: { $0 != "." }) else { break }
     found.append(String(name))
   }
