@@ -48,7 +48,7 @@ let unlinked = ["ReplicationTests": ["aether-replica"]]
 /// Modules that every request, tick or packet passes through. Debug builds, which `make run` and the tests use, optimise
 /// them too, and keep their assertions.
 let optimisedInDebug: Set = [
-  "Bytes", "System", "JSON", "YAML", "Arguments", "Logging", "Linux", "Crypto", "Net", "HTTP", "HTTPServer",
+  "Bytes", "System", "Async", "JSON", "YAML", "Arguments", "Logging", "Linux", "Crypto", "Net", "HTTP", "HTTPServer",
   "WebSocket", "Confinement",
   "RocksDB", "Model", "Store", "Telemetry", "RouteService", "Script", "Automata", "MicroWasm", "Consensus", "Flash",
 ]

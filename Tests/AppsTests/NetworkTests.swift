@@ -246,7 +246,7 @@ import Testing
   }
 
   @Test func byteQuota() {
-    var allowance = ByteAllowance(bytesPerSecond: 1000, now: 0)
+    var allowance = ByteAllowance(bytesPerSecond: 1000)
     func take(_ count: Int, at milliseconds: Int64) -> Bool { allowance.take(count, now: milliseconds * 1_000_000) }
     #expect(take(1000, at: 0))
     #expect(!take(500, at: 400))
@@ -258,7 +258,7 @@ import Testing
     #expect(take(1500, at: 2000))
     #expect(!take(1, at: 2400))
     #expect(take(1, at: 2600))
-    allowance = ByteAllowance(bytesPerSecond: nil, now: 0)
+    allowance = ByteAllowance(bytesPerSecond: nil)
     #expect(take(.max, at: 0))
     #expect(!allowance.isEmpty)
   }

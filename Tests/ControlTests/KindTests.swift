@@ -1,4 +1,5 @@
 import AppFormat
+import Async
 @testable import AppService
 import Automata
 import AutomataHost

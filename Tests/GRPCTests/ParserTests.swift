@@ -44,25 +44,6 @@ import Testing
     for text in ["17", "-1", "x", ""] { #expect(StatusFields.read(["grpc-status": text])?.code == .unknown, "\(text)") }
   }
 
-  @Test func backoff() {
-    func waits(seed: UInt64) -> [Duration] {
-      var backoff = Backoff(from: .milliseconds(100), to: .seconds(1), seed: seed)
-      return (0..<30).map { _ in backoff.next() }
-    }
-    let waits7 = waits(seed: 7)
-    for (wait, middle) in zip(waits7, [100, 200, 400, 800] + [Int](repeating: 1000, count: 26)) {
-      #expect(wait >= .milliseconds(middle) * 0.8 && wait <= .milliseconds(middle) * 1.2)
-    }
-    #expect(waits7 == waits(seed: 7))
-    #expect(waits7 != waits(seed: 8))
-    var backoff = Backoff(from: .milliseconds(100), to: .seconds(1), seed: 7)
-    for _ in 0..<5 { _ = backoff.next() }
-    backoff.reset()
-    #expect(backoff.next() <= .milliseconds(120))
-    var extreme = Backoff(from: .seconds(1 << 40), to: .seconds(1 << 40), seed: 1)
-    for _ in 0..<100 { #expect(extreme.next() > .zero) }
-  }
-
   /// Back-pressure also applies to a sender of empty messages.
   @Test func emptyMessagesAreBounded() throws {
     var queue = MessageQueue(GRPCLimits())

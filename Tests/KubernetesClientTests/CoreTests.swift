@@ -64,17 +64,6 @@ private func configuration(_ text: String, context: String? = nil) throws -> Clu
     #expect(found.token == .file(folder.path("token")))
   }
 
-  @Test func aBucketLetsABurstPassAndThenItsRate() {
-    var bucket = TokenBucket(perSecond: 2, burst: 3)
-    func delays(_ count: Int, at time: Int) -> [Double] {
-      (0..<count).map { _ in bucket.take(at: second(time)) / .seconds(1) }
-    }
-    #expect(delays(5, at: 10) == [0, 0, 0, 0.5, 1])
-    bucket.giveBack()
-    #expect(delays(2, at: 11) == [0, 0.5])
-    #expect(delays(4, at: 1000) == [0, 0, 0, 0.5])
-  }
-
   @Test func aLeaseIsTakenOnlyAfterItHasNotChangedForItsDuration() {
     func lease(_ time: String, holder: String = "other") -> JSON {
       ["spec": ["holderIdentity": .string(holder), "leaseDurationSeconds": 20, "renewTime": .string(time)]]

@@ -1,3 +1,4 @@
+import Async
 import JSON
 import Model
 import PythonPeer

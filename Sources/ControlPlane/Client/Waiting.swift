@@ -1,4 +1,5 @@
 import Arguments
+import Async
 import JSON
 import Model
 
@@ -18,13 +19,12 @@ public enum Waiting {
   public static func poll(
     _ deadline: ContinuousClock.Instant, _ isDone: () async throws -> (done: Bool, present: String)
   ) async throws {
-    var pause = Duration.milliseconds(20)
+    var backoff = Backoff(first: .milliseconds(20), last: .seconds(1))
     while true {
       let (done, present) = try await isDone()
       if done { return }
       guard .now < deadline else { throw APIError(.requestTimeout, "timed out: \(present)") }
-      try await Task.sleep(for: min(pause, deadline - .now))
-      pause = min(pause * 2, .seconds(1))
+      try await Task.sleep(for: min(backoff.next(), deadline - .now))
     }
   }
 

@@ -1,4 +1,5 @@
 import Arguments
+import Async
 import JSON
 import Model
 import WebSocket
@@ -47,7 +48,7 @@ private struct WatchStream {
   /// Runs until it is cancelled, or the daemon rejects it permanently.
   func run(from start: Int64?) async throws {
     var position = start
-    var pause = Duration.milliseconds(100)
+    var backoff = Backoff(first: .milliseconds(100), last: .seconds(5))
     var hasConnected = false
     while true {
       do {
@@ -57,7 +58,7 @@ private struct WatchStream {
         let began = ContinuousClock.now
         // The delay is reset only after a longer connection, not after one that ended immediately, as with an expired
         // token.
-        defer { if ContinuousClock.now - began > .seconds(10) { pause = .milliseconds(100) } }
+        defer { if ContinuousClock.now - began > .seconds(10) { backoff.reset() } }
         try await follow(socket, &position)
         Output.error("the connection ended")
       } catch let error as APIError where error.code == .compacted {
@@ -71,8 +72,7 @@ private struct WatchStream {
       } catch let error as WebSocketError {
         Output.error("connection lost: \(error); retrying")
       }
-      try await Task.sleep(for: pause)
-      pause = min(pause * 2, .seconds(5))
+      try await Task.sleep(for: backoff.next())
     }
   }
 

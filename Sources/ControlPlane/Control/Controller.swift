@@ -1,3 +1,4 @@
+import Async
 import JSON
 import Logging
 import Model
@@ -31,7 +32,7 @@ public actor Controller {
   private var work: [Task<Void, Never>] = []
   private var isStopping = false
   /// Commands in progress.
-  private var commandCount = 0
+  private let commandCount = Monitor(0)
   private var records: [ResourceKey: [EventRecord]] = [:]
   /// Usage of running workloads by owner, so that reading one owner's usage does not depend on the work of others.
   private var usage: [ExactString: [WorkloadID: UsageSample]] = [:]
@@ -115,7 +116,7 @@ public actor Controller {
     timers = [:]
     for task in work { await task.value }
     work = []
-    for _ in 0..<250 where commandCount > 0 { try? await Task.sleep(for: .milliseconds(20)) }
+    await commandCount.wait(atMost: .seconds(5)) { $0 == 0 }
   }
 
   // MARK: Events
@@ -268,9 +269,9 @@ public actor Controller {
   }
 
   private func carryOut(_ command: any NodeCommand) {
-    commandCount += 1
+    commandCount.update { $0 += 1 }
     Task {
-      defer { commandCount -= 1 }
+      defer { commandCount.update { $0 -= 1 } }
       var result: Result<(any WorkloadObservation)?, NodeFailure>? = await saveData(before: command).map {
         .failure($0)
       }

@@ -1,3 +1,4 @@
+import Async
 import HTTP
 import HTTPServer
 import Identity
@@ -56,17 +57,15 @@ extension Gateway {
     case .stream(let length, let produce):
       response.body = .stream(length: length) { writer in
         try await Share.$current.withValue(share) {
-          try await withThrowingTaskGroup(of: Void.self) { group in
-            group.addTask { try await produce(writer) }
-            group.addTask {
+          try await race([
+            { try await produce(writer) },
+            {
               try await share.request.untilEnded(atExpiry: length == nil)
               throw Self.ended
-            }
-            defer { group.cancelAll() }
-            try await group.next()
+            },
+          ])
             // What was cancelled must not look complete.
             if share.request.isEnded { throw Self.ended }
-          }
         }
       }
     case .upgrade(let makeHandler):

@@ -1,3 +1,4 @@
+import Async
 import HTTP
 import HTTPServer
 import JSON
@@ -17,15 +18,13 @@ extension Gateway {
     let caller = try context.caller()
     try request.checkQuery([])
     return try WebSocketUpgrade.response(to: request) { [self] socket in
-      try await withThrowingTaskGroup(of: Void.self) { group in
-        group.addTask { [self] in try await answerStatuses(on: socket, for: caller) }
-        group.addTask {
+      try await race([
+        { [self] in try await answerStatuses(on: socket, for: caller) },
+        {
           try await Gateway.untilCallerIsRefused()
           await socket.close(.policyViolation, reason: "the token is no longer valid")
-        }
-        defer { group.cancelAll() }
-        try await group.next()
-      }
+        },
+      ])
     }
   }
 

@@ -1,3 +1,4 @@
+import Async
 import Model
 
 /// Limits requests per user with token buckets. A pure core: the time is a parameter of each call.
@@ -8,15 +9,9 @@ import Model
 struct RateLimiter: Sendable {
   static let bucketCountMax = 65_536
 
-  private struct Bucket {
-    /// In thousandths, so that slow rates are not lost to rounding.
-    var tokens: Double
-    var updatedAt: UInt64
-  }
-
   let ratePerSecond: Double
   let burst: Double
-  private var buckets: [ExactString: Bucket] = [:]
+  private var buckets: [ExactString: TokenBucket] = [:]
 
   init(ratePerSecond: Double, burst: Int) {
     self.ratePerSecond = ratePerSecond
@@ -36,29 +31,17 @@ struct RateLimiter: Sendable {
     let rate = ownRate ?? ratePerSecond
     let burst = max(1, burst * rate / ratePerSecond)
     let name = ExactString(user)
-    var bucket: Bucket
-    if let known = buckets[name] {
-      bucket = known
-    } else {
-      if buckets.count >= RateLimiter.bucketCountMax { makeRoom(now: now) }
-      bucket = Bucket(tokens: burst, updatedAt: now)
-    }
-    let elapsed = now > bucket.updatedAt ? Double(now - bucket.updatedAt) / 1e9 : 0
-    bucket.tokens = min(burst, bucket.tokens + elapsed * rate)
-    bucket.updatedAt = now
-    defer { buckets[name] = bucket }
-    guard bucket.tokens >= 1 else {
-      return .refused(retryAfterSeconds: max(1, Int(((1 - bucket.tokens) / rate).rounded(.up))))
-    }
-    bucket.tokens -= 1
-    return .allowed
+    let now = Int64(clamping: now)
+    if buckets.count >= RateLimiter.bucketCountMax, buckets[name] == nil { makeRoom(now: now) }
+    if buckets[name, default: TokenBucket()].take(perSecond: rate, burst: burst, now: now) { return .allowed }
+    return .refused(retryAfterSeconds: max(1, Int(((1 - (buckets[name]?.tokens ?? 0)) / rate).rounded(.up))))
   }
 
   var trackedUserCount: Int { buckets.count }
 
-  private mutating func makeRoom(now: UInt64) {
-    let refillNanoseconds = UInt64(burst / ratePerSecond * 1e9)
-    buckets = buckets.filter { now < $0.value.updatedAt + refillNanoseconds }
+  private mutating func makeRoom(now: Int64) {
+    let refillNanoseconds = burst / ratePerSecond * 1e9
+    buckets = buckets.filter { Double(now - $0.value.filledAt) < refillNanoseconds }
     if buckets.count > RateLimiter.bucketCountMax / 2 { buckets = [:] }
   }
 }

@@ -1,3 +1,4 @@
+import Async
 import HTTPServer
 import JSON
 
@@ -20,17 +21,15 @@ public struct ServerEvents: Sendable {
     HTTPResponse(
       headers: ["content-type": "text/event-stream", "cache-control": "no-store", "x-accel-buffering": "no"],
       body: .stream(length: nil) { writer in
-        try await withThrowingTaskGroup { group in
-          group.addTask { try await body(ServerEvents(writer: writer)) }
-          group.addTask {
+        try await race([
+          { try await body(ServerEvents(writer: writer)) },
+          {
             while true {
               try await Task.sleep(for: keepAlive)
               try await writer.write(":\n\n")
             }
-          }
-          defer { group.cancelAll() }
-          try await group.next()
-        }
+          },
+        ])
       })
   }
 }

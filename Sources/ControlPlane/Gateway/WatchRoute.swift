@@ -1,3 +1,4 @@
+import Async
 import HTTP
 import HTTPServer
 import JSON
@@ -84,21 +85,19 @@ extension Gateway {
   public func withExpiry(
     of caller: Caller, _ socket: WebSocket, _ body: @escaping @Sendable () async throws -> Void
   ) async throws {
-    try await withThrowingTaskGroup(of: Void.self) { group in
-      group.addTask { try await body() }
-      group.addTask {
+    try await race([
+      { try await body() },
+      {
         // The only message expected from the peer is its close.
         while try await socket.receive() != nil {}
-      }
-      group.addTask {
+      },
+      {
         try await Gateway.untilCallerIsRefused()
         let hasExpired = caller.expiresAt <= .now()
         await socket.close(
           .policyViolation, reason: hasExpired ? "the token has expired" : "the token is no longer valid")
-      }
-      defer { group.cancelAll() }
-      try await group.next()
-    }
+      },
+    ])
   }
 }
 

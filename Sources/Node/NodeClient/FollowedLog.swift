@@ -1,3 +1,4 @@
+import Async
 import Client
 import HTTPClient
 import JSON
@@ -24,7 +25,7 @@ struct FollowedLog {
   mutating func run(from query: [String]) async throws {
     Output.endWithReader()
     var query = query
-    var pause = Duration.milliseconds(100)
+    var backoff = Backoff(first: .milliseconds(100), last: .seconds(5))
     var hasConnected = false
     while true {
       do {
@@ -34,7 +35,7 @@ struct FollowedLog {
         if hasConnected { Output.error("reconnected") }
         hasConnected = true
         for try await chunk in response.body {
-          pause = .milliseconds(100)
+          backoff.reset()
           try write(position.take(chunk))
         }
         return try write(position.rest() + (filter?.end() ?? []))
@@ -51,8 +52,7 @@ struct FollowedLog {
         }
       }
       if let resumed = position.resume() { query = resumed }
-      try await Task.sleep(for: pause)
-      pause = min(pause * 2, .seconds(5))
+      try await Task.sleep(for: backoff.next())
     }
   }
 

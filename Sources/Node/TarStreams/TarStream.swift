@@ -10,7 +10,7 @@ public enum TarStream {
     _ produce: @escaping @Sendable (@escaping (UnsafeRawBufferPointer) -> Bool) throws -> Void,
     to sink: @escaping @Sendable ([UInt8]) async throws -> Void
   ) async throws {
-    try await onThread {
+    try await Thread.attempt(name: "aether-tar") {
       var failure: (any Error)?
       do {
         try produce { bytes in
@@ -29,7 +29,7 @@ public enum TarStream {
     from next: @escaping @Sendable () async throws -> [UInt8]?,
     _ consume: @escaping @Sendable (TarReader) throws -> Void
   ) async throws {
-    try await onThread {
+    try await Thread.attempt(name: "aether-tar") {
       var buffer = UnsafeMutableRawBufferPointer.allocate(byteCount: 0, alignment: 16)
       defer { buffer.deallocate() }
       var (failure, isAtEnd) = (nil as (any Error)?, false)
@@ -68,9 +68,6 @@ public enum TarStream {
     init(_ iterator: Iterator) { self.iterator = iterator }
   }
 
-  private static func onThread(_ work: @escaping @Sendable () throws -> Void) async throws {
-    try await Thread.run(name: "aether-tar") { Result(catching: work) }.get()
-  }
 
   private final class Outcome<Value: Sendable>: Sendable {
     let result = Mutex<Result<Value, any Error>>(.failure(CancellationError()))

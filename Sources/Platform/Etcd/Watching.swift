@@ -1,3 +1,4 @@
+import Async
 import GRPC
 import Net
 
@@ -15,12 +16,10 @@ extension EtcdClient {
     let link = try link()
     let request = EtcdV3.WatchCreateRequest(key: keys.start, rangeEnd: keys.end, startRevision: revision)
     do {
-      try await withThrowingTaskGroup { group in
-        group.addTask { try await Self.read(request, link, body) }
-        group.addTask { try await self.probe(link, keys.start) }
-        defer { group.cancelAll() }
-        try await group.next()
-      }
+      try await race([
+        { try await Self.read(request, link, body) },
+        { try await self.probe(link, keys.start) },
+      ])
     } catch {
       let error = meaning(of: error)
       if case .unavailable = error { leave(link) }

@@ -1,3 +1,4 @@
+import Async
 import HTTP
 import Net
 import Protobuf
@@ -15,8 +16,6 @@ public struct GRPCClientConfiguration: Sendable {
   /// Delay after the first failed connection attempt; doubled after each further one, with a jitter of a fifth.
   public var backoffMin: Duration = .milliseconds(200)
   public var backoffMax: Duration = .seconds(30)
-  /// Seed of the jitter; nil for a random one.
-  public var backoffSeed: UInt64?
   /// While calls are open, sends a ping after this long without data from the server; nil: never. Servers with default
   /// settings close connections with more than one ping in 5 minutes (gRPC, doc/keepalive.md).
   public var keepaliveInterval: Duration? = .seconds(330)
@@ -79,9 +78,7 @@ public final class GRPCClient: @unchecked Sendable {
     self.loop = loop
     self.configuration = configuration
     authority = configuration.authority ?? Self.authority(of: endpoint)
-    backoff = Backoff(
-      from: configuration.backoffMin, to: configuration.backoffMax,
-      seed: configuration.backoffSeed ?? .random(in: 0 ... .max))
+    backoff = Backoff(first: configuration.backoffMin, last: configuration.backoffMax)
   }
 
   deinit {
@@ -205,7 +202,7 @@ public final class GRPCClient: @unchecked Sendable {
     state = .waiting(error)
     let waiting = queue
     queue = waiting.filter { $0.waitsForReady && !$0.hasEnded }
-    timer = loop.schedule(after: backoff.next()) { [weak self] in self?.backoffEnded() }
+    timer = loop.schedule(after: backoff.next() * Double.random(in: 0.8...1.2)) { [weak self] in self?.backoffEnded() }
     for call in waiting where !call.waitsForReady { call.end(error) }
   }
 

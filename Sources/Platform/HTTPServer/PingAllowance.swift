@@ -1,3 +1,4 @@
+import Async
 import HTTP
 import Net
 
@@ -5,26 +6,15 @@ import Net
 /// those without other traffic in between count.
 struct PingAllowance {
   private let limits: HTTP2Limits
-  private var left: Double
-  private var last: MonotonicInstant?
+  private var bucket = TokenBucket()
   private var exchanges = 0
 
-  init(_ limits: HTTP2Limits) {
-    self.limits = limits
-    left = Double(limits.pingBurst)
-  }
+  init(_ limits: HTTP2Limits) { self.limits = limits }
 
   /// - Parameter exchanges: the session's count of other frames sent and received.
   /// - Returns: false if this ping exceeds the limit.
   mutating func take(at now: MonotonicInstant, exchanges: Int) -> Bool {
-    let elapsed = last.map { (now - $0) / .seconds(1) } ?? 0
-    let isPartOfWork = exchanges != self.exchanges
-    last = now
-    self.exchanges = exchanges
-    left =
-      isPartOfWork
-      ? Double(limits.pingBurst) : min(Double(limits.pingBurst), left + elapsed * Double(limits.pingsPerSecond))
-    left -= 1
-    return left >= 0
+    if exchange(&self.exchanges, with: exchanges) != exchanges { bucket = TokenBucket() }
+    return bucket.take(perSecond: Double(limits.pingsPerSecond), burst: Double(limits.pingBurst), now: Int64(now.nanoseconds))
   }
 }

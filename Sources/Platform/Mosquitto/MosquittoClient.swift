@@ -1,8 +1,9 @@
-import System
+import Async
 import CMosquitto
 import Glibc
 import Linux
 import Synchronization
+import System
 
 /// A connection to an MQTT broker (3.1.1) on its own thread that is reopened whenever it is lost.
 public final class MosquittoClient: @unchecked Sendable {
@@ -158,7 +159,7 @@ public final class MosquittoClient: @unchecked Sendable {
     sigemptyset(&signals)
     sigaddset(&signals, SIGPIPE)
     pthread_sigmask(SIG_BLOCK, &signals, nil)
-    var delay = options.retryDelay
+    var backoff = Backoff(first: options.retryDelay, last: options.retryDelayMax)
     while !stopping.load(ordering: .acquiring) {
       var code = connect()
       var wasConnected = false
@@ -175,9 +176,8 @@ public final class MosquittoClient: @unchecked Sendable {
       connected.store(false, ordering: .releasing)
       if stopping.load(ordering: .acquiring) { break }
       onEvent(wasConnected ? .lost : .failed(reason ?? MosquittoError.text(code)))
-      if wasConnected { delay = options.retryDelay }
-      sleeper.wait(for: delay)
-      delay = min(delay * 2, options.retryDelayMax)
+      if wasConnected { backoff.reset() }
+      sleeper.wait(for: backoff.next())
     }
     mosquitto_loop(handle, 0, 1)
     ended.set()

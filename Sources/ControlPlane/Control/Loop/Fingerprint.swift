@@ -1,3 +1,4 @@
+import Async
 import JSON
 
 /// A short hash of a specification: equal content gives an equal hash, on every machine and in every version.
@@ -22,29 +23,12 @@ public struct Fingerprint: Sendable, Hashable, CustomStringConvertible {
   public var description: String { text }
 }
 
-/// Exponential backoff, spread a little so that many workloads do not retry at the same moment.
-public struct Backoff: Sendable, Equatable {
-  public var first: Duration
-  public var last: Duration
-
-  public init(first: Duration, last: Duration) {
-    self.first = first
-    self.last = last
-  }
-
+extension Backoff {
   /// For failed commands of the node.
   public static let nodeCommand = Backoff(first: .milliseconds(100), last: .seconds(30))
 
-  /// The delay after failure number `failures` (from 1); it doubles with each failure.
-  public func delay(failures: Int) -> Duration {
-    let doublings = max(0, min(failures - 1, 40))
-    let (seconds, attoseconds) = first.components
-    let milliseconds = Double(seconds) * 1000 + Double(attoseconds) / 1e15
-    let delay = Duration.milliseconds(milliseconds * Double(1 << doublings))
-    return min(delay, last)
-  }
-
-  /// The same delay, shortened by up to a quarter, derived from the workload and the number of failures.
+  /// The delay, shortened by up to a quarter, so that many workloads do not retry at the same moment. The amount is derived from
+  /// the workload and the number of failures.
   public func spreadDelay(failures: Int, workload: WorkloadID) -> Duration {
     let whole = delay(failures: failures)
     let quarters = Fingerprint.hash("\(workload)#\(failures)".utf8) >> 40 & 0xff

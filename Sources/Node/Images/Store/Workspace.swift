@@ -1,4 +1,5 @@
 import Archive
+import Async
 import Glibc
 import JSON
 import Model
@@ -119,17 +120,11 @@ public final class Workspace: Sendable {
   /// Runs a step that writes here, and cancels it when the owner's disk quota is used up.
   public func withinQuota<Value: Sendable>(_ step: @escaping @Sendable () async throws -> Value) async throws -> Value {
     guard store.isMetered(id) else { return try await step() }
-    return try await withThrowingTaskGroup(of: Value.self) { [store, id] group in
-      group.addTask(operation: step)
-      group.addTask {
-        while true {
-          try await Task.sleep(for: .seconds(1))
-          try await store.reserve(0, id)
-        }
+    return try await race(step) { [store, id] in
+      while true {
+        try await Task.sleep(for: .seconds(1))
+        try await store.reserve(0, id)
       }
-      defer { group.cancelAll() }
-      guard let value = try await group.next() else { throw CancellationError() }
-      return value
     }
   }
 

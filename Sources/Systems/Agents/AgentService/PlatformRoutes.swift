@@ -7,6 +7,7 @@ import JSON
 import Model
 import Store
 import Synchronization
+import System
 
 /// Aura Swarm's routes of agents. ``PlatformAdapter`` gives their errors its form.
 extension AgentAPI {
@@ -117,7 +118,7 @@ extension AgentAPI {
     // What the runtime has not sent yet; without an answer, the rest is still of use.
     try? await within(.seconds(2)) { try await agent.probe() }
     return try .json(
-      text: await blocking { [after] in
+      text: await Thread.attempt(name: "agent") { [after] in
         agent.journal.read(sources, after: after, tail: tail)
       })
   }

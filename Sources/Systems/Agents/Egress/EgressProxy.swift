@@ -1,3 +1,4 @@
+import Async
 import CLinux
 import Confinement
 import Crypto
@@ -40,7 +41,7 @@ public final class EgressProxy: Sendable {
   private static let lookupsMax = 4
 
   private let policy = Mutex<(rules: [EgressRule], authority: Authority?)>(([], nil))
-  private let lookupCount = Mutex(0)
+  private let lookupCount = Monitor(0)
   /// Until when the requests for the node have used up their rate.
   private let pacedUntil = Mutex(ContinuousClock.now - .seconds(1))
   let delegate: any EgressDelegate
@@ -65,10 +66,8 @@ public final class EgressProxy: Sendable {
   }
 
   func route(to destination: Destination, _ scope: Dialer.Scope) async throws -> Dialer.Route {
-    while !lookupCount.withLock({ exchange(&$0, with: min($0 + 1, Self.lookupsMax)) < Self.lookupsMax }) {
-      try await Task.sleep(for: .milliseconds(20))
-    }
-    defer { lookupCount.withLock { $0 -= 1 } }
+    try await lookupCount.when { $0 < Self.lookupsMax ? exchange(&$0, with: $0 + 1) : nil }
+    defer { lookupCount.update { $0 -= 1 } }
     return try await Dialer.shared.route(to: destination.host, port: destination.port ?? 0, scope)
   }
 

@@ -2,6 +2,7 @@ import AppFormat
 import AppManager
 import AppSigning
 import Apps
+import Async
 import Confinement
 import Control
 import Dialer
@@ -18,7 +19,7 @@ final class AppRuntimes: Sendable {
   private let runtimes = Mutex<[ExactString: ConfinedApps]>([:])
 
   /// Set when the daemon has one, which is after the first apps have started.
-  let gateway = Mutex<Gateway?>(nil)
+  let gateway = Monitor<Gateway?>(nil)
 
   private let broker: MQTTOptions?
   private let names: BrokerNames
@@ -65,8 +66,8 @@ final class AppRuntimes: Sendable {
       return false
     }
     if owner.isExactly(Access.ownAccount) { return true }
-    for _ in 0..<1500 where gateway.withLock({ $0 == nil }) { try? await Task.sleep(for: .milliseconds(20)) }
-    guard let gateway = gateway.withLock({ $0 }) else { return false }
+    await gateway.wait(atMost: .seconds(30)) { $0 != nil }
+    guard let gateway = gateway.value else { return false }
     let caller = gateway.access.caller(owning: owner)
     guard case .listen(let port, _) = use else { return caller.isAdministrator }
     return [.port(port), .address("0.0.0.0")].allSatisfy { (try? gateway.authorize(.init("", $0), by: caller)) != nil }
@@ -74,11 +75,11 @@ final class AppRuntimes: Sendable {
 
   /// For an app that needs approval, the owner's apps ask as a user would.
   private func mayControl(_ name: String, of owner: String) async -> Bool {
-    for _ in 0..<250 where gateway.withLock({ $0 == nil }) { try? await Task.sleep(for: .milliseconds(20)) }
+    await gateway.wait(atMost: .seconds(5)) { $0 != nil }
     var apps = Caller(user: owner, expiresAt: .now())
     apps.account = "apps:" + owner
     let key = ResourceKey(owner: owner, kind: "App", name: name)
-    return (try? await gateway.withLock { $0 }?.requireApproval(toAccess: key, by: apps)) != nil
+    return (try? await gateway.value?.requireApproval(toAccess: key, by: apps)) != nil
   }
 }
 

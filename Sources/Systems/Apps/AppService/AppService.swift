@@ -59,12 +59,12 @@ public struct AppService: Service, ArtifactKeeper {
   public var bodyBytesMax: Int { artifacts.limits.artifactBytesMax }
 
   public func routes(_ gateway: Gateway) -> [Route] {
-    installed.runtimes.gateway.withLock { $0 = gateway }
+    installed.runtimes.gateway.update { $0 = gateway }
     return AppRoutes(gateway: gateway, apps: installed, artifacts: artifacts, placements: placements).all
   }
 
   public func stop(endsWork: Bool) async {
     await apps.close()
-    installed.runtimes.gateway.withLock { $0 = nil }
+    installed.runtimes.gateway.update { $0 = nil }
   }
 }

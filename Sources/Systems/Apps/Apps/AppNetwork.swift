@@ -1,6 +1,7 @@
-import System
+import Async
 import Glibc
 import Net
+import System
 import Wasmtime
 
 /// The streams of one app, their ring buffers in its memory, and its unread events. Used by the app's thread only.
@@ -309,15 +310,10 @@ struct AppNetwork {
 /// The byte quota for network traffic: a token bucket with the capacity of one second.
 struct ByteAllowance {
   private let bytesPerSecond: Int?
-  private var bytes: Double
-  private var filledAt: Int64
+  private var bucket = TokenBucket()
 
   /// - Parameter bytesPerSecond: `nil`: no limit.
-  init(bytesPerSecond: Int?, now: Int64 = SystemClock.monotonic) {
-    self.bytesPerSecond = bytesPerSecond.map { max(1, $0) }
-    bytes = Double(bytesPerSecond ?? 0)
-    filledAt = now
-  }
+  init(bytesPerSecond: Int?) { self.bytesPerSecond = bytesPerSecond.map { max(1, $0) } }
 
   /// Whether a transfer was refused since the quota was used up.
   private(set) var isEmpty = false
@@ -325,13 +321,12 @@ struct ByteAllowance {
   /// Takes bytes. A message larger than one second's quota is allowed when the bucket is full.
   mutating func take(_ count: Int, now: Int64 = SystemClock.monotonic) -> Bool {
     guard let rate = bytesPerSecond else { return true }
-    bytes = min(Double(rate), bytes + Double(rate) * Double(now - filledAt) / 1e9)
-    filledAt = now
-    isEmpty = bytes < Double(min(count, rate))
-    if !isEmpty { bytes -= Double(count) }
+    bucket.refill(perSecond: Double(rate), burst: Double(rate), now: now)
+    isEmpty = bucket.tokens < Double(min(count, rate))
+    if !isEmpty { bucket.tokens -= Double(count) }
     return !isEmpty
   }
 
   /// When to try again, on the monotonic clock in nanoseconds.
-  var next: Int64 { filledAt + 20_000_000 }
+  var next: Int64 { bucket.filledAt + 20_000_000 }
 }

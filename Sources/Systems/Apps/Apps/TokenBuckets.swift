@@ -1,10 +1,11 @@
 import AppABI
+import Async
 
 /// Rate limits for one app, by rate class. Each bucket holds one second's calls and is refilled at most every 20 ms.
 struct TokenBuckets {
   /// Calls per second, by class.
   private(set) var rates: [Int]
-  private var tokens: [Double]
+  private var buckets: [TokenBucket]
   private var filledAt: Int64
 
   /// - Parameters:
@@ -12,23 +13,14 @@ struct TokenBuckets {
   ///   - now: milliseconds.
   init(overrides: [RateClass: Int] = [:], now: Int64) {
     rates = RateClass.allCases.map { max(0, overrides[$0] ?? $0.callsPerSecond) }
-    tokens = rates.map(Double.init)
+    buckets = rates.map { _ in TokenBucket() }
     filledAt = now
   }
 
   /// Takes a token. False if there is none.
   mutating func take(_ rate: RateClass, now: Int64) -> Bool {
-    let elapsed = now - filledAt
-    if elapsed >= 20 {
-      filledAt = now
-      for index in tokens.indices {
-        let full = Double(rates[index])
-        tokens[index] = min(full, tokens[index] + full * Double(min(elapsed, 1000)) / 1000)
-      }
-    }
+    if now - filledAt >= 20 { filledAt = now }
     let index = Int(rate.rawValue)
-    guard tokens[index] >= 1 else { return false }
-    tokens[index] -= 1
-    return true
+    return buckets[index].take(perSecond: Double(rates[index]), burst: Double(rates[index]), now: filledAt * 1_000_000)
   }
 }

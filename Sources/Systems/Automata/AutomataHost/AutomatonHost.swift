@@ -1,5 +1,6 @@
-import System
+import Async
 import Automata
+import System
 @preconcurrency import Dispatch
 import Glibc
 import Net
@@ -58,7 +59,7 @@ public actor AutomatonHost {
   private var elsewhere: Set<Qualified> = []
   /// The last states of suspended automata whose snapshots could not be written.
   private var unsaved: [String: [UInt8]] = [:]
-  private var isInRound = false
+  private let isInRound = Monitor(false)
   private var rounds: Task<Void, Never>?
   private var halting: Task<Void, Never>?
   private var forwarding: (queue: AsyncStream<[HostedAutomaton.Delivery]>.Continuation, task: Task<Void, Never>)?
@@ -219,7 +220,7 @@ public actor AutomatonHost {
       }
     }
     // It may be about to write earlier snapshots.
-    while isInRound { try await Task.sleep(for: .milliseconds(2)) }
+    while isInRound.value { try await isInRound.wait { !$0 } }
     let records = ids.compactMap { id in unsaved[id].map { (id: id, bytes: $0) } }
     guard await files?.write(records) ?? true else { throw HostError.refused("a snapshot cannot be written") }
     for id in ids { unsaved[id] = nil }
@@ -446,8 +447,8 @@ public actor AutomatonHost {
     for shard in shards {
       await shard.writeTraces(age: min(age, options.traceAge))
       if let files {
-        isInRound = true
-        defer { isInRound = false }
+        isInRound.update { $0 = true }
+        defer { isInRound.update { $0 = false } }
         let records = await shard.takeRecords(max: AutomatonHost.recordsPerRound, age: age)
         // Automata removed in the meantime must not reappear.
         let present = records.filter { specs[$0.id] != nil }

@@ -1,3 +1,4 @@
+import Async
 import Automata
 
 /// The scheduler of many automata on one thread: deadlines, fair sharing between owners, connections, and pending
@@ -7,7 +8,7 @@ final class HostCore {
   private var slots: [HostedAutomaton?] = []
   private var free: [Int] = []
   private var places: [String: Int] = [:]
-  private var queue = DeadlineQueue()
+  private var queue = Heap<Int64>()
   private var turns = OwnerTurns()
   /// Returns the CPU time used so far in nanoseconds, for fair sharing.
   private let measure: () -> Int64
@@ -45,7 +46,7 @@ final class HostCore {
   var count: Int { places.count }
 
   /// When `advance` must be called next; 0 if it still has work.
-  var nextDeadline: Int64? { turns.isEmpty ? queue.first?.deadline : 0 }
+  var nextDeadline: Int64? { turns.isEmpty ? queue.first : 0 }
 
   func takeOutbox() -> [HostedAutomaton.Delivery] {
     defer { outbox = [] }
@@ -265,7 +266,7 @@ final class HostCore {
 
   /// Moves automata whose deadline has come to the queues of their owners.
   private func call(to now: Int64) {
-    while let due = queue.first, due.deadline <= now {
+    while let due = queue.firstEntry, due.element <= now {
       queue.set(due.slot, nil)
       guard let automaton = slots[due.slot], !automaton.isWaiting else { continue }
       automaton.isWaiting = true

@@ -1,3 +1,5 @@
+import Async
+
 /// Fair scheduling between owners (start-time fair queueing: Goyal, Vin and Cheng, 1996). The time of a thread is
 /// shared equally among the owners with due automata, however many automata each has: an owner that needs little is
 /// served immediately, and one that needs much gets what the others leave.
@@ -16,7 +18,7 @@ struct OwnerTurns {
   private var places: [String: Int] = [:]
   private var free: [Int] = []
   /// Owners with due slots, by the virtual start time of their next turn.
-  private var queue = DeadlineQueue()
+  private var queue = Heap<Int64>()
   /// Virtual time in nanoseconds: the start of the latest turn.
   private var time: Int64 = 0
 
@@ -56,7 +58,7 @@ struct OwnerTurns {
 
   /// Removes and returns the slot whose turn it is.
   mutating func next() -> Int? {
-    guard let (begin, place) = queue.first else { return nil }
+    guard let (begin, place) = queue.firstEntry else { return nil }
     time = max(time, begin)
     let slot = owners[place].waiting[owners[place].first]
     owners[place].first += 1

@@ -1,3 +1,4 @@
+import Async
 import Automata
 import Control
 import DataItems

@@ -45,6 +45,6 @@ enum GuestAPI {
     let words = ["env", "-u", "AETHER_TOKEN", "AETHER_SERVER=unix://" + path, "AETHER_SOCKET=" + path] + arguments.rest
     // Ctrl-C is for the program.
     signal(SIGINT, SIG_IGN)
-    return try await Thread.run(name: "program") { Result { try runProgram(words) } }.get()
+    return try await Thread.attempt(name: "program") { try runProgram(words) }
   }
 }

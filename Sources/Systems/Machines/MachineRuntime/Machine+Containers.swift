@@ -105,7 +105,7 @@ extension Machine {
     )
     .supervisorPid
     let result = await Task {
-      try await blocking {
+      try await Thread.attempt(name: "machine") {
         let from = try FileDescriptor.open("/proc/\(pid)/ns/mnt")
         let to = try jail.mountNamespace()
         let status = cmachines_graft(from.raw, to.raw, Layout.share, name)
@@ -118,7 +118,7 @@ extension Machine {
 
   private func unshare(_ name: String, in jail: Jail) async {
     do {
-      try await blocking {
+      try await Thread.attempt(name: "machine") {
         let namespace = try jail.mountNamespace()
         let status = cmachines_prune(namespace.raw, Layout.share, name)
         if status < 0 { throw SystemError("unmount", name, errno: -status) }

@@ -16,7 +16,7 @@ extension Machine {
       }.value
       (copy.workload, copy.name, copy.loss, copy.restarts) = (id, MachineSandboxes.name(id), nil, 0)
       if copy.state != .stopped { (copy.state, copy.unsyncedIn) = (.hibernated, MachineFleet.bootID) }
-      try await blocking { [copy] in
+      try await Thread.attempt(name: "machine") { [copy] in
         if !copy.sharesMemory, Files.exists(target.memory) { try SparseFile.reserve(target.memory) }
         try SparseFile.sync(target[Folder.disk(copy.topDisk)])
         for path in [target.files, target.path + "/.."] { try Files.sync(directory: path) }
@@ -26,7 +26,7 @@ extension Machine {
       if copy.state == .hibernated { await machine.syncLater() }
       return machine
     } catch {
-      try await blocking { try target.remove() }
+      try await Thread.attempt(name: "machine") { try target.remove() }
       throw error
     }
   }
@@ -34,7 +34,7 @@ extension Machine {
   private func copyFiles(into target: Folder) async throws -> Wire.Record {
     try await save()
     let changed = (record.state == .stopped ? [] : written) + [folder[Folder.disk(record.topDisk)]]
-    return try await blocking { [folder, record] in
+    return try await Thread.attempt(name: "machine") { [folder, record] in
       try target.create()
       try target.linkBase(of: folder, record)
       if record.sharesMemory { try SparseFile.link(folder.memory, to: target.memory) }
@@ -55,7 +55,7 @@ extension Machine {
         throw MachineError("the machine has not been saved")
       }
       guard machine.driver.features.contains([.memoryFile, .diskOverlays]) else { return }
-      try await blocking {
+      try await Thread.attempt(name: "machine") {
         // The copy leaves out the space that was only reserved.
         try SparseFile.copy(folder.memory, to: folder.pages, mode: 0o444)
         guard rename(folder.pages, folder.memory) == 0, chmod(folder[Folder.disk(0)], 0o444) == 0 else {

@@ -43,12 +43,12 @@ extension Machine {
     if !record.isForeign { try await fleet.base.linkGuest(from: fleet.options.guestFolder(), into: folder) }
     if hardware.memory == .ownFile { try SparseFile.create(folder.memory, bytes: hardware.memoryBytes, mode: 0o666) }
     try await launch(layout, restores: false) { [driver] up in
-      try await blocking { [folder] in
+      try await Thread.attempt(name: "machine") { [folder] in
         if hardware.memory == .ownFile { try SparseFile.reserve(folder.memory) }
         try driver.boot(hardware, up.jail.sockets)
       }
       if !record.isForeign {
-        _ = try await blocking { try up.control.order(nil, within: Machine.bootTime) }
+        _ = try await Thread.attempt(name: "machine") { try up.control.order(nil, within: Machine.bootTime) }
         try await announce()
         var request = layout.guestCell
         request.secrets = secrets.map(Wire.Secret.init)
@@ -82,7 +82,7 @@ extension Machine {
         presence.identity[name] = bytes
       }
     }
-    _ = try await blocking { [presence] in try up.control.order(.resume(presence)) }
+    _ = try await Thread.attempt(name: "machine") { [presence] in try up.control.order(.resume(presence)) }
     announcedAddresses = presence.addresses
   }
 
@@ -130,7 +130,7 @@ extension Machine {
     guard let up else { return }
     let isAsked = record.state == .running && !record.isForeign
     // A guest that does not answer must not prevent it.
-    let isFrozen = try await blocking { [driver] in
+    let isFrozen = try await Thread.attempt(name: "machine") { [driver] in
       let isFrozen = isAsked && (try? up.control.order(.freeze(.init()), within: .seconds(10))) != nil
       if isFrozen { _ = try? up.control.order(.sync(.init()), within: Machine.bootTime) }
       try driver.setPaused(true, up.jail.sockets)
@@ -153,14 +153,14 @@ extension Machine {
     if writingFirst {
       var running = record
       running.state = .running
-      try await blocking { [folder, running] in try folder.write(running, isDurable: isDurable) }
+      try await Thread.attempt(name: "machine") { [folder, running] in try folder.write(running, isDurable: isDurable) }
     }
     defer {
       record.state = .running
       fleet.changed(self, record)
       watch()
     }
-    try await blocking { [driver] in try driver.setPaused(false, up.jail.sockets) }
+    try await Thread.attempt(name: "machine") { [driver] in try driver.setPaused(false, up.jail.sockets) }
     try await announce(isRestored: isRestored)
   }
 
@@ -220,7 +220,7 @@ extension Machine {
         throw MachineError("spec.memory: the guest needs \(needed >> 20)Mi at present; choose more, or stop it first")
       }
     }
-    try await blocking { [driver, hardware = try layout.hardware] in
+    try await Thread.attempt(name: "machine") { [driver, hardware = try layout.hardware] in
       try driver.setMemory(bytes: bytes, hardware, up.jail.sockets)
     }
     record.memoryBytes = bytes
@@ -247,7 +247,7 @@ extension Machine {
   private func powerOff() async throws {
     guard let up else { return }
     watching.take()?.cancel()
-    try await blocking { [driver, record] in try Machine.powerOff(record, driver, up.jail.sockets, up.control) }
+    try await Thread.attempt(name: "machine") { [driver, record] in try Machine.powerOff(record, driver, up.jail.sockets, up.control) }
   }
 
   static func powerOff(_ record: Wire.Record, _ driver: any Hypervisor, _ sockets: Sockets, _ control: GuestControl)
@@ -274,7 +274,7 @@ extension Machine {
     try await enqueue { machine in
       await machine.detach()
       try await machine.node.removeCell(machine.id)
-      try await blocking { [folder = machine.folder] in try folder.remove() }
+      try await Thread.attempt(name: "machine") { [folder = machine.folder] in try folder.remove() }
       machine.isRemoved = true
     }.value
   }

@@ -41,7 +41,7 @@ extension Machine {
   func save() async throws {
     guard let up else { return }
     try await halt()
-    try await blocking { [driver, folder, record] in
+    try await Thread.attempt(name: "machine") { [driver, folder, record] in
       try folder.discardSaved()
       chmod(folder.saved, 0o777)
       defer { chmod(folder.saved, 0o755) }
@@ -66,7 +66,7 @@ extension Machine {
   func syncLater() {
     syncing = Task { [written, folder, saved = record] in
       do {
-        try await blocking {
+        try await Thread.attempt(name: "machine") {
           for path in written + [folder[Folder.disk(saved.topDisk)]] { try SparseFile.sync(path, evicts: true) }
           try Files.sync(directory: folder.saved)
         }
@@ -95,7 +95,7 @@ extension Machine {
       throw MachineError("a file of spec.disks has changed while it slept; aether machine stop discards its memory")
     }
     try await launch(layout, restores: true) { [driver, folder] up in
-      try await blocking {
+      try await Thread.attempt(name: "machine") {
         // Before the devices, which read their queues from the memory.
         if Files.exists(folder.pages) {
           try WrittenPages(of: up.jail.pid, over: folder.memory).restore(from: folder.pages)
@@ -122,7 +122,7 @@ extension Machine {
         try await machine.save()
         guard machine.record.isFrozen else { throw MachineError("the guest does not answer") }
         let snapshot = Snapshot(folder: target, record: machine.record, driver: machine.driver)
-        try await blocking { [folder = machine.folder] in try snapshot.copy(from: folder) }
+        try await Thread.attempt(name: "machine") { [folder = machine.folder] in try snapshot.copy(from: folder) }
         result = .success(snapshot)
       } catch { result = .failure(error) }
       try await machine.goOn()

@@ -123,7 +123,7 @@ public actor Machine {
       record.jailPid = up.jail.supervisorPid
       try await body(up)
     } catch {
-      if let jail = up?.jail { try await blocking { jail.waitUntilEnded(.milliseconds(200)) } }
+      if let jail = up?.jail { try await Thread.attempt(name: "machine") { jail.waitUntilEnded(.milliseconds(200)) } }
       let reason = await endOfHypervisor()
       try await tearDown()
       if record.isUp { try noteStopped(loss: reason ?? "\(error)") }

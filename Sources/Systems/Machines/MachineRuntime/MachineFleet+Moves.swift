@@ -20,7 +20,7 @@ extension MachineFleet {
   /// Makes the record in a folder of another node one that this node would have written: it names no file of this node,
   /// and no other owner.
   public func accept(_ path: String, as workload: String, owner: String, name: String) async throws {
-    try await blocking { [options, empty] in
+    try await Thread.attempt(name: "machine") { [options, empty] in
       let folder = Folder(path: path)
       guard var record = try folder.read(), !record.isUp, !record.isCell, record.topDisk < 1000,
         record.layerCount <= 500,
@@ -63,7 +63,7 @@ extension MachineFleet {
 
 extension Folder {
   func move(over other: Folder) async throws {
-    try await blocking {
+    try await Thread.attempt(name: "machine") {
       try other.remove()
       guard rename(path, other.path) == 0 else { throw SystemError("rename", other.path, errno: errno) }
     }

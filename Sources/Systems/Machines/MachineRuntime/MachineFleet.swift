@@ -163,7 +163,7 @@ public final class MachineFleet: Sendable {
     // Throws for one that must not be overwritten.
     _ = try folder.read()
     do {
-      try await blocking {
+      try await Thread.attempt(name: "machine") {
         try folder.create()
         if let disk = cell.keptDisk {
           if !Files.exists(disk) { try Disks.makeEmpty(disk, bytes: diskBytes) }
@@ -172,7 +172,7 @@ public final class MachineFleet: Sendable {
         }
       }
       if cell.root.isImage { try await base.linkImage(layers: cell.root.layers, into: folder) }
-      try await blocking {
+      try await Thread.attempt(name: "machine") {
         for path in [folder.files, folder.path + "/.."] { try Files.sync(directory: path) }
         try folder.write(record, isDurable: true)
       }
@@ -228,7 +228,7 @@ public final class MachineFleet: Sendable {
     try await withThrowingTaskGroup { group in
       for (id, found) in try records(in: directory + "/machines") {
         group.addTask {
-          try await blocking {
+          try await Thread.attempt(name: "machine") {
             var (record, folder, root) = (
               found, Folder(path: "\(directory)/machines/\(id)"), "/proc/\(found.jailPid)/root"
             )

@@ -90,7 +90,7 @@ public struct MachineSandboxes: MachineSandboxHost {
   public func remove(_ id: String) async throws {
     try await fleet.remove(id)
     // Also one whose record cannot be read.
-    try await blocking { try fleet.folder(id).remove() }
+    try await Thread.attempt(name: "machine") { try fleet.folder(id).remove() }
   }
 
   public func exec(_ id: String, _ command: ProcessConfiguration) async throws -> any CommandSession {

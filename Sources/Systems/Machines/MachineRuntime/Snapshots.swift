@@ -41,9 +41,9 @@ public actor Snapshots {
     let folder = Folder(path: "\(directory)/\(id)")
     do {
       let copy = try await machine.snapshot(into: folder)
-      entries[id] = Entry(snapshot: try await blocking { try copy.sealed(as: id) }, check: Task {})
+      entries[id] = Entry(snapshot: try await Thread.attempt(name: "machine") { try copy.sealed(as: id) }, check: Task {})
     } catch {
-      try await blocking { try folder.remove() }
+      try await Thread.attempt(name: "machine") { try folder.remove() }
       throw error
     }
     keepSpares(id, machine.fleet, after: .zero)
@@ -63,7 +63,7 @@ public actor Snapshots {
   /// Its clones go on: they have links to its files.
   public func remove(_ id: String) async throws {
     await dismiss(entries.removeValue(forKey: id))
-    try await blocking { [directory] in try Folder(path: "\(directory)/\(id)").remove() }
+    try await Thread.attempt(name: "machine") { [directory] in try Folder(path: "\(directory)/\(id)").remove() }
   }
 
   func clone(_ id: String, _ fleet: MachineFleet) async throws -> Machine {
@@ -78,7 +78,7 @@ public actor Snapshots {
 
   private func makeClone(_ id: String, _ fleet: MachineFleet) async throws -> Machine {
     guard let snapshot = entries[id]?.snapshot else { throw MachineError("the snapshot is not ready") }
-    if entries[id]?.check == nil { entries[id]?.check = Task { try await blocking { try snapshot.check() } } }
+    if entries[id]?.check == nil { entries[id]?.check = Task { try await Thread.attempt(name: "machine") { try snapshot.check() } } }
     do { try await entries[id]?.check?.value } catch let error as SystemError {
       // It says nothing about the snapshot, and may pass.
       entries[id]?.check = nil
@@ -86,7 +86,7 @@ public actor Snapshots {
     }
     let name = MachineFleet.clonePrefix + Hex.encode(SecureRandom.bytes(12))
     let folder = fleet.folder(name)
-    do { return try Machine(id: name, await blocking { try snapshot.clone(into: folder) }, fleet) } catch {
+    do { return try Machine(id: name, await Thread.attempt(name: "machine") { try snapshot.clone(into: folder) }, fleet) } catch {
       try folder.remove()
       throw error
     }

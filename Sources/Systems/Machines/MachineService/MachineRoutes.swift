@@ -1,3 +1,4 @@
+import Async
 import Gateway
 import GuestProtocol
 import HTTP
@@ -80,12 +81,7 @@ struct MachineRoutes: Sendable {
   /// The resource when it has settled, or after a second.
   private func settling(_ resource: Resource) async throws -> Resource {
     if resource.isSettled { return resource }
-    try await withThrowingTaskGroup(of: Void.self) { group in
-      group.addTask { try await gateway.store.wait(for: resource) { $0.isSettled } }
-      group.addTask { try await Task.sleep(for: .seconds(1)) }
-      defer { group.cancelAll() }
-      try await group.next()
-    }
+    try await atMost(.seconds(1)) { try await gateway.store.wait(for: resource) { $0.isSettled } }
     return try await gateway.find(resource.key)
   }
 

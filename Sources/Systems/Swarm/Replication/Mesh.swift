@@ -1,3 +1,4 @@
+import Async
 import Consensus
 import Dialer
 import Glibc
@@ -172,8 +173,8 @@ final class Mesh: @unchecked Sendable {
     if scores.count >= Self.scoresMax { scores = scores.filter { entry in contacts.contains { $0.id == entry.key } } }
     var score = scores[id] ?? Score()
     guard score.bannedUntil <= .now else { return }
-    score.bannedUntil = .now + .seconds(min(60, 1 << min(score.offences, 6)))
     score.offences += 1
+    score.bannedUntil = .now + Backoff(first: .seconds(1), last: .seconds(60)).delay(failures: score.offences)
     scores[id] = score
   }
 

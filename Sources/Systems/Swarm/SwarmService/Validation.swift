@@ -1,3 +1,4 @@
+import Async
 import Gateway
 import Governance
 import HTTP
@@ -85,15 +86,11 @@ extension LocalSwarm {
         \(initiative.proposal.fields.text())
         End with one line that begins with APPROVE or REJECT and goes on with your reason.
         """
-      return try await withThrowingTaskGroup(of: JSON.self) { group in
-        group.addTask { try await self.call(.post, "/v1/agents/\(segment)/prompts", ["prompt": .string(prompt)]) }
-        group.addTask {
-          try await Task.sleep(for: Self.answerTime)
-          throw APIError(.requestTimeout, "agent \(name) has not answered")
-        }
-        defer { group.cancelAll() }
-        return Self.verdict(in: try await group.next()?["answer"])
+      let reply = try await atMost(Self.answerTime) {
+        try await self.call(.post, "/v1/agents/\(segment)/prompts", ["prompt": .string(prompt)])
       }
+      guard let reply else { throw APIError(.requestTimeout, "agent \(name) has not answered") }
+      return Self.verdict(in: reply["answer"])
     case .automaton:
       let path = "/v1/automata/\(segment)"
       let declared = try await call(.get, path + "/state")["inputs"]

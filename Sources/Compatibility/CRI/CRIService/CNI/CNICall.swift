@@ -47,9 +47,7 @@ struct CNICall: Sendable {
         + "K8S_POD_INFRA_CONTAINER_ID=\(sandbox.id);K8S_POD_UID=\(pod.uid)",
       "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
     ]
-    let (exit, output, errors) = try await Thread.run(name: "cni") {
-      Result { try execute(program, environment, input: request.bytes()) }
-    }.get()
+    let (exit, output, errors) = try await Thread.attempt(name: "cni") { try execute(program, environment, input: request.bytes()) }
     if exit == .code(0) { return output }
     let answer = try? JSON.parse(output)
     let reason = [answer?["msg"]?.stringValue, answer?["details"]?.stringValue].compactMap { $0 }

@@ -1,3 +1,4 @@
+import Async
 import Bytes
 import HTTPServer
 import JSON
@@ -62,18 +63,7 @@ extension API {
         progress.set(String(decoding: last, as: UTF8.self))
       }
     }
-    let isInTime = try await withThrowingTaskGroup { group in
-      group.addTask {
-        try await response.read(take)
-        return true
-      }
-      group.addTask {
-        try await Task.sleep(for: timeout)
-        return false
-      }
-      defer { group.cancelAll() }
-      return try await group.next() == true
-    }
+    let isInTime = try await atMost(timeout) { try await response.read(take) } != nil
     try Task.checkCancellation()
     var outcome = collected.withLock { $0 }
     if !isInTime { outcome.exit = .none }

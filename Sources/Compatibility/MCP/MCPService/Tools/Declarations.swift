@@ -1,3 +1,4 @@
+import Async
 import HTTPServer
 import JSON
 import Model
@@ -42,12 +43,13 @@ extension API {
   func remove(_ target: Target) async throws -> Bool {
     let uid = try await call(.delete, target.resource)["metadata"]?["uid"]
     progress.set("deleting \(target)")
-    var (pause, deadline) = (Duration.milliseconds(10), ContinuousClock.now + API.removalTime)
+    var backoff = Backoff(first: .milliseconds(10), last: .seconds(1))
+    let deadline = ContinuousClock.now + API.removalTime
     while .now < deadline {
       do {
         if try await call(.get, target.resource)["metadata"]?["uid"] != uid { return true }
       } catch let error as APIError { return error.code == .notFound }
-      try await Task.sleep(for: exchange(&pause, with: min(pause * 2, .seconds(1))))
+      try await Task.sleep(for: backoff.next())
     }
     return false
   }

@@ -3,6 +3,7 @@ import HTTP
 import HTTPServer
 import JSON
 import Model
+import System
 
 /// Lists, descriptions, metrics and logs of sandboxes. None of them resumes one.
 extension E2BAPI {
@@ -143,7 +144,7 @@ extension E2BAPI {
     let least = try request.queryChoice("level", Level.self) ?? .debug
     let (levels, search) = (Level.allCases.drop { $0 != least }.map(\.rawValue), request.query("search").first ?? "")
     let journal = try await find(context, for: .logs).agent.journal
-    let text = try await blocking {
+    let text = try await Thread.attempt(name: "agent") {
       journal.read(tail: Self.logLinesMax) { stored in
         let all = stored.filter { entry in
           let time = entry["seq"].whole / 1000

@@ -1,3 +1,4 @@
+import Async
 import Images
 import JSON
 import Model

@@ -1,3 +1,4 @@
+import Async
 import Gateway
 import Images
 import JSON

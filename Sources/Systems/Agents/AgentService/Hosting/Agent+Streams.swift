@@ -1,3 +1,4 @@
+import Async
 import Model
 import Net
 import Synchronization
@@ -52,7 +53,7 @@ final class Lease: Sendable {
 
   /// A machine that is gone closes no connection, so work on one is cancelled.
   func run<Value: Sendable>(_ work: @escaping @Sendable () async throws -> Value) async throws -> Value {
-    try await race(work) { APIError.unavailable(try await self.untilEnded().reason) }
+    try await race(work) { throw APIError.unavailable(try await self.untilEnded().reason) }
   }
 }
 

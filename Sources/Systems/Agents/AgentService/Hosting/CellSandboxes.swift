@@ -169,7 +169,7 @@ struct CellSandboxes: SandboxHost {
   /// Coreutils cope with whatever names and attributes an agent leaves. They die with the daemon, whose successor thaws the cell.
   @discardableResult
   private func run(_ words: String...) async throws -> String {
-    try await blocking {
+    try await Thread.attempt(name: "agent") {
       let input = try FileDescriptor.open("/dev/null")
       let arguments = (["setpriv", "--pdeathsig", "KILL"] + words).map { (word: String) in strdup(word) } + [nil]
       defer { for word in arguments { free(word) } }

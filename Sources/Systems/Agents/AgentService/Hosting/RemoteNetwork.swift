@@ -1,3 +1,4 @@
+import Async
 import Bridge
 import Egress
 import Glibc
@@ -15,19 +16,19 @@ final class RemoteNetwork: Sendable {
   private static let patience = Duration.seconds(30)
 
   /// `nil` while the other end is not known to run.
-  private let bridge = Mutex<Bridge?>(nil)
+  private let bridge = Monitor<Bridge?>(nil)
   private let failure = Mutex("it has not answered")
 
-  var isConnected: Bool { bridge.withLock { $0 != nil } }
+  var isConnected: Bool { bridge.value != nil }
 
   /// Until it is cancelled.
   func serve(_ sandbox: String, on host: any SandboxRunner, proxy: EgressProxy, loop: EventLoop) async {
-    var pause = Duration.zero
+    var backoff = Backoff(first: .milliseconds(100), last: .seconds(5))
     repeat {
       let start = ContinuousClock.now
       do { try await carry(sandbox, host, proxy, loop) } catch { failure.withLock { $0 = error.reason } }
-      pause = .now - start > Self.patience ? .zero : min(pause * 2 + .milliseconds(100), .seconds(5))
-    } while (try? await Task.sleep(for: pause)) != nil
+      if .now - start > Self.patience { backoff.reset() }
+    } while (try? await Task.sleep(for: backoff.next())) != nil
     proxy.replace([], authority: nil)
   }
 
@@ -38,7 +39,7 @@ final class RemoteNetwork: Sendable {
     let (near, far) = try Bridge.socketPair()
     let running = Task {
       defer { close(far) }
-      try await blocking {
+      try await Thread.attempt(name: "agent") {
         try new.run(input: far, output: far, acceptedMax: Self.egressConnectionsMax) { _ in
           guard let (ours, theirs) = try? Bridge.socketPair() else { return nil }
           proxy.take(theirs)
@@ -57,7 +58,7 @@ final class RemoteNetwork: Sendable {
           switch output {
           case .errors(let bytes): failure.withLock { $0 = String(decoding: bytes, as: UTF8.self).printable(300) }
           case .output(let bytes):
-            bridge.withLock { $0 = new }
+            bridge.update { $0 = new }
             try await stream.write(bytes)
           }
         }
@@ -65,23 +66,21 @@ final class RemoteNetwork: Sendable {
       _ = await group.nextResult()
       group.cancelAll()
     }
-    bridge.withLock { $0 = nil }
+    bridge.update { $0 = nil }
     stream.abort()
     try await running.value
   }
 
   /// Waits for the bridge.
   func requireConnection() async throws {
-    let deadline = ContinuousClock.now + Self.patience
-    while !isConnected {
-      guard .now < deadline else { throw APIError(.unavailable, "cannot reach its pod: " + failure.withLock { $0 }) }
-      try await Task.sleep(for: .milliseconds(20))
-    }
+    if await bridge.wait(atMost: Self.patience, until: { $0 != nil }) { return }
+    try Task.checkCancellation()
+    throw APIError(.unavailable, "cannot reach its pod: " + failure.withLock { $0 })
   }
 
   /// A socket that is connected to a port on the sandbox's loopback interface.
   func openSocket(port: UInt16) async throws(NetError) -> Int32 {
-    guard (try? await requireConnection()) != nil, let bridge = bridge.withLock({ $0 }),
+    guard (try? await requireConnection()) != nil, let bridge = bridge.value,
       let (ours, theirs) = try? Bridge.socketPair()
     else { throw .system(call: "connect", errno: ENETDOWN) }
     if await withCheckedContinuation({ done in bridge.open(theirs, to: port) { done.resume(returning: $0) } }) {

@@ -1,3 +1,4 @@
+import Async
 import HTTP
 import HTTPServer
 import JSON

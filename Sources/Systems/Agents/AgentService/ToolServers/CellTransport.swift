@@ -1,3 +1,4 @@
+import Async
 import Crypto
 import Dialer
 import Egress

@@ -1,3 +1,4 @@
+import Async
 import Egress
 import HTTP
 import JSON

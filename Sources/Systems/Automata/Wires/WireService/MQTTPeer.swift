@@ -1,3 +1,4 @@
+import Async
 import Control
 @preconcurrency import Dispatch
 import JSON

@@ -1,3 +1,4 @@
+import Async
 import Control
 import JSON
 import Logging

@@ -1,3 +1,4 @@
+import Async
 import ClusterAPI
 import Control
 import Gateway

@@ -1,3 +1,4 @@
+import Async
 import JSON
 import Model
 import Net
@@ -22,7 +23,7 @@ final class HeldStream: Tunnel {
         try await links.open(purpose, request, to: peer) { stream in
           opening.yield(stream)
           try await send(stream)
-          while true { try await Task.sleep(for: .seconds(86_400)) }
+          try await untilCancelled()
         }
       } catch { opening.finish(throwing: error) }
     }
@@ -93,20 +94,5 @@ extension ByteStream {
       }
       close()
     }
-  }
-}
-
-/// - Returns: `nil` if it takes longer; `work` is cancelled then.
-func atMost<Value: Sendable>(_ time: Duration, _ work: @escaping @Sendable () async throws -> Value) async throws
-  -> Value?
-{
-  try await withThrowingTaskGroup(of: Value?.self) { group in
-    group.addTask { try await work() }
-    group.addTask {
-      try await Task.sleep(for: time)
-      return nil
-    }
-    defer { group.cancelAll() }
-    return try await group.next() ?? nil
   }
 }

@@ -1,3 +1,4 @@
+import Async
 import Bytes
 import ClusterAPI
 import Crypto

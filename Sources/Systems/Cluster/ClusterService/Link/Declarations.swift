@@ -1,3 +1,4 @@
+import Async
 import Gateway
 import JSON
 import Model
@@ -52,7 +53,7 @@ struct Declarations: Sendable {
         event: resource.isDeleting || outcome.action == .removed ? "deleted" : outcome.action.rawValue,
         detail: "by node \(node)"))
     guard outcome.action == .created else { return }
-    try await wait(atMost: Self.placementWait) {
+    try await atMost(Self.placementWait) {
       try await gateway.store.wait(for: resource) { $0.metadata.node != nil }
     }
   }

@@ -1,3 +1,4 @@
+import Async
 import Model
 import Synchronization
 
@@ -25,7 +26,7 @@ final class Heartbeats: Sendable {
     while true {
       beat()
       let timeout = timeout.value
-      try await wait(atMost: timeout / Self.beatsPerTimeout) { try await self.timeout.wait { $0 != timeout } }
+      try await atMost(timeout / Self.beatsPerTimeout) { try await self.timeout.wait { $0 != timeout } }
       let missed = state.withLock { state in
         if state.isListening { state.missed += 1 }
         return state.missed

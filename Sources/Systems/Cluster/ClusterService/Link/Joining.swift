@@ -1,3 +1,4 @@
+import Async
 import Crypto
 import GRPC
 import Gateway
@@ -50,18 +51,19 @@ final class Joining: Sendable {
     self.group.update { $0 = group }
     guard node == nil, let file = settings.join else { return {} }
     let task = Task {
-      var (said, pause) = ("", Duration.milliseconds(200))
+      var said = ""
+      var backoff = Backoff(first: .milliseconds(400), last: .seconds(10))
       while true {
         do {
-          let token = try JoinToken(parsing: try await onThread { try Files.text(file) })
+          let token = try JoinToken(parsing: try await Thread.attempt(name: "cluster") { try Files.text(file) })
           _ = try await join(Wish(token: token, name: settings.name, listen: settings.listen), gateway)
           return noteAnswered()
         } catch {
           let problem = (error as? APIError)?.message ?? "\(error)"
           if problem != said { Logger("cluster").error("cannot join; trying again", ["error": .string(problem)]) }
-          (said, pause) = (problem, min(pause * 2, .seconds(10)))
+          said = problem
         }
-        try await Task.sleep(for: pause * Double.random(in: 0.5...1))
+        try await Task.sleep(for: backoff.next() * Double.random(in: 0.5...1))
       }
     }
     return { task.cancel() }
@@ -86,7 +88,7 @@ final class Joining: Sendable {
 
   private func restartSoon(_ why: String) {
     Task { [isAnswered] in
-      try await wait(atMost: Self.answerTimeMax) { try await isAnswered.wait { $0 } }
+      try await atMost(Self.answerTimeMax) { try await isAnswered.wait { $0 } }
       try await Task.sleep(for: .milliseconds(100))
       context.restart(why)
     }
@@ -188,7 +190,7 @@ final class Joining: Sendable {
     guard let (host, port) = NodeNames.hostAndPort(address) else { throw APIError.invalid(address, "is no address") }
     let served: [Certificate]
     do {
-      served = try await onThread { try ServedCertificates.read(host: host, port: port, timeout: .seconds(5)) }
+      served = try await Thread.attempt(name: "cluster") { try ServedCertificates.read(host: host, port: port, timeout: .seconds(5)) }
     } catch {
       throw APIError(.unavailable, "\(error)")
     }
@@ -220,7 +222,7 @@ final class Joining: Sendable {
     }
     guard let key = reply.files[Self.clusterKey] else { throw APIError(.internal, "the leader has no cluster key") }
     let path = Self.clusterKeyFile(gateway, context)
-    try await onThread { try ProtectedFile.write(key, to: path, mode: 0o600) }
+    try await Thread.attempt(name: "cluster") { try ProtectedFile.write(key, to: path, mode: 0o600) }
     let section = JSON.object([:]).with(["listen": wish.listen.map(JSON.string), "labels": JSON(labels: wish.labels)])
     saved.configuration = saved.configuration.with(["cluster": section])
   }

@@ -1,3 +1,4 @@
+import Async
 import GRPC
 import Model
 import Net
@@ -72,7 +73,7 @@ final class LeaderSession: StreamOpener {
     guard let open = dial.open, let (id, stream) = try? accepted.add(dial.id) else { return }
     Task {
       defer { accepted.close(id) }
-      try await race([
+      try await race(on: globalConcurrentExecutor, [
         { await self.carry(stream, first: .answer(id)) }, { try await links.serve(stream, open, of: .leader) },
       ])
     }

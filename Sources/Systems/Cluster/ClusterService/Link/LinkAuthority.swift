@@ -5,6 +5,7 @@ import Identity
 import Model
 import Net
 import Synchronization
+import System
 
 /// Issues the certificates of the Node API. It is not the authority of users and workloads, so neither kind of
 /// certificate opens the other's doors.
@@ -19,7 +20,7 @@ struct LinkAuthority: Sendable {
   private let authority: CertificateAuthority
 
   init(in state: String) async throws {
-    authority = try await onThread {
+    authority = try await Thread.attempt(name: "cluster") {
       try ProtectedFile.makeDirectory(SavedNode.folder(in: state), mode: 0o700)
       // Valid since 1970, for machines that start without knowing the date.
       let lifetimes = CertificateAuthority.Lifetimes(

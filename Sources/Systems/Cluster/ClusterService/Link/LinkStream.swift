@@ -1,3 +1,4 @@
+import Async
 import JSON
 import Model
 import NodeProtocol
@@ -60,7 +61,7 @@ final class LinkStream: Tunnel {
 
   /// Returns when the side that opened the stream has closed it: what the handler wrote has arrived by then.
   func serve(_ handler: @escaping @Sendable (any Tunnel) async throws -> Void) async throws {
-    try await race([
+    try await race(on: globalConcurrentExecutor, [
       untilEnded,
       { [self] in
         var failure: [UInt8] = []
@@ -85,7 +86,7 @@ final class LinkStream: Tunnel {
     }
     guard isFirst else { return }
     // However it fails, the users of the stream learn that it is lost.
-    try? await race([
+    try? await race(on: globalConcurrentExecutor, [
       untilEnded,
       { [self] in while let frame = try await outbox.receive() { try await send(frame) } },
       { [self] in
@@ -104,7 +105,7 @@ final class LinkStream: Tunnel {
   }
 
   func requireAttached(within time: Duration) async throws {
-    try await wait(atMost: time) { [state] in try await state.wait { $0.isAttached || $0.outcome != nil } }
+    try await atMost(time) { [state] in try await state.wait { $0.isAttached || $0.outcome != nil } }
     guard state.value.isAttached else { throw lost }
   }
 

@@ -1,3 +1,4 @@
+import Async
 import JSON
 import Logging
 import Model

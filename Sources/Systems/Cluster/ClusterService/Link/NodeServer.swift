@@ -1,3 +1,4 @@
+import Async
 import ClusterAPI
 import Crypto
 import GRPC
@@ -94,7 +95,7 @@ struct NodeServer: Link.ClusterService {
         return message
       }
       do {
-        try await race([
+        try await race(on: globalConcurrentExecutor, [
           { while let message = try await outbox.receive() { try await responses.send(message) } },
           {
             try await heartbeats.run { if outbox.isEmpty { outbox.post(Link.Down(body: .heartbeat(Link.Nothing()))) } }
@@ -156,7 +157,7 @@ struct NodeServer: Link.ClusterService {
     let renew: Job = {
       var told = first
       while true {
-        try await wait(atMost: min(settings.certificateLifetime / 3, .seconds(86_400))) { [told] in
+        try await atMost(min(settings.certificateLifetime / 3, .seconds(86_400))) { [told] in
           try await roster.addresses.wait { $0 != told }
         }
         told = try await greet()
@@ -182,7 +183,7 @@ struct NodeServer: Link.ClusterService {
         throw peer.notConnected
       }
       let first = Monitor<Link.Frame?>(nil)
-      try await wait(atMost: settings.timeout) {
+      try await atMost(settings.timeout) {
         let frame = try await requests.next()
         first.update { $0 = frame }
       }
@@ -194,7 +195,7 @@ struct NodeServer: Link.ClusterService {
       case .open(let open):
         let (id, stream) = try session.accepted.add()
         defer { session.accepted.close(id) }
-        try await race([{ await carry(stream) }, { try await links.serve(stream, open, of: peer) }])
+        try await race(on: globalConcurrentExecutor, [{ await carry(stream) }, { try await links.serve(stream, open, of: peer) }])
       default: throw APIError.invalid("the first frame", "is neither open nor answer")
       }
     }
@@ -204,7 +205,7 @@ struct NodeServer: Link.ClusterService {
     try await leading {
       let (peer, node, _) = try await caller(call)
       // The node has ended its own session before. One that goes on belongs to the machine of which this is a copy.
-      try await wait(atMost: settings.timeout * 2) { try await roster.untilAbsent(node.metadata.name) }
+      try await atMost(settings.timeout * 2) { try await roster.untilAbsent(node.metadata.name) }
       guard peer == .worker(node.metadata.name), roster[node.metadata.name] == nil else {
         throw APIError(.alreadyExists, "another machine is connected as node \(node.metadata.name)")
       }

@@ -1,3 +1,4 @@
+import Async
 import Crypto
 import Gateway
 import JSON
@@ -50,7 +51,7 @@ final class NodeSession: StreamOpener {
         do { try await job() } catch { end(Task.isCancelled ? peer.notConnected : APIError(link: error)) }
       }
     }
-    try await race(guarded + [{ [hasEnded] in try await hasEnded.wait { $0 } }])
+    try await race(on: globalConcurrentExecutor, guarded + [{ [hasEnded] in try await hasEnded.wait { $0 } }])
     if let reason = outbox.failure { throw reason }
   }
 

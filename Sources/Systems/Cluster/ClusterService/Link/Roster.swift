@@ -1,3 +1,4 @@
+import Async
 import ClusterAPI
 import JSON
 import Logging
@@ -41,7 +42,7 @@ final class Roster: Sendable {
     if let earlier = self[name], earlier.hello.instance == session.hello.instance {
       earlier.end(APIError(.unavailable, "the node has dialled again"))
     }
-    try await wait(atMost: timeout * 2) { try await self.untilAbsent(name) }
+    try await atMost(timeout * 2) { try await self.untilAbsent(name) }
     try state.update { state in
       guard name != self.name, state.sessions[name] == nil else {
         throw APIError(
@@ -70,13 +71,13 @@ final class Roster: Sendable {
   func run(own: JSONObject) async {
     while !Task.isCancelled {
       do {
-        try await race([
+        try await race(on: globalConcurrentExecutor, [
           followNodes, followDisk,
           { [self] in
             while true {
               state.update { $0.isStale = false }
               try await reconcile(own)
-              try await wait(atMost: timeout) { [state] in try await state.wait(until: \.isStale) }
+              try await atMost(timeout) { [state] in try await state.wait(until: \.isStale) }
             }
           },
         ])

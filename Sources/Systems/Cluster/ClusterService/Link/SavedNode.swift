@@ -58,14 +58,14 @@ struct SavedNode: Sendable, Equatable {
       ]
     }
     let bytes = JSON.object(json).bytes()
-    try await onThread {
+    try await Thread.attempt(name: "cluster") {
       try ProtectedFile.makeDirectory(Self.folder(in: state), mode: 0o700)
       try ProtectedFile.write(bytes, to: Self.path(state), mode: 0o600)
     }
   }
 
   static func remove(in state: String) async throws {
-    try await onThread {
+    try await Thread.attempt(name: "cluster") {
       for path in [path(state), keyPath(state)] where Files.exists(path) { try Files.removeTree(path) }
       try Files.sync(directory: folder(in: state))
     }
@@ -75,7 +75,7 @@ struct SavedNode: Sendable, Equatable {
 
   /// Made when it is first needed, and kept: a join whose answer was lost can be repeated.
   static func key(in state: String) async throws -> PrivateKey {
-    try await onThread {
+    try await Thread.attempt(name: "cluster") {
       if let key = try PrivateKey.load(keyPath(state)) { return key }
       let key = try PrivateKey.generate(.p256)
       try ProtectedFile.makeDirectory(folder(in: state), mode: 0o700)

@@ -1,3 +1,4 @@
+import Async
 import ClusterAPI
 import Crypto
 import GRPC
@@ -66,7 +67,7 @@ final class Uplink: Sendable {
   @Sendable func declare(_ writes: [Write]) async throws(StoreError) -> [WriteOutcome] {
     do {
       // A daemon that has just started gets the time to dial.
-      try await wait(atMost: settings.timeout) { [state] in
+      try await atMost(settings.timeout) { [state] in
         try await state.wait { $0.session != nil || $0.problem != nil }
       }
       guard let session = state.value.session else {
@@ -92,7 +93,7 @@ final class Uplink: Sendable {
       for address in known.filter({ $0 != lastUsed }) + known.filter({ $0 == lastUsed }) {
         let (session, start) = (LeaderSession(Dialler(address: address, group: group), tls: tls), ContinuousClock.now)
         var failure = APIError(.unavailable, "the session has ended")
-        do { try await race([redialled, { try await self.hold(session, at: address, hello, kinds, group) }]) } catch {
+        do { try await race(on: globalConcurrentExecutor, [redialled, { try await self.hold(session, at: address, hello, kinds, group) }]) } catch {
           failure = APIError(link: error)
         }
         let wasConnected = state.update { $0.session.take() } != nil
@@ -108,9 +109,9 @@ final class Uplink: Sendable {
       note(
         refusal?.message ?? (problems.isEmpty ? "no other control plane is known" : problems.joined(separator: "; ")))
       if refusal?.code == .notFound, authority == nil { await endRemovedWork(kinds) }
-      let pause = min(Duration.milliseconds(100) * (1 << min(failures, 10)), .seconds(refusal == nil ? 2 : 10))
       failures += 1
-      try await wait(atMost: pause * Double.random(in: 0.5...1), for: redialled)
+      let pause = Backoff(first: .milliseconds(100), last: .seconds(refusal == nil ? 2 : 10)).delay(failures: failures)
+      try await atMost(pause * Double.random(in: 0.5...1), redialled)
     }
   }
 
@@ -167,7 +168,7 @@ final class Uplink: Sendable {
         },
       ]
       if let mirror { jobs += [mirror.follow, mirror.untilIncomplete, { try await mirror.report(to: outbox) }] }
-      try await race(jobs)
+      try await race(on: globalConcurrentExecutor, jobs)
     }
   }
 

@@ -33,7 +33,7 @@ public struct KubernetesClient: Sendable {
     _ configuration: ClusterConfiguration, loops: EventLoopGroup, writesPerSecond: Int = 50, burst: Int = 100
   ) throws(KubernetesError) {
     namespace = configuration.namespace
-    transport = try Transport(configuration, loops: loops, TokenBucket(perSecond: writesPerSecond, burst: burst))
+    transport = try Transport(configuration, loops: loops, writesPerSecond: writesPerSecond, burst: burst)
   }
 
   /// Ends all requests and watches, also those of copies.

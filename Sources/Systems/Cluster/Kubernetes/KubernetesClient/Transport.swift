@@ -1,3 +1,4 @@
+import Async
 import HTTP
 import HTTPClient
 import JSON
@@ -11,8 +12,14 @@ import WebSocket
 /// would go into the same dead connection.
 struct Transport: Sendable {
   private final class Allowance: Sendable {
-    let bucket: Mutex<TokenBucket>
-    init(_ bucket: TokenBucket) { self.bucket = Mutex(bucket) }
+    let bucket = Mutex(TokenBucket())
+    let perSecond: Double
+    let burst: Double
+
+    init(perSecond: Int, burst: Int) {
+      self.perSecond = Double(max(1, perSecond))
+      self.burst = Double(max(1, burst))
+    }
   }
 
   static let answerBytesMax = 256 << 20
@@ -28,8 +35,8 @@ struct Transport: Sendable {
   private let loops: EventLoopGroup
   private let allowance: Allowance
 
-  init(_ configuration: ClusterConfiguration, loops: EventLoopGroup, _ bucket: TokenBucket) throws(KubernetesError) {
-    (self.configuration, self.loops, allowance) = (configuration, loops, Allowance(bucket))
+  init(_ configuration: ClusterConfiguration, loops: EventLoopGroup, writesPerSecond: Int, burst: Int) throws(KubernetesError) {
+    (self.configuration, self.loops, allowance) = (configuration, loops, Allowance(perSecond: writesPerSecond, burst: burst))
     credentials = CredentialCache(configuration)
     do { http = try HTTPClient(idleConnectionsMax: 16) } catch { throw KubernetesError(error) }
   }
@@ -130,9 +137,11 @@ struct Transport: Sendable {
   }
 
   private func waitForTurn() async throws(KubernetesError) {
-    let delay = allowance.bucket.withLock { $0.take(at: .now) }
+    let delay = allowance.bucket.withLock {
+      $0.reserve(perSecond: allowance.perSecond, burst: allowance.burst, now: Int64(MonotonicInstant.now.nanoseconds))
+    }
     do { if delay > .zero { try await pause(delay) } } catch {
-      allowance.bucket.withLock { $0.giveBack() }
+      allowance.bucket.withLock { $0.tokens += 1 }
       throw error
     }
   }

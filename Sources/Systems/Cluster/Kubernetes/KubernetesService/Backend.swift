@@ -1,3 +1,4 @@
+import Async
 import ClusterAPI
 import Control
 import Gateway
@@ -28,20 +29,18 @@ final class Backend: Sendable {
   let usage = PodUsage()
   /// Differs between daemons, and is the same after a restart.
   private let identity: String
-  private let current = Mutex<Session?>(nil)
+  private let current = Monitor<Session?>(nil)
   private let logger = Logger("kubernetes")
 
   init(_ settings: KubernetesSettings, identity: String) { (self.settings, self.identity) = (settings, identity) }
 
   /// `nil` unless this daemon leads and holds the Lease.
-  var session: Session? { current.withLock { $0 } }
+  var session: Session? { current.value }
 
   /// Waits briefly, as for just after the start of the daemon.
   func held() async throws(APIError) -> Session {
-    for _ in 0..<100 {
-      if let session { return session }
-      guard (try? await Task.sleep(for: .milliseconds(100))) != nil else { break }
-    }
+    await current.wait(atMost: .seconds(10)) { $0 != nil }
+    if let session { return session }
     throw APIError(
       .unavailable, "node \(settings.node) is not connected; `aether describe node \(settings.node)` says why")
   }
@@ -115,8 +114,8 @@ final class Backend: Sendable {
       minorVersion: try await client.serverVersion().split(separator: ".").dropFirst().first.flatMap { Int($0) } ?? 0)
     let session = Session(tenancy: tenancy, client: client)
     let reconciler = Reconciler(session, gateway)
-    current.withLock { $0 = session }
-    defer { current.withLock { $0 = nil } }
+    current.update { $0 = session }
+    defer { current.update { $0 = nil } }
     logger.info("holding the namespace", ["namespace": .string(client.namespace)])
     await withTaskGroup(of: Void.self) { group in
       group.addTask { await reconciler.run() }
@@ -133,9 +132,7 @@ final class Backend: Sendable {
   /// Returns also when the node is away: the scheduler then writes the statuses of its work, and nobody else may.
   private func keepReporting(_ session: Session, _ reconciler: Reconciler, _ gateway: Gateway) async {
     var (offer, failures) = (NodeOffer(), 0)
-    for _ in 0..<1200 where reconciler.health == nil && !Task.isCancelled {
-      try? await Task.sleep(for: .milliseconds(50))
-    }
+    await reconciler.waitForHealth(atMost: .seconds(60))
     repeat {
       do {
         let node = try await gateway.store.find(NodeRecord.key(settings.node))

@@ -1,3 +1,4 @@
+import Async
 import Control
 import Gateway
 import JSON
@@ -29,7 +30,7 @@ final class Reconciler: Sendable {
   private let secrets: (any SecretSource)?
   private let inbox = Mutex(Inbox())
   private let signals = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
-  private let watches = Mutex<[ObjectKind: Result<Void, KubernetesError>]>([:])
+  private let watches = Monitor<[ObjectKind: Result<Void, KubernetesError>]>([:])
   private let places = Mutex<[ResourceKey: JSON]>([:])
   private let logger = Logger("kubernetes")
 
@@ -41,11 +42,13 @@ final class Reconciler: Sendable {
   private var node: String { session.tenancy.settings.node }
 
   /// Whether the API server lets it watch all that it needs; `nil` until that is known.
-  var health: Result<Void, KubernetesError>? {
-    watches.withLock { watches in
-      for kind in ObjectKind.allCases { guard case .success = watches[kind] else { return watches[kind] } }
-      return .success(())
-    }
+  var health: Result<Void, KubernetesError>? { Self.health(of: watches.value) }
+
+  func waitForHealth(atMost time: Duration) async { await watches.wait(atMost: time) { Self.health(of: $0) != nil } }
+
+  private static func health(of watches: [ObjectKind: Result<Void, KubernetesError>]) -> Result<Void, KubernetesError>? {
+    for kind in ObjectKind.allCases { guard case .success = watches[kind] else { return watches[kind] } }
+    return .success(())
   }
 
   /// The pod and container of each resource that has one.
@@ -221,11 +224,11 @@ final class Reconciler: Sendable {
       case .changed(let object): post { $0.objects[ObjectKey(kind, object.objectName)] = .some(object) }
       case .deleted(let object): post { $0.objects[ObjectKey(kind, object.objectName)] = .some(nil) }
       case .synced, .resumed:
-        watches.withLock { $0[kind] = .success(()) }
+        watches.update { $0[kind] = .success(()) }
         post { $0.synced.insert(kind) }
       case .failed(let error):
         logger.warning("watching failed", ["kind": .string(kind.type.kind), "error": .init(error)])
-        if !error.isTransient { watches.withLock { $0[kind] = .failure(error) } }
+        if !error.isTransient { watches.update { $0[kind] = .failure(error) } }
       }
     }
   }

@@ -1,7 +1,8 @@
-import NodeAPI
+import Async
 import Control
 import JSON
 import Model
+import NodeAPI
 
 /// Decides the next step for one cell.
 ///

@@ -1,3 +1,4 @@
+import Async
 import GRPC
 import Glibc
 import Net
@@ -23,28 +24,25 @@ public struct HealthCheck: Sendable {
 
   /// - Returns: why the check failed; `nil`: it passed.
   public func problem() async -> String? {
-    await withTaskGroup(of: String?.self) { group in
-      group.addTask {
-        do {
-          switch probe.method {
-          case .tcp(let port): return try await connect(port, request: nil)
-          case .http(let port, let path):
-            return try await connect(
-              port,
-              request:
-                "GET \(path) HTTP/1.1\r\nHost: localhost:\(port)\r\nUser-Agent: aether-check\r\nAccept: */*\r\n"
-                + "Connection: close\r\n\r\n")
-          case .grpc(let port, let name): return try await call(port, name)
-          case .exec(let command): return try await run(command)
-          }
-        } catch { return String("\(error)".prefix(HealthCheck.outputBytesMax)) }
-      }
-      group.addTask {
-        try? await Task.sleep(for: probe.timeout)
-        return "no answer within \(probe.timeout)"
-      }
-      defer { group.cancelAll() }
-      return await group.next() ?? nil
+    do {
+      guard let problem = try await atMost(probe.timeout, check) else { return "no answer within \(probe.timeout)" }
+      return problem
+    } catch {
+      return String("\(error)".prefix(HealthCheck.outputBytesMax))
+    }
+  }
+
+  @Sendable private func check() async throws -> String? {
+    switch probe.method {
+    case .tcp(let port): return try await connect(port, request: nil)
+    case .http(let port, let path):
+      return try await connect(
+        port,
+        request:
+          "GET \(path) HTTP/1.1\r\nHost: localhost:\(port)\r\nUser-Agent: aether-check\r\nAccept: */*\r\n"
+          + "Connection: close\r\n\r\n")
+    case .grpc(let port, let name): return try await call(port, name)
+    case .exec(let command): return try await run(command)
     }
   }
 

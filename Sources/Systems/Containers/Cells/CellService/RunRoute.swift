@@ -1,4 +1,4 @@
-import NodeAPI
+import Async
 import ClusterAPI
 import Control
 import Gateway
@@ -6,6 +6,7 @@ import HTTPServer
 import JSON
 import Model
 import Node
+import NodeAPI
 import Store
 import WebSocket
 
@@ -108,19 +109,19 @@ extension CellRoutes {
   private func untilCreated(_ cell: Resource, _ socket: WebSocket) async throws {
     let uid = cell.metadata.uid
     let events = node.events()
-    try await withThrowingTaskGroup(of: Void.self) { group in
+    try await race([
       // The node knows it before the status is on the disk.
-      group.addTask { for await event in events where event == .cellCreated(uid) { return } }
-      group.addTask { [self] in
+      { for await event in events where event == .cellCreated(uid) { return } },
+      { [self] in
         let now = try await gateway.store.wait(for: cell) { $0.isDecided && $0.phase != "Creating" }
         if now?.phase == "Running" || now?.phase == "Degraded" { return }
         throw APIError(.failedPrecondition, now?.status["message"]?.stringValue ?? "the cell was deleted")
-      }
-      group.addTask {
+      },
+      {
         _ = try await socket.receive()
         throw CancellationError()
-      }
-      group.addTask { [self] in
+      },
+      { [self] in
         var last = ""
         while true {
           try await Task.sleep(for: .seconds(1))
@@ -128,10 +129,8 @@ extension CellRoutes {
           try await socket.send([ExecChannel.stderr.rawValue] + "aether: \(text)\n".utf8)
           last = text
         }
-      }
-      defer { group.cancelAll() }
-      try await group.next()
-    }
+      },
+    ])
   }
 
   /// Deletes the cell of a run, or keeps its files and gives up its ports.

@@ -1,3 +1,4 @@
+import Async
 import Calendar
 import Control
 import JSON

@@ -32,9 +32,9 @@ extension VolumeService: DataKeeper {
     guard parts.count == 1, let kind = Part(rawValue: part.name) else { throw part.unknown }
     let size = try VolumeSpec(resource.spec).sizeBytes
     let storage = VolumeFolder(path: folder).live
-    try await blocking { try storage.create(sizeBytes: size) }
+    try await Thread.attempt(name: "aether-volumes") { try storage.create(sizeBytes: size) }
     try await part.unpack(into: storage.data, as: .exact)
-    try await blocking {
+    try await Thread.attempt(name: "aether-volumes") {
       if kind == .filled { try storage.markFilled() }
       // Unmounting writes everything to the image.
       try storage.sized.unmount()
@@ -50,7 +50,4 @@ extension VolumeService: DataKeeper {
     try Storage.remove(folder)
   }
 
-  private func blocking(_ work: @escaping @Sendable () throws -> Void) async throws {
-    try await Thread.run(name: "aether-volumes") { Result(catching: work) }.get()
-  }
 }

@@ -1,6 +1,6 @@
+import Async
 import Control
 import JSON
-import Synchronization
 import System
 
 /// How full volumes are. Those without a size have to be measured, which happens on request and one at a time.
@@ -11,13 +11,13 @@ actor VolumeUsage {
     var validUntil: ContinuousClock.Instant?
   }
 
-  private nonisolated let measures = Mutex<[WorkloadID: Measure]>([:])
+  private nonisolated let measures = Monitor<[WorkloadID: Measure]>([:])
   private nonisolated let executor = QueueExecutor("aether.volume-usage")
   nonisolated var unownedExecutor: UnownedSerialExecutor { executor.asUnownedSerialExecutor() }
 
   /// Waits a quarter of a second for new figures, then gives the last ones.
   nonisolated func statuses(of volumes: [Volume]) async -> [WorkloadID: JSONObject] {
-    let stale = measures.withLock { measures in
+    let stale = measures.update { measures in
       let stale = volumes.filter { volume in
         volume.state.sizeBytes == nil && (measures[volume.id].map { $0.validUntil.map { $0 < .now } ?? false } ?? true)
       }
@@ -26,15 +26,13 @@ actor VolumeUsage {
     }
     if let last = stale.last {
       Task { for volume in stale { await measure(volume) } }
-      for _ in 0..<50 where measures.withLock({ $0[last.id]?.validUntil == nil }) {
-        try? await Task.sleep(for: .milliseconds(5))
-      }
+      await measures.wait(atMost: .milliseconds(250)) { $0[last.id]?.validUntil != nil }
     }
     var statuses: [WorkloadID: JSONObject] = [:]
     for volume in volumes {
       if volume.state.sizeBytes != nil, let usage = volume.folder.live.sized.usage {
         statuses[volume.id] = ["used": .integer(usage.usedBytes), "free": .integer(usage.freeBytes)]
-      } else if let bytes = measures.withLock({ $0[volume.id]?.bytes }) {
+      } else if let bytes = measures.value[volume.id]?.bytes {
         statuses[volume.id] = ["used": .integer(bytes)]
       }
     }
@@ -47,8 +45,8 @@ actor VolumeUsage {
     let bytes = try? volume.folder.live.measure()
     // However often it is asked for, measuring takes at most a twentieth of the time.
     let validUntil = ContinuousClock.now + max(.seconds(2), (.now - start) * 20)
-    measures.withLock { if $0[volume.id] != nil { $0[volume.id] = Measure(bytes: bytes, validUntil: validUntil) } }
+    measures.update { if $0[volume.id] != nil { $0[volume.id] = Measure(bytes: bytes, validUntil: validUntil) } }
   }
 
-  nonisolated func forget(_ id: WorkloadID) { measures.withLock { $0[id] = nil } }
+  nonisolated func forget(_ id: WorkloadID) { measures.update { $0[id] = nil } }
 }

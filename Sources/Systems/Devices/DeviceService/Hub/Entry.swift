@@ -1,3 +1,4 @@
+import Async
 import Bytes
 import Control
 import DataItems
@@ -25,10 +26,10 @@ final class Entry: @unchecked Sendable {
   /// Sessions of version 2, also those that are beginning or may be resumed; oldest first.
   var sessions: [Peer] = []
   var lastSeen: Timestamp?
-  var messages = Allowance()
-  var hellos = Allowance()
-  var openings = Allowance()
-  var reports = Allowance()
+  var messages = TokenBucket()
+  var hellos = TokenBucket()
+  var openings = TokenBucket()
+  var reports = TokenBucket()
   /// The instance whose open session another one has ended.
   var displaced: UInt64?
   var isReportDue = false
@@ -105,8 +106,8 @@ final class Peer: @unchecked Sendable {
   /// In version 1: it has taken up the id that it was assigned.
   var usesItsID = false
   /// Without a key, the peer is charged, since anybody can have the name of a device.
-  var messages = Allowance()
-  var excess = Allowance()
+  var messages = TokenBucket()
+  var excess = TokenBucket()
   var inboxes: [Inbox] = []
   var lastID: UInt32 = 0
   var heardAt: UInt64
@@ -128,8 +129,8 @@ final class Line: @unchecked Sendable {
   /// The sessions of version 2 that were last heard on it.
   var connections: Set<UInt64> = []
   /// For what cannot be charged to a device.
-  var noise = Allowance()
-  var hellos = Allowance()
+  var noise = TokenBucket()
+  var hellos = TokenBucket()
   var timer: TimerToken?
 }
 

@@ -1,3 +1,4 @@
+import Async
 import DataItems
 import DeviceProtocol
 import Model
@@ -15,7 +16,7 @@ struct Upkeep {
   /// What the device has said or implied.
   var ownProfile = ""
   var settingsProblem: String?
-  var configurations = Allowance()
+  var configurations = TokenBucket()
 }
 
 /// Time, settings, keys and queued commands of devices that are online.

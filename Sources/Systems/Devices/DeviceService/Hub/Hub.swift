@@ -1,3 +1,4 @@
+import Async
 import CoAP
 import Control
 import DataItems
@@ -53,8 +54,8 @@ actor Hub: Driver {
   var sessions: [UInt64: Peer] = [:]
   var lines: [Link: Line] = [:]
   var strangers = Recent<String, Stranger>(countMax: 512)
-  var handshakes = Allowance()
-  var knocks = Allowance()
+  var handshakes = TokenBucket()
+  var knocks = TokenBucket()
   var lastAssignedID: UInt32 = 0
   var coap = CoAPListener()
   private var turns: [Turn: [Inbox]] = [:]

@@ -1,3 +1,4 @@
+import Async
 import Bytes
 import Control
 import Gateway
@@ -90,7 +91,7 @@ final class Token: @unchecked Sendable {
   /// Uses that are counted, and not stored yet.
   var beginning = 0
   var sessions: Set<UInt64> = []
-  var messages = Allowance()
+  var messages = TokenBucket()
 
   init(_ terms: TokenTerms) {
     self.terms = terms

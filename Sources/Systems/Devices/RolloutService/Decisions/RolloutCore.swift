@@ -1,3 +1,4 @@
+import Async
 import Model
 
 /// The decisions of one rollout that has started, without I/O, clock or randomness.

@@ -27,7 +27,7 @@ actor BaseFiles {
     let id = try Files.text(guest + "/id")
     for name in Folder.guestFiles {
       try await link("\(id)-\(name)", to: folder[name]) { path in
-        try await blocking { try SparseFile.copy(Files.resolved("\(guest)/\(name)"), to: path, mode: 0o444) }
+        try await Thread.attempt(name: "machine") { try SparseFile.copy(Files.resolved("\(guest)/\(name)"), to: path, mode: 0o444) }
       }
     }
   }
@@ -54,7 +54,7 @@ actor BaseFiles {
           unlink(path + ".new")
         }
         try await make(path + ".new")
-        try await blocking { try SparseFile.sync(path + ".new") }
+        try await Thread.attempt(name: "machine") { try SparseFile.sync(path + ".new") }
         if rename(path + ".new", path) != 0 { throw SystemError("rename", path, errno: errno) }
       }
     }
@@ -64,7 +64,7 @@ actor BaseFiles {
 
   /// In a cell, where the layers can be seen side by side.
   private func format(_ path: String, _ layers: [String], cell id: String) async throws {
-    let (count, bytes) = try await blocking { try Self.measure(layers) }
+    let (count, bytes) = try await Thread.attempt(name: "machine") { try Self.measure(layers) }
     try SparseFile.create(path, bytes: (bytes + bytes / 8 + (64 << 20)) & ~4095, mode: 0o444)
     var cell = CellConfiguration(id: id)
     cell.role = .machineWork

@@ -78,8 +78,3 @@ extension Hypervisor {
   /// What continues a machine, besides its disks.
   var savedFiles: [String] { stateFiles.map { "saved/" + $0 } + (features.contains(.memoryFile) ? ["memory"] : []) }
 }
-
-/// Runs work that blocks on a thread of its own.
-func blocking<Value: Sendable>(_ work: @escaping @Sendable () throws -> Value) async throws -> Value {
-  try await Thread.run(name: "machine") { Result(catching: work) }.get()
-}

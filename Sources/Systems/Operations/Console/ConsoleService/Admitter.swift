@@ -1,3 +1,4 @@
+import Async
 import Gateway
 import HTTP
 import HTTPServer
@@ -44,15 +45,13 @@ struct Admitter: Sendable {
     case .stream(nil, let produce):
       let roles = try? identify().roles
       response.body = .stream(length: nil) { writer in
-        try await withThrowingTaskGroup(of: Void.self) { group in
-          group.addTask { try await produce(writer) }
-          group.addTask {
+        try await race([
+          { try await produce(writer) },
+          {
             repeat { try await Task.sleep(for: Self.checkInterval) } while await lasts(id, with: roles)
             throw APIError(.unauthenticated, "the session has ended")
-          }
-          defer { group.cancelAll() }
-          try await group.next()
-        }
+          },
+        ])
       }
     case .upgrade(let makeHandler):
       let roles = try? identify().roles

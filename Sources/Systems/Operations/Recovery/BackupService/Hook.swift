@@ -1,3 +1,4 @@
+import Async
 import Bytes
 import ClusterAPI
 import Gateway
@@ -33,17 +34,10 @@ struct Hook: Sendable {
   func run(_ command: [String], of backup: Resource, _ gateway: Gateway, on loop: EventLoop) async throws {
     guard !command.isEmpty else { return }
     do {
-      try await withThrowingTaskGroup { group in
-        group.addTask(executorPreference: loop) {
-          try await exec(command, owner: owner ?? backup.metadata.owner, gateway, loop)
-        }
-        group.addTask {
-          try await Task.sleep(for: timeout)
-          throw APIError(.requestTimeout, "it did not end within \(timeout)")
-        }
-        defer { group.cancelAll() }
-        try await group.next()
+      let ended: Void? = try await withTaskExecutorPreference(loop) {
+        try await atMost(timeout) { try await exec(command, owner: owner ?? backup.metadata.owner, gateway, loop) }
       }
+      if ended == nil { throw APIError(.requestTimeout, "it did not end within \(timeout)") }
     } catch { throw APIError(.failedPrecondition, "hook \(command[0]) in \(target): \(error.message)") }
   }
 

@@ -1,4 +1,5 @@
 import Archive
+import Async
 import BackupFormat
 import Bytes
 import ClusterAPI
@@ -18,7 +19,7 @@ actor NodeBackups {
   private let trash: Trash?
   /// restic's name for this node.
   private let host: String
-  private var isBusy = false
+  private let isBusy = Monitor(false)
 
   init(_ context: ServiceContext) {
     layout = StateLayout(context)
@@ -44,10 +45,9 @@ actor NodeBackups {
 
   /// One at a time: they share folders, and a repository that is being pruned cannot be read.
   private func exclusively(_ tell: NodeCall.Tell, _ work: () async throws -> JSON) async throws -> JSON {
-    if isBusy { tell("waiting for another backup or restore") }
-    while isBusy { try await Task.sleep(for: .milliseconds(200)) }
-    isBusy = true
-    defer { isBusy = false }
+    if isBusy.value { tell("waiting for another backup or restore") }
+    try await isBusy.when { exchange(&$0, with: true) ? nil : true }
+    defer { isBusy.update { $0 = false } }
     return try await work()
   }
 

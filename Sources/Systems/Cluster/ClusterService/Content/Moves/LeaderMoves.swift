@@ -1,3 +1,4 @@
+import Async
 import ClusterAPI
 import Control
 import Gateway
@@ -95,13 +96,14 @@ actor LeaderMoves: Mover {
         while progress.last.withLock({ $0 }) + Self.silenceMax > .now { try await Task.sleep(for: .seconds(10)) }
         throw APIError(.unavailable, "\(source) or \(target) has stopped answering")
       }
-      try await race([watch, { try await self.relay(resources, from: source, to: target, progress) }])
+      try await race(on: globalConcurrentExecutor, [watch, { try await self.relay(resources, from: source, to: target, progress) }])
       failures[attempt] = nil
     } catch {
       // Each attempt interrupts the work, so one that keeps failing is made less and less often.
       if progress.hasHalted.load(ordering: .relaxed) {
         let count = failures[attempt]?.count ?? 0
-        failures[attempt] = (count + 1, .now + min(.seconds(5 << min(count * 2, 12)), Self.retryDelayMax), error)
+        let delay = Backoff(first: .seconds(5), last: Self.retryDelayMax).delay(failures: 2 * count + 1)
+        failures[attempt] = (count + 1, .now + delay, error)
       }
       throw error
     }

@@ -74,13 +74,13 @@ actor NodeMoves {
   }
 
   func discard(_ folder: String, of keeper: any DataKeeper) async throws {
-    if Files.exists(folder) { try await onThread { try keeper.discard(folder) } }
+    if Files.exists(folder) { try await Thread.attempt(name: "cluster") { try keeper.discard(folder) } }
   }
 
   /// Waits until all that the services have written for these kinds is on the disk.
   func sync(_ entries: [HeldResource]) async throws {
     for folder in Set(entries.compactMap { kinds.keepers[$0.key.kind]?.staging }) {
-      try await onThread { try FileTree.syncFileSystem(of: folder) }
+      try await Thread.attempt(name: "cluster") { try FileTree.syncFileSystem(of: folder) }
     }
   }
 
@@ -110,7 +110,7 @@ actor NodeMoves {
     let folders = entries.filter(\.isArriving).compactMap { entry in
       kinds.keepers[entry.key.kind].map { (keeper: $0, path: "\($0.staging)/\(entry.uid)") }
     }
-    try await onThread { for (keeper, path) in folders { try keeper.discard(path) } }
+    try await Thread.attempt(name: "cluster") { for (keeper, path) in folders { try keeper.discard(path) } }
   }
 
   private func write(_ new: [String: HeldResource]) throws {

@@ -1,3 +1,4 @@
+import Async
 import JSON
 
 /// What an informer knows, and what it does next. No I/O, clock or randomness.
@@ -16,7 +17,7 @@ struct InformerCore {
   private var silences = 0
 
   /// How long to wait before the next request.
-  var delay: Duration { failures == 0 ? .zero : min(Self.delayMin * (1 << min(failures - 1, 10)), Self.delayMax) }
+  var delay: Duration { failures == 0 ? .zero : Backoff(first: Self.delayMin, last: Self.delayMax).delay(failures: failures) }
 
   /// - Returns: the differences from what was known, deletions first.
   mutating func listed(_ items: [JSON], version: String) -> [Informer.Event] {

@@ -1,3 +1,4 @@
+import Async
 import HTTPClient
 import JSON
 
@@ -56,18 +57,10 @@ actor ContainerLog: LogSource {
 
   /// - Returns: `nil` after a long silence; a piece that is `nil` at the end.
   private static func read(_ body: HTTPClient.ResponseBody) async throws -> [UInt8]?? {
-    try await withThrowingTaskGroup(of: [UInt8]??.self) { group in
-      group.addTask {
-        // The position is kept by the response, not by its iterator.
-        var iterator = body.makeAsyncIterator()
-        return .some(try await iterator.next())
-      }
-      group.addTask {
-        try await Task.sleep(for: silenceMax)
-        return .none
-      }
-      defer { group.cancelAll() }
-      return try await group.next() ?? .none
+    try await atMost(silenceMax) { () -> [UInt8]? in
+      // The position is kept by the response, not by its iterator.
+      var iterator = body.makeAsyncIterator()
+      return try await iterator.next()
     }
   }
 

@@ -1,3 +1,4 @@
+import Async
 import ClusterAPI
 import Control
 import Gateway
@@ -19,7 +20,7 @@ final class DeploymentDriver: Driver {
 
   let store: ResourceStore
   /// Has the quotas and the policy. It exists a moment after the control loop has started.
-  let gateway = Mutex<Gateway?>(nil)
+  let gateway = Monitor<Gateway?>(nil)
 
   private let node: NodeRuntime?
   /// The cell of the last replica of each.
@@ -61,8 +62,8 @@ final class DeploymentDriver: Driver {
   }
 
   private func servingGateway() async throws(StoreError) -> Gateway {
-    for _ in 0..<500 where gateway.withLock({ $0 == nil }) { try? await Task.sleep(for: .milliseconds(10)) }
-    guard let gateway = gateway.withLock({ $0 }) else { throw .closed }
+    await gateway.wait(atMost: .seconds(5)) { $0 != nil }
+    guard let gateway = gateway.value else { throw .closed }
     return gateway
   }
 

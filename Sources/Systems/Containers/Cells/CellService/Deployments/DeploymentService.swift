@@ -41,11 +41,11 @@ public struct DeploymentService: Service {
   }
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) -> @Sendable () async -> Void {
-    replicas.gateway.withLock { $0 = gateway }
+    replicas.gateway.update { $0 = gateway }
     return {}
   }
 
-  public func stop(endsWork: Bool) { replicas.gateway.withLock { $0 = nil } }
+  public func stop(endsWork: Bool) { replicas.gateway.update { $0 = nil } }
 }
 
 extension ResourceStore {

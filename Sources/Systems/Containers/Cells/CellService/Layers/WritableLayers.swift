@@ -1,3 +1,4 @@
+import Async
 import ClusterAPI
 import Control
 import Gateway
@@ -23,7 +24,7 @@ final class WritableLayers: Sendable {
   private let logger = Logger("cells")
   /// Recorded removals of cells that still have a layer.
   private let removed = Mutex<[WorkloadID: Resource]>([:])
-  private let busy = Mutex<Set<WorkloadID>>([])
+  private let busy = Monitor<Set<WorkloadID>>([])
 
   init(_ images: ImageStore, _ node: NodeRuntime, _ context: ServiceContext) {
     self.images = images
@@ -209,8 +210,8 @@ final class WritableLayers: Sendable {
   }
 
   private func exclusively<Value>(_ id: WorkloadID, _ work: () async throws -> Value) async throws -> Value {
-    while !busy.withLock({ $0.insert(id).inserted }) { try await Task.sleep(for: .milliseconds(10)) }
-    defer { busy.withLock { _ = $0.remove(id) } }
+    try await busy.when { $0.insert(id).inserted ? true : nil }
+    defer { busy.update { _ = $0.remove(id) } }
     return try await work()
   }
 

@@ -18,7 +18,7 @@ final class Cancellation: Sendable {
   static func run<Value: Sendable>(_ work: @escaping @Sendable (Cancellation) throws -> Value) async throws -> Value {
     let cancellation = Cancellation()
     return try await withTaskCancellationHandler {
-      try await Thread.run(name: "build") { Result { try work(cancellation) } }.get()
+      try await Thread.attempt(name: "build") { try work(cancellation) }
     } onCancel: {
       cancellation.isSet.store(true, ordering: .relaxed)
     }

@@ -1,3 +1,4 @@
+import Async
 import HTTP
 import JSON
 import Model
@@ -30,7 +31,7 @@ struct ACMEFailure: Error, Equatable {
   /// Encrypt.
   func delay(afterFailures count: Int) -> Duration {
     let first = Duration.seconds(isUnreached ? 5 : type == "rateLimited" && retryAfter == nil ? 3600 : 120)
-    return max(min(first * (1 << min(max(count - 1, 0), 16)), Self.delayMax), retryAfter ?? .zero)
+    return max(Backoff(first: first, last: Self.delayMax).delay(failures: count), retryAfter ?? .zero)
   }
 
   /// - Parameter field: seconds or a date (RFC 9110 section 10.2.3).

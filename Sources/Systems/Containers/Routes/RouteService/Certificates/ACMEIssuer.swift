@@ -1,3 +1,4 @@
+import Async
 import Bytes
 import Crypto
 import Glibc
@@ -74,7 +75,8 @@ actor ACMEIssuer {
   }
 
   private func wait(for url: String, toBe wanted: String, _ session: inout ACMESession) async throws -> JSON {
-    var (waited, pause) = (Duration.zero, Duration.milliseconds(100))
+    var waited = Duration.zero
+    var backoff = Backoff(first: .milliseconds(100), last: .seconds(5))
     while true {
       let answer = try await session.post(url, nil)
       let status = answer.json["status"]?.stringValue ?? ""
@@ -83,8 +85,8 @@ actor ACMEIssuer {
         let problem = answer.json["error"] ?? answer.json["challenges"].items.lazy.compactMap { $0["error"] }.first
         throw ACMEFailure(problem: problem, otherwise: "the order is \(status)")
       }
-      let delay = max(answer.retryAfter ?? .zero, pause)
-      (waited, pause) = (waited + delay, min(pause * 2, .seconds(5)))
+      let delay = max(answer.retryAfter ?? .zero, backoff.next())
+      waited += delay
       guard waited <= Self.waitMax else {
         throw ACMEFailure(problem: nil, otherwise: "the order is still \(status)", retryAfter: answer.retryAfter)
       }

@@ -1,13 +1,9 @@
-/// A token bucket, kept as the time at which it is full again. Times are milliseconds.
-struct Allowance {
-  private var fullAt = 0.0
+import Async
 
+extension TokenBucket {
+  /// - Parameter now: milliseconds.
   mutating func take(_ amount: Int = 1, perSecond: Int, burst: Int, now: UInt64) -> Bool {
-    let cost = 1000 / Double(perSecond)
-    let then = max(fullAt, Double(now)) + Double(amount) * cost
-    guard then - Double(now) <= Double(burst) * cost + 0.001 else { return false }
-    fullAt = then
-    return true
+    take(Double(amount), perSecond: Double(perSecond), burst: Double(burst), now: Int64(now) * 1_000_000)
   }
 }
 

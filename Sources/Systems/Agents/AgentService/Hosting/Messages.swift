@@ -1,0 +1,13 @@
+import Model
+
+extension Error {
+  /// For users.
+  var reason: String { (self as? APIError)?.message ?? "\(self)" }
+}
+
+extension String {
+  /// The start of a runtime's text, without control characters.
+  func printable(_ limit: Int) -> String {
+    String(UnicodeScalarView(unicodeScalars.prefix(limit).map { $0.properties.generalCategory == .control ? " " : $0 }))
+  }
+}
