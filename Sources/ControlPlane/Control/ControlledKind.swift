@@ -1,19 +1,19 @@
 import JSON
 import Model
 
-/// A kind of resource that the control loop reconciles.
+/// A kind of resource of a system. The control loop reconciles those of drivers; a system follows its other kinds itself.
 public struct ControlledKind: Sendable {
   public var definition: KindDefinition
   /// Status fields that are counters or change continuously: they may be stored with a short delay.
   public var counters: Set<String>
   /// Its driver lists the data on the disk (``DataObservation``), so data that it does not list is missing.
   public var listsData: Bool
-  /// Creates the core that decides about one resource.
-  public var makeCore: @Sendable (Resource) -> any WorkloadCore
+  /// Creates the core that decides about one resource; `nil` for a kind that no driver handles.
+  public var makeCore: (@Sendable (Resource) -> any WorkloadCore)?
 
   public init(
     _ definition: KindDefinition, counters: Set<String> = [], listsData: Bool = false,
-    makeCore: @escaping @Sendable (Resource) -> any WorkloadCore
+    makeCore: (@Sendable (Resource) -> any WorkloadCore)? = nil
   ) {
     self.definition = definition
     self.counters = counters

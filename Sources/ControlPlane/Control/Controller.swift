@@ -149,22 +149,10 @@ public actor Controller {
   }
 
   private func follow(from start: Int64) async {
-    var position = start
-    while !Task.isCancelled {
-      do throws(StoreError) {
-        var changes = try store.changes(since: position).makeAsyncIterator()
-        while let change = try await changes.next() {
-          position = change.revision
-          take(change)
-        }
-        return
-      } catch .closed {
-        return
-      } catch {
-        logger.warning("watching failed; listing resources again", ["error": .init(error)])
-        guard (try? await Task.sleep(for: .milliseconds(200))) != nil else { return }
-        if let listed = try? await listResources() { position = listed }
-      }
+    await store.follow(listedAt: start, logger: logger) {
+      _ = try await listResources()
+    } take: { changes in
+      for change in changes { take(change) }
     }
   }
 

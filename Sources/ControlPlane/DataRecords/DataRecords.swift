@@ -52,11 +52,7 @@ public actor DataRecords {
   }
 
   /// Compares all records with the store.
-  ///
-  /// - Returns: the revision of the store that they have reached.
-  @discardableResult
-  public func review(_ store: ResourceStore) async throws -> Int64 {
-    let revision = store.revision
+  public func review(_ store: ResourceStore) async throws {
     for folder in [declared, orphaned] { try Files.makeDirectories(folder, mode: 0o700) }
     var unknown = Set(try uids(in: declared))
     for kind in kinds.keys {
@@ -66,31 +62,24 @@ public actor DataRecords {
         try take(resource, isDeleted: false)
       }
     }
-    guard !unknown.isEmpty else { return revision }
+    guard !unknown.isEmpty else { return }
     // A daemon may have been killed between a deletion and the removal of its record.
     let deleted = try await store.lastRemovals(of: unknown)
     for uid in unknown { try forget(uid, asOrphan: deleted[uid] == nil) }
-    return revision
   }
 
   /// Keeps the records up to date until the task is cancelled.
   public func follow(_ store: ResourceStore) async {
-    repeat {
-      do {
-        let revision = try await review(store)
-        for orphan in try orphans() {
-          logger.warning(
-            "the store does not know this data; it is kept, see `aetherd data list`",
-            ["resource": orphan.resource.map { .init($0.key) } ?? "unknown", "uid": .string(orphan.uid)])
-        }
-        var changes = try store.changes(since: revision).makeAsyncIterator()
-        while case let batch = try await changes.nextBatch(), !batch.isEmpty {
-          for change in batch { try take(change.resource, isDeleted: change.type == .deleted) }
-        }
-      } catch {
-        if !Task.isCancelled { logger.warning("cannot update the records of data", ["error": .init(error)]) }
+    await store.follow(logger: logger) {
+      try await review(store)
+      for orphan in try orphans() {
+        logger.warning(
+          "the store does not know this data; it is kept, see `aetherd data list`",
+          ["resource": orphan.resource.map { .init($0.key) } ?? "unknown", "uid": .string(orphan.uid)])
       }
-    } while (try? await Task.sleep(for: .seconds(10))) != nil
+    } take: { changes in
+      for change in changes { try take(change.resource, isDeleted: change.type == .deleted) }
+    }
   }
 
   private func take(_ resource: Resource, isDeleted: Bool) throws {

@@ -82,8 +82,7 @@ extension ControlledKind {
   public static func stored(_ definition: KindDefinition) -> ControlledKind {
     var definition = definition
     definition.finalizers = []
-    // The control loop makes cores only for the kinds of drivers.
-    return ControlledKind(definition) { preconditionFailure("\($0.kind) has no workloads") }
+    return ControlledKind(definition)
   }
 }
 

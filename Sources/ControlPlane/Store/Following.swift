@@ -4,11 +4,11 @@ extension ResourceStore {
   /// All pages of a list.
   ///
   /// - Parameter owner: `nil`: of all owners.
-  public func all(kind: String, owner: String? = nil) async throws(StoreError) -> [Resource] {
+  public func all(kind: String, owner: String? = nil, selector: LabelSelector? = nil) async throws(StoreError) -> [Resource] {
     var all: [Resource] = []
     var next: String?
     repeat {
-      let page = try await list(kind: kind, owner: owner, limit: 1000, continue: next)
+      let page = try await list(kind: kind, owner: owner, selector: selector, limit: 1000, continue: next)
       all += page.items
       next = page.continue
     } while next != nil

@@ -1,5 +1,6 @@
 import DeviceModel
 import JSON
+import Logging
 import Model
 import PlacementService
 import Store
@@ -150,13 +151,10 @@ actor Workspace {
   }
 
   private func followStore() async {
-    while !Task.isCancelled {
-      do {
-        let changes = try parts.store.changes(since: parts.store.revision, filter: ChangeFilter(owner: owner))
-        refreshSoon()
-        for try await change in changes where ["Device", "Automaton"].contains(change.resource.kind) { refreshSoon() }
-        return
-      } catch { try? await Task.sleep(for: .seconds(1)) }
+    await parts.store.follow(ChangeFilter(owner: owner), logger: Logger("aetherium")) {
+      refreshSoon()
+    } take: { changes in
+      if changes.contains(where: { ["Device", "Automaton"].contains($0.resource.kind) }) { refreshSoon() }
     }
   }
 

@@ -197,7 +197,7 @@ public struct ControlCore: Sendable {
       if isChanged { refer(to: entries[uid]?.core?.references ?? [], uid) }
     }
     if entry.core == nil {
-      entry.core = kind.makeCore(resource)
+      entry.core = kind.makeCore?(resource)
       entry.counters = kind.counters
       entry.dataLocation = kind.listsData ? DataLocation(reportedBy: resource) : nil
       entry.orphanhood = .unknown
@@ -239,7 +239,7 @@ public struct ControlCore: Sendable {
         continue
       }
       resource.status = entry.writing ?? entry.storedStatus
-      entries[uid]?.core = kinds[resource.kind]?.makeCore(resource)
+      entries[uid]?.core = kinds[resource.kind]?.makeCore?(resource)
       entries[uid]?.isAtRest = false
       if !hold.removesWork { unlisted[uid] = listing.number + 1 }
       queue.push(uid)

@@ -10,7 +10,7 @@ import Scheduler
 
 /// Makes several daemons one cluster.
 public struct ClusterService: Service, RelayProvider {
-  public static let kinds = [ControlledKind(NodeKind.definition) { preconditionFailure("\($0.kind) has no driver") }]
+  public static let kinds = [ControlledKind(NodeKind.definition)]
   public static var contract: [UInt8] { PackageResources.cluster_yaml }
 
   let settings: ClusterSettings

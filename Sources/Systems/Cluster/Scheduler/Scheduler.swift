@@ -1,3 +1,4 @@
+import Async
 import ClusterAPI
 import Control
 import JSON
@@ -25,7 +26,7 @@ public actor Scheduler {
   private var moves: [String: [SchedulerCore.Step]] = [:]
   private var (writeCount, moveCount) = (0, 0)
   /// The feed, the timer and finished steps all say here that there may be something to do.
-  private var signal: AsyncStream<Void>.Continuation?
+  private var rounds = WorkQueue<Never>()
 
   /// - Parameter leader: the name of this node.
   public init(store: ResourceStore, controller: Controller, kinds: KindRegistry, leader: String, mover: any Mover) {
@@ -36,47 +37,36 @@ public actor Scheduler {
   /// Returns when the task is cancelled.
   public func run() async {
     let startedAt = Timestamp.now()
-    repeat {
-      do {
-        let revision = store.revision
-        core = SchedulerCore(kinds: kinds, leader: leader, at: startedAt)
-        (writes, moves, writeCount, moveCount) = ([], [:], 0, 0)
-        for kind in kinds.kinds {
-          // They are neither placed nor make anything, and may be large.
-          if case .withUsers = kind.site { continue }
-          for resource in try await store.all(kind: kind.kind) { core.take(resource, at: .now()) }
-        }
-        try await withThrowingTaskGroup(of: Void.self) { tasks in
-          tasks.addTask { try await self.follow(since: revision) }
-          tasks.addTask { await self.decide() }
-          tasks.addTask { try await self.keepReporting() }
-          defer { tasks.cancelAll() }
-          try await tasks.next()
-        }
-      } catch {
-        if !Task.isCancelled { logger.warning("watching failed; listing resources again", ["error": .init(error)]) }
+    var work: [Task<Void, Never>] = []
+    await store.follow(logger: logger) {
+      await end(exchange(&work, with: []))
+      core = SchedulerCore(kinds: kinds, leader: leader, at: startedAt)
+      (writes, moves, writeCount, moveCount) = ([], [:], 0, 0)
+      for kind in kinds.kinds {
+        // They are neither placed nor make anything, and may be large.
+        if case .withUsers = kind.site { continue }
+        for resource in try await store.all(kind: kind.kind) { core.take(resource, at: .now()) }
       }
-    } while (try? await Task.sleep(for: .milliseconds(200))) != nil
-  }
-
-  private func follow(since revision: Int64) async throws {
-    var feed = try store.changes(since: revision).makeAsyncIterator()
-    while case let changes = try await feed.nextBatch(), !changes.isEmpty {
+      work = [Task { await self.decide() }, Task { try? await self.keepReporting() }]
+    } take: { changes in
       for change in changes { core.take(change.resource, isRemoved: change.type == .deleted, at: .now()) }
       // The parts of one transaction are placed together, so all that is there is read first.
-      if feed.position >= store.revision || changes.count < StoreLimits.logChunkChangesMax { signal?.yield() }
+      if changes.last?.revision == store.revision || changes.count < StoreLimits.logChunkChangesMax { rounds.wake() }
     }
+    await end(work)
+  }
+
+  private func end(_ work: [Task<Void, Never>]) async {
+    for task in work { task.cancel() }
+    for task in work { await task.value }
   }
 
   private func decide() async {
-    let (signals, signal) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
-    self.signal = signal
-    signal.yield()
-    var timer: Task<Void, any Error>?
-    defer { timer?.cancel() }
+    rounds = WorkQueue()
+    rounds.wake()
     await withDiscardingTaskGroup { tasks in
       var nodeChanges = core.nodeChanges
-      for await _ in signals {
+      await rounds.run { _ in
         if exchange(&nodeChanges, with: core.nodeChanges) != core.nodeChanges {
           for step in exchange(&moves, with: [:]).values.joined() { core.finish(step) }
         }
@@ -91,13 +81,7 @@ public actor Scheduler {
           moveCount += 1
           tasks.addTask { await self.carryOut(steps, to: node) }
         }
-        timer?.cancel()
-        timer = core.wakeAt.map { time in
-          Task {
-            try await Task.sleep(for: max(.zero, time - .now()))
-            signal.yield()
-          }
-        }
+        return core.wakeAt.map { max(.zero, $0 - .now()) }
       }
     }
   }
@@ -107,7 +91,7 @@ public actor Scheduler {
   private func carryOut(_ step: SchedulerCore.Step) async {
     _ = await write(step)
     writeCount -= 1
-    signal?.yield()
+    rounds.wake()
   }
 
   /// - Returns: whether all of it is stored.
@@ -203,7 +187,7 @@ public actor Scheduler {
   private func carryOut(_ steps: [SchedulerCore.Step], to node: String) async {
     await move(steps[...], to: node)
     moveCount -= 1
-    signal?.yield()
+    rounds.wake()
   }
 
   private func move(_ steps: ArraySlice<SchedulerCore.Step>, to node: String) async {

@@ -53,12 +53,10 @@ public struct DeviceTelemetryService: Service, DeviceHistory {
           }
         }
         group.addTask {
-          await Self.repeatedly("removing records of deleted devices") {
-            try await Self.followDeletions(store, known: await series.devices) { device in
-              latest.forget(device)
-              broker?.forget(device)
-              recorder.forget(device)
-            }
+          await Self.followDeletions(store, of: series) { device in
+            latest.forget(device)
+            broker?.forget(device)
+            recorder.forget(device)
           }
         }
       }
@@ -90,13 +88,13 @@ public struct DeviceTelemetryService: Service, DeviceHistory {
     recorder.observe(observer)
   }
 
-  /// - Parameter known: devices that may have been deleted unnoticed.
-  private static func followDeletions(
-    _ store: ResourceStore, known: Set<ResourceKey>, _ forget: (ResourceKey) -> Void
-  ) async throws {
-    let changes = try store.changes(since: store.revision, filter: ChangeFilter(kind: "Device"))
-    if !known.isEmpty { known.subtracting(try await store.all(kind: "Device").map(\.key)).forEach(forget) }
-    for try await change in changes where change.type == .deleted { forget(change.resource.key) }
+  private static func followDeletions(_ store: ResourceStore, of series: SeriesStore, _ forget: (ResourceKey) -> Void) async {
+    await store.follow(ChangeFilter(kind: "Device"), logger: Logger("devices")) {
+      let known = await series.devices
+      if !known.isEmpty { known.subtracting(try await store.all(kind: "Device").map(\.key)).forEach(forget) }
+    } take: { changes in
+      for change in changes where change.type == .deleted { forget(change.resource.key) }
+    }
   }
 
   private static func repeatedly(_ what: String, _ work: () async throws -> Void) async {

@@ -1,3 +1,4 @@
+import Async
 import DeviceModel
 import JSON
 import Logging
@@ -24,7 +25,7 @@ final class Recorder: DeviceHistory {
 
   let store: SeriesStore
   private let state: Mutex<State>
-  private let wakeUps = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
+  private let wakeUps = WorkQueue<Never>()
   private let recorded: Counter
   private let dropped: Counter
 
@@ -44,7 +45,7 @@ final class Recorder: DeviceHistory {
       if state.queue.count < Self.queuedMax { state.queue.append(.append(device, record)) } else { dropped.increment() }
       return state.observers
     }
-    wakeUps.continuation.yield()
+    wakeUps.wake()
     for observer in observers { observer(device, record) }
     return record.cursor
   }
@@ -59,7 +60,7 @@ final class Recorder: DeviceHistory {
       state.queue.append(.remove(device))
       return state.followers[device] ?? [:]
     }
-    wakeUps.continuation.yield()
+    wakeUps.wake()
     for follower in followers.values { follower.finish() }
   }
 
@@ -96,9 +97,9 @@ final class Recorder: DeviceHistory {
 
   /// Writes until it is cancelled.
   func run() async {
-    for await _ in wakeUps.stream {
+    await wakeUps.run(pause: .milliseconds(50)) { _ in
       await flush(store)
-      try? await Task.sleep(for: .milliseconds(50))
+      return nil
     }
     await flush(store)
   }

@@ -67,24 +67,19 @@ final class Placers: Driver {
 
   /// Follows the resources of devices until the task is cancelled.
   func run() async {
-    var revision = state.withLock { state in
+    let revision = state.withLock { state in
       state.isServing = true
       return state.revision
     }
     await withTaskGroup(of: Void.self) { group in
       for placer in all { group.addTask { await placer.begin() } }
-      while !Task.isCancelled {
-        do throws(StoreError) {
-          var feed = try store.changes(since: revision, filter: ChangeFilter(kind: "Device")).makeAsyncIterator()
-          while let change = try await feed.next() {
-            let (device, placer) = (change.resource, self[change.resource.metadata.owner])
-            await placer.update(device.metadata.name, change.type == .deleted || device.isDeleting ? nil : device)
-          }
-          return
-        } catch {
-          Logger("placements").warning("listing devices again", ["error": .string(error.description)])
-          try? await Task.sleep(for: .seconds(1))
-          revision = (try? await listDevices()) ?? revision
+      await store.follow(ChangeFilter(kind: "Device"), listedAt: revision, logger: Logger("placements")) {
+        _ = try await listDevices()
+      } take: { changes in
+        for change in changes {
+          let device = change.resource
+          let isGone = change.type == .deleted || device.isDeleting
+          await self[device.metadata.owner].update(device.metadata.name, isGone ? nil : device)
         }
       }
     }

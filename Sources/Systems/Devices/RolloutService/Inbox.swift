@@ -1,3 +1,4 @@
+import Async
 import Model
 import Synchronization
 
@@ -8,16 +9,16 @@ final class Inbox: Sendable {
     var outcomes: [(owner: String, order: DeviceOrder, outcome: DeviceOrder.Outcome)] = []
   }
 
-  let (signals, signal) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
+  let rounds = WorkQueue<Never>()
   private let contents = Mutex(Contents())
 
   @Sendable func touch(_ device: ResourceKey) {
-    if contents.withLock({ $0.devices.insert(device).inserted }) { signal.yield() }
+    if contents.withLock({ $0.devices.insert(device).inserted }) { rounds.wake() }
   }
 
   func add(_ outcome: DeviceOrder.Outcome, of order: DeviceOrder, owner: String) {
     contents.withLock { $0.outcomes.append((owner, order, outcome)) }
-    signal.yield()
+    rounds.wake()
   }
 
   func take() -> Contents { contents.withLock { exchange(&$0, with: Contents()) } }

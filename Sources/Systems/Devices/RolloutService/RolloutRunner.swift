@@ -11,8 +11,6 @@ import Telemetry
 actor RolloutRunner {
   /// Between two rounds, so that each writes many changes at once.
   private static let pause = Duration.milliseconds(50)
-  /// Sleep does not notice that the clock was set.
-  private static let sleepMax = Duration.seconds(10)
   private static let retryDelay = Duration.seconds(2)
   /// A file that no firmware names may belong to a change that waits for approval.
   private static let unusedSeconds: Int64 = 86_400
@@ -77,9 +75,7 @@ actor RolloutRunner {
   func run() async {
     async let following: Void = follow()
     async let sweeping: Void = sweep()
-    var timer: Task<Void, Never>?
-    for await _ in inbox.signals where !Task.isCancelled {
-      timer?.cancel()
+    await inbox.rounds.run(pause: Self.pause) { _ in
       let news = inbox.take()
       for device in news.devices where queues[ExactString(device.owner)]?.cores.isEmpty == false {
         queues[ExactString(device.owner)]?.touch(device.name)
@@ -96,13 +92,8 @@ actor RolloutRunner {
           wakeAt[owner] = .now() + Self.retryDelay
         }
       }
-      try? await Task.sleep(for: Self.pause)
-      guard let next = wakeAt.values.min() else { continue }
-      timer = Task { [inbox] in
-        if (try? await Task.sleep(for: min(next - .now(), Self.sleepMax))) != nil { inbox.signal.yield() }
-      }
+      return wakeAt.values.min()?.timeToSleep
     }
-    timer?.cancel()
     courier.stop()
     _ = await (following, sweeping)
   }
@@ -119,19 +110,12 @@ actor RolloutRunner {
   }
 
   private func follow() async {
-    while !Task.isCancelled {
-      do throws(StoreError) {
-        var feed = try store.changes(since: revision).makeAsyncIterator()
-        while !Task.isCancelled {
-          for change in try await feed.nextBatch() {
-            note(change.resource, isGone: change.type == .deleted)
-            if change.type == .deleted, change.resource.kind == "Device" { await targets.forget(change.resource) }
-          }
-        }
-      } catch {
-        logger.warning("listing rollouts again", ["error": .string(error.description)])
-        try? await Task.sleep(for: Self.retryDelay)
-        try? await list()
+    await store.follow(listedAt: revision, logger: logger) {
+      try await list()
+    } take: { changes in
+      for change in changes {
+        note(change.resource, isGone: change.type == .deleted)
+        if change.type == .deleted, change.resource.kind == "Device" { await targets.forget(change.resource) }
       }
     }
   }
@@ -144,7 +128,7 @@ actor RolloutRunner {
     }
     if resource.kind == "Device" { return inbox.touch(resource.key) }
     changed.insert(owner)
-    inbox.signal.yield()
+    inbox.rounds.wake()
   }
 
   private func sweep() async {

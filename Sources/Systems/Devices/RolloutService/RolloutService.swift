@@ -43,12 +43,7 @@ public struct RolloutService: Service, ArtifactKeeper {
   /// The folder of the state with the files of firmware.
   public static let folder = "firmware"
   public static var contract: [UInt8] { PackageResources.rollouts_yaml }
-  public static var kinds: [ControlledKind] {
-    // The control loop makes cores only for the kinds of drivers.
-    [FirmwareKind.definition, RolloutKind.definition].map { definition in
-      ControlledKind(definition) { preconditionFailure("\($0.kind) has no driver") }
-    }
-  }
+  public static var kinds: [ControlledKind] { [ControlledKind(FirmwareKind.definition), ControlledKind(RolloutKind.definition)] }
 
   private let store: ResourceStore
   public let artifacts: ArtifactStore

@@ -1,3 +1,4 @@
+import Async
 import Consensus
 import Control
 import Dialer
@@ -50,7 +51,7 @@ actor LocalSwarm {
   private nonisolated let resource: Mutex<Resource>
   private let verifier = Verifier()
   private let executor = QueueExecutor("swarm")
-  private let wakeups = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
+  private let wakeups = WorkQueue<Never>()
   private var hosts: [String: Host] = [:] { didSet { noteMembersDown() } }
   /// Members of this node that do not listen. Another service may have their port, so the others do not connect to it.
   private nonisolated let down = Mutex<Set<Consensus.ID>>([])
@@ -114,16 +115,19 @@ actor LocalSwarm {
     // Detached, so that it inherits nothing from the request that happened to start it.
     worker = Task.detached { [self, wakeups] in
       let clock = Task {
-        while (try? await Task.sleep(for: .milliseconds(500))) != nil { wakeups.continuation.yield() }
+        while (try? await Task.sleep(for: .milliseconds(500))) != nil { wakeups.wake() }
       }
-      for await _ in wakeups.stream { await maintain() }
+      await wakeups.run { _ in
+        await maintain()
+        return nil
+      }
       clock.cancel()
     }
   }
 
   func stop() async {
     isStopped = true
-    wakeups.continuation.finish()
+    wakeups.finish()
     await worker?.value
     await stopMembers()
     reservePorts(of: nil)
@@ -171,7 +175,7 @@ actor LocalSwarm {
       throw APIError(.failedPrecondition, "\(member.name) is \(member.status.mode.name); only a halted member rejoins")
     }
     rejoining.insert(member.name)
-    wakeups.continuation.yield()
+    wakeups.wake()
   }
 
   /// Notes a failure until the next success.
@@ -209,7 +213,7 @@ actor LocalSwarm {
           setup, verifier: verifier,
           application: SwarmApplication(SwarmState(genesis.charter, in: verifier.cluster(genesis.id))),
           contacts: { $0.state.charter.seats.flatMap(\.contacts) },
-          onExecuted: { [wakeups] _ in wakeups.continuation.yield() })
+          onExecuted: { [wakeups] _ in wakeups.wake() })
       }
     }
   }

@@ -66,14 +66,10 @@ actor SwarmTable {
     await startHosted()
     follower = Task {
       async let claiming: Void = claimWhenLeading()
-      while !Task.isCancelled {
-        do {
-          try await reconcile()
-          for try await _ in try store.changes(since: revision, filter: ChangeFilter(kind: SwarmKind.name)) { break }
-        } catch {
-          if !Task.isCancelled { Logger("swarm").warning("cannot follow the store", ["error": .init(error)]) }
-          try? await Task.sleep(for: .seconds(1))
-        }
+      await store.follow(ChangeFilter(kind: SwarmKind.name), logger: Logger("swarm")) {
+        try await reconcile()
+      } take: { _ in
+        try await reconcile()
       }
       await claiming
     }

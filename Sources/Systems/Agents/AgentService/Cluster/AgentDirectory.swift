@@ -46,13 +46,11 @@ final class AgentDirectory: Sendable {
 
   /// Until the task is cancelled.
   func follow() async {
-    repeat {
-      do throws(StoreError) {
-        let changes = try store.changes(since: store.revision, filter: ChangeFilter(kind: AgentKind.name))
-        let all = try await store.all(kind: AgentKind.name).reduce(into: Keys()) { $0.take($1, exists: true) }
-        keys.withLock { $0 = all }
-        for try await change in changes { keys.withLock { $0.take(change.resource, exists: change.type != .deleted) } }
-      } catch { Logger("agents").warning("watching failed; listing agents again", ["error": .init(error)]) }
-    } while (try? await Task.sleep(for: .seconds(1))) != nil
+    await store.follow(ChangeFilter(kind: AgentKind.name), logger: Logger("agents")) {
+      let all = try await store.all(kind: AgentKind.name).reduce(into: Keys()) { $0.take($1, exists: true) }
+      keys.withLock { $0 = all }
+    } take: { changes in
+      for change in changes { keys.withLock { $0.take(change.resource, exists: change.type != .deleted) } }
+    }
   }
 }

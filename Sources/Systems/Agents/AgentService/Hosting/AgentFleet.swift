@@ -237,14 +237,11 @@ final class AgentFleet: Driver {
 
   /// The control loop waits for the step in progress; a deletion must not.
   private func follow(from start: Int64) async {
-    var revision = start
-    repeat {
-      do {
-        for try await change in try store.changes(since: revision, filter: ChangeFilter(kind: AgentKind.name)) {
-          await agent(uid: change.resource.metadata.uid)?.take(change.resource)
-        }
-      } catch { revision = store.revision }
-    } while (try? await Task.sleep(for: .seconds(1))) != nil
+    await store.follow(ChangeFilter(kind: AgentKind.name), listedAt: start, logger: Logger("agents")) {
+      for resource in try await store.all(kind: AgentKind.name) { await agent(uid: resource.metadata.uid)?.take(resource) }
+    } take: { changes in
+      for change in changes { await agent(uid: change.resource.metadata.uid)?.take(change.resource) }
+    }
   }
 
   private func keepUp() async {

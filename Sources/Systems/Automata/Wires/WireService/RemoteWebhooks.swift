@@ -38,18 +38,14 @@ final class RemoteWebhooks: Sendable {
       owners[ExactString(wire.metadata.owner)] = isRemote ? (try? WireSpec(wire.spec))?.secret : nil
       secrets[wire.metadata.name] = owners.isEmpty ? nil : owners
     }
-    repeat {
-      do throws(StoreError) {
-        let changes = try store.changes(since: store.revision, filter: ChangeFilter(kind: kind))
-        let all = try await store.all(kind: kind)
-        secrets.withLock { secrets in
-          secrets = [:]
-          for wire in all { take(wire, exists: true, into: &secrets) }
-        }
-        for try await change in changes {
-          secrets.withLock { take(change.resource, exists: change.type != .deleted, into: &$0) }
-        }
-      } catch { Logger("wires").warning("watching failed; listing wires again", ["error": .init(error)]) }
-    } while (try? await Task.sleep(for: .seconds(1))) != nil
+    await store.follow(ChangeFilter(kind: kind), logger: Logger("wires")) {
+      let all = try await store.all(kind: kind)
+      secrets.withLock { secrets in
+        secrets = [:]
+        for wire in all { take(wire, exists: true, into: &secrets) }
+      }
+    } take: { changes in
+      for change in changes { secrets.withLock { take(change.resource, exists: change.type != .deleted, into: &$0) } }
+    }
   }
 }

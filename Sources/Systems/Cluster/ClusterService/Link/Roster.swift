@@ -105,9 +105,10 @@ final class Roster: Sendable {
   }
 
   @Sendable private func followNodes() async throws {
-    for try await change in try store.changes(since: store.revision, filter: ChangeFilter(kind: NodeRecord.kind))
-    where change.type != .updated || change.resource.isDeleting {
+    await store.follow(ChangeFilter(kind: NodeRecord.kind), logger: logger) {
       state.update { $0.isStale = true }
+    } take: { changes in
+      if changes.contains(where: { $0.type != .updated || $0.resource.isDeleting }) { state.update { $0.isStale = true } }
     }
   }
 

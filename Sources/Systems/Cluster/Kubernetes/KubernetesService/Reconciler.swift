@@ -29,7 +29,7 @@ final class Reconciler: Sendable {
   private let gateway: Gateway
   private let secrets: (any SecretSource)?
   private let inbox = Mutex(Inbox())
-  private let signals = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
+  private let steps = WorkQueue<Never>()
   private let watches = Monitor<[ObjectKind: Result<Void, KubernetesError>]>([:])
   private let places = Mutex<[ResourceKey: JSON]>([:])
   private let logger = Logger("kubernetes")
@@ -62,33 +62,26 @@ final class Reconciler: Sendable {
       for kind in ObjectKind.allCases { group.addTask { await self.follow(kind) } }
       var core = BackendCore(session.tenancy)
       var (synced, isListed) = (Set<ObjectKind>(), false)
-      var timer: Task<Void, Never>?
-      defer { timer?.cancel() }
-      for await _ in signals.stream where !Task.isCancelled {
+      await steps.run { _ in
         let news = inbox.withLock { exchange(&$0, with: Inbox()) }
         synced.formUnion(news.synced)
         isListed = isListed || news.listed != nil
         take(news, &core)
-        guard isListed, synced.count == ObjectKind.allCases.count else { continue }
+        guard isListed, synced.count == ObjectKind.allCases.count else { return nil }
         var wakeAt = Timestamp.now() + .seconds(1)
         if await readSupplies(&core) {
           let step = core.step(at: .now())
           for write in step.writes { group.addTask { await self.perform(write) } }
           wakeAt = await save(step, &core) ? step.wakeAt : min(wakeAt, step.wakeAt)
         }
-        timer?.cancel()
-        timer = Task { [wakeAt, signals] in
-          if (try? await Task.sleep(for: max(.milliseconds(1), wakeAt - .now()))) != nil {
-            signals.continuation.yield()
-          }
-        }
+        return max(.milliseconds(1), wakeAt - .now())
       }
     }
   }
 
   private func post(_ change: (inout Inbox) -> Void) {
     inbox.withLock { change(&$0) }
-    signals.continuation.yield()
+    steps.wake()
   }
 
   private func take(_ news: Inbox, _ core: inout BackendCore) {
@@ -112,37 +105,23 @@ final class Reconciler: Sendable {
 
   private func followStore() async {
     let (kinds, selector) = (BackendCore.kinds, LabelSelector(terms: [.equals(Metadata.nodeLabel, node)]))
-    repeat {
-      do throws(StoreError) {
-        let revision = store.revision
-        var all: [Resource] = []
-        for kind in kinds {
-          var next: String?
-          repeat {
-            let page = try await store.list(kind: kind, selector: selector, limit: 1000, continue: next)
-            (all, next) = (all + page.items, page.continue)
-          } while next != nil
-        }
-        post { ($0.listed, $0.resources) = (all, [:]) }
-        let placed = ChangeFilter(selector: selector)
-        var changes = try store.changes(since: revision).makeAsyncIterator()
-        while case let batch = try await changes.nextBatch(), !batch.isEmpty {
-          let own = batch.filter { kinds.contains($0.resource.kind) }.compactMap(placed.view)
-          let supplies = batch.map(\.resource.key).filter { Self.supplyKinds.contains($0.kind) }
-          guard !own.isEmpty || !supplies.isEmpty else { continue }
-          post { inbox in
-            for change in own {
-              inbox.resources[change.resource.key] = .some(change.type == .deleted ? nil : change.resource)
-            }
-            inbox.supplies.formUnion(supplies)
-          }
-        }
-      } catch .closed {
-        return
-      } catch {
-        logger.warning("watching failed; listing resources again", ["error": .init(error)])
+    let placed = ChangeFilter(selector: selector)
+    await store.follow(logger: logger) {
+      var all: [Resource] = []
+      for kind in kinds { all += try await store.all(kind: kind, selector: selector) }
+      post { inbox in
+        inbox.listed = all
+        inbox.resources = [:]
       }
-    } while (try? await Task.sleep(for: .seconds(1))) != nil
+    } take: { changes in
+      let own = changes.filter { kinds.contains($0.resource.kind) }.compactMap(placed.view)
+      let supplies = changes.map(\.resource.key).filter { Self.supplyKinds.contains($0.kind) }
+      guard !own.isEmpty || !supplies.isEmpty else { return }
+      post { inbox in
+        for change in own { inbox.resources[change.resource.key] = .some(change.type == .deleted ? nil : change.resource) }
+        inbox.supplies.formUnion(supplies)
+      }
+    }
   }
 
   /// - Returns: false if the store cannot be read, which must not be taken for a deletion.

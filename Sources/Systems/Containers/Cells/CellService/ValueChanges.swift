@@ -37,25 +37,18 @@ struct ValueChanges: Sendable {
       }
       report(.values(resource, digests))
     }
-    repeat {
-      do throws(StoreError) {
-        let revision = store.revision
-        var (all, next) = (Set<ResourceKey>(), String?.none)
-        // In small pages: together their values may take a gigabyte for each owner.
-        repeat {
-          let page = try await store.list(kind: kind.name, limit: 100, continue: next)
-          all.formUnion(page.items.map(\.key))
-          next = page.continue
-        } while next != nil
-        for resource in known.union(all) { await take(resource, exists: all.contains(resource)) }
-        for try await change in try store.changes(since: revision, filter: ChangeFilter(kind: kind.name)) {
-          await take(change.resource.key, exists: change.type != .deleted)
-        }
-      } catch .closed {
-        return
-      } catch {
-        Logger("cells").warning("watching failed; listing \(kind)s again", ["error": .init(error)])
-      }
-    } while (try? await Task.sleep(for: .seconds(1))) != nil
+    await store.follow(ChangeFilter(kind: kind.name), logger: Logger("cells")) {
+      var all: Set<ResourceKey> = []
+      var next: String?
+      // In small pages: together their values may take a gigabyte for each owner.
+      repeat {
+        let page = try await store.list(kind: kind.name, limit: 100, continue: next)
+        all.formUnion(page.items.map(\.key))
+        next = page.continue
+      } while next != nil
+      for resource in known.union(all) { await take(resource, exists: all.contains(resource)) }
+    } take: { changes in
+      for change in changes { await take(change.resource.key, exists: change.type != .deleted) }
+    }
   }
 }

@@ -38,18 +38,16 @@ actor ServiceRegistry {
 
   /// Follows the cells of this node until the task is cancelled.
   func follow(_ store: ResourceStore, _ membership: Membership, on loop: EventLoop) async {
-    repeat {
-      do throws(StoreError) {
-        let revision = store.revision
-        let all = try await store.all(kind: "Cell").filter(membership.hosts)
-        for uid in Set(cells.keys).subtracting(all.map(\.metadata.uid)) { take(nil, uid, loop) }
-        for cell in all { take(cell, cell.metadata.uid, loop) }
-        for try await change in try store.changes(since: revision, filter: ChangeFilter(kind: "Cell")) {
-          let isHere = change.type != .deleted && membership.hosts(change.resource)
-          take(isHere ? change.resource : nil, change.resource.metadata.uid, loop)
-        }
-      } catch { logger.warning("watching failed; listing cells again", ["error": .init(error)]) }
-    } while (try? await Task.sleep(for: .seconds(1))) != nil
+    await store.follow(ChangeFilter(kind: "Cell"), logger: logger) {
+      let all = try await store.all(kind: "Cell").filter(membership.hosts)
+      for uid in Set(cells.keys).subtracting(all.map(\.metadata.uid)) { take(nil, uid, loop) }
+      for cell in all { take(cell, cell.metadata.uid, loop) }
+    } take: { changes in
+      for change in changes {
+        let isHere = change.type != .deleted && membership.hosts(change.resource)
+        take(isHere ? change.resource : nil, change.resource.metadata.uid, loop)
+      }
+    }
     for uid in cells.keys { take(nil, uid, loop) }
   }
 

@@ -20,10 +20,7 @@ public final class JobService<Processes: Service>: Service {
       let made =
         kinds
         ?? Processes.kinds.filter { $0.definition.kind == "Process" }.map { process in
-          // The control loop makes cores only for the kinds of drivers.
-          ControlledKind(JobKind.definition(process: process.definition)) {
-            preconditionFailure("\($0.kind) has no driver")
-          }
+          ControlledKind(JobKind.definition(process: process.definition))
         }
       kinds = made
       return made

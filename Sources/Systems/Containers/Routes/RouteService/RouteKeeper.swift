@@ -1,3 +1,4 @@
+import Async
 import ClusterAPI
 import Gateway
 import JSON
@@ -37,15 +38,15 @@ actor RouteKeeper {
   private var targets: Set<ResourceKey> = []
   /// In a cluster.
   private var cluster: (node: String, relay: any Relay, group: EventLoopGroup)?
-  private let (signals, signal) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
+  private let steps = WorkQueue<Never>()
 
   init(_ link: ProxyLink, _ settings: RouteSettings, _ context: ServiceContext) {
     self.link = link
     self.settings = settings
     store = context.store
     metrics = RouteMetrics(context.metrics, link)
-    proxy = ProxyKeeper(link, settings, folder: store.shared == nil ? context.folders.runtime : nil) { [signal] in
-      signal.yield()
+    proxy = ProxyKeeper(link, settings, folder: store.shared == nil ? context.folders.runtime : nil) { [steps] in
+      steps.wake()
     }
     certificates = Certificates(
       folders: context.folders, acme: settings.acme, proxy: link, store: store,
@@ -57,33 +58,16 @@ actor RouteKeeper {
     if let node, let relay { cluster = (node, relay, loops) }
     await withDiscardingTaskGroup { group in
       for kind in [RouteKind.name, "Cell"] { group.addTask { await self.follow(kind) } }
-      var timer: Task<Void, Never>?
-      for await _ in signals where !Task.isCancelled {
-        timer?.cancel()
-        if await step() {
-          timer = Task { [signal] in
-            if (try? await Task.sleep(for: Self.interval)) != nil { signal.yield() }
-          }
-        }
-        try? await Task.sleep(for: Self.pause)
-      }
-      timer?.cancel()
+      await steps.run(pause: Self.pause) { _ in await step() ? Self.interval : nil }
     }
     await certificates.keepOnly([])
   }
 
   private func follow(_ kind: String) async {
-    while !Task.isCancelled {
-      do throws(StoreError) {
-        let changes = try store.changes(since: store.revision, filter: ChangeFilter(kind: kind))
-        signal.yield()
-        for try await change in changes where kind == RouteKind.name || isTarget(change.resource.key) { signal.yield() }
-      } catch .closed {
-        return
-      } catch {
-        logger.warning("watching failed; listing routes again", ["error": .init(error)])
-      }
-      try? await Task.sleep(for: Self.interval)
+    await store.follow(ChangeFilter(kind: kind), logger: logger) {
+      steps.wake()
+    } take: { changes in
+      if kind == RouteKind.name || changes.contains(where: { isTarget($0.resource.key) }) { steps.wake() }
     }
   }
 
@@ -137,7 +121,7 @@ actor RouteKeeper {
       sites = served
       metrics.show(served)
       let problems = await proxy.serve(served.mapValues(\.plan))
-      await certificates.orderWhatIsDue(listeners: problems) { [signal] in signal.yield() }
+      await certificates.orderWhatIsDue(listeners: problems) { [steps] in steps.wake() }
       try await save(reports, problems, releasing: routes.filter(\.isDeleting))
       return !routes.isEmpty
     } catch {

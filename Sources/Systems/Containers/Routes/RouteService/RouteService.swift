@@ -11,7 +11,7 @@ import Store
 /// Routes, as the daemon serves them.
 public struct RouteService: Service {
   // The control loop makes cores only for the kinds of drivers.
-  public static let kinds = [ControlledKind(RouteKind.definition) { preconditionFailure("\($0.kind) has no driver") }]
+  public static let kinds = [ControlledKind(RouteKind.definition)]
   public static var contract: [UInt8] { [] }
 
   private let settings: RouteSettings

@@ -13,7 +13,7 @@ import Synchronization
 /// Alerts: a ``Watcher`` for each.
 public final class AlertService: Service {
   // The control loop makes cores only for the kinds of drivers.
-  public static let kinds = [ControlledKind(AlertKind.definition) { preconditionFailure("\($0.kind) has no driver") }]
+  public static let kinds = [ControlledKind(AlertKind.definition)]
   public static var contract: [UInt8] { PackageResources.alerts_yaml }
 
   private let store: ResourceStore
@@ -96,25 +96,27 @@ public final class AlertService: Service {
   /// Starts a watcher for each alert; it ends by itself when that is deleted.
   private func supervise(_ kinds: [String], _ courier: Courier) async {
     await withDiscardingTaskGroup { [store] group in
-      var started: Set<String> = []
-      while !Task.isCancelled {
-        do throws(StoreError) {
-          let filter = ChangeFilter(kind: AlertKind.name)
-          var feed = try store.changes(since: store.revision, filter: filter).makeAsyncIterator()
-          var alerts = try await store.all(kind: AlertKind.name)
-          while !Task.isCancelled {
-            for alert in alerts where started.insert(alert.metadata.uid).inserted {
-              group.addTask { await Watcher(alert, store: store, kinds: kinds, courier: courier).run() }
-            }
-            let changes = try await feed.nextBatch()
-            let gone = Set(changes.filter { $0.type == .deleted }.map(\.resource.metadata.uid))
-            started.subtract(gone)
-            alerts = changes.map(\.resource).filter { !gone.contains($0.metadata.uid) }
-          }
-        } catch {
-          Logger("alerts").warning("listing alerts again", ["error": .string(error.description)])
-          try? await Task.sleep(for: .seconds(2))
-        }
+      let appeared = AsyncStream.makeStream(of: Resource.self)
+      group.addTask {
+        await Self.followAlerts(store) { appeared.continuation.yield($0) }
+        appeared.continuation.finish()
+      }
+      for await alert in appeared.stream {
+        group.addTask { await Watcher(alert, store: store, kinds: kinds, courier: courier).run() }
+      }
+    }
+  }
+
+  /// Tells of each alert once.
+  private static func followAlerts(_ store: ResourceStore, _ start: (Resource) -> Void) async {
+    var started: Set<String> = []
+    await store.follow(ChangeFilter(kind: AlertKind.name), logger: Logger("alerts")) {
+      for alert in try await store.all(kind: AlertKind.name) where started.insert(alert.metadata.uid).inserted { start(alert) }
+    } take: { changes in
+      let gone = Set(changes.filter { $0.type == .deleted }.map(\.resource.metadata.uid))
+      started.subtract(gone)
+      for alert in changes.map(\.resource) where !gone.contains(alert.metadata.uid) {
+        if started.insert(alert.metadata.uid).inserted { start(alert) }
       }
     }
   }

@@ -1,3 +1,4 @@
+import Async
 import ClusterAPI
 import Control
 import JSON
@@ -8,8 +9,7 @@ import System
 
 /// Runs one alert: feeds its core with the changes of its owner's resources, sends what is due, and stores the status.
 actor Watcher {
-  /// Sleep does not count the time of a suspended machine, nor notice that the clock was set.
-  private static let sleepMax = Duration.seconds(10)
+  private static let diskInterval = Duration.seconds(10)
   private static let retryDelay = Duration.seconds(2)
   /// Changes that come faster are handled together.
   private static let pause = Duration.milliseconds(20)
@@ -23,7 +23,7 @@ actor Watcher {
   private var core: AlertCore?
   private var stored: JSON = [:]
   private var deliveries: [Channel: Task<Void, Never>] = [:]
-  private let (signals, signal) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
+  private let steps = WorkQueue<Never>()
 
   init(_ alert: Resource, store: ResourceStore, kinds: [String], courier: Courier) {
     (key, uid) = (alert.key, alert.metadata.uid)
@@ -34,26 +34,13 @@ actor Watcher {
 
   /// Until the alert is deleted, or the task is cancelled.
   func run() async {
-    async let following: Void = follow()
+    let following = Task { await follow() }
     let measuring = Task {
-      while (try? await Task.sleep(for: Watcher.sleepMax)) != nil { observeDisks(await disks()) }
+      while (try? await Task.sleep(for: Watcher.diskInterval)) != nil { observeDisks(await disks()) }
     }
-    defer { measuring.cancel() }
-    var timer: Task<Void, Never>?
-    for await _ in signals where !Task.isCancelled {
-      let wakeAt = await step()
-      timer?.cancel()
-      if let wakeAt {
-        timer = Task { [signal] in
-          guard (try? await Task.sleep(for: min(wakeAt - .now(), Watcher.sleepMax))) != nil else { return }
-          signal.yield()
-        }
-      }
-      try? await Task.sleep(for: Watcher.pause)
-    }
-    timer?.cancel()
-    for delivery in deliveries.values { delivery.cancel() }
-    await following
+    await steps.run(pause: Watcher.pause) { _ in await step()?.timeToSleep }
+    for task in [following, measuring] + deliveries.values { task.cancel() }
+    await following.value
     // What was accepted in the last moment must not be sent again.
     await save(at: .now())
   }
@@ -71,7 +58,7 @@ actor Watcher {
   private func observeDisks(_ disks: [String: String?]) {
     let known = core?.symptoms.all.filter { $1[.diskPressure] != nil }.map(\.key.name) ?? []
     for node in Set(known).union(disks.keys)
-    where core?.symptoms.observeDisk(of: node, pressure: disks[node] ?? nil, at: .now()) == true { signal.yield() }
+    where core?.symptoms.observeDisk(of: node, pressure: disks[node] ?? nil, at: .now()) == true { steps.wake() }
   }
 
   /// - Returns: when to call it again at the latest.
@@ -91,7 +78,7 @@ actor Watcher {
         }
         core?.noteDelivery(of: notice, to: channel, error: error, at: .now())
         deliveries[channel] = nil
-        signal.yield()
+        steps.wake()
       }
     }
     // Also when the disk is full, notices are sent.
@@ -113,26 +100,40 @@ actor Watcher {
   }
 
   private func follow() async {
-    defer { signal.finish() }
-    while !Task.isCancelled {
-      do {
-        let revision = store.revision
-        guard let alert = try await store.find(key), alert.metadata.uid == uid else { return }
-        if alert.isDeleting {
-          try await store.removeFinalizer(key, KindDefinition.nodeFinalizer, uid: uid)
-          return
+    defer { steps.finish() }
+    var listed: Listed = (0, [:])
+    await store.follow(ChangeFilter(owner: key.owner), logger: logger) {
+      listed = try await list()
+    } take: { changes in
+      for change in changes where change.revision > listed.later[change.resource.key] ?? listed.start {
+        let resource = change.resource
+        if resource.key == key {
+          guard resource.metadata.generation != core?.generation || resource.isDeleting || change.type == .deleted else {
+            continue
+          }
+          listed = try await list()
+        } else if change.type == .deleted {
+          core?.symptoms.forget(Subject(kind: resource.kind, name: resource.metadata.name))
+        } else {
+          core?.symptoms.observe(resource, at: .now())
         }
-        let listed = try await list(for: alert, after: revision)
-        try await follow(since: revision, listed, generation: alert.metadata.generation)
-      } catch {
-        logger.warning("listing resources again", ["resource": .init(key), "error": .string("\(error)")])
-        try? await Task.sleep(for: Watcher.retryDelay)
+        steps.wake()
       }
     }
   }
 
-  /// - Returns: the revisions that were read, as far as they are after `start`.
-  private func list(for alert: Resource, after start: Int64) async throws -> [ResourceKey: Int64] {
+  /// The revision before a list, and the revisions in it that are after that.
+  private typealias Listed = (start: Int64, later: [ResourceKey: Int64])
+
+  /// Reads the alert and what it watches, or ends the steps if it is deleted.
+  private func list() async throws -> Listed {
+    let start = store.revision
+    let alert = try await store.find(key).flatMap { $0.metadata.uid == uid ? $0 : nil }
+    guard let alert, !alert.isDeleting else {
+      if alert != nil { try await store.removeFinalizer(key, KindDefinition.nodeFinalizer, uid: uid) }
+      steps.finish()
+      return (start, [:])
+    }
     let disks = await disks()
     let spec = try AlertSpec(alert.spec)
     var resources: [Resource] = []
@@ -147,28 +148,8 @@ actor Watcher {
     core?.symptoms.keepOnly(Set(resources.map { Subject(kind: $0.kind, name: $0.metadata.name) }))
     for resource in resources { core?.symptoms.observe(resource, isListed: true, at: now) }
     observeDisks(disks)
-    signal.yield()
-    return Dictionary(
-      resources.filter { $0.metadata.revision > start }.map { ($0.key, $0.metadata.revision) }, uniquingKeysWith: max)
-  }
-
-  /// Until the alert itself changes.
-  private func follow(since revision: Int64, _ listed: [ResourceKey: Int64], generation: Int64) async throws {
-    var feed = try store.changes(since: revision, filter: ChangeFilter(owner: key.owner)).makeAsyncIterator()
-    while !Task.isCancelled {
-      for change in try await feed.nextBatch() where change.revision > listed[change.resource.key] ?? 0 {
-        let resource = change.resource
-        if resource.key == key {
-          if resource.metadata.generation > generation || change.type == .deleted { return }
-          continue
-        }
-        if change.type == .deleted {
-          core?.symptoms.forget(Subject(kind: resource.kind, name: resource.metadata.name))
-        } else {
-          core?.symptoms.observe(resource, at: .now())
-        }
-        signal.yield()
-      }
-    }
+    steps.wake()
+    let later = ([alert] + resources).filter { $0.metadata.revision > start }
+    return (start, Dictionary(later.map { ($0.key, $0.metadata.revision) }, uniquingKeysWith: max))
   }
 }

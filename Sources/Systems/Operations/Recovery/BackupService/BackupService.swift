@@ -22,7 +22,7 @@ public final class BackupService: Service {
   }
 
   // The control loop makes cores only for the kinds of drivers.
-  public static let kinds = [ControlledKind(BackupSpec.definition) { preconditionFailure("\($0.kind) has no driver") }]
+  public static let kinds = [ControlledKind(BackupSpec.definition)]
   public static let administratorKinds = [BackupSpec.kind]
   public static var contract: [UInt8] { PackageResources.backups_yaml }
 

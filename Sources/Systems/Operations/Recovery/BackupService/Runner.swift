@@ -1,3 +1,4 @@
+import Async
 import BackupFormat
 import ClusterAPI
 import Control
@@ -22,6 +23,7 @@ actor Runner {
   private var running: [String: (task: Task<BackupHistory.Run, Never>, activity: Activity)] = [:]
   private var lastReview: Task<Bool, Never>?
   private var isStopped = false
+  private let reviews = WorkQueue<Never>()
 
   init(_ nodes: Nodes, _ gateway: Gateway, loop: EventLoop) {
     self.nodes = nodes
@@ -31,22 +33,20 @@ actor Runner {
 
   /// Until the task is cancelled.
   func run() async {
-    while !Task.isCancelled {
-      let revision = gateway.store.revision
-      let hasBackups = await review()
-      await withThrowingTaskGroup { [store = gateway.store] group in
-        if hasBackups { group.addTask { try await Task.sleep(for: .seconds(5)) } }
-        group.addTask {
-          for try await change in try store.changes(since: revision, filter: ChangeFilter(kind: BackupSpec.kind))
-          where change.resource.observedGeneration != change.resource.metadata.generation { return }
-        }
-        if case .failure = await group.nextResult() { try? await Task.sleep(for: .seconds(1)) }
-        group.cancelAll()
-      }
-    }
+    async let following: Void = follow()
+    await reviews.run { _ in await review() ? .seconds(5) : nil }
     isStopped = true
     for (task, _) in running.values { task.cancel() }
     for (task, _) in running.values { _ = await task.value }
+    await following
+  }
+
+  private func follow() async {
+    await gateway.store.follow(ChangeFilter(kind: BackupSpec.kind), logger: logger) {
+      reviews.wake()
+    } take: { changes in
+      if changes.contains(where: { $0.resource.observedGeneration != $0.resource.metadata.generation }) { reviews.wake() }
+    }
   }
 
   /// One after the other, so that no status overtakes a later one.

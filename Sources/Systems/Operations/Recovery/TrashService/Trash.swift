@@ -1,4 +1,5 @@
 import Archive
+import Async
 import ClusterAPI
 import Control
 import Gateway
@@ -33,7 +34,7 @@ public actor Trash {
   private var busy: Set<String> = []
   /// Until when entries are kept because they are about to be declared.
   private var claims: [String: ContinuousClock.Instant] = [:]
-  private let wakeups = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
+  private let sweeps = WorkQueue<Never>()
 
   private nonisolated let executor = QueueExecutor("aether.trash")
   public nonisolated var unownedExecutor: UnownedSerialExecutor { executor.asUnownedSerialExecutor() }
@@ -107,7 +108,7 @@ public actor Trash {
     for (name, source) in remains.files where !Files.exists("\(folder)/\(name)") {
       try Self.move(source, to: "\(folder)/\(name)")
     }
-    wakeups.continuation.yield()
+    sweeps.wake()
   }
 
   /// Before the control loop starts, which sends no removal for data that a driver does not list.
@@ -228,38 +229,33 @@ public actor Trash {
         }
       }
     }
-    var timer: Task<Void, Never>?
-    wakeups.continuation.yield()
-    for await _ in wakeups.stream {
+    sweeps.wake()
+    // Deletions often come in thousands.
+    await sweeps.run(pause: .milliseconds(500)) { _ in
       await sweep()
-      timer?.cancel()
-      timer = Task { [wakeups] in if (try? await Task.sleep(for: .seconds(15))) != nil { wakeups.continuation.yield() }
-      }
-      // Deletions often come in thousands.
-      try? await Task.sleep(for: .milliseconds(500))
+      return .seconds(15)
     }
-    timer?.cancel()
     await following
   }
 
   /// After a failure it starts over, which retries what is not back yet.
   private func followStore() async {
-    repeat {
-      await attempt("put data back") {
-        var changes = try store.changes(since: store.revision).makeAsyncIterator()
-        var resources: [Resource] = []
-        for kind in Set(entries.values.map(\.resource.kind)) { resources += try await store.all(kind: kind) }
-        while !Task.isCancelled {
-          var failure: (any Error)?
-          for resource in resources where entries[resource.metadata.uid] != nil {
-            do { try await putBack(resource.key, uid: resource.metadata.uid) } catch { failure = error }
-          }
-          if let failure { throw failure }
-          resources = try await changes.nextBatch().map(\.resource)
-          if resources.isEmpty { return }
-        }
-      }
-    } while (try? await Task.sleep(for: .seconds(5))) != nil
+    await store.follow(logger: logger) {
+      var resources: [Resource] = []
+      for kind in Set(entries.values.map(\.resource.kind)) { resources += try await store.all(kind: kind) }
+      try await putBack(resources)
+    } take: { changes in
+      try await putBack(changes.map(\.resource))
+    }
+  }
+
+  /// One that fails does not hold up the others.
+  private func putBack(_ resources: [Resource]) async throws {
+    var failure: (any Error)?
+    for resource in resources where entries[resource.metadata.uid] != nil {
+      do { try await putBack(resource.key, uid: resource.metadata.uid) } catch { failure = error }
+    }
+    if let failure { throw failure }
   }
 
   private func putBack(_ key: ResourceKey, uid: String) async throws {

@@ -128,27 +128,22 @@ final class DeploymentDriver: Driver {
 
   private func follow(since start: Int64, _ reports: AsyncStream<NodeReport>.Continuation) async {
     let filter = ChangeFilter(selector: LabelSelector(terms: [.exists(Replica.versionLabel)]))
-    var revision = start
-    while true {
-      do throws(StoreError) {
-        // Changes come in bursts, and one reading has seen all up to its revision.
-        var (readings, latest) = ([ResourceKey: Int64](), Int64(0))
-        for try await change in try store.changes(since: revision, filter: filter) {
-          if change.revision > latest { readings = [:] }
-          guard let key = change.resource.replicated, readings[key] ?? 0 < change.revision,
-            let observed = try await observe(key)
-          else { continue }
-          (readings[key], latest) = (observed.revision, observed.revision)
-          reports.yield(.observed(observed))
-        }
-      } catch .closed {
-        return
-      } catch {
-        Logger("deployments").warning("watching failed; listing replicas again", ["error": .init(error)])
-      }
-      guard (try? await Task.sleep(for: .seconds(1))) != nil else { return }
-      revision = store.revision
+    // Changes come in bursts, and one reading has seen all up to its revision.
+    var readings: [ResourceKey: Int64] = [:]
+    var latest: Int64 = 0
+    await store.follow(filter, listedAt: start, logger: Logger("deployments")) {
+      readings = [:]
       reports.yield(.stale)
+    } take: { changes in
+      for change in changes {
+        if change.revision > latest { readings = [:] }
+        guard let key = change.resource.replicated, readings[key] ?? 0 < change.revision,
+          let observed = try await observe(key)
+        else { continue }
+        readings[key] = observed.revision
+        latest = observed.revision
+        reports.yield(.observed(observed))
+      }
     }
   }
 

@@ -191,22 +191,20 @@ final class WritableLayers: Sendable {
   /// For cells that are stopped or wait, and so have nothing on the node that the control loop would remove. Until the task
   /// is cancelled.
   func follow() async {
-    repeat {
-      await attempt("cannot follow deletions of cells") {
-        let changes = try store.changes(since: store.revision, filter: ChangeFilter(kind: "Cell"))
-        let kept = images.holders.filter { folder($0).isKept }
-        let unknown = try await kept.subtracting(store.all(kind: "Cell").map(\.metadata.uid))
-        let removals = unknown.isEmpty ? [:] : try await store.lastRemovals(of: unknown)
-        removed.withLock { $0.merge(removals) { $1 } }
-        for id in kept { await review(id) }
-        for try await change in changes where change.type == .deleted || isElsewhere(change.resource) {
-          let id = change.resource.metadata.uid
-          guard folder(id).isKept else { continue }
-          if change.type == .deleted { removed.withLock { $0[id] = change.resource } }
-          await review(id)
-        }
+    await store.follow(ChangeFilter(kind: "Cell"), logger: logger) {
+      let kept = images.holders.filter { folder($0).isKept }
+      let unknown = try await kept.subtracting(store.all(kind: "Cell").map(\.metadata.uid))
+      let removals = unknown.isEmpty ? [:] : try await store.lastRemovals(of: unknown)
+      removed.withLock { $0.merge(removals) { $1 } }
+      for id in kept { await review(id) }
+    } take: { changes in
+      for change in changes where change.type == .deleted || isElsewhere(change.resource) {
+        let id = change.resource.metadata.uid
+        guard folder(id).isKept else { continue }
+        if change.type == .deleted { removed.withLock { $0[id] = change.resource } }
+        await review(id)
       }
-    } while (try? await Task.sleep(for: .seconds(5))) != nil
+    }
   }
 
   private func exclusively<Value>(_ id: WorkloadID, _ work: () async throws -> Value) async throws -> Value {

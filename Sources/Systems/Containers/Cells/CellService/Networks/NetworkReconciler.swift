@@ -1,3 +1,4 @@
+import Async
 import Control
 import Dialer
 import JSON
@@ -5,7 +6,6 @@ import Logging
 import Model
 import Node
 import Store
-import Synchronization
 
 /// Brings the node's networks to what the store declares, and, on the leader, writes their status.
 actor NetworkReconciler: NetworkSource {
@@ -18,8 +18,7 @@ actor NetworkReconciler: NetworkSource {
   nonisolated let pool: IPNetwork
   private let store: ResourceStore
   private let membership: Membership
-  private let changed = Mutex<Set<NetworkKey>>([])
-  private let wakes = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
+  private let changed = WorkQueue<NetworkKey>()
   /// The last declaration in line: an older specification must not overtake a newer one.
   private var last: Task<Void, Never>?
   private var retried: Set<NetworkKey> = []
@@ -34,22 +33,19 @@ actor NetworkReconciler: NetworkSource {
     for key in keys { _ = try? await inLine { try await $0.declare(key) } }
   }
 
-  nonisolated func membersChanged(_ network: NetworkKey) {
-    changed.withLock { _ = $0.insert(network) }
-    wakes.continuation.yield()
-  }
+  nonisolated func membersChanged(_ network: NetworkKey) { changed.add([network]) }
 
   /// Until the task is cancelled.
   func run() async {
     async let following: Void = follow()
-    for await _ in wakes.stream {
-      for key in changed.withLock({ keys in exchange(&keys, with: []) }) {
+    await changed.run(pause: Self.debounceTime) { keys in
+      for key in keys {
         do { if try await inLine({ try await $0.reconcile(key) }) { continue } } catch {
           logger.warning("cannot reconcile", ["resource": .init(key.resource), "error": .string("\(error)")])
         }
         retry(key)
       }
-      try? await Task.sleep(for: Self.debounceTime)
+      return nil
     }
     await following
   }
@@ -74,23 +70,17 @@ actor NetworkReconciler: NetworkSource {
   }
 
   private func followChanges() async {
-    while !Task.isCancelled {
-      do throws(StoreError) {
-        let feed = try store.changes(since: store.revision, filter: ChangeFilter(kind: NetworkKind.name))
-        let stored = try await store.all(kind: NetworkKind.name).map { NetworkKey($0.key) }
-        for key in stored + networks.keys { membersChanged(key) }
-        for try await change in feed {
-          let network = change.resource
-          // The rest are writes of the status.
-          if change.type == .deleted || !membership.isLeader || network.isDeleting
-            || network.observedGeneration != network.metadata.generation
-          {
-            membersChanged(NetworkKey(network.key))
-          }
+    await store.follow(ChangeFilter(kind: NetworkKind.name), logger: logger) {
+      changed.add(try await store.all(kind: NetworkKind.name).map { NetworkKey($0.key) } + networks.keys)
+    } take: { changes in
+      for change in changes {
+        let network = change.resource
+        // The rest are writes of the status.
+        if change.type == .deleted || !membership.isLeader || network.isDeleting
+          || network.observedGeneration != network.metadata.generation
+        {
+          membersChanged(NetworkKey(network.key))
         }
-      } catch {
-        logger.warning("listing networks again", ["error": .string(error.description)])
-        try? await Task.sleep(for: .seconds(2))
       }
     }
   }

@@ -28,7 +28,7 @@ public struct NetworkService: Service {
   }
 
   // The control loop makes cores only for the kinds of drivers.
-  public static let kinds = [ControlledKind(NetworkKind.definition) { preconditionFailure("\($0.kind) has no driver") }]
+  public static let kinds = [ControlledKind(NetworkKind.definition)]
   public static var contract: [UInt8] { [] }
 
   private let reconciler: NetworkReconciler
