@@ -2,6 +2,7 @@ import Bytes
 import JSON
 import Model
 import RocksDB
+import System
 
 /// A copy of a store in a directory: the files of the database, listed in `aether-backup.json`.
 public struct StoreBackup: Sendable, Equatable {
@@ -83,7 +84,7 @@ extension ResourceStore {
       let folder = "\(target).partial-\(String(UInt64.random(in: 0 ... .max), radix: 36))"
       // RocksDB creates directories and files that everyone can read, so they are created inside a private directory.
       let partial = "\(folder)/copy"
-      defer { Directory.remove(folder) }
+      defer { try? Files.removeTree(folder) }
       do throws(StoreError) {
         try Directory.create(folder)
         try stored { () throws(RocksError) in try engine.database.checkpoint(to: partial) }
@@ -100,8 +101,8 @@ extension ResourceStore {
         try Directory.move(partial, target)
         return backup
       } catch {
-        Directory.remove("\(partial).tmp")
-        Directory.remove(partial)
+        try? Files.removeTree("\(partial).tmp")
+        try? Files.removeTree(partial)
         throw error
       }
     }
@@ -121,7 +122,7 @@ extension ResourceStore {
       }
     }
     let partial = "\(target).partial"
-    Directory.remove(partial)
+    try? Files.removeTree(partial)
     do throws(StoreError) {
       try Directory.create(partial)
       for file in backup.files {
@@ -142,7 +143,7 @@ extension ResourceStore {
       try Directory.move(partial, target)
       return report
     } catch {
-      Directory.remove(partial)
+      try? Files.removeTree(partial)
       throw error
     }
   }

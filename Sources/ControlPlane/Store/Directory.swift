@@ -53,12 +53,6 @@ enum Directory {
     guard chmod(path, 0o700) == 0 else { throw failure("cannot change mode of", path) }
   }
 
-  /// Removes a directory of regular files; does nothing when it does not exist.
-  static func remove(_ path: String) {
-    for name in (try? names(path)) ?? [] { unlink("\(path)/\(name)") }
-    rmdir(path)
-  }
-
   static func parent(_ path: String) -> String {
     let trimmed = path.count > 1 && path.hasSuffix("/") ? String(path.dropLast()) : path
     guard let slash = trimmed.lastIndex(of: "/") else { return "." }

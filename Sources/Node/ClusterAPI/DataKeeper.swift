@@ -1,4 +1,3 @@
-import Archive
 import Gateway
 import Glibc
 import Model
@@ -29,7 +28,7 @@ public protocol DataKeeper: DataOwner {
 
 extension DataKeeper {
   public func checkArrival(of resource: Resource) async throws {}
-  public func discard(_ folder: String) throws { try FileTree.remove(folder) }
+  public func discard(_ folder: String) throws { try Files.removeTree(folder) }
 }
 
 /// A file or folder on its way from another node.
@@ -67,7 +66,7 @@ extension Files {
   /// Puts a file or folder in the place of another. Does nothing once `source` is gone, so that it can be repeated.
   public static func move(_ source: String, over target: String) throws(SystemError) {
     guard exists(source) else { return }
-    try FileTree.remove(target)
+    try Files.removeTree(target)
     guard rename(source, target) == 0 else { throw SystemError("rename", target, errno: errno) }
   }
 }

@@ -56,12 +56,7 @@ public struct EmptyDir: Sendable, Equatable {
         let directory = sized("\(folder)/\(name.dropLast(".image".count))")
         try? removes ? directory.remove() : directory.unmount()
       }
-      guard removes else { return }
-      for name in names { rmdir("\(folder)/\(name)") }
-      guard rmdir(folder) != 0, let nothing = try? FileDescriptor.open("/dev/null") else { return }
-      // These programs cope with trees of any depth.
-      if geteuid() != 0 { _ = try? SystemProgram.run(["chmod", "-Rf", "u+rwX", folder], input: nothing) }
-      _ = try? SystemProgram.run(["rm", "-rf", "--one-file-system", folder], input: nothing)
+      if removes { try? Files.removeTree(folder) }
     }
   }
 }

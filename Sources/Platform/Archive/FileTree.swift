@@ -219,54 +219,8 @@ public final class FileTree {
   public func remove(_ path: TreePath) throws(SystemError) {
     forget()
     let folder = try parent(of: path)
-    let error = path.withName { Self.remove($0, in: folder) }
+    let error = path.withName { Files.removeTree($0, in: folder) }
     if error != 0 { throw SystemError("remove", path.description, errno: error) }
-  }
-
-  /// Removes a file, or a folder with its contents, whose names need not be UTF-8. A missing path is not an error.
-  public static func remove(_ path: String) throws(SystemError) {
-    let error = remove(path, in: AT_FDCWD)
-    if error != 0 { throw SystemError("remove", path, errno: error) }
-  }
-
-  /// A cell can nest folders until neither descriptors nor the stack would suffice. So those below a certain depth are
-  /// moved up into the outermost folder, which is then read again.
-  ///
-  /// - Returns: an error number; 0: done.
-  private static func remove(_ name: UnsafePointer<CChar>, in folder: Int32) -> Int32 {
-    var hasMoved = false
-    while true {
-      let error = remove(name, in: folder, depth: 0, outermost: -1, &hasMoved)
-      guard error == ENOTEMPTY, exchange(&hasMoved, with: false) else { return error }
-    }
-  }
-
-  private static func remove(
-    _ name: UnsafePointer<CChar>, in folder: Int32, depth: Int, outermost: Int32, _ hasMoved: inout Bool
-  ) -> Int32 {
-    if unlinkat(folder, name, 0) == 0 || errno == ENOENT { return 0 }
-    guard errno == EISDIR || errno == EPERM else { return errno }
-    // Without root, a folder that its owner cannot write to cannot be emptied.
-    if geteuid() != 0 { fchmodat(folder, name, 0o700, 0) }
-    if depth == 64 {
-      hasMoved = true
-      return renameat(folder, name, outermost, ".deep-\(UInt64.random(in: 0 ... .max))") == 0 ? 0 : errno
-    }
-    let inside = openat(folder, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC)
-    guard inside >= 0 else { return errno }
-    guard let stream = fdopendir(inside) else {
-      close(inside)
-      return errno
-    }
-    defer { closedir(stream) }
-    while let entry = readdir(stream) {
-      let error = withName(of: entry) {
-        isSelfOrParent($0)
-          ? 0 : remove($0, in: inside, depth: depth + 1, outermost: depth == 0 ? inside : outermost, &hasMoved)
-      }
-      if error != 0 { return error }
-    }
-    return unlinkat(folder, name, AT_REMOVEDIR) == 0 ? 0 : errno
   }
 
   static func withName<Result>(

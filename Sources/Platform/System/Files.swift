@@ -120,16 +120,6 @@ public enum Files {
     return names
   }
 
-  /// Removes a file, or a directory with its contents; never follows symbolic links. A missing path is not an error.
-  public static func removeTree(_ path: String) throws(SystemError) {
-    if unlink(path) == 0 || errno == ENOENT { return }
-    guard errno == EISDIR || errno == EPERM else { throw SystemError("unlink", path, errno: errno) }
-    if rmdir(path) == 0 || errno == ENOENT { return }
-    guard errno == ENOTEMPTY || errno == EEXIST else { throw SystemError("rmdir", path, errno: errno) }
-    for name in try names(in: path) { try removeTree(path + "/" + name) }
-    if rmdir(path) != 0, errno != ENOENT { throw SystemError("rmdir", path, errno: errno) }
-  }
-
   /// Whether something exists at `path`, including a dangling link.
   public static func exists(_ path: String) -> Bool {
     var status = stat()

@@ -1,4 +1,3 @@
-import Archive
 import Arguments
 import BackupFormat
 import Gateway
@@ -58,8 +57,8 @@ enum RepositoryRestore {
       throw APIError(.conflict, "another restore into \(paths.state) is running")
     }
     try requireFree()
-    try FileTree.remove(restore.work)
-    defer { try? FileTree.remove(restore.work) }
+    try Files.removeTree(restore.work)
+    defer { try? Files.removeTree(restore.work) }
     let download = try await fetch(restic, snapshots, arguments, into: restore.work + "/download")
     report("unpacking")
     let count = try await Thread.attempt(name: "restore") { try restore.prepare(download) }

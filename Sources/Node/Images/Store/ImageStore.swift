@@ -1,4 +1,3 @@
-import Archive
 import Glibc
 import HTTPClient
 import Logging
@@ -57,10 +56,10 @@ public final class ImageStore: Sendable {
       let held = Set(state.holds.map { folder.snapshot(of: $0.holder.text) })
       for path in try Files.names(in: folder.snapshots).map({ "\(folder.snapshots)/\($0)" })
       where !held.contains(path) && (try? Files.names(in: path))?.contains(snapshotRecord) == false {
-        try FileTree.remove(path)
+        try Files.removeTree(path)
       }
       _ = state.forgetUnusedLayers()
-      for name in present where state.catalog.layers[name] == nil { try FileTree.remove("\(folder.layers)/\(name)") }
+      for name in present where state.catalog.layers[name] == nil { try Files.removeTree("\(folder.layers)/\(name)") }
     }
     return ImageStore(StoreReader(folder, state), lock: lock)
   }
@@ -199,7 +198,7 @@ public final class ImageStore: Sendable {
   func delete(_ folders: [String]) async {
     await Thread.run(name: "image-delete") {
       for folder in folders {
-        do throws(SystemError) { try FileTree.remove(folder) } catch {
+        do throws(SystemError) { try Files.removeTree(folder) } catch {
           Self.logger.warning("cannot delete what images no longer need", ["error": LogValue(error)])
         }
       }

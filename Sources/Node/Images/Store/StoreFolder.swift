@@ -44,7 +44,7 @@ struct StoreFolder: Sendable {
     }
     let lock = try FileDescriptor.open("\(path)/lock", O_RDWR | O_CREAT, mode: 0o600)
     guard flock(lock.raw, LOCK_EX | LOCK_NB) == 0 else { throw SystemError("lock", path, errno: errno) }
-    for name in try Files.names(in: unfinished) { try FileTree.remove("\(unfinished)/\(name)") }
+    for name in try Files.names(in: unfinished) { try Files.removeTree("\(unfinished)/\(name)") }
     return lock
   }
 

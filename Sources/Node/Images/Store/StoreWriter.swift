@@ -1,4 +1,3 @@
-import Archive
 import Model
 import Synchronization
 import System
@@ -31,7 +30,7 @@ actor StoreWriter {
   func adopt(_ temporary: String, as name: String, _ contents: LayerContents, _ id: Int) throws(ImageError) {
     let isKnown = store.state.withLock { $0.catalog.layers[name] != nil }
     try withDisk { () throws(SystemError) in
-      if isKnown { return try FileTree.remove(temporary) }
+      if isKnown { return try Files.removeTree(temporary) }
       try store.folder.move(temporary, to: "\(store.folder.layers)/\(name)")
     }
     let layer = ImageCatalog.Layer(

@@ -137,7 +137,7 @@ public final class Workspace: Sendable {
   ) throws(ImageError) -> (files: String, implied: Set<TreePath>)? {
     let temporary = try withDisk { () throws(SystemError) in try store.folder.makeTemporary() }
     // What stays there is deleted at the next start.
-    defer { try? FileTree.remove(temporary) }
+    defer { try? Files.removeTree(temporary) }
     let unpacker = try Unpacker(.file(size: size), into: temporary, store, id)
     defer { unpacker.end() }
     try unpacker.write(file: file) { _ in proceeds() }

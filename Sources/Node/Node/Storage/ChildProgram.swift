@@ -15,34 +15,19 @@ public final class ChildProgram: Sendable {
 
   public init(_ words: [String], environment: [String: String] = [:]) throws(SystemError) {
     guard let program = Self.path(words[0]) else { throw SystemError("start", words[0], errno: ENOENT) }
-    var actions = posix_spawn_file_actions_t()
-    posix_spawn_file_actions_init(&actions)
-    defer { posix_spawn_file_actions_destroy(&actions) }
     var near: [Int32] = []
     var far: [Int32] = []
     defer { for descriptor in near + far { close(descriptor) } }
-    for number: Int32 in 0..<3 {
+    for _ in 0..<3 {
       var pair: [Int32] = [-1, -1]
       guard socketpair(AF_UNIX, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0, &pair) == 0 else {
         throw SystemError("socketpair", errno: errno)
       }
       near.append(pair[0])
       far.append(pair[1])
-      posix_spawn_file_actions_adddup2(&actions, pair[1], number)
     }
-    var attributes = posix_spawnattr_t()
-    var signals = sigset_t()
-    posix_spawnattr_init(&attributes)
-    posix_spawnattr_setsigmask(&attributes, &signals)
-    sigfillset(&signals)
-    posix_spawnattr_setsigdefault(&attributes, &signals)
-    posix_spawnattr_setflags(&attributes, Int16(POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETPGROUP))
-    let arguments = words.map { (word: String) in strdup(word) } + [nil]
-    let variables = environment.map { strdup("\($0.key)=\($0.value)") } + [nil]
-    defer { for copy in arguments + variables { free(copy) } }
-    var pid: pid_t = 0
-    let error = posix_spawn(&pid, program, &actions, &attributes, arguments, variables)
-    guard error == 0 else { throw SystemError("start", program, errno: error) }
+    let variables = environment.map { "\($0.key)=\($0.value)" }
+    let pid = try spawn(words, program: program, environment: variables, streams: far, hasOwnGroup: true)
     process = try Pidfd(pid: pid)
     streams = exchange(&near, with: [])
   }

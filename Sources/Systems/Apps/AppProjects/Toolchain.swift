@@ -1,5 +1,6 @@
 import AppSDK
 import Glibc
+import System
 
 /// Where to look for compilers.
 public struct ToolSearch: Sendable {
@@ -86,25 +87,12 @@ enum ToolRun {
   private static func end(
     _ program: String, _ arguments: [String], log: String
   ) throws(ProjectError) -> (status: Int32, output: String) {
-    var actions = posix_spawn_file_actions_t()
-    posix_spawn_file_actions_init(&actions)
-    defer { posix_spawn_file_actions_destroy(&actions) }
-    posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0)
-    posix_spawn_file_actions_addopen(&actions, STDOUT_FILENO, log, O_WRONLY | O_CREAT | O_TRUNC, 0o644)
-    posix_spawn_file_actions_adddup2(&actions, STDOUT_FILENO, STDERR_FILENO)
-    var words: [UnsafeMutablePointer<CChar>?] = ([program] + arguments).map { strdup($0) }
-    defer { for word in words { free(word) } }
-    words.append(nil)
-    var child: pid_t = 0
-    let failure = posix_spawn(&child, program, &actions, nil, words, environ)
-    guard failure == 0 else { throw .system(path: program, errno: failure) }
-    var state: Int32 = 0
-    while waitpid(child, &state, 0) < 0 {
-      if errno != EINTR { throw .system(path: program, errno: errno) }
-    }
-    let text = String(decoding: try Disk.read(log), as: UTF8.self)
-    // The lowest seven bits are the terminating signal, or 0.
-    let signal = state & 0x7F
-    return (signal == 0 ? state >> 8 & 0xFF : 128 + signal, text)
+    let status: Int32
+    do throws(SystemError) {
+      let input = try FileDescriptor.open("/dev/null")
+      let output = try FileDescriptor.open(log, O_WRONLY | O_CREAT | O_TRUNC, mode: 0o644)
+      status = try runProgram([program] + arguments, streams: [input.raw, output.raw, output.raw])
+    } catch { throw .system(path: error.subject, errno: error.errno) }
+    return (status, String(decoding: try Disk.read(log), as: UTF8.self))
   }
 }

@@ -55,19 +55,11 @@ final class FirmwareProgram: DevicePart {
   }
 
   private func start(_ path: String) {
-    var (pid, attributes, all, none) = (pid_t(0), posix_spawnattr_t(), sigset_t(), sigset_t())
-    sigfillset(&all)
-    posix_spawnattr_init(&attributes)
-    defer { posix_spawnattr_destroy(&attributes) }
-    posix_spawnattr_setsigdefault(&attributes, &all)
-    posix_spawnattr_setsigmask(&attributes, &none)
-    posix_spawnattr_setflags(&attributes, Int16(POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETPGROUP))
     // So that it does not run twice after this process was killed.
     let words = (access(Self.setpriv, X_OK) == 0 ? [Self.setpriv, "--pdeathsig", "KILL", "--"] : []) + [path]
-    let arguments = words.map { (word: String) in strdup(word) } + [nil]
-    defer { for word in arguments { free(word) } }
-    let error = posix_spawn(&pid, words[0], nil, &attributes, arguments, environ)
-    if error == 0 { process = pid } else { fail("cannot be started: \(SystemError.message(errno: error))") }
+    do { process = try spawn(words, hasOwnGroup: true) } catch {
+      fail("cannot be started: \(SystemError.message(errno: error.errno))")
+    }
   }
 
   private func fail(_ what: String) {

@@ -67,22 +67,7 @@ struct CNICall: Sendable {
     let request = try FileDescriptor.sealed(input, name: "cni")
     let output = try unnamed()
     let errors = try unnamed()
-    var (pid, actions, attributes) = (pid_t(0), posix_spawn_file_actions_t(), posix_spawnattr_t())
-    var (all, none) = (sigset_t(), sigset_t())
-    sigfillset(&all)
-    posix_spawn_file_actions_init(&actions)
-    defer { posix_spawn_file_actions_destroy(&actions) }
-    for (number, raw) in [request.raw, output.raw, errors.raw].enumerated() {
-      posix_spawn_file_actions_adddup2(&actions, raw, Int32(number))
-    }
-    posix_spawnattr_init(&attributes)
-    posix_spawnattr_setsigdefault(&attributes, &all)
-    posix_spawnattr_setsigmask(&attributes, &none)
-    posix_spawnattr_setflags(&attributes, Int16(POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETPGROUP))
-    let (arguments, variables) = ([strdup(program), nil], environment.map { strdup($0) } + [nil])
-    defer { for copy in arguments + variables { free(copy) } }
-    let error = posix_spawn(&pid, program, &actions, &attributes, arguments, variables)
-    guard error == 0 else { throw SystemError("start", program, errno: error) }
+    let pid = try spawn([program], environment: environment, streams: [request.raw, output.raw, errors.raw], hasOwnGroup: true)
     let process = try Pidfd(pid: pid)
     let hasEnded = process.waitUntilEnded(milliseconds: Self.timeoutMilliseconds)
     if !hasEnded { kill(-pid, SIGKILL) }

@@ -148,8 +148,7 @@ struct CellSandboxes: SandboxHost {
 
   func remove(_ id: String) async throws {
     try await node.removeCell(id)
-
-    try await run("rm", "-rf", "--one-file-system", folder(id))
+    try await Thread.attempt(name: "agent") { [path = folder(id)] in try Files.removeTree(path) }
     images.release(id)
   }
 

@@ -22,7 +22,7 @@ extension Storage {
       guard try Files.names(in: data).isEmpty else { return try markFilled() }
       guard let directory = try ImageDirectory(target, in: layers) else { return }
       let partial = copy + ".new"
-      try Storage.remove(partial)
+      try Files.removeTree(partial)
       try Files.makeDirectory(partial, mode: 0o700)
       do {
         try directory.copy(to: partial, through: folder + "/layer.tar")
@@ -30,7 +30,7 @@ extension Storage {
         try FileTree.syncFileSystem(of: partial)
         guard rename(partial, copy) == 0 else { throw SystemError("rename", partial, errno: errno) }
       } catch {
-        try Storage.remove(partial)
+        try Files.removeTree(partial)
         throw error
       }
     }
@@ -71,6 +71,6 @@ extension Storage {
     }
     try applyAttributes(of: copy)
     try markFilled()
-    try Storage.remove(copy)
+    try Files.removeTree(copy)
   }
 }

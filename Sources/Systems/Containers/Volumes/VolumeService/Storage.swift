@@ -57,15 +57,7 @@ struct Storage: Sendable {
 
   func remove() throws(SystemError) {
     try sized.unmount()
-    try Storage.remove(folder)
-  }
-
-  /// Coreutils cope with whatever a cell leaves, such as a million nested directories.
-  static func remove(_ path: String) throws(SystemError) {
-    guard Files.exists(path) else { return }
-    let input = try FileDescriptor.open("/dev/null")
-    if geteuid() != 0 { try SystemProgram.run(["chmod", "-R", "u+rwX", path], input: input, accepting: [0, 1]) }
-    try SystemProgram.run(["rm", "-rf", "--one-file-system", path], input: input)
+    try Files.removeTree(folder)
   }
 
   /// Reads every directory.

@@ -149,7 +149,7 @@ actor Volume {
     if !hasSuccessor { reports.yield(.values(key, nil)) }
     do throws(SystemError) {
       try folder.unmount()
-      try Storage.remove(folder.path)
+      try Files.removeTree(folder.path)
     } catch { throw NodeFailure(.node, code: "NotRemoved", message: "\(error)") }
   }
 
@@ -213,7 +213,7 @@ actor Volume {
     if let use = state.use { throw APIError(.failedPrecondition, "an earlier copy is \(use)") }
     change { ($0.isReady, $0.isClosed, $0.sizeBytes) = (false, false, nil) }
     try folder.unmount()
-    try Storage.remove(folder.path)
+    try Files.removeTree(folder.path)
     try makeFolder()
     try Files.move(arrived.folder, over: folder.live.folder)
     change { $0.hasData = true }

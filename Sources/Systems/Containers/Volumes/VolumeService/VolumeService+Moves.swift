@@ -47,7 +47,7 @@ extension VolumeService: DataKeeper {
 
   public func discard(_ folder: String) throws {
     try VolumeFolder(path: folder).unmount()
-    try Storage.remove(folder)
+    try Files.removeTree(folder)
   }
 
 }

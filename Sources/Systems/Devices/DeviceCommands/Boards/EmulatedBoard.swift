@@ -57,7 +57,7 @@ struct EmulatedBoard: Sendable {
   /// - Returns: what QEMU has said, if it ends by itself.
   func run(started: (_ pid: pid_t, _ console: String) -> Void) throws -> String {
     while true {
-      let (pid, output) = try spawn()
+      let (pid, output) = try startQEMU()
       defer { fclose(output) }
       var (said, line) = ("", [CChar](repeating: 0, count: 1024))
       while fgets(&line, Int32(line.count), output) != nil || errno == EINTR && feof(output) == 0 {
@@ -94,27 +94,18 @@ struct EmulatedBoard: Sendable {
   }
 
   /// The kernel kills QEMU when the calling thread ends, however this program does.
-  private func spawn() throws(SystemError) -> (pid: pid_t, output: UnsafeMutablePointer<FILE>) {
+  private func startQEMU() throws(SystemError) -> (pid: pid_t, output: UnsafeMutablePointer<FILE>) {
     var ends: [Int32] = [0, 0]
     guard socketpair(AF_UNIX, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0, &ends) == 0,
       let output = fdopen(ends[0], "r")
     else { throw SystemError("socketpair", errno: errno) }
     defer { close(ends[1]) }
-    var (pid, actions, attributes, none) = (pid_t(0), posix_spawn_file_actions_t(), posix_spawnattr_t(), sigset_t())
-    posix_spawn_file_actions_init(&actions)
-    defer { posix_spawn_file_actions_destroy(&actions) }
-    for stream: Int32 in 0...2 { posix_spawn_file_actions_adddup2(&actions, ends[1], stream) }
-    // In a process group of its own, so that Ctrl-C reaches only this program.
-    posix_spawnattr_init(&attributes)
-    posix_spawnattr_setsigmask(&attributes, &none)
-    posix_spawnattr_setflags(&attributes, Int16(POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETPGROUP))
-    let words = (["setpriv", "--pdeathsig", "KILL"] + arguments).map { (word: String) in strdup(word) } + [nil]
-    defer { for word in words { free(word) } }
-    let error = posix_spawnp(&pid, "setpriv", &actions, &attributes, words, environ)
-    guard error == 0 else {
+    do {
+      let words = ["setpriv", "--pdeathsig", "KILL"] + arguments
+      return (try spawn(words, streams: [ends[1], ends[1], ends[1]], hasOwnGroup: true), output)
+    } catch {
       fclose(output)
-      throw SystemError("start", "setpriv", errno: error)
+      throw error
     }
-    return (pid, output)
   }
 }

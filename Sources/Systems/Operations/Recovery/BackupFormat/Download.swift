@@ -105,7 +105,7 @@ public struct Download: Sendable {
       guard result == 0 else { throw SystemError("restore", "\(part.path)/\(path)", errno: errno) }
       futimens(parent.raw, [status.st_atim, status.st_mtim])
     }
-    try FileTree.remove(base)
+    try Files.removeTree(base)
   }
 
   /// Removes the archive afterwards.

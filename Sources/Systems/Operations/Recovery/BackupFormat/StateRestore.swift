@@ -50,7 +50,7 @@ public struct StateRestore: Sendable {
       for path in sequence(first: folder.path, next: ResourceName.parent).reversed() { unlink("\(assembled)/\(path)") }
       try Files.rename(place, to: "\(assembled)/\(folder.path)")
     }
-    for path in download.manifest.omitted { try FileTree.remove("\(assembled)/\(path)") }
+    for path in download.manifest.omitted { try Files.removeTree("\(assembled)/\(path)") }
     return try ResourceStore.restore(from: download.staging + "/store", to: assembled + "/store").resources
   }
 
@@ -63,7 +63,7 @@ public struct StateRestore: Sendable {
     for name in try existing() { try move(name, from: state, to: aside, keepsFolder: true) }
     for name in try Files.names(in: assembled) { try move(name, from: assembled, to: state, keepsFolder: false) }
     try restore(configuration: configuration, from: download.staging, aside: aside)
-    try FileTree.remove(work)
+    try Files.removeTree(work)
     for name in try existing() where Files.isDirectory("\(state)/\(name)") {
       try FileTree.syncFileSystem(of: "\(state)/\(name)")
     }

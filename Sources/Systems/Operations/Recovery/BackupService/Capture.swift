@@ -52,7 +52,7 @@ struct Capture: Sendable {
   ///   - problems: what has already failed.
   mutating func run(parent: String?, problems: [String]) async throws {
     try emptyStaging()
-    defer { try? FileTree.remove(staging) }
+    defer { try? Files.removeTree(staging) }
     try await storeBase(parent: parent)
     // Before the data, so that the backup declares nothing whose data it lacks.
     try await layout.context.store.backup(to: staging + "/store")
@@ -252,7 +252,7 @@ struct Capture: Sendable {
   }
 
   private func emptyStaging() throws {
-    try FileTree.remove(staging)
+    try Files.removeTree(staging)
     try Files.makeDirectories(staging, mode: 0o700)
   }
 }

@@ -199,8 +199,8 @@ actor NodeBackups {
       let restic = try restic(request)
       // The next daemon erases a folder of that name.
       let work = "\(owner.trash)/\(Trash.downloadName)"
-      try await Thread.attempt(name: "backup") { try FileTree.remove(work) }
-      defer { try? FileTree.remove(work) }
+      try await Thread.attempt(name: "backup") { try Files.removeTree(work) }
+      defer { try? Files.removeTree(work) }
       let download = try await Download(
         restic, run: request["from"]?.stringValue, among: ownSnapshots(restic, request), into: work + "/download")
       let folders = Dictionary(download.manifest.folders.map { ($0.path, $0) }) { $1 }

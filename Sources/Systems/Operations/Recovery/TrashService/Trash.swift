@@ -186,7 +186,7 @@ public actor Trash {
   func restoreImage(_ uid: String, as name: String?) async throws {
     let entry = try claim(uid)
     try await images?.restore(entry, as: name)
-    try FileTree.remove(folder(of: entry.resource))
+    try Files.removeTree(folder(of: entry.resource))
     try await forget(uid)
   }
 
@@ -203,7 +203,7 @@ public actor Trash {
     try Files.move(folder, over: folder + Self.erasingSuffix)
     try await forget(uid)
     logger.info("erasing data: \(reason)", ["resource": .init(entry.resource.key), "uid": .string(uid)])
-    try await Thread.attempt(name: "trash") { try FileTree.remove(folder + Self.erasingSuffix) }
+    try await Thread.attempt(name: "trash") { try Files.removeTree(folder + Self.erasingSuffix) }
   }
 
   private func forget(_ uid: String) async throws {
@@ -225,7 +225,7 @@ public actor Trash {
     for trash in Set(owners.values.map(\.trash)) where Files.exists(trash) {
       await attempt("finish erasing") {
         for name in try Files.names(in: trash) where name.hasSuffix(Self.erasingSuffix) {
-          try await Thread.attempt(name: "trash") { try FileTree.remove("\(trash)/\(name)") }
+          try await Thread.attempt(name: "trash") { try Files.removeTree("\(trash)/\(name)") }
         }
       }
     }
@@ -281,7 +281,7 @@ public actor Trash {
       await controller?.hold([uid: hold])
       throw error
     }
-    try FileTree.remove(folder)
+    try Files.removeTree(folder)
     try await forget(uid)
   }
 

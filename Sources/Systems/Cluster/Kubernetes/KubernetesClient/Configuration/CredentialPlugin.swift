@@ -58,22 +58,7 @@ struct CredentialPlugin: Sendable {
     let input = try FileDescriptor.open("/dev/null", O_RDONLY)
     let output = try FileDescriptor.Pipe()
     let errors = try FileDescriptor.Pipe()
-    var (pid, actions, attributes) = (pid_t(0), posix_spawn_file_actions_t(), posix_spawnattr_t())
-    var (all, none) = (sigset_t(), sigset_t())
-    sigfillset(&all)
-    posix_spawn_file_actions_init(&actions)
-    defer { posix_spawn_file_actions_destroy(&actions) }
-    for (number, raw) in [input.raw, output.writer.raw, errors.writer.raw].enumerated() {
-      posix_spawn_file_actions_adddup2(&actions, raw, Int32(number))
-    }
-    posix_spawnattr_init(&attributes)
-    posix_spawnattr_setsigdefault(&attributes, &all)
-    posix_spawnattr_setsigmask(&attributes, &none)
-    posix_spawnattr_setflags(&attributes, Int16(POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETPGROUP))
-    let (arguments, variables) = (words.map { strdup($0) } + [nil], environment.map { strdup($0) } + [nil])
-    defer { for copy in arguments + variables { free(copy) } }
-    let error = posix_spawnp(&pid, words[0], &actions, &attributes, arguments, variables)
-    guard error == 0 else { throw SystemError("start", words[0], errno: error) }
+    let pid = try spawn(words, environment: environment, streams: [input.raw, output.writer.raw, errors.writer.raw], hasOwnGroup: true)
     let process = try Pidfd(pid: pid)
     let hasEnded = process.waitUntilEnded(milliseconds: Self.timeoutSeconds * 1000)
     if !hasEnded { kill(-pid, SIGKILL) }
