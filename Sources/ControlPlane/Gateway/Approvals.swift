@@ -43,12 +43,10 @@ extension Gateway {
       try await requireApproval(toApply: declared, by: caller)
     }
     do { return try await store.transaction(writes, within: storeQuota(of: owner)) } catch {
-      // The general message names the line of the configuration, which has no effect on this quota.
-      guard case .quotaExceeded(let quota, _, _, _) = error, access.users.quotas(of: owner)[quota.name] != nil else {
+      guard case .quotaExceeded(let quota, _, let amount, let limit) = error, access.users.quotas(of: owner)[quota.name] != nil else {
         throw error
       }
-      let problem = error.apiError.message.split(separator: " (in the daemon's").first ?? ""
-      throw APIError(.forbidden, "\(problem) (set with: aether user quota \(owner) \(quota.name)=AMOUNT)")
+      throw APIError.quotaExceeded(quota, owner: owner, amount: amount, limit: limit, isOwn: true)
     }
   }
 
@@ -82,7 +80,7 @@ extension Gateway {
   /// The route, with the check for commands inside a resource.
   func guarded(_ route: Route) -> Route {
     guard case (.resource(let action), let kind?)? = RouteAccess.of(route, kinds.kinds),
-      action == .exec || action == .control || route.pattern.hasSuffix("/variables")
+      action == .exec || action == .control || route.traits.contains(.controlsWorkload)
     else { return route }
     var route = route
     route.handler = route.handler.wrapped { [self] request, context, next in

@@ -145,13 +145,18 @@ public struct Quotas: Sendable, Equatable {
 extension APIError {
   /// An owner would exceed a quota.
   ///
-  /// - Parameter amount: the amount after the request.
-  public static func quotaExceeded(_ quota: Quota, owner: String, amount: Int64, limit: Int64) -> APIError {
-    let setting = "quotas.\(quota.name), or for this user only quotas.users.\(owner).\(quota.name)"
+  /// - Parameters:
+  ///   - amount: the amount after the request.
+  ///   - isOwn: the quota was set for this user with `aether user quota`.
+  public static func quotaExceeded(_ quota: Quota, owner: String, amount: Int64, limit: Int64, isOwn: Bool = false) -> APIError {
+    let setting =
+      isOwn
+      ? "set with: aether user quota \(owner) \(quota.name)=AMOUNT"
+      : "in the daemon's configuration: quotas.\(quota.name), or for this user only quotas.users.\(owner).\(quota.name)"
     let problem = "\(quota.name) of \(owner) would be \(quota.text(amount)), and the quota is \(quota.text(limit))"
     let isOfRequests = [.requests, .requestBytes, .requestsPerSecond].contains(quota)
     return APIError(
-      isOfRequests ? .rateLimited : .forbidden, "\(problem) (in the daemon's configuration: \(setting))",
+      isOfRequests ? .rateLimited : .forbidden, "\(problem) (\(setting))",
       retryAfterSeconds: isOfRequests ? 1 : nil)
   }
 }

@@ -2,9 +2,20 @@ import HTTP
 
 /// One route of a routing table.
 public struct Route: Sendable {
+  /// What those who wrap a handler must know about it.
+  public enum Trait: Sendable {
+    /// It reads the request's body while it works.
+    case streamsBody
+    /// It changes how a workload behaves, whichever permission it needs.
+    case controlsWorkload
+    /// It answers requests without an upgrade from the store.
+    case needsNodeOnlyToUpgrade
+  }
+
   public var method: HTTPMethod
   public var pattern: String
   public var handler: HTTPHandler
+  public var traits: Set<Trait> = []
 
   /// - Parameter pattern: path segments after `/`; `{name}` matches one segment, `{name...}` at the end matches the
   ///   rest of the path (which may be empty).
@@ -16,6 +27,12 @@ public struct Route: Sendable {
 
   public init(_ method: HTTPMethod, _ pattern: String, _ body: @escaping HTTPHandler.Asynchronous) {
     self.init(method, pattern, HTTPHandler(body))
+  }
+
+  public func with(_ trait: Trait) -> Route {
+    var route = self
+    route.traits.insert(trait)
+    return route
   }
 }
 

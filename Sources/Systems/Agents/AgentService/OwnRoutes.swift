@@ -32,7 +32,7 @@ extension AgentAPI {
         return await checkpoints(of: agent)
       },
       Route(.post, "/v1/agents/{name}/rollback", rollBack),
-      Route(.get, "/v1/agents/{name}/exec", exec), Route(.post, "/v1/agents/{name}/exec", exec),
+      Route(.get, "/v1/agents/{name}/exec", exec), Route(.post, "/v1/agents/{name}/exec", exec).with(.streamsBody),
       Route(.get, "/v1/agents/{name}/files") { try await ask("/files", ["path", "workspace"], $0, $1) },
       Route(.get, "/v1/agents/{name}/file") {
         try await ask("/file", ["path", "workspace"], $0, $1, gives: "application/octet-stream")

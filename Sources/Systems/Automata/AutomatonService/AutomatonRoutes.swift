@@ -20,9 +20,9 @@ struct AutomatonRoutes: Sendable {
       Route(.get, "/v1/automata/{name}/state", automatonState),
       Route(.get, "/v1/automata/{name}/trace", automatonTrace),
       Route(.get, "/v1/automata/{name}/traces", automatonTraces),
-      Route(.get, "/v1/automata/{name}/events", automatonEvents),
+      Route(.get, "/v1/automata/{name}/events", automatonEvents).with(.needsNodeOnlyToUpgrade),
       Route(.post, "/v1/automata/{name}/inputs", setAutomatonInputs),
-      Route(.post, "/v1/automata/{name}/variables", setAutomatonVariables),
+      Route(.post, "/v1/automata/{name}/variables", setAutomatonVariables).with(.controlsWorkload),
       Route(.post, "/v1/automata/{name}/control", controlAutomaton),
     ]
   }

@@ -37,9 +37,8 @@ extension Forwarding {
           $0.site.isNode && !$0.lendsPath && pattern.hasPrefix("/v1/\($0.plural)/{name}/")
         })
       else { break }
-      route.handler = route.handler.wrapped { [self] request, context, next in
-        // Without a WebSocket these are the events that every kind has.
-        if pattern.hasSuffix("/events"), !request.headers.contains("upgrade") {
+      route.handler = route.handler.wrapped { [self, traits = route.traits] request, context, next in
+        if traits.contains(.needsNodeOnlyToUpgrade), !request.headers.contains("upgrade") {
           return try await next(request, context)
         }
         if let resource = try await gateway.present(gateway.key(kind: kind.kind, context)),
