@@ -118,8 +118,6 @@ private func status(_ phase: String, _ type: String = "Ready", reason: String = 
       if let url = Webhook.URL(damaged("https://[2001:db8::1]:8443/a?b=c#d")) {
         #expect((url.authority + url.target).isVisibleASCII && url.target.hasPrefix("/"))
       }
-      #expect((100...599).contains((try? Webhook.status(damaged("HTTP/1.1 200 OK"))) ?? 200))
-      #expect((200...599).contains((try? Mail.ReplyLine(damaged("250-AUTH")))?.code ?? 200))
     }
     let lines = Mail.quotedPrintable(String(repeating: ".", count: 200) + "\r\n.\r\nü").split(separator: "\r\n")
     #expect(lines.allSatisfy { $0.first != "." && $0.count <= 76 && String($0).isVisibleASCII })

@@ -17,6 +17,7 @@ void *aether_curl_function(const char *name) { return dlsym(library, name); }
 
 FORWARD(CURL *, curl_easy_init, (void))
 FORWARD(void, curl_easy_cleanup, (CURL *easy), easy)
+FORWARD(CURLcode, curl_easy_perform, (CURL *easy), easy)
 FORWARD(CURLcode, curl_easy_pause, (CURL *easy, int directions), easy, directions)
 FORWARD(const char *, curl_easy_strerror, (CURLcode code), code)
 FORWARD(CURLM *, curl_multi_init, (void))

@@ -22,17 +22,7 @@ extension Dialer {
         }
         return
       }
-      switch try await route(to: host, port: port, scope) {
-      case .direct(let addresses):
-        let list = addresses.map { Self.bracketed($0.host) }.joined(separator: ",")
-        options.resolved = IPNetwork(host) == nil ? "\(host):\(port):\(list)" : nil
-      case .through(let proxy):
-        let login = proxy.credentials?.split(separator: ":", maxSplits: 1).map {
-          $0.utf8.map { "%" + Hex.encode([$0]) }.joined()
-        }
-        options.proxy =
-          "http://\(login.map { $0.joined(separator: ":") + "@" } ?? "")\(Self.bracketed(proxy.host)):\(proxy.port)"
-      }
+      try await route(to: host, port: port, scope).lead(&options, to: host, port: port)
     } catch { throw HTTPClientError(error is Refusal ? .invalidRequest : .nameResolution, "\(authority): \(error)") }
   }
 
@@ -57,7 +47,7 @@ extension Dialer {
     return try? await confined(.init("GET", url), .init(), .init(.node)).options?.proxy
   }
 
-  private static func bracketed(_ host: String) -> String { host.contains(":") ? "[\(host)]" : host }
+  public static func bracketed(_ host: String) -> String { host.contains(":") ? "[\(host)]" : host }
 
   /// `nil` for anything that another parser of URLs might read differently.
   public static func split(_ authority: String, standard: UInt16) -> (host: String, port: UInt16)? {
@@ -75,6 +65,22 @@ extension Dialer {
       host.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber) || (isBracketed ? ":." : "-._").contains($0) })
     else { return nil }
     return (host, port)
+  }
+}
+
+extension Dialer.Route {
+  /// Makes libcurl take this route.
+  public func lead(_ options: inout HTTPClient.Options, to host: String, port: UInt16) {
+    switch self {
+    case .direct(let addresses):
+      let list = addresses.map { Dialer.bracketed($0.host) }.joined(separator: ",")
+      options.resolved = IPNetwork(host) == nil ? "\(host):\(port):\(list)" : nil
+    case .through(let proxy):
+      let login = proxy.credentials?.split(separator: ":", maxSplits: 1).map {
+        $0.utf8.map { "%" + Hex.encode([$0]) }.joined()
+      }
+      options.proxy = "http://\(login.map { $0.joined(separator: ":") + "@" } ?? "")\(Dialer.bracketed(proxy.host)):\(proxy.port)"
+    }
   }
 }
 

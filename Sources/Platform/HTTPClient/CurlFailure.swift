@@ -27,7 +27,7 @@ enum CurlFailure {
     return HTTPClientError(kind, "\(request.method) \(peer): \(message)")
   }
 
-  private static func kind(_ facts: Facts, _ options: HTTPClient.Options) -> HTTPClientError.Kind {
+  static func kind(_ facts: Facts, _ options: HTTPClient.Options) -> HTTPClientError.Kind {
     switch facts.code {
     case CURLE_URL_MALFORMAT: .invalidRequest
     // libcurl uses the same code for the scheme of the URL, for that of a redirect, and for a response without a status

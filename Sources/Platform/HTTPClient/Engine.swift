@@ -33,14 +33,11 @@ final class Engine: @unchecked Sendable {
   private var isFinishing = false
   private var isClosed = false
 
-  private static let isInitialized = curl_global_init(Int(CURL_GLOBAL_DEFAULT)) == CURLE_OK
 
   private init(multi: UnsafeMutableRawPointer) { self.multi = multi }
 
   static func start(idleConnectionsMax: Int) throws(HTTPClientError) -> Engine {
-    guard isInitialized, let multi = curl_multi_init() else {
-      throw HTTPClientError(.other(Int(CURLE_FAILED_INIT.rawValue)), "libcurl cannot be loaded (package libcurl4)")
-    }
+    guard CurlHandle.isLoaded, let multi = curl_multi_init() else { throw CurlHandle.notLoaded }
     _ = aether_curl_multi_set_long(multi, CURLMOPT_MAXCONNECTS, idleConnectionsMax)
     let engine = Engine(multi: multi)
     do throws(SystemError) {

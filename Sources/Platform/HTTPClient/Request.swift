@@ -91,6 +91,8 @@ extension HTTPClient {
     public var bufferMax: Int
     /// `http://host:port`; `nil` connects directly. The environment's proxy variables are not used.
     public var proxy: String?
+    /// Asks the proxy for a tunnel (CONNECT) also without TLS.
+    public var alwaysTunnels = false
     public var userAgent: String
 
     public init(

@@ -26,6 +26,8 @@ class Mailbox:
         return AuthResult(success=(data.login, data.password) == (b"aether@example.org", b"hunter2"), handled=False)
 
     async def handle_RCPT(self, server, session, envelope, address, options):
+        if address.startswith("later"):
+            return "450 greylisted"
         return "550 no such user" if address.startswith("nobody") else envelope.rcpt_tos.append(address) or "250 OK"
 
     async def handle_DATA(self, server, session, envelope):
@@ -105,7 +107,10 @@ def receivers(node, hook, mailbox, authority, tls):
         ({"webhook": {"url": f"https://localhost:{hook.port}", "private": True}}, "TLS: certificate verify failed"),
         ({"webhook": {"url": PASSWORD}}, "password of secret notices is not a URL"),
         ({"mail": bare.spec()}, "does not offer STARTTLS"),
-        ({"mail": bare.spec(tls="none", to=["nobody@example.org", "ada@example.org"])}, "550 no such user"),
+        ({"mail": bare.spec(tls="none", to=["nobody@example.org", "ada@example.org"])}, "nobody@example.org: 550 no such user"),
+        ({"mail": bare.spec(tls="none", to=["ada@example.org", "later@example.org"])}, "450 greylisted"),
+        ({"mail": bare.spec(tls="none", to="nobody@example.org")}, "550 no such user"),
+        ({"webhook": {"url": f"http://127.0.0.1:{free_port()}/", "private": True}}, "connection refused"),
         ({"mail": mailbox.spec(password=PASSWORD)}, "TLS: certificate verify failed"),
         ({"mail": mailbox.spec(password=PASSWORD, authority=authority, username="bob")}, "refused the login"),
         ({"mail": implicit.spec(password=PASSWORD, authority=authority, tls="implicit")}, None),

@@ -84,7 +84,7 @@ public final class AlertService: Service {
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
     let kinds = gateway.kinds.kinds.map(\.kind)
-    let courier = Courier(secrets: secrets, loop: group.next(), url: gateway.configuration.origin)
+    let courier = Courier(secrets: secrets, url: gateway.configuration.origin)
     served.withLock { $0 = (kinds, courier) }
     let task = Task { if await gateway.membership.leadership() { await supervise(kinds, courier) } }
     return {

@@ -1,11 +1,13 @@
 import Crypto
 import Glibc
+import HTTPClient
 import Model
 import Net
 import Secrets
+import Synchronization
 
 /// Takes notices to receivers.
-struct Courier: Sendable {
+final class Courier: Sendable {
   static let timeout = Duration.seconds(30)
 
   enum Outcome: Sendable {
@@ -14,10 +16,24 @@ struct Courier: Sendable {
     case failed(String)
   }
 
-  let secrets: (any SecretSource)?
-  let loop: EventLoop
+  private let secrets: (any SecretSource)?
   /// Of the API.
-  let url: String
+  private let url: String
+  private let shared = Mutex<HTTPClient?>(nil)
+
+  init(secrets: (any SecretSource)?, url: String) {
+    self.secrets = secrets
+    self.url = url
+  }
+
+  /// Made when it is first needed, since it loads libcurl.
+  func client() throws -> HTTPClient {
+    try shared.withLock { shared in
+      let client = try shared ?? HTTPClient(idleConnectionsMax: 1)
+      shared = client
+      return client
+    }
+  }
 
   static var hostName: String {
     var bytes = [CChar](repeating: 0, count: 256)
@@ -29,36 +45,41 @@ struct Courier: Sendable {
   /// One attempt.
   func deliver(_ notice: Notice, of alert: ResourceKey, _ spec: AlertSpec, to channel: Channel) async -> Outcome {
     let origin = Notice.Origin(alert: alert, node: Courier.hostName, url: url)
-    return await withTaskGroup(of: Outcome.self) { group in
-      group.addTask {
-        do {
-          if channel == .mail { return .accepted(try await spec.mail?.send(notice, from: origin, self)?.oneLine) }
-          try await spec.webhook?.send(notice, from: origin, self)
-          return .accepted(nil)
-        } catch { return .failed(Courier.words(error).oneLine) }
-      }
-      group.addTask {
-        try? await Task.sleep(for: Courier.timeout)
-        return .failed("no answer within \(Courier.timeout.components.seconds) seconds")
-      }
-      let first = await group.next() ?? .failed("")
-      group.cancelAll()
-      // A server may take the message and then keep silent.
-      if case .failed = first, case .accepted(let refused)? = await group.next() { return .accepted(refused) }
-      return first
-    }
+    do {
+      if channel == .mail { return .accepted(try await spec.mail?.send(notice, from: origin, self)?.oneLine) }
+      try await spec.webhook?.send(notice, from: origin, self)
+      return .accepted(nil)
+    } catch { return .failed(Courier.words(error).oneLine) }
   }
 
   /// Without the name of the host, which may be part of a secret.
   private static func words(_ error: any Error) -> String {
     switch error {
     case let error as DeliveryError: error.message
-    case let error as Mail.Refusal: error.message
     case let error as APIError: error.message
     case NetError.resolution(_, let reason): "cannot resolve the name of the server: \(reason)"
-    case NetError.tls(.refused(let reason)): "TLS: \(reason)"
-    case NetError.tls: "TLS: the handshake failed, or the certificate is not that of the server"
+    case SMTPMessage.Failure.noStartTLS: "the server does not offer STARTTLS; see spec.mail.tls"
+    case SMTPMessage.Failure.login(let code?): "the server refused the login with code \(code)"
+    case SMTPMessage.Failure.login: "the server offers no login with PLAIN or LOGIN"
+    case SMTPMessage.Failure.refused(let reply): "the server refused the mail: \(reply)"
+    case SMTPMessage.Failure.transport(let error): words(error.kind)
+    case let error as HTTPClientError: words(error.kind)
     default: "\(error)"
+    }
+  }
+
+  private static func words(_ kind: HTTPClientError.Kind) -> String {
+    switch kind {
+    case .serverNotTrusted: "TLS: certificate verify failed: it has expired, is not from a trusted CA, or is for another host"
+    case .tlsHandshake: "TLS: the handshake failed"
+    case .nameResolution: "cannot resolve the name of the server, or of outbound.proxy"
+    case .connectionRefused: "connection refused"
+    case .connectionFailed, .timeout(.connect): "cannot connect to the server"
+    case .timeout: "no answer within \(timeout.components.seconds) seconds"
+    case .connectionLost: "the server or outbound.proxy closed the connection"
+    case .protocolViolation: "the answer of the server is not of the expected protocol"
+    case .other(let code): "libcurl has failed with code \(code)"
+    default: "the request has failed: \(kind)"
     }
   }
 

@@ -1,24 +1,23 @@
 import Bytes
 import Crypto
 import HTTP
+import HTTPClient
 import JSON
 import Model
 import Net
 
-/// `spec.mail`, and the client's side of SMTP (RFC 5321) with STARTTLS (RFC 3207) and AUTH (RFC 4954).
+/// `spec.mail`
 struct Mail: Sendable {
-  enum Encryption: String, Sendable { case starttls, implicit, none }
-
   var server: Server
   var from: String
   var to: [String]
-  var encryption: Encryption
+  var encryption: SMTPMessage.Encryption
   var username: String
   var password: SecretReference?
   var path: NetworkPath
 
   init(_ json: JSON) throws(APIError) {
-    encryption = Encryption(rawValue: json["tls"].text) ?? .starttls
+    encryption = SMTPMessage.Encryption(rawValue: json["tls"].text) ?? .starttls
     let port: UInt16 = encryption == .starttls ? 587 : encryption == .implicit ? 465 : 25
     guard let server = Server(json["server"].text, port: port) else {
       throw .invalid("spec.mail.server", "is not a server", accepted: "HOST or HOST:PORT, such as smtp.example.org:587")
@@ -43,8 +42,6 @@ struct Mail: Sendable {
     text.isVisibleASCII && !text.contains(where: "<>()[],;:\\\"".contains)
       && text.split(separator: "@", omittingEmptySubsequences: false).map(\.isEmpty) == [false, false]
   }
-
-  // MARK: The message
 
   /// In quoted-printable, where no line starts with a dot, which could end the message.
   func message(_ notice: Notice, from origin: Notice.Origin, id: String, at now: Timestamp) -> String {
@@ -73,97 +70,13 @@ struct Mail: Sendable {
     return text
   }
 
-  // MARK: SMTP
-
-  /// One line of a reply.
-  struct ReplyLine: Equatable {
-    var code: Int
-    var isLast: Bool
-    var text: String
-
-    init(_ line: String) throws(DeliveryError) {
-      let bytes = Array(line.utf8)
-      guard let code = Int(String(decoding: bytes.prefix(3), as: UTF8.self)), (200...599).contains(code),
-        bytes.count == 3 || " -".utf8.contains(bytes[3])
-      else { throw DeliveryError("the answer of the server is not SMTP") }
-      self.code = code
-      isLast = bytes.count == 3 || bytes[3] == 0x20
-      text = String(decoding: bytes.dropFirst(4), as: UTF8.self)
-    }
-  }
-
   /// - Returns: what the server refused while it took the mail for others.
   func send(_ notice: Notice, from origin: Notice.Origin, _ courier: Courier) async throws -> String? {
-    var secret: String?
-    if let password { secret = try await courier.line(password, owner: origin.alert.owner) }
-    let link = try await Link(server, path, on: courier.loop)
-    if encryption == .implicit { try await link.startTLS() }
-    try await exchange(nil, "the connection", link)
-    var extensions = try await exchange("EHLO \(origin.node)", "EHLO", link)
-    if encryption == .starttls {
-      guard extensions.contains(["STARTTLS"]) else {
-        throw DeliveryError("the server does not offer STARTTLS; see spec.mail.tls")
-      }
-      try await exchange("STARTTLS", "STARTTLS", link)
-      try await link.startTLS()
-      extensions = try await exchange("EHLO \(origin.node)", "EHLO", link)
-    }
-    if let secret { try await logIn(secret, methods: extensions.first { $0.first == "AUTH" } ?? [], link) }
-    try await exchange("MAIL FROM:<\(from)>", "the sender", link)
-    var refusals: [Refusal] = []
-    for address in to {
-      do { try await exchange("RCPT TO:<\(address)>", address, link) } catch let refusal as Refusal {
-        refusals.append(refusal)
-      }
-    }
-    // One wrong address must not silence the others; one that is refused for now gets the mail later, with all.
-    if let refusal = refusals.count == to.count ? refusals.first : refusals.first(where: { $0.code < 500 }) {
-      throw refusal
-    }
-    try await exchange("DATA", "DATA", link, expecting: 3)
-    let text = message(notice, from: origin, id: Hex.encode(SecureRandom.bytes(16)), at: .now())
-    try await exchange(text + "\r\n.", "the message", link)
-    try? await link.write("QUIT\r\n".utf8)
-    _ = try? await link.readLine()
-    return refusals.first?.message
-  }
-
-  struct Refusal: Error {
-    var code: Int
-    var message: String
-  }
-
-  private func logIn(_ password: String, methods: [String], _ link: Link) async throws {
-    do {
-      if methods.contains("PLAIN") {
-        try await exchange("AUTH PLAIN " + Base64.encode("\0\(username)\0\(password)".utf8), "", link)
-      } else if methods.contains("LOGIN") {
-        try await exchange("AUTH LOGIN", "", link, expecting: 3)
-        try await exchange(Base64.encode(username.utf8), "", link, expecting: 3)
-        try await exchange(Base64.encode(password.utf8), "", link)
-      } else {
-        throw DeliveryError("the server offers no login with PLAIN or LOGIN")
-      }
-    } catch let refusal as Refusal {
-      // Its text may quote the command.
-      throw DeliveryError("the server refused the login with code \(refusal.code)")
-    }
-  }
-
-  /// - Parameter expected: the first digit of the reply.
-  /// - Returns: the words of each line of the reply, in capitals.
-  @discardableResult
-  private func exchange(_ command: String?, _ what: String, _ link: Link, expecting expected: Int = 2) async throws
-    -> [[String]]
-  {
-    if let command { try await link.write((command + "\r\n").utf8) }
-    var lines = [try ReplyLine(try await link.readLine())]
-    // Ends with the bytes that a link reads at most.
-    while lines.last?.isLast == false { lines.append(try ReplyLine(try await link.readLine())) }
-    guard lines[0].code / 100 == expected else {
-      let text = lines.map(\.text).joined(separator: " ")
-      throw Refusal(code: lines[0].code, message: "the server refused \(what): \(lines[0].code) \(text)")
-    }
-    return lines.map { $0.text.uppercased().split(separator: " ").map(String.init) }
+    var login: (user: String, password: String)?
+    if let password { login = (username, try await courier.line(password, owner: origin.alert.owner)) }
+    let text = message(notice, from: origin, id: Hex.encode(SecureRandom.bytes(16)), at: .now()) + "\r\n"
+    let refused = try await SMTPMessage(from: from, to: to, text: Array(text.utf8))
+      .send(to: server.authority, as: origin.node, encryption, login: login, path.options(for: server))
+    return refused.first.map { "the server refused \($0.address): \($0.reply)" }
   }
 }

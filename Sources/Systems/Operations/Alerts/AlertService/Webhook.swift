@@ -1,3 +1,4 @@
+import HTTPClient
 import JSON
 import Model
 import Net
@@ -54,39 +55,22 @@ struct Webhook: Sendable {
       url = found
     }
     let body = (isTextOnly ? ["text": notice.text(origin)] : notice.body(origin)).bytes()
-    var head = [
-      "POST \(url.target) HTTP/1.1", "Host: \(url.authority)", "User-Agent: aether", "Connection: close",
-      "Content-Type: application/json", "Content-Length: \(body.count)",
-    ]
+    var headers: HTTPClient.Headers = ["Content-Type": "application/json", "Connection": "close"]
     if let token {
       let value = try await courier.line(token, owner: origin.alert.owner)
       guard value.isVisibleASCII else {
         throw DeliveryError("\(token.key) of secret \(token.secret) is not a token; accepted: ASCII without spaces")
       }
-      head.append("Authorization: Bearer \(value)")
+      headers.add("Authorization", "Bearer " + value)
     }
-    let link = try await Link(url.server, path, on: courier.loop)
-    if url.isTLS { try await link.startTLS() }
-    try await link.write(Array((head + ["", ""]).joined(separator: "\r\n").utf8) + body)
-    var status = try Webhook.status(try await link.readLine())
-    // Both loops end with the bytes that a link reads at most.
-    while status < 200 {
-      while try await !link.readLine().isEmpty {}
-      status = try Webhook.status(try await link.readLine())
-    }
+    let request = HTTPClient.Request(
+      "POST", "\(url.isTLS ? "https" : "http")://\(url.authority)\(url.target)", headers: headers, body: .bytes(body),
+      options: try await path.options(for: url.server))
+    let status = try await courier.client().send(request).status
     guard status < 300 else {
       throw DeliveryError(
         "the server answered with status \(status)" + (status < 400 ? "; redirects are not followed" : ""))
     }
-  }
-
-  static func status(_ line: String) throws(DeliveryError) -> Int {
-    let words = line.split(separator: " ", maxSplits: 2)
-    guard words.count >= 2, words[0].hasPrefix("HTTP/1."), let status = Int(words[1]), (100...599).contains(status)
-    else {
-      throw DeliveryError("the answer of the server is not HTTP/1.1")
-    }
-    return status
   }
 }
 

@@ -1,0 +1,127 @@
+import CCurl
+import CCurlShim
+import System
+
+/// One mail, which libcurl submits to a server (RFC 5321).
+public struct SMTPMessage: Sendable {
+  public enum Encryption: String, Sendable { case starttls, implicit, none }
+
+  public enum Failure: Error {
+    case noStartTLS
+    /// With the code of the reply; `nil`: the server offers neither PLAIN nor LOGIN. The reply's text may quote the password.
+    case login(Int?)
+    /// With the server's reply.
+    case refused(String)
+    case transport(HTTPClientError)
+  }
+
+  public var from: String
+  public var to: [String]
+  /// Header and body, with CRLF at the end of each line.
+  public var text: [UInt8]
+
+  public init(from: String, to: [String], text: [UInt8]) {
+    self.from = from
+    self.to = to
+    self.text = text
+  }
+
+  /// Cannot be cancelled, so `options` needs a total timeout. A recipient that is refused permanently does not keep the mail from
+  /// the others; if one is refused for now, nobody gets it.
+  ///
+  /// - Parameters:
+  ///   - server: `HOST:PORT`.
+  ///   - client: the name of this host.
+  /// - Returns: the recipients that were refused, with the server's replies.
+  public func send(
+    to server: String, as client: String, _ encryption: Encryption, login: (user: String, password: String)?,
+    _ options: HTTPClient.Options
+  ) async throws -> [(address: String, reply: String)] {
+    try await Thread.attempt(name: "smtp") {
+      var options = options
+      options.alwaysTunnels = true
+      do {
+        let session = try SMTPSession("\(encryption == .implicit ? "smtps" : "smtp")://\(server)/\(client)", self, options)
+        if encryption == .starttls { try session.set(CURLOPT_USE_SSL, Int(CURLUSESSL_ALL.rawValue)) }
+        if let login {
+          try session.set(CURLOPT_USERNAME, login.user)
+          try session.set(CURLOPT_PASSWORD, login.password)
+          try session.set(CURLOPT_LOGIN_OPTIONS, "AUTH=PLAIN;AUTH=LOGIN")
+        }
+        return try session.perform(options)
+      } catch let error as HTTPClientError { throw Failure.transport(error) }
+    }
+  }
+}
+
+private final class SMTPSession: CurlHandle {
+  /// Of all replies together.
+  private static let replyBytesMax = 64 << 10
+
+  private let recipients: [String]
+  private var unsent: ArraySlice<UInt8>
+  /// The last line of each.
+  private var replies: [String] = []
+  private var replyBytes = 0
+
+  init(_ url: String, _ message: SMTPMessage, _ options: HTTPClient.Options) throws(HTTPClientError) {
+    recipients = message.to
+    unsent = message.text[...]
+    try super.init(url, protocols: "smtp,smtps", options)
+    try set(CURLOPT_MAIL_FROM, "<\(message.from)>")
+    try set(CURLOPT_MAIL_RCPT, list: message.to.map { "<\($0)>" })
+    // CURLOPT_MAIL_RCPT_ALLOWFAILS, which is spelled differently before libcurl 8.2.
+    try set(CURLoption(290), 1)
+    try set(CURLOPT_UPLOAD, 1)
+    // A server may take the message and then keep silent instead of answering QUIT.
+    try set(CURLOPT_SERVER_RESPONSE_TIMEOUT, (options.totalTimeout?.milliseconds ?? 0) / 1000)
+    for option in [CURLOPT_READDATA, CURLOPT_HEADERDATA] { try set(option, Unmanaged.passUnretained(self).toOpaque()) }
+    let onRead: aether_curl_data = { data, size, count, context in
+      SMTPSession.from(context)?.fill(UnsafeMutableRawBufferPointer(start: data, count: size * count)) ?? 0
+    }
+    let onLine: aether_curl_data = { data, size, count, context in
+      SMTPSession.from(context)?.take(UnsafeRawBufferPointer(start: data, count: size * count)) == true ? size * count : 0
+    }
+    try check(aether_curl_set_data(easy, CURLOPT_READFUNCTION, onRead), CURLOPT_READFUNCTION)
+    try check(aether_curl_set_data(easy, CURLOPT_HEADERFUNCTION, onLine), CURLOPT_HEADERFUNCTION)
+  }
+
+  func perform(_ options: HTTPClient.Options) throws -> [(address: String, reply: String)] {
+    let code = curl_easy_perform(easy)
+    // Closing the connection must not call back into a session that is being released.
+    _ = aether_curl_set_data(easy, CURLOPT_HEADERFUNCTION, { _, size, count, _ in size * count })
+    if let data = replies.firstIndex(where: { $0.hasPrefix("354") }), code == CURLE_OK {
+      return zip(recipients, replies[..<data].suffix(recipients.count)).filter { !$1.hasPrefix("2") }.map { ($0, $1) }
+    }
+    if code == CURLE_OK { return [] }
+    let refusal = replies.last { ($0.hasPrefix("4") || $0.hasPrefix("5")) }
+    if code == CURLE_USE_SSL_FAILED { throw SMTPMessage.Failure.noStartTLS }
+    if code == CURLE_LOGIN_DENIED || isLoggingIn { throw SMTPMessage.Failure.login(refusal.flatMap { Int($0.prefix(3)) }) }
+    if let refusal { throw SMTPMessage.Failure.refused(refusal) }
+    let facts = facts(code, hasAnswer: !replies.isEmpty)
+    throw HTTPClientError(CurlFailure.kind(facts, options), facts.message)
+  }
+
+  /// The last reply has answered a step of the login.
+  private var isLoggingIn: Bool { replies.dropLast().last?.hasPrefix("334") == true && replies.last?.hasPrefix("2") == false }
+
+  private static func from(_ context: UnsafeMutableRawPointer?) -> SMTPSession? {
+    context.map { Unmanaged<SMTPSession>.fromOpaque($0).takeUnretainedValue() }
+  }
+
+  private func fill(_ buffer: UnsafeMutableRawBufferPointer) -> Int {
+    let piece = unsent.prefix(buffer.count)
+    buffer.copyBytes(from: piece)
+    unsent = unsent.dropFirst(piece.count)
+    return piece.count
+  }
+
+  /// - Returns: false ends the transfer.
+  private func take(_ line: UnsafeRawBufferPointer) -> Bool {
+    replyBytes += line.count
+    guard replyBytes <= Self.replyBytesMax else { return false }
+    guard line.count > 3, line[3] != UInt8(ascii: "-") else { return true }
+    replies.append(String(decoding: line.prefix { $0 != 13 && $0 != 10 }, as: UTF8.self))
+    return line[0] != UInt8(ascii: "4")
+  }
+}
