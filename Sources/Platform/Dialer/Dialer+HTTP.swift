@@ -32,19 +32,28 @@ extension Dialer {
   {
     var options = options
     let url = request.url
-    let authority = url.drop { $0 != "/" }.dropFirst(2).prefix { !"/?#".contains($0) }.split(
-      separator: "@", maxSplits: 1
-    ).last
-    try await confine(&options, to: String(authority ?? ""), isSecure: url.lowercased().hasPrefix("https:"), scope)
+    try await confine(&options, to: Self.authority(of: url), isSecure: url.lowercased().hasPrefix("https:"), scope)
     var request = request
     request.options = options
     return request
   }
 
   /// For a URL that the administrator has chosen; `nil`: it is reached directly.
-  public func proxyURL(for url: String) async -> String? {
+  ///
+  /// - Throws: if it is in `outbound.deny`.
+  public func proxyURL(for url: String) async throws(Refusal) -> String? {
+    if !denied.isEmpty, let (host, port) = Self.split(Self.authority(of: url), standard: 443),
+      let found = try? await Resolver.addresses(of: host, port: port, by: .now + .seconds(2)),
+      found.compactMap({ IPNetwork($0.host) }).contains(where: denies)
+    {
+      throw Refusal(description: "\(host) is in outbound.deny of the daemon's configuration")
+    }
     guard proxy != nil else { return nil }
     return try? await confined(.init("GET", url), .init(), .init(.node)).options?.proxy
+  }
+
+  private static func authority(of url: String) -> String {
+    String(url.drop { $0 != "/" }.dropFirst(2).prefix { !"/?#".contains($0) }.split(separator: "@", maxSplits: 1).last ?? "")
   }
 
   public static func bracketed(_ host: String) -> String { host.contains(":") ? "[\(host)]" : host }

@@ -57,6 +57,8 @@ def through_the_proxy_of_a_company(node):
 
     assert "outbound.deny" in node.sh(f"aether agent exec scout -- curl -sS {denied}")
     node.refuses(f"aether image pull {denied}/shop", "outbound.deny")
+    node.apply("Backup", "denied", wait=None, **node.get("backup all")["spec"] | {"repository": f"s3:https://{denied}/bucket"})
+    node.refuses("aether backup list denied", "outbound.deny")
     for host in [denied, denied + "."]:
         node.apply("Alert", "all", wait=None, webhook={"url": f"https://{host}/"})
         node.refuses("aether alert test all >&2", "outbound.deny")

@@ -78,13 +78,15 @@ public struct Restic: Sendable {
   }
 
   /// The company's CA, and its proxy if the repository is reached through that.
-  private func outboundVariables() async -> [String: String] {
+  private func outboundVariables() async throws(APIError) -> [String: String] {
     var variables: [String: String] = [:]
     variables["SSL_CERT_FILE"] = Dialer.shared.authorities
     guard repository.hasPrefix("s3:") else { return variables }
     let place = String(repository.dropFirst("s3:".count))
-    let proxy = await Dialer.shared.proxyURL(for: place.contains("://") ? place : "https://" + place)
-    for name in ["HTTP_PROXY", "HTTPS_PROXY"] { variables[name] = proxy }
+    do {
+      let proxy = try await Dialer.shared.proxyURL(for: place.contains("://") ? place : "https://" + place)
+      for name in ["HTTP_PROXY", "HTTPS_PROXY"] { variables[name] = proxy }
+    } catch { throw APIError(.failedPrecondition, error.description) }
     return variables
   }
 
@@ -105,8 +107,9 @@ public struct Restic: Sendable {
       ]
       + options.map { "--option=" + $0 } + words
     let home = getpwuid(geteuid()).map { String(cString: $0.pointee.pw_dir) } ?? "/"
+    let outbound = try await outboundVariables()
     let variables = ["PATH": "/usr/local/bin:/usr/bin:/bin", "HOME": home, "RESTIC_PROGRESS_FPS": "1"]
-      .merging(await outboundVariables()) { $1 }.merging(environment) { $1 }
+      .merging(outbound) { $1 }.merging(environment) { $1 }
     return try await Cancellation.onThread { cancellation in
       let child = try ChildProgram(command, environment: variables)
       var lines: [JSON] = []

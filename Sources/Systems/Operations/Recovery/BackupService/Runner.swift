@@ -129,7 +129,8 @@ actor Runner {
     -> BackupHistory.Run
   {
     var run = BackupHistory.Run(startedAt: .now(), finishedAt: .now())
-    guard gateway.access.isAdministered(backup.metadata.owner) else {
+    // An interrupted run only undoes what its hooks have begun.
+    guard isInterrupted || gateway.access.isAdministered(backup.metadata.owner) else {
       run.problems = [
         "its owner \(backup.metadata.owner) is not an administrator in `aether user list`; declare it again as one"
       ]
