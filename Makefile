@@ -13,7 +13,7 @@ TEST_BUILD_FLAGS ?=
 # Installation prefix of `make install`, and the staging directory in front of it (for packages).
 PREFIX ?= /usr/local
 DESTDIR ?=
-SWIFT := $(shell scripts/find-swift 2>/dev/null || echo swift)
+SWIFT := $(shell scripts/dependencies/find-swift 2>/dev/null || echo swift)
 BIN := .build/$(CONFIGURATION)
 PROGRAMS := aetherd,aether,aether-agent
 HELPER := .build/libexec/aether-init
@@ -32,23 +32,23 @@ setup: ## Install what is needed to build and run; does nothing if it is complet
 
 setup-test: ## Also install what the tests need: browsers, emulators, brokers, other compilers
 	@scripts/setup test
-	@scripts/setup-python
-	@scripts/setup-helm
+	@scripts/dependencies/setup-python
+	@scripts/dependencies/setup-helm
 
 helper: $(HELPER)
-$(HELPER): $(wildcard Sources/Node/aether-init/*.c Sources/Node/aether-init/*.h) scripts/build-init
-	@scripts/build-init $@
+$(HELPER): $(wildcard Sources/Node/aether-init/*.c Sources/Node/aether-init/*.h) scripts/building/build-init
+	@scripts/building/build-init $@
 
 console: setup ## Build the console's pages and the studio's engine, which the next build of aetherd embeds
-	@scripts/build-toolchain
-	@scripts/build-console
+	@scripts/building/build-toolchain
+	@scripts/building/build-console
 
 # The debug programs, without the parts that take long.
 programs:
 	@echo "==> Step 1 of 3: packages and libraries"
 	@scripts/setup
 	@echo "==> Step 2 of 3: the supervisor of cells and the console's pages"
-	@scripts/build-init $(HELPER) & scripts/build-console && wait $$!
+	@scripts/building/build-init $(HELPER) & scripts/building/build-console && wait $$!
 	@echo "==> Step 3 of 3: aetherd, aether and aether-agent"
 	@AETHER_ONLY=$(PROGRAMS) scripts/swift-build debug
 	@ln -sf ../../libexec/aether-init .build/debug/
@@ -59,11 +59,11 @@ build: setup helper console ## Build everything (CONFIGURATION=release or debug)
 
 guest-image: build ## Build what machines boot, from Debian's cloud kernel and the built aetherd
 	@scripts/setup machines
-	@scripts/guest-image $(BIN)
+	@scripts/building/guest-image $(BIN)
 
 board:
 	@scripts/setup firmware
-	@scripts/build-board
+	@scripts/building/build-board
 
 # Signing needs no release.
 SIGNER := $(if $(wildcard $(BIN)/aether),$(CONFIGURATION),debug)
@@ -71,27 +71,27 @@ firmware: $(if $(filter debug,$(SIGNER)),programs,build) board ## Build and sign
 	@.build/$(SIGNER)/aether firmware assemble --firmware .build/board -o .build/board $(if $(VERSION),--release $(VERSION)) $(if $(KEY),--key "$(KEY)")
 
 run: $(if $(filter debug,$(RUN_CONFIGURATION)),programs,build) ## Build, start aetherd with default settings, apply Examples/hello.yaml; Ctrl-C stops everything
-	@AETHER_ROOT="$(ROOT)" scripts/run .build/$(RUN_CONFIGURATION)
+	@AETHER_ROOT="$(ROOT)" scripts/building/run .build/$(RUN_CONFIGURATION)
 
 sdk: setup-test ## Write the packages of the TypeScript and Python SDKs to .build/sdk
-	@scripts/build-toolchain
-	@scripts/build-sdk
+	@scripts/building/build-toolchain
+	@scripts/building/build-sdk
 
 package: guest-image board ## Write the .deb, and the .tar.gz for other distributions, to .build/package
 	@scripts/setup package
-	@scripts/package $(BIN) -Zzstd -z12
-	@scripts/archive $(BIN)
+	@scripts/release/package $(BIN) -Zzstd -z12
+	@scripts/release/archive $(BIN)
 
 install: ## Build what is out of date, and install to PREFIX (/usr/local); for packages below DESTDIR
 	@[ -x $(BIN)/aether ] && [ -x $(BIN)/aetherd ] && \
 		[ -z "$$(find Package.swift Sources Console/src -type f -newer $(BIN)/aether -newer $(BIN)/aetherd)" ] || \
 		$(MAKE) --no-print-directory build
-	@[ $(BIN)/guest/id -nt $(BIN)/aetherd ] || { scripts/setup machines && scripts/guest-image $(BIN); } || \
+	@[ $(BIN)/guest/id -nt $(BIN)/aetherd ] || { scripts/setup machines && scripts/building/guest-image $(BIN); } || \
 		echo "install: the guest of machines is missing or old; run make guest-image, and install again" >&2
-	@scripts/install $(BIN) "$(PREFIX)" "$(DESTDIR)"
+	@scripts/release/install $(BIN) "$(PREFIX)" "$(DESTDIR)"
 
 uninstall: ## Remove what make install installed; state and configuration stay
-	@scripts/install --uninstall "$(PREFIX)" "$(DESTDIR)"
+	@scripts/release/install --uninstall "$(PREFIX)" "$(DESTDIR)"
 
 test: ## Run the checks, the unit tests, the scenarios and the short server test; MODULES=Apps: the tests of one system or module
 	@scripts/setup test
@@ -99,62 +99,62 @@ test: ## Run the checks, the unit tests, the scenarios and the short server test
 
 test-release: ## Test what is shipped, on bare systems and servers; PARTS="server upgrade": only those
 	@scripts/setup test
-	@$(AETHER_PYTHON) scripts/test-release $(PARTS)
+	@$(AETHER_PYTHON) scripts/testing/test-release $(PARTS)
 
 soak: ## Run the random tests for about two hours: new seeds, more of them, more operations
 	@scripts/setup test
 	AETHER_SEED=$$SRANDOM $(AETHER_PYTHON) -B scripts/test --build
 	AETHER_SEED=$$SRANDOM AETHER_SEEDS=500 AETHER_OPERATIONS=2000 $(AETHER_PYTHON) -B scripts/test --build Control EndToEnd.KillTests
-	AETHER_OPERATIONS=1000 AETHER_PROGRAMS=.build/debug $(AETHER_PYTHON) -B Tests/EndToEndTests/Programs/database.py
+	AETHER_OPERATIONS=1000 scripts/scenario database.py
 
 fuzz: setup ## Run the coverage-guided fuzz targets: [SECONDS=60 TARGETS="json yaml"]
-	@scripts/fuzz $(or $(SECONDS),60) $(TARGETS)
+	@scripts/testing/fuzz $(or $(SECONDS),60) $(TARGETS)
 
 SIMULATOR := .build/simulator/aether-simulate
-$(SIMULATOR): $(shell find Sources/Core/Consensus Tests/Simulator Tests/Programs/aether-simulate) scripts/build-simulator
-	@scripts/build-simulator $@
+$(SIMULATOR): $(shell find Sources/Core/Consensus Tests/Support/Simulator Tests/Support/aether-simulate) scripts/testing/build-simulator
+	@scripts/testing/build-simulator $@
 
 simulate: $(SIMULATOR) ## Run the consensus simulator: SEEDS=200 [SEED=first OPERATIONS=2000 VERBOSE=1]
 	@SEEDS=$(or $(SEEDS),200) $(SIMULATOR)
 
 simulate-defects: ## Show that the consensus simulator finds each seeded defect
-	@scripts/simulate-defects
+	@scripts/testing/simulate-defects
 
 test-wasm: setup-test ## Run the official WebAssembly tests on MicroWasm: SUITE=FOLDER
-	@scripts/test-wasm "$(SUITE)"
+	@scripts/testing/test-wasm "$(SUITE)"
 
 test-e2b: setup-test guest-image ## Run the official tests of E2B's Python SDK, and openai-agents: SUITE=FOLDER
-	@AETHER_PROGRAMS=$(BIN) scripts/test-e2b "$(SUITE)"
+	@AETHER_PROGRAMS=$(BIN) scripts/testing/test-e2b "$(SUITE)"
 
 test-kubernetes: setup-test programs ## Test with a real Kubernetes: [KUBERNETES_PROGRAMS=FOLDER | KUBECONFIG=FILE]
-	[ -n "$$KUBECONFIG" ] || scripts/guest-image
-	scripts/test-kubernetes
+	[ -n "$$KUBECONFIG" ] || scripts/building/guest-image
+	scripts/testing/test-kubernetes
 
 test-server: setup-test programs ## Install a package of the debug programs on an emulated Debian server and run all checks there
-	scripts/test-server
+	scripts/testing/test-server
 
 test-server-machines: setup-test guest-image ## The same for machines, with KVM on the emulated processor
-	KVM=yes LIMIT=3600 scripts/server-machine Tests/Server/machines.sh "$$(scripts/package $(BIN) -Znone)"
+	KVM=yes LIMIT=3600 scripts/testing/server-machine Tests/Server/machines.sh "$$(scripts/release/package $(BIN) -Znone)"
 
 check: setup-test ## Formatting, linters, type checkers and the rule of layers
 	scripts/check
 
 test-sanitize: setup-test helper console ## Run the tests under ThreadSanitizer and AddressSanitizer
 	scripts/build-apps
-	scripts/test-sanitize
+	scripts/testing/test-sanitize
 
 screenshots: setup-test build ## Take the pictures of the console in docs/images anew
 	@scripts/build-apps
-	AETHER_PROGRAMS=$(BIN) $(AETHER_PYTHON) -B scripts/screenshots
+	AETHER_PROGRAMS=$(BIN) $(AETHER_PYTHON) -B scripts/testing/screenshots
 
-bench: setup-test helper console ## Run all benchmarks; prints tables and writes results to bench/results/
+bench: setup-test helper console ## Run all benchmarks; prints tables and writes results to Benchmarks/results/
 	scripts/bench all
 
 bench-%: setup-test helper console ## Run one benchmark: bench-agents, bench-cluster, bench-firmware, bench-machines, bench-net, bench-start, bench-store
 	scripts/bench $*
 
 fmt: ## Format all Swift and TypeScript sources
-	$(SWIFT) format format --in-place --parallel --recursive Package.swift Sources Tests Benchmarks Firmware Web \
+	$(SWIFT) format format --in-place --parallel --recursive Package.swift Sources Tests Benchmarks Firmware SDK/wasm \
 		SDK/apps/AppSDK.swift SDK/apps/swift/Guest.swift Examples/apps
 	.build/venv/bin/deno fmt --quiet --config Console/deno.json Console/src SDK/typescript/src
 

@@ -106,12 +106,18 @@ func rocksDBLinker() -> [LinkerSetting] {
 // MARK: Reading the folders
 
 @MainActor func names(in folder: String) -> [String] {
-  ((try? FileManager.default.contentsOfDirectory(atPath: "\(root)/\(folder)")) ?? []).sorted()
+  var isFolder: ObjCBool = false
+  guard FileManager.default.fileExists(atPath: "\(root)/\(folder)", isDirectory: &isFolder), isFolder.boolValue else {
+    return []
+  }
+  do { return try FileManager.default.contentsOfDirectory(atPath: "\(root)/\(folder)").sorted() } catch {
+    fatalError("cannot read \(folder): \(error)")
+  }
 }
 
 /// The modules that a file imports before its first declaration.
 func imports(ofFile path: String) -> [String] {
-  guard let file = fopen(path, "r") else { return [] }
+  guard let file = fopen(path, "r") else { fatalError("cannot read \(path)") }
   defer { fclose(file) }
   var buffer = [CChar](repeating: 0, count: 4096)
   var found: [String] = []
@@ -158,10 +164,12 @@ func imports(ofFile path: String) -> [String] {
     }
   }
 
-  /// A folder with a README is a layer or a system: it has modules, and is none.
+  /// A folder with a README is a layer or a system: it has modules, and is none. So is its counterpart in `Tests`.
   static func all(in folder: String) -> [Module] {
     names(in: folder).filter { !$0.contains(".") }.map { "\(folder)/\($0)" }.flatMap { path in
-      names(in: path).contains("README.md") ? all(in: path) : [Module(path)].compactMap(\.self)
+      let mirrored = path.hasPrefix("Tests/") ? "Sources" + path.dropFirst("Tests".count) : path
+      let isGroup = [path, mirrored].contains { names(in: $0).contains("README.md") }
+      return isGroup ? all(in: path) : [Module(path)].compactMap(\.self)
     }
   }
 
@@ -235,7 +243,7 @@ func imports(ofFile path: String) -> [String] {
 // MARK: The package
 
 var modules: [String: Module] = [:]
-for module in ["Sources", "Plugins", "Tests", "Tests/Programs", "Benchmarks"].flatMap(Module.all(in:)) {
+for module in ["Sources", "Plugins", "Tests", "Benchmarks"].flatMap(Module.all(in:)) {
   if let other = modules.updateValue(module, forKey: module.name) {
     fatalError("\(module.path) and \(other.path) are modules of the same name")
   }
@@ -245,7 +253,7 @@ if var sdk = Module("SDK/apps") {
   sdk.kind = .library
   modules[sdk.name] = sdk
 }
-// Only scripts/fuzz links libFuzzer.
+// Only scripts/testing/fuzz links libFuzzer.
 if only != "aether-fuzz" { modules["aether-fuzz"] = nil }
 
 var targets: [String: Target] = [:]

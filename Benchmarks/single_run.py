@@ -1,4 +1,4 @@
-"""The table of a benchmark that runs once and has no peer, and its file in bench/results."""
+"""The table of a benchmark that runs once and has no peer, and its file in Benchmarks/results."""
 
 import json
 from pathlib import Path

@@ -1,7 +1,7 @@
 import Glibc
 import JSON
 
-/// The results of a benchmark: rows for the terminal and for `bench/results/NAME.json`.
+/// The results of a benchmark: rows for the terminal and for `Benchmarks/results/NAME.json`.
 public struct BenchReport: Sendable {
   public struct Row: Sendable {
     public var metric: String

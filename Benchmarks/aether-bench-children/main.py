@@ -9,7 +9,9 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-sys.path += [str(Path(__file__).resolve().parents[2] / folder) for folder in ["Benchmarks", "Tests/EndToEndTests/Programs"]]
+sys.path += [
+    str(folder) for name in ["Benchmarks", "Tests/**/Scenarios"] for folder in Path(__file__).resolve().parents[2].glob(name)
+]
 
 import wasmtime
 from holders import NGINX
@@ -41,7 +43,7 @@ def prepare(node: Node) -> dict[str, Callable[[], float]]:
     source = {"data": base64.b64encode(wasmtime.wat2wasm(APP)).decode()}
     node.apply("App", "calls", wait=None, source=source, autostart=False)
     node.sh("aether wait agent/scout app/calls --for ready")
-    image = node.sh(f"cd {PROJECT}; realpath $(scripts/debian-image)")
+    image = node.sh(f"cd {PROJECT}; realpath $(scripts/testing/debian-image)")
 
     def timed(command: str, after: str = ":") -> float:
         start = time.monotonic()

@@ -15,7 +15,7 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
-sys.path.append(str(Path(__file__).resolve().parents[2] / "Tests/ConsoleTests/Programs"))
+sys.path += map(str, Path(__file__).resolve().parents[2].glob("Tests/**/Scenarios"))
 
 from browser import Console, console, expect
 from large_automaton import large_automaton

@@ -11,7 +11,7 @@ import time
 from pathlib import Path
 
 sys.path += [
-    str(Path(__file__).resolve().parents[2] / folder) for folder in ["Benchmarks", "Tests/EndToEndTests/Programs"]
+    str(folder) for name in ["Benchmarks", "Tests/**/Scenarios"] for folder in Path(__file__).resolve().parents[2].glob(name)
 ]
 
 from fleet import Fleet

@@ -12,7 +12,7 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 PROJECT = HERE.parents[1]
-sys.path.append(str(PROJECT / "Tests/EndToEndTests/Programs"))
+sys.path += map(str, PROJECT.glob("Tests/**/Scenarios"))
 
 from boards import BUILT, LAMP, Boards, greeter
 from fleet import Fleet
@@ -59,7 +59,7 @@ def part_of(file, symbol):
 def sizes():
     pattern = r"^ *\w+ +\w+ +(\w+) +\d+ +(\S+):\(\.(text|rodata|data|bss)\.?(.*)\)$"
     sections = re.findall(pattern, Path(BUILT, "application.map").read_text(), re.MULTILINE)
-    symbols = output(output("scripts/find-swift").strip(), "demangle", text="".join(each[3] + "\n" for each in sections))
+    symbols = output(output("scripts/dependencies/find-swift").strip(), "demangle", text="".join(each[3] + "\n" for each in sections))
     text, static = collections.Counter(), collections.Counter()
     for (size, file, kind, _), symbol in zip(sections, symbols.splitlines(), strict=True):
         part = part_of(file, symbol)
@@ -101,7 +101,7 @@ def memory(node):
 
 
 def board():
-    output("scripts/build-board")
+    output("scripts/building/build-board")
     node = Node()
     try:
         return sizes() + memory(node)
@@ -111,11 +111,11 @@ def board():
 
 def controllers():
     output("scripts/build-firmware", "--figures")
-    return json.loads((PROJECT / "bench/results/firmware.json").read_text())["rows"]
+    return json.loads((PROJECT / "Benchmarks/results/firmware.json").read_text())["rows"]
 
 
 def updates():
-    output("scripts/build-board")
+    output("scripts/building/build-board")
     return json.loads(output(sys.executable, "-B", HERE / "update.py"))
 
 

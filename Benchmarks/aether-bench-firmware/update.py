@@ -10,8 +10,9 @@ import shutil
 import socket
 import sys
 import time
+from pathlib import Path
 
-sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)) + "/../../Tests/EndToEndTests/Programs")
+sys.path += map(str, Path(__file__).resolve().parents[2].glob("Tests/**/Scenarios"))
 
 from boards import Boards, release
 from fleet import Fleet

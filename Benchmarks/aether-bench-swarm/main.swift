@@ -2,7 +2,7 @@
 // The clients share the cores. Beside each figure stands the bound that follows from the machine's limits (Limits.swift).
 //
 // aether-bench-swarm [--output FILE] [--runs 3] [--milliseconds 2000]
-// AETHER_SIMULATOR names the simulator, as scripts/build-simulator makes it.
+// AETHER_SIMULATOR names the simulator, as scripts/testing/build-simulator makes it.
 
 import BenchReport
 import Consensus

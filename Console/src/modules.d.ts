@@ -1,4 +1,4 @@
-// What the bundler makes of files that are not TypeScript; see scripts/build-console.
+// What the bundler makes of files that are not TypeScript; see scripts/building/build-console.
 declare module "*.svg" {
   const base64: string;
   export default base64;

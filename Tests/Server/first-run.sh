@@ -1,5 +1,5 @@
 #!/bin/bash
-# The README's first command in a fresh clone, in the root of scripts/bare-root; then `make install` from that clone.
+# The README's first command in a fresh clone, in the root of scripts/testing/bare-root; then `make install` from that clone.
 cd /test || exit 1
 . ./check.sh
 . ./job.sh
@@ -14,7 +14,7 @@ check "without root, the missing packages are named at once" '
   grep "apt-get install .*protobuf-compiler" /tmp/refusal'
 if [ "$VERSION_ID" != 12 ]; then
   # As on Ubuntu, apt then knows no mirror of Debian.
-  apt-get -qq update && cat scripts/packages{,.machines}.apt - <<<virtiofsd |
+  apt-get -qq update && cat scripts/dependencies/packages{,.machines}.apt - <<<virtiofsd |
     xargs apt-get -qq install --no-install-recommends >/dev/null || exit 1
   rm -r /etc/apt/sources.list /var/lib/apt/lists/*
 fi

@@ -1,5 +1,5 @@
 #!/bin/bash
-# The package and the archive of a release in the root of scripts/bare-root, which has no systemd.
+# The package and the archive of a release in the root of scripts/testing/bare-root, which has no systemd.
 cd /test || exit 1
 . ./check.sh
 . ./job.sh

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Machines of the installed package, under systemd with cgroup v2 and AppArmor. Runs on the server of scripts/server-machine.
+# Machines of the installed package, under systemd with cgroup v2 and AppArmor. Runs on the server of scripts/testing/server-machine.
 cd "$(dirname "$0")" || exit
 step() {
   if bash -eo pipefail -c "$2"; then echo "ok    $1 (at $SECONDS s)"; else

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Tests the package on a standard Debian server, as root and as a user. scripts/test-server runs it there.
+# Tests the package on a standard Debian server, as root and as a user. scripts/testing/test-server runs it there.
 # $0 is in a directory with aether.deb, newer.deb, the image `redis` and the file `scope`.
 cd "$(dirname "$0")" || exit 1
 export DEBIAN_FRONTEND=noninteractive

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Upgrades from the package of version 0.1.0 while it runs workloads. Runs on the server of scripts/server-machine.
+# Upgrades from the package of version 0.1.0 while it runs workloads. Runs on the server of scripts/testing/server-machine.
 cd "$(dirname "$0")" || exit 1
 . ./check.sh
 export DEBIAN_FRONTEND=noninteractive

@@ -12,12 +12,12 @@ from jobs import Job
 PLAN = tomllib.loads(Path("Tests/plan.toml").read_text())
 SCENARIOS: dict[str, list[str]] = PLAN["scenarios"]
 LISTED = list(dict.fromkeys(entry for entries in SCENARIOS.values() for entry in entries))
-MODULES = sorted(folder.name.removesuffix("Tests") for folder in Path("Tests").glob("*Tests") if any(folder.glob("*.swift")))
-FILES = {file.name: file for name in ["EndToEnd", "Console"] for file in Path(f"Tests/{name}Tests/Programs").glob("*.py")}
+MODULES = sorted(folder.name.removesuffix("Tests") for folder in Path("Tests").rglob("*Tests") if any(folder.glob("*.swift")))
+FILES = {file.name: file for file in Path("Tests").glob("**/Scenarios/*.py")}
 # Layers and systems, such as Platform, Containers and Jobs.
 GROUPS = {readme.parent.name: readme.parent for readme in Path("Sources").rglob("README.md")}
 UNITS = [module for module in MODULES if module not in LISTED and module != "EndToEnd"]
-# The build folder of scripts/test-sanitize, or the usual one.
+# The build folder of scripts/testing/test-sanitize, or the usual one.
 BUILD = Path((re.findall(r"--scratch-path (\S+)", os.environ.get("AETHER_TEST_FLAGS", "")) or [".build"])[0]) / "debug"
 FORMER_NAMES = {"Agent": "Agents", "Device": "Devices", "Machine": "Machines", "Base": "Platform", "Fleet": "ControlPlane", "Resources": "Node"}
 PROGRAMS = "aetherd,aether,aether-agent"
@@ -28,9 +28,11 @@ ISOLATED = ["unshare", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "-
 def problems() -> list[str]:
     """Scenarios that would never run."""
     found = [name for name, file in FILES.items() if re.search(r"^ *main\(\)$", file.read_text(), re.MULTILINE)]
-    for file in Path("Tests/EndToEndTests").glob("*.swift"):
+    for file in Path("Tests/Programs/EndToEndTests").glob("*.swift"):
         found += ["EndToEnd." + name for name in re.findall(r"^@Suite.* (?:struct|class) (\w+)", file.read_text(), re.MULTILINE)]
-    return [f"Tests/plan.toml does not list {name}" for name in found if name not in LISTED + PLAN["order"]["others"]]
+    files = [file.name for file in Path("Tests").glob("**/Scenarios/*.py")]
+    twice = [f"two files of scenarios are called {name}; they share one search path" for name in FILES if files.count(name) > 1]
+    return twice + [f"Tests/plan.toml does not list {name}" for name in found if name not in LISTED + PLAN["order"]["others"]]
 
 
 def select(name: str) -> list[str]:
@@ -57,9 +59,9 @@ def test_job(entry: str, logs: Path) -> Job:
     systems = [system for system, entries in SCENARIOS.items() if entry in entries]
     needs = [step for name in [entry, *systems] for step in PLAN["needs"].get(name, [])] + ["python"]
     if entry == "server":
-        return Job(entry, ["scripts/test-server", "--short", str(BUILD)], [*needs, "programs"])
+        return Job(entry, ["scripts/testing/test-server", "--short", str(BUILD)], [*needs, "programs"])
     if not is_swift(entry):
-        return Job(entry, [*ISOLATED, os.environ["AETHER_PYTHON"], "-B", str(FILES[entry])], [*needs, "programs"])
+        return Job(entry, ["scripts/scenario", entry], [*needs, "programs"])
     module, _, suite = entry.partition(".")
     # Started directly: `swift test` would load the package each time, and takes a lock that prevents parallel runs.
     isolated = [] if entry in PLAN["order"]["shared-network"] else ISOLATED
@@ -81,25 +83,25 @@ def steps(entries: list[str], is_whole: bool) -> list[Job]:
     """What is built for tests; each does nothing if its result is up to date."""
     only = modules([entry for entry in entries if is_swift(entry)]) + ",aether-build-apps" * is_whole
     tests = ["scripts/swift-build", "debug", "--build-tests", *shlex.split(os.environ.get("TEST_BUILD_FLAGS", ""))]
-    programs = ["scripts/only-setup"] * (is_whole and os.geteuid() == 0) + ["make", "--silent", "programs"]
+    programs = ["scripts/testing/only-setup"] * (is_whole and os.geteuid() == 0) + ["make", "--silent", "programs"]
     built = [Job("programs", programs, lock="swift"), Job("tests", tests, ["helper"], {"AETHER_ONLY": only}, "swift")]
     return [
-        Job("python", ["scripts/setup-python"]),
+        Job("python", ["scripts/dependencies/setup-python"]),
         Job("check", ["scripts/check"], ["python"]),
-        Job("helper", ["scripts/build-init"], ["programs"] * is_whole),
+        Job("helper", ["scripts/building/build-init"], ["programs"] * is_whole),
         *(built if is_whole else reversed(built)),
         Job("apps", ["scripts/build-apps"], ["tests"] * is_whole, lock="swift"),
-        Job("engine", ["scripts/build-toolchain"]),
-        Job("board", ["scripts/build-board"]),
-        Job("embedded", ["scripts/check-embedded"], ["engine", "board"]),
+        Job("engine", ["scripts/building/build-toolchain"]),
+        Job("board", ["scripts/building/build-board"]),
+        Job("embedded", ["scripts/testing/check-embedded"], ["engine", "board"]),
         Job("firmware", ["scripts/build-firmware"]),
         Job("wasm", ["scripts/build-wasm"]),
-        Job("server-image", ["scripts/server-image"]),
-        Job("debian-image", ["scripts/debian-image"]),
-        Job("device-kernel", ["scripts/device-kernel"]),
-        Job("helm", ["scripts/setup-helm"]),
-        Job("rclone", ["scripts/setup-rclone"]),
-        Job("guest", ["scripts/guest-image", str(BUILD)], ["programs"]),
+        Job("server-image", ["scripts/testing/server-image"]),
+        Job("debian-image", ["scripts/testing/debian-image"]),
+        Job("device-kernel", ["scripts/testing/device-kernel"]),
+        Job("helm", ["scripts/dependencies/setup-helm"]),
+        Job("rclone", ["scripts/dependencies/setup-rclone"]),
+        Job("guest", ["scripts/building/guest-image", str(BUILD)], ["programs"]),
     ]
 
 

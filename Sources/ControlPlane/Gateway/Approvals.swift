@@ -43,7 +43,9 @@ extension Gateway {
       try await requireApproval(toApply: declared, by: caller)
     }
     do { return try await store.transaction(writes, within: storeQuota(of: owner)) } catch {
-      guard case .quotaExceeded(let quota, _, let amount, let limit) = error, access.users.quotas(of: owner)[quota.name] != nil else {
+      guard case .quotaExceeded(let quota, _, let amount, let limit) = error,
+        access.users.quotas(of: owner)[quota.name] != nil
+      else {
         throw error
       }
       throw APIError.quotaExceeded(quota, owner: owner, amount: amount, limit: limit, isOwn: true)

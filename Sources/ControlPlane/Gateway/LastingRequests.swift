@@ -64,8 +64,8 @@ extension Gateway {
               throw Self.ended
             },
           ])
-            // What was cancelled must not look complete.
-            if share.request.isEnded { throw Self.ended }
+          // What was cancelled must not look complete.
+          if share.request.isEnded { throw Self.ended }
         }
       }
     case .upgrade(let makeHandler):

@@ -148,7 +148,9 @@ extension APIError {
   /// - Parameters:
   ///   - amount: the amount after the request.
   ///   - isOwn: the quota was set for this user with `aether user quota`.
-  public static func quotaExceeded(_ quota: Quota, owner: String, amount: Int64, limit: Int64, isOwn: Bool = false) -> APIError {
+  public static func quotaExceeded(_ quota: Quota, owner: String, amount: Int64, limit: Int64, isOwn: Bool = false)
+    -> APIError
+  {
     let setting =
       isOwn
       ? "set with: aether user quota \(owner) \(quota.name)=AMOUNT"

@@ -4,7 +4,9 @@ extension ResourceStore {
   /// All pages of a list.
   ///
   /// - Parameter owner: `nil`: of all owners.
-  public func all(kind: String, owner: String? = nil, selector: LabelSelector? = nil) async throws(StoreError) -> [Resource] {
+  public func all(kind: String, owner: String? = nil, selector: LabelSelector? = nil) async throws(StoreError)
+    -> [Resource]
+  {
     var all: [Resource] = []
     var next: String?
     repeat {

@@ -68,7 +68,6 @@ public enum TarStream {
     init(_ iterator: Iterator) { self.iterator = iterator }
   }
 
-
   private final class Outcome<Value: Sendable>: Sendable {
     let result = Mutex<Result<Value, any Error>>(.failure(CancellationError()))
   }

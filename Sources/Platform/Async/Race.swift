@@ -1,8 +1,19 @@
-/// The outcome of whichever job ends first. The others are cancelled, and awaited.
+/// Runs the jobs until the first one ends or fails. The others are cancelled, and awaited.
 ///
 /// - Parameter executor: `nil`: the one that the caller prefers.
+public func race(on executor: (any TaskExecutor)? = nil, _ jobs: [@Sendable () async throws -> Void]) async throws {
+  try await first(of: jobs, on: executor)
+}
+
+/// The same for two that have a result.
 public func race<Value: Sendable>(
-  on executor: (any TaskExecutor)? = nil, _ jobs: [@Sendable () async throws -> Value]
+  _ one: @escaping @Sendable () async throws -> Value, against other: @escaping @Sendable () async throws -> Value
+) async throws -> Value {
+  try await first(of: [one, other], on: nil)
+}
+
+private func first<Value: Sendable>(
+  of jobs: [@Sendable () async throws -> Value], on executor: (any TaskExecutor)?
 ) async throws -> Value {
   try await withThrowingTaskGroup(of: Value.self) { group in
     for job in jobs { group.addTask(executorPreference: executor, operation: job) }
@@ -10,12 +21,6 @@ public func race<Value: Sendable>(
     guard let value = try await group.next() else { throw CancellationError() }
     return value
   }
-}
-
-public func race<Value: Sendable>(
-  _ first: @escaping @Sendable () async throws -> Value, against second: @escaping @Sendable () async throws -> Value
-) async throws -> Value {
-  try await race([first, second])
 }
 
 /// The time does not pass while the host is suspended.

@@ -53,7 +53,8 @@ extension Dialer {
   }
 
   private static func authority(of url: String) -> String {
-    String(url.drop { $0 != "/" }.dropFirst(2).prefix { !"/?#".contains($0) }.split(separator: "@", maxSplits: 1).last ?? "")
+    String(
+      url.drop { $0 != "/" }.dropFirst(2).prefix { !"/?#".contains($0) }.split(separator: "@", maxSplits: 1).last ?? "")
   }
 
   public static func bracketed(_ host: String) -> String { host.contains(":") ? "[\(host)]" : host }
@@ -88,7 +89,8 @@ extension Dialer.Route {
       let login = proxy.credentials?.split(separator: ":", maxSplits: 1).map {
         $0.utf8.map { "%" + Hex.encode([$0]) }.joined()
       }
-      options.proxy = "http://\(login.map { $0.joined(separator: ":") + "@" } ?? "")\(Dialer.bracketed(proxy.host)):\(proxy.port)"
+      options.proxy =
+        "http://\(login.map { $0.joined(separator: ":") + "@" } ?? "")\(Dialer.bracketed(proxy.host)):\(proxy.port)"
     }
   }
 }

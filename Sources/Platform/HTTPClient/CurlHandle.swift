@@ -5,7 +5,8 @@ import Glibc
 /// A handle of libcurl with what all protocols share: where it connects, whom it trusts, and how long it waits.
 class CurlHandle {
   static let isLoaded = curl_global_init(Int(CURL_GLOBAL_DEFAULT)) == CURLE_OK
-  static let notLoaded = HTTPClientError(.other(Int(CURLE_FAILED_INIT.rawValue)), "libcurl cannot be loaded (package libcurl4)")
+  static let notLoaded = HTTPClientError(
+    .other(Int(CURLE_FAILED_INIT.rawValue)), "libcurl cannot be loaded (package libcurl4)")
 
   let easy: UnsafeMutableRawPointer
   private var lists: [UnsafeMutablePointer<curl_slist>?] = []

@@ -134,7 +134,8 @@ final class EasyHandle: CurlHandle {
       transfer.didReceiveHead(Transfer.Head(status: head.status, headers: head.headers))
       return .success(())
     }
-    return .failure(CurlFailure.error(facts(code, hasAnswer: head.status != 0), request: transfer.request, options: transfer.options))
+    return .failure(
+      CurlFailure.error(facts(code, hasAnswer: head.status != 0), request: transfer.request, options: transfer.options))
   }
 }
 

@@ -33,7 +33,6 @@ final class Engine: @unchecked Sendable {
   private var isFinishing = false
   private var isClosed = false
 
-
   private init(multi: UnsafeMutableRawPointer) { self.multi = multi }
 
   static func start(idleConnectionsMax: Int) throws(HTTPClientError) -> Engine {

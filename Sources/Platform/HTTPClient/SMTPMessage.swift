@@ -41,7 +41,8 @@ public struct SMTPMessage: Sendable {
       var options = options
       options.alwaysTunnels = true
       do {
-        let session = try SMTPSession("\(encryption == .implicit ? "smtps" : "smtp")://\(server)/\(client)", self, options)
+        let session = try SMTPSession(
+          "\(encryption == .implicit ? "smtps" : "smtp")://\(server)/\(client)", self, options)
         if encryption == .starttls { try session.set(CURLOPT_USE_SSL, Int(CURLUSESSL_ALL.rawValue)) }
         if let login {
           try session.set(CURLOPT_USERNAME, login.user)
@@ -80,7 +81,8 @@ private final class SMTPSession: CurlHandle {
       SMTPSession.from(context)?.fill(UnsafeMutableRawBufferPointer(start: data, count: size * count)) ?? 0
     }
     let onLine: aether_curl_data = { data, size, count, context in
-      SMTPSession.from(context)?.take(UnsafeRawBufferPointer(start: data, count: size * count)) == true ? size * count : 0
+      SMTPSession.from(context)?.take(UnsafeRawBufferPointer(start: data, count: size * count)) == true
+        ? size * count : 0
     }
     try check(aether_curl_set_data(easy, CURLOPT_READFUNCTION, onRead), CURLOPT_READFUNCTION)
     try check(aether_curl_set_data(easy, CURLOPT_HEADERFUNCTION, onLine), CURLOPT_HEADERFUNCTION)
@@ -96,14 +98,18 @@ private final class SMTPSession: CurlHandle {
     if code == CURLE_OK { return [] }
     let refusal = replies.last { ($0.hasPrefix("4") || $0.hasPrefix("5")) }
     if code == CURLE_USE_SSL_FAILED { throw SMTPMessage.Failure.noStartTLS }
-    if code == CURLE_LOGIN_DENIED || isLoggingIn { throw SMTPMessage.Failure.login(refusal.flatMap { Int($0.prefix(3)) }) }
+    if code == CURLE_LOGIN_DENIED || isLoggingIn {
+      throw SMTPMessage.Failure.login(refusal.flatMap { Int($0.prefix(3)) })
+    }
     if let refusal { throw SMTPMessage.Failure.refused(refusal) }
     let facts = facts(code, hasAnswer: !replies.isEmpty)
     throw HTTPClientError(CurlFailure.kind(facts, options), facts.message)
   }
 
   /// The last reply has answered a step of the login.
-  private var isLoggingIn: Bool { replies.dropLast().last?.hasPrefix("334") == true && replies.last?.hasPrefix("2") == false }
+  private var isLoggingIn: Bool {
+    replies.dropLast().last?.hasPrefix("334") == true && replies.last?.hasPrefix("2") == false
+  }
 
   private static func from(_ context: UnsafeMutableRawPointer?) -> SMTPSession? {
     context.map { Unmanaged<SMTPSession>.fromOpaque($0).takeUnretainedValue() }

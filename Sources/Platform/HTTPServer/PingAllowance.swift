@@ -15,6 +15,7 @@ struct PingAllowance {
   /// - Returns: false if this ping exceeds the limit.
   mutating func take(at now: MonotonicInstant, exchanges: Int) -> Bool {
     if exchange(&self.exchanges, with: exchanges) != exchanges { bucket = TokenBucket() }
-    return bucket.take(perSecond: Double(limits.pingsPerSecond), burst: Double(limits.pingBurst), now: Int64(now.nanoseconds))
+    return bucket.take(
+      perSecond: Double(limits.pingsPerSecond), burst: Double(limits.pingBurst), now: Int64(now.nanoseconds))
   }
 }

@@ -1,7 +1,7 @@
 import Glibc
 import System
 
-/// A part that `make run` builds while the daemon is running already (scripts/build-later).
+/// A part that `make run` builds while the daemon is running already (scripts/building/build-later).
 public struct PendingBuild: Sendable {
   private let file: String
 

@@ -12,7 +12,9 @@ struct TimerHeap {
     var deadline: MonotonicInstant
     var sequence: UInt64
 
-    static func < (left: Turn, right: Turn) -> Bool { (left.deadline, left.sequence) < (right.deadline, right.sequence) }
+    static func < (left: Turn, right: Turn) -> Bool {
+      (left.deadline, left.sequence) < (right.deadline, right.sequence)
+    }
   }
 
   private var slots: [(generation: UInt32, body: (() -> Void)?)] = []

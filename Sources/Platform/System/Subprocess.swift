@@ -9,7 +9,8 @@ import Glibc
 ///   - hasOwnGroup: it does not get the terminal's Ctrl-C, and can be killed together with its children.
 /// - Returns: its pid; the caller reaps it.
 public func spawn(
-  _ words: [String], program: String? = nil, environment: [String]? = nil, streams: [Int32] = [], hasOwnGroup: Bool = false
+  _ words: [String], program: String? = nil, environment: [String]? = nil, streams: [Int32] = [],
+  hasOwnGroup: Bool = false
 ) throws(SystemError) -> pid_t {
   var actions = posix_spawn_file_actions_t()
   posix_spawn_file_actions_init(&actions)

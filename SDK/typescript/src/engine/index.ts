@@ -77,7 +77,7 @@ export class Engine {
     return new Engine(module, await WebAssembly.instantiate(module, {}));
   }
 
-  /** Runs an operation of Web/Operations.swift. A `Uint8Array` anywhere in the request is sent as `{base64}`. */
+  /** Runs an operation of SDK/wasm/Operations.swift. A `Uint8Array` anywhere in the request is sent as `{base64}`. */
   call<Result>(op: string, request: object = {}): Result {
     const text = JSON.stringify({ ...request, op }, function (this: Record<string, unknown>, key, value: unknown) {
       // `value` is no longer the array if it is Node's Buffer, which has `toJSON`.

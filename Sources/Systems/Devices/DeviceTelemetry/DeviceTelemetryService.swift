@@ -88,7 +88,9 @@ public struct DeviceTelemetryService: Service, DeviceHistory {
     recorder.observe(observer)
   }
 
-  private static func followDeletions(_ store: ResourceStore, of series: SeriesStore, _ forget: (ResourceKey) -> Void) async {
+  private static func followDeletions(_ store: ResourceStore, of series: SeriesStore, _ forget: (ResourceKey) -> Void)
+    async
+  {
     await store.follow(ChangeFilter(kind: "Device"), logger: Logger("devices")) {
       let known = await series.devices
       if !known.isEmpty { known.subtracting(try await store.all(kind: "Device").map(\.key)).forEach(forget) }

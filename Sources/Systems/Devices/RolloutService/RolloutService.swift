@@ -43,7 +43,9 @@ public struct RolloutService: Service, ArtifactKeeper {
   /// The folder of the state with the files of firmware.
   public static let folder = "firmware"
   public static var contract: [UInt8] { PackageResources.rollouts_yaml }
-  public static var kinds: [ControlledKind] { [ControlledKind(FirmwareKind.definition), ControlledKind(RolloutKind.definition)] }
+  public static var kinds: [ControlledKind] {
+    [ControlledKind(FirmwareKind.definition), ControlledKind(RolloutKind.definition)]
+  }
 
   private let store: ResourceStore
   public let artifacts: ArtifactStore

@@ -49,7 +49,9 @@ final class GuestControl: Sendable {
     configuration.connect.timeout = Channel.patience
     configuration.backoffMax = .seconds(1)
     configuration.connect.openSocket = { () async throws(NetError) in
-      do { return try await Thread.attempt(name: "machine") { try self.connectCalls() } } catch { throw .connectTimeout }
+      do { return try await Thread.attempt(name: "machine") { try self.connectCalls() } } catch {
+        throw .connectTimeout
+      }
     }
     return GRPCClient(.address(.unix("guest")), on: loop, configuration: configuration)
   }

@@ -247,7 +247,9 @@ extension Machine {
   private func powerOff() async throws {
     guard let up else { return }
     watching.take()?.cancel()
-    try await Thread.attempt(name: "machine") { [driver, record] in try Machine.powerOff(record, driver, up.jail.sockets, up.control) }
+    try await Thread.attempt(name: "machine") { [driver, record] in
+      try Machine.powerOff(record, driver, up.jail.sockets, up.control)
+    }
   }
 
   static func powerOff(_ record: Wire.Record, _ driver: any Hypervisor, _ sockets: Sockets, _ control: GuestControl)

@@ -41,7 +41,8 @@ public actor Snapshots {
     let folder = Folder(path: "\(directory)/\(id)")
     do {
       let copy = try await machine.snapshot(into: folder)
-      entries[id] = Entry(snapshot: try await Thread.attempt(name: "machine") { try copy.sealed(as: id) }, check: Task {})
+      entries[id] = Entry(
+        snapshot: try await Thread.attempt(name: "machine") { try copy.sealed(as: id) }, check: Task {})
     } catch {
       try await Thread.attempt(name: "machine") { try folder.remove() }
       throw error
@@ -78,7 +79,9 @@ public actor Snapshots {
 
   private func makeClone(_ id: String, _ fleet: MachineFleet) async throws -> Machine {
     guard let snapshot = entries[id]?.snapshot else { throw MachineError("the snapshot is not ready") }
-    if entries[id]?.check == nil { entries[id]?.check = Task { try await Thread.attempt(name: "machine") { try snapshot.check() } } }
+    if entries[id]?.check == nil {
+      entries[id]?.check = Task { try await Thread.attempt(name: "machine") { try snapshot.check() } }
+    }
     do { try await entries[id]?.check?.value } catch let error as SystemError {
       // It says nothing about the snapshot, and may pass.
       entries[id]?.check = nil
@@ -86,7 +89,9 @@ public actor Snapshots {
     }
     let name = MachineFleet.clonePrefix + Hex.encode(SecureRandom.bytes(12))
     let folder = fleet.folder(name)
-    do { return try Machine(id: name, await Thread.attempt(name: "machine") { try snapshot.clone(into: folder) }, fleet) } catch {
+    do {
+      return try Machine(id: name, await Thread.attempt(name: "machine") { try snapshot.clone(into: folder) }, fleet)
+    } catch {
       try folder.remove()
       throw error
     }

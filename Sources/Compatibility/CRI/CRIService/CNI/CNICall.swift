@@ -47,7 +47,9 @@ struct CNICall: Sendable {
         + "K8S_POD_INFRA_CONTAINER_ID=\(sandbox.id);K8S_POD_UID=\(pod.uid)",
       "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
     ]
-    let (exit, output, errors) = try await Thread.attempt(name: "cni") { try execute(program, environment, input: request.bytes()) }
+    let (exit, output, errors) = try await Thread.attempt(name: "cni") {
+      try execute(program, environment, input: request.bytes())
+    }
     if exit == .code(0) { return output }
     let answer = try? JSON.parse(output)
     let reason = [answer?["msg"]?.stringValue, answer?["details"]?.stringValue].compactMap { $0 }
@@ -67,7 +69,8 @@ struct CNICall: Sendable {
     let request = try FileDescriptor.sealed(input, name: "cni")
     let output = try unnamed()
     let errors = try unnamed()
-    let pid = try spawn([program], environment: environment, streams: [request.raw, output.raw, errors.raw], hasOwnGroup: true)
+    let pid = try spawn(
+      [program], environment: environment, streams: [request.raw, output.raw, errors.raw], hasOwnGroup: true)
     let process = try Pidfd(pid: pid)
     let hasEnded = process.waitUntilEnded(milliseconds: Self.timeoutMilliseconds)
     if !hasEnded { kill(-pid, SIGKILL) }

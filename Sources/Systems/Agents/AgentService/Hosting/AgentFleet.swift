@@ -238,7 +238,9 @@ final class AgentFleet: Driver {
   /// The control loop waits for the step in progress; a deletion must not.
   private func follow(from start: Int64) async {
     await store.follow(ChangeFilter(kind: AgentKind.name), listedAt: start, logger: Logger("agents")) {
-      for resource in try await store.all(kind: AgentKind.name) { await agent(uid: resource.metadata.uid)?.take(resource) }
+      for resource in try await store.all(kind: AgentKind.name) {
+        await agent(uid: resource.metadata.uid)?.take(resource)
+      }
     } take: { changes in
       for change in changes { await agent(uid: change.resource.metadata.uid)?.take(change.resource) }
     }

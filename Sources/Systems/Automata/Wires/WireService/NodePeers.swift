@@ -1,3 +1,4 @@
+import Async
 import Control
 import Gateway
 import JSON

@@ -190,7 +190,9 @@ final class Joining: Sendable {
     guard let (host, port) = NodeNames.hostAndPort(address) else { throw APIError.invalid(address, "is no address") }
     let served: [Certificate]
     do {
-      served = try await Thread.attempt(name: "cluster") { try ServedCertificates.read(host: host, port: port, timeout: .seconds(5)) }
+      served = try await Thread.attempt(name: "cluster") {
+        try ServedCertificates.read(host: host, port: port, timeout: .seconds(5))
+      }
     } catch {
       throw APIError(.unavailable, "\(error)")
     }

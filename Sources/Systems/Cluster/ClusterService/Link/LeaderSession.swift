@@ -73,9 +73,11 @@ final class LeaderSession: StreamOpener {
     guard let open = dial.open, let (id, stream) = try? accepted.add(dial.id) else { return }
     Task {
       defer { accepted.close(id) }
-      try await race(on: globalConcurrentExecutor, [
-        { await self.carry(stream, first: .answer(id)) }, { try await links.serve(stream, open, of: .leader) },
-      ])
+      try await race(
+        on: globalConcurrentExecutor,
+        [
+          { await self.carry(stream, first: .answer(id)) }, { try await links.serve(stream, open, of: .leader) },
+        ])
     }
   }
 

@@ -61,16 +61,18 @@ final class LinkStream: Tunnel {
 
   /// Returns when the side that opened the stream has closed it: what the handler wrote has arrived by then.
   func serve(_ handler: @escaping @Sendable (any Tunnel) async throws -> Void) async throws {
-    try await race(on: globalConcurrentExecutor, [
-      untilEnded,
-      { [self] in
-        var failure: [UInt8] = []
-        do { try await handler(self) } catch { failure = APIError(link: error).json().bytes() }
-        inbox.finish()
-        outbox.post(Link.Frame(body: .done(failure)))
-        try await untilCancelled()
-      },
-    ])
+    try await race(
+      on: globalConcurrentExecutor,
+      [
+        untilEnded,
+        { [self] in
+          var failure: [UInt8] = []
+          do { try await handler(self) } catch { failure = APIError(link: error).json().bytes() }
+          inbox.finish()
+          outbox.post(Link.Frame(body: .done(failure)))
+          try await untilCancelled()
+        },
+      ])
   }
 
   // MARK: The call that carries it
@@ -86,21 +88,23 @@ final class LinkStream: Tunnel {
     }
     guard isFirst else { return }
     // However it fails, the users of the stream learn that it is lost.
-    try? await race(on: globalConcurrentExecutor, [
-      untilEnded,
-      { [self] in while let frame = try await outbox.receive() { try await send(frame) } },
-      { [self] in
-        while let frame = try await receive() {
-          switch frame.body {
-          // Nobody reads what comes after the handler has returned.
-          case .data(let bytes): if !bytes.isEmpty { try? await inbox.send(bytes) }
-          case .end: inbox.finish()
-          case .done(let failure): return end(APIError(sent: failure).map { .failure($0) } ?? .success(()))
-          default: continue
+    try? await race(
+      on: globalConcurrentExecutor,
+      [
+        untilEnded,
+        { [self] in while let frame = try await outbox.receive() { try await send(frame) } },
+        { [self] in
+          while let frame = try await receive() {
+            switch frame.body {
+            // Nobody reads what comes after the handler has returned.
+            case .data(let bytes): if !bytes.isEmpty { try? await inbox.send(bytes) }
+            case .end: inbox.finish()
+            case .done(let failure): return end(APIError(sent: failure).map { .failure($0) } ?? .success(()))
+            default: continue
+            }
           }
-        }
-      },
-    ])
+        },
+      ])
     close()
   }
 

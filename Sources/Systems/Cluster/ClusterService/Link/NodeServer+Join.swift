@@ -39,7 +39,8 @@ extension NodeServer {
     var reply = Link.JoinReply(welcome: try welcome(name, key: request.isControlPlane ? nil : key, protocol: number))
     if request.isControlPlane {
       let path = Joining.clusterKeyFile(gateway, context)
-      reply.files[Joining.clusterKey] = try await Thread.attempt(name: "cluster") { try ProtectedFile.read(path) }?.exposed()
+      reply.files[Joining.clusterKey] = try await Thread.attempt(name: "cluster") { try ProtectedFile.read(path) }?
+        .exposed()
       reply.welcome?.configuration = gateway.configuration.settings.members("store", "policy", "quotas", "rate").bytes()
     }
     let status: JSON = [

@@ -95,21 +95,25 @@ struct NodeServer: Link.ClusterService {
         return message
       }
       do {
-        try await race(on: globalConcurrentExecutor, [
-          { while let message = try await outbox.receive() { try await responses.send(message) } },
-          {
-            try await heartbeats.run { if outbox.isEmpty { outbox.post(Link.Down(body: .heartbeat(Link.Nothing()))) } }
-          },
-          {
-            guard case .hello(let hello) = try await receive()?.body else {
-              throw APIError.invalid("the first message", "is no hello")
-            }
-            let (session, number) = try await admit(peer, node, hello, from: call.peer.address, outbox)
-            defer { roster.remove(session) }
-            defer { session.end(peer.notConnected) }
-            try await run(session, key: key, protocol: number, receive)
-          },
-        ])
+        try await race(
+          on: globalConcurrentExecutor,
+          [
+            { while let message = try await outbox.receive() { try await responses.send(message) } },
+            {
+              try await heartbeats.run {
+                if outbox.isEmpty { outbox.post(Link.Down(body: .heartbeat(Link.Nothing()))) }
+              }
+            },
+            {
+              guard case .hello(let hello) = try await receive()?.body else {
+                throw APIError.invalid("the first message", "is no hello")
+              }
+              let (session, number) = try await admit(peer, node, hello, from: call.peer.address, outbox)
+              defer { roster.remove(session) }
+              defer { session.end(peer.notConnected) }
+              try await run(session, key: key, protocol: number, receive)
+            },
+          ])
       } catch {
         // Cancelling the job that reads cancels the call, and so the other jobs, which may overtake the cause.
         let isCancelled = error is CancellationError || (error as? GRPCError)?.code == .cancelled
@@ -195,7 +199,8 @@ struct NodeServer: Link.ClusterService {
       case .open(let open):
         let (id, stream) = try session.accepted.add()
         defer { session.accepted.close(id) }
-        try await race(on: globalConcurrentExecutor, [{ await carry(stream) }, { try await links.serve(stream, open, of: peer) }])
+        try await race(
+          on: globalConcurrentExecutor, [{ await carry(stream) }, { try await links.serve(stream, open, of: peer) }])
       default: throw APIError.invalid("the first frame", "is neither open nor answer")
       }
     }

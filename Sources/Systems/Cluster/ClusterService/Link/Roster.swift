@@ -71,16 +71,18 @@ final class Roster: Sendable {
   func run(own: JSONObject) async {
     while !Task.isCancelled {
       do {
-        try await race(on: globalConcurrentExecutor, [
-          followNodes, followDisk,
-          { [self] in
-            while true {
-              state.update { $0.isStale = false }
-              try await reconcile(own)
-              try await atMost(timeout) { [state] in try await state.wait(until: \.isStale) }
-            }
-          },
-        ])
+        try await race(
+          on: globalConcurrentExecutor,
+          [
+            followNodes, followDisk,
+            { [self] in
+              while true {
+                state.update { $0.isStale = false }
+                try await reconcile(own)
+                try await atMost(timeout) { [state] in try await state.wait(until: \.isStale) }
+              }
+            },
+          ])
       } catch {
         guard (try? await Task.sleep(for: .seconds(1))) != nil else { return }
         logger.error("cannot write the statuses of nodes", ["error": .init(error)])
@@ -108,7 +110,9 @@ final class Roster: Sendable {
     await store.follow(ChangeFilter(kind: NodeRecord.kind), logger: logger) {
       state.update { $0.isStale = true }
     } take: { changes in
-      if changes.contains(where: { $0.type != .updated || $0.resource.isDeleting }) { state.update { $0.isStale = true } }
+      if changes.contains(where: { $0.type != .updated || $0.resource.isDeleting }) {
+        state.update { $0.isStale = true }
+      }
     }
   }
 

@@ -93,7 +93,11 @@ final class Uplink: Sendable {
       for address in known.filter({ $0 != lastUsed }) + known.filter({ $0 == lastUsed }) {
         let (session, start) = (LeaderSession(Dialler(address: address, group: group), tls: tls), ContinuousClock.now)
         var failure = APIError(.unavailable, "the session has ended")
-        do { try await race(on: globalConcurrentExecutor, [redialled, { try await self.hold(session, at: address, hello, kinds, group) }]) } catch {
+        do {
+          try await race(
+            on: globalConcurrentExecutor,
+            [redialled, { try await self.hold(session, at: address, hello, kinds, group) }])
+        } catch {
           failure = APIError(link: error)
         }
         let wasConnected = state.update { $0.session.take() } != nil

@@ -35,8 +35,12 @@ struct Transport: Sendable {
   private let loops: EventLoopGroup
   private let allowance: Allowance
 
-  init(_ configuration: ClusterConfiguration, loops: EventLoopGroup, writesPerSecond: Int, burst: Int) throws(KubernetesError) {
-    (self.configuration, self.loops, allowance) = (configuration, loops, Allowance(perSecond: writesPerSecond, burst: burst))
+  init(_ configuration: ClusterConfiguration, loops: EventLoopGroup, writesPerSecond: Int, burst: Int)
+    throws(KubernetesError)
+  {
+    (self.configuration, self.loops, allowance) = (
+      configuration, loops, Allowance(perSecond: writesPerSecond, burst: burst)
+    )
     credentials = CredentialCache(configuration)
     do { http = try HTTPClient(idleConnectionsMax: 16) } catch { throw KubernetesError(error) }
   }

@@ -46,7 +46,8 @@ final class Reconciler: Sendable {
 
   func waitForHealth(atMost time: Duration) async { await watches.wait(atMost: time) { Self.health(of: $0) != nil } }
 
-  private static func health(of watches: [ObjectKind: Result<Void, KubernetesError>]) -> Result<Void, KubernetesError>? {
+  private static func health(of watches: [ObjectKind: Result<Void, KubernetesError>]) -> Result<Void, KubernetesError>?
+  {
     for kind in ObjectKind.allCases { guard case .success = watches[kind] else { return watches[kind] } }
     return .success(())
   }
@@ -118,7 +119,9 @@ final class Reconciler: Sendable {
       let supplies = changes.map(\.resource.key).filter { Self.supplyKinds.contains($0.kind) }
       guard !own.isEmpty || !supplies.isEmpty else { return }
       post { inbox in
-        for change in own { inbox.resources[change.resource.key] = .some(change.type == .deleted ? nil : change.resource) }
+        for change in own {
+          inbox.resources[change.resource.key] = .some(change.type == .deleted ? nil : change.resource)
+        }
         inbox.supplies.formUnion(supplies)
       }
     }

@@ -80,7 +80,8 @@ struct BoardFirmware {
 
   /// For a program that runs from the working copy in which it was built.
   private static func buildOnFirstUse(in project: String) throws(APIError) {
-    guard Files.exists("\(project)/scripts/build-board"), !Files.exists("\(project)/.build/board/application.bin")
+    guard Files.exists("\(project)/scripts/building/build-board"),
+      !Files.exists("\(project)/.build/board/application.bin")
     else { return }
     Output.error("building the firmware, which takes some minutes the first time")
     guard (try? runProgram(["make", "--silent", "--directory", project, "board"])) == 0 else {

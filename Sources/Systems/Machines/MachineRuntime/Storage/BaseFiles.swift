@@ -27,7 +27,9 @@ actor BaseFiles {
     let id = try Files.text(guest + "/id")
     for name in Folder.guestFiles {
       try await link("\(id)-\(name)", to: folder[name]) { path in
-        try await Thread.attempt(name: "machine") { try SparseFile.copy(Files.resolved("\(guest)/\(name)"), to: path, mode: 0o444) }
+        try await Thread.attempt(name: "machine") {
+          try SparseFile.copy(Files.resolved("\(guest)/\(name)"), to: path, mode: 0o444)
+        }
       }
     }
   }

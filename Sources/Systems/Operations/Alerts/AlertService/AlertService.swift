@@ -111,7 +111,9 @@ public final class AlertService: Service {
   private static func followAlerts(_ store: ResourceStore, _ start: (Resource) -> Void) async {
     var started: Set<String> = []
     await store.follow(ChangeFilter(kind: AlertKind.name), logger: Logger("alerts")) {
-      for alert in try await store.all(kind: AlertKind.name) where started.insert(alert.metadata.uid).inserted { start(alert) }
+      for alert in try await store.all(kind: AlertKind.name) where started.insert(alert.metadata.uid).inserted {
+        start(alert)
+      }
     } take: { changes in
       let gone = Set(changes.filter { $0.type == .deleted }.map(\.resource.metadata.uid))
       started.subtract(gone)

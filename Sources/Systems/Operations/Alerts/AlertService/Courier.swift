@@ -70,7 +70,8 @@ final class Courier: Sendable {
 
   private static func words(_ kind: HTTPClientError.Kind) -> String {
     switch kind {
-    case .serverNotTrusted: "TLS: certificate verify failed: it has expired, is not from a trusted CA, or is for another host"
+    case .serverNotTrusted:
+      "TLS: certificate verify failed: it has expired, is not from a trusted CA, or is for another host"
     case .tlsHandshake: "TLS: the handshake failed"
     case .nameResolution: "cannot resolve the name of the server, or of outbound.proxy"
     case .connectionRefused: "connection refused"

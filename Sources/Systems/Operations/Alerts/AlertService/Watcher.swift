@@ -108,7 +108,8 @@ actor Watcher {
       for change in changes where change.revision > listed.later[change.resource.key] ?? listed.start {
         let resource = change.resource
         if resource.key == key {
-          guard resource.metadata.generation != core?.generation || resource.isDeleting || change.type == .deleted else {
+          guard resource.metadata.generation != core?.generation || resource.isDeleting || change.type == .deleted
+          else {
             continue
           }
           listed = try await list()

@@ -4,7 +4,7 @@ import HTTPServer
 import JSON
 import Synchronization
 
-/// Compressed files, as scripts/pack-console writes them.
+/// Compressed files, as scripts/building/pack-console writes them.
 final class Pack: Sendable {
   private static let pieceBytes = 64 << 10
 

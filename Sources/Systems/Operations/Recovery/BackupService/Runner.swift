@@ -45,7 +45,9 @@ actor Runner {
     await gateway.store.follow(ChangeFilter(kind: BackupSpec.kind), logger: logger) {
       reviews.wake()
     } take: { changes in
-      if changes.contains(where: { $0.resource.observedGeneration != $0.resource.metadata.generation }) { reviews.wake() }
+      if changes.contains(where: { $0.resource.observedGeneration != $0.resource.metadata.generation }) {
+        reviews.wake()
+      }
     }
   }
 

@@ -96,7 +96,8 @@ actor LeaderMoves: Mover {
         while progress.last.withLock({ $0 }) + Self.silenceMax > .now { try await Task.sleep(for: .seconds(10)) }
         throw APIError(.unavailable, "\(source) or \(target) has stopped answering")
       }
-      try await race(on: globalConcurrentExecutor, [watch, { try await self.relay(resources, from: source, to: target, progress) }])
+      try await race(
+        on: globalConcurrentExecutor, [watch, { try await self.relay(resources, from: source, to: target, progress) }])
       failures[attempt] = nil
     } catch {
       // Each attempt interrupts the work, so one that keeps failing is made less and less often.

@@ -58,7 +58,8 @@ struct CredentialPlugin: Sendable {
     let input = try FileDescriptor.open("/dev/null", O_RDONLY)
     let output = try FileDescriptor.Pipe()
     let errors = try FileDescriptor.Pipe()
-    let pid = try spawn(words, environment: environment, streams: [input.raw, output.writer.raw, errors.writer.raw], hasOwnGroup: true)
+    let pid = try spawn(
+      words, environment: environment, streams: [input.raw, output.writer.raw, errors.writer.raw], hasOwnGroup: true)
     let process = try Pidfd(pid: pid)
     let hasEnded = process.waitUntilEnded(milliseconds: Self.timeoutSeconds * 1000)
     if !hasEnded { kill(-pid, SIGKILL) }

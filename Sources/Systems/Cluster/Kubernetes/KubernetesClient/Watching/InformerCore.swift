@@ -17,7 +17,9 @@ struct InformerCore {
   private var silences = 0
 
   /// How long to wait before the next request.
-  var delay: Duration { failures == 0 ? .zero : Backoff(first: Self.delayMin, last: Self.delayMax).delay(failures: failures) }
+  var delay: Duration {
+    failures == 0 ? .zero : Backoff(first: Self.delayMin, last: Self.delayMax).delay(failures: failures)
+  }
 
   /// - Returns: the differences from what was known, deletions first.
   mutating func listed(_ items: [JSON], version: String) -> [Informer.Event] {

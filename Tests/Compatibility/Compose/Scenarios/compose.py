@@ -1,0 +1,226 @@
+"""`aether compose` with a daemon. How files are read and translated is in Tests/Compatibility/Compose/ComposeTranslationTests."""
+
+import json
+import os
+import signal
+import subprocess
+import urllib.request
+
+from node import Collected, free_port, main, read, same, scenario, until, write
+
+
+def start(node):
+    """With the image `box`, and `store`, which has a volume, a health check and an entry point that changes its user."""
+    node.start()
+    node.sh("""mkdir -p files/bin files/etc files/tmp app; cp /bin/busybox files/bin; chroot files /bin/busybox --install -s /bin
+        printf 'root:x:0:0::/root:/bin/sh\\nweb:x:33:33::/:/bin/sh\\n' >files/etc/passwd; printf 'root:x:0:\\nweb:x:33:\\n' >files/etc/group
+        aether image import ./files --name box""")
+    write(
+        node.folder + "/app/entry", '#!/bin/sh\nchown web /data\nexec su web -c "$*"\n'
+    )
+    write(
+        node.folder + "/app/Dockerfile",
+        """FROM box
+COPY --chmod=755 entry /entry
+ARG VERSION
+ENV VERSION=$VERSION
+VOLUME /data
+HEALTHCHECK --interval=1s --retries=100 CMD wget -qO- http://store/ready
+ENTRYPOINT ["/entry"]
+CMD ["echo $VERSION >>/data/ready; exec httpd -f -h /data"]
+""",
+    )
+
+
+def compose(node, text):
+    write(node.folder + "/compose.yaml", "name: my_app\n" + text)
+
+
+def states(node):
+    return {
+        row["service"]: row
+        for row in json.loads(node.sh("aether compose ps --format json"))
+    }
+
+
+@scenario
+def an_application_from_up_to_down(node):
+    start(node)
+    port = free_port()
+    write(node.folder + "/.env", f"PORT={port}\nDB_PASSWORD='hunter$2'\nVERSION=1\n")
+    write(node.folder + "/token", "t0ken")
+    compose(
+        node,
+        """services:
+  store:
+    build: {context: app, args: [VERSION]}
+    networks: [back]
+  migrate:
+    image: box
+    command: sh -c "wget -qO /www/index.html http://store/ready && echo migrated"
+    volumes: [www:/www]
+    networks: [back]
+    depends_on: {store: {condition: service_healthy}}
+  web:
+    image: box
+    container_name: the_web
+    command: sh -c "ulimit -n; ulimit -s; exec httpd -f -h /www"
+    user: web
+    read_only: true
+    ports: ["127.0.0.1:${PORT}:80"]
+    environment: [DB_PASSWORD]
+    volumes: ["www:/www:ro", ./made/here:/here]
+    tmpfs: /scratch:size=1m
+    secrets: [{source: token, uid: "33", mode: 0400}]
+    configs: [{source: script, target: /bin/hello, mode: 0555}]
+    ulimits: {nofile: {soft: 100, hard: 200}, stack: 4194304}
+    networks: [default, back]
+    restart: always
+    depends_on: {migrate: {condition: service_completed_successfully}}
+  side:
+    image: box
+    command: sleep 1000
+    network_mode: service:web
+  tool: {image: box, profiles: [tools], depends_on: [web]}
+networks: {back: {internal: true}}
+volumes: {www: }
+secrets: {token: {file: token}}
+configs: {script: {content: "#!/bin/sh\\necho hello $$1"}}
+""",
+    )
+
+    def page():
+        with urllib.request.urlopen(f"http://127.0.0.1:{port}", timeout=60) as response:
+            return response.read().decode().split()
+
+    node.sh("aether compose up -f compose.yaml --wait")
+    until(lambda: node.succeeds("aether compose exec side wget -qO- 127.0.0.1"))
+    same(page(), ["1"])
+    before = states(node)
+    same(
+        [(name, row["state"]) for name, row in before.items()][:2],
+        [("migrate", "exited"), ("side", "running")],
+    )
+    same(before["store"]["health"], "healthy")
+    assert os.path.isdir(node.folder + "/made/here")
+    assert "hunter" not in node.sh("aether get pods,processes,secrets -o json")
+    inside = "echo $DB_PASSWORD $(id -un) $(cat /run/secrets/token) $(stat -c %a /run/secrets/token); hello you"
+    same(
+        node.sh(f"aether compose exec web sh -c '{inside}; touch /scratch/x'"),
+        "hunter$2 web t0ken 400\nhello you",
+    )
+    node.refuses("aether compose exec web touch /x", "Read-only")
+    same(
+        node.sh("aether compose -f compose.yaml logs migrate web").splitlines(),
+        ["migrate | migrated", "web | 100", "web | 4096"],
+    )
+    same(
+        node.sh(
+            "aether compose run --rm tool sh -c 'wget -qO- the_web; cat; exit 3'",
+            "in",
+            status=3,
+        ),
+        "1\nin",
+    )
+    assert not node.succeeds("aether compose run --no-deps tool nslookup store")
+
+    # Only what has ended runs again.
+    node.sh("aether compose up -d")
+    same(
+        {name: row["cell"] for name, row in states(node).items()},
+        {name: row["cell"] for name, row in before.items()},
+    )
+
+    # A new image and a new secret are rolled out; the image's volume stays.
+    write(node.folder + "/token", "other")
+    node.sh("VERSION=2 aether compose up --build --wait")
+    same(
+        node.sh(
+            "aether compose exec web cat /run/secrets/token /www/index.html"
+        ).split(),
+        ["other1", "2"],
+    )
+
+    node.sh("aether compose exec -u root store touch /kept")
+    node.sh("aether compose -p my_app stop")
+    same(states(node)["store"]["state"], "stopped")
+    node.sh(
+        "aether compose start; aether compose restart store; aether compose exec store ls /kept"
+    )
+
+    node.sh("aether compose down")
+    same(len(node.get("volumes")["items"]), 2)
+    node.sh("aether compose -p my_app down -v")
+    same(node.get("pods,cells,volumes,networks,secrets,configs")["items"], [])
+
+
+@scenario
+def failures_are_explained(node):
+    start(node)
+    compose(
+        node,
+        """services:
+  a:
+    image: box
+    privileged: true
+    ports: [http]
+    volumes: [./never:/x]
+  b: {image: box, depend_on: [a]}
+""",
+    )
+    errors = node.result("aether compose up -d").stderr
+    for line in (
+        "compose.yaml:5: services.a.privileged",
+        "compose.yaml:6: services.a.ports[0]",
+        "did you mean depends_on",
+    ):
+        assert line in errors, errors
+    compose(
+        node,
+        "services:\n  a:\n    image: box\n    command: 'true'\n    cap_add: [NO_SUCH]\n    volumes: [./never:/x]\n",
+    )
+    node.refuses("aether compose up -d", "compose.yaml:6: services.a.cap_add")
+    same(
+        (node.get("pods,networks")["items"], os.path.exists(node.folder + "/never")),
+        ([], False),
+    )
+
+    waiting = (
+        "  b: {image: box, command: 'true', depends_on: {a: {condition: service_%s}}}\n"
+    )
+    compose(
+        node,
+        "services:\n  a: {image: box, command: sh -c 'echo no table; exit 4'}\n"
+        + waiting % "completed_successfully",
+    )
+    node.refuses("aether compose up -d", "b is not started\n  | no table")
+    sick = "  a: {image: box, command: sleep 1000, healthcheck: {test: exit 1, interval: 100ms, retries: 1}}\n"
+    compose(node, "services:\n" + sick + waiting % "healthy")
+    node.refuses("aether compose up -d", "service a is not healthy")
+    same(
+        [(name, row["health"], row["restarts"]) for name, row in states(node).items()],
+        [("a", "unhealthy", 0)],
+    )
+    compose(node, "services:\n  c: {image: box, command: no-such-program}\n")
+    node.refuses("aether compose up -d --remove-orphans", "service c cannot be started")
+    same(list(states(node)), ["c"])
+    node.refuses("aether compose -p my-app up -d", "belongs to the project my_app")
+
+    node.sh("aether user add vic --role viewer")
+    node.refuses("AETHER_TOKEN=$(aether user token vic) aether compose up -d", "vic may not apply Pod")
+
+    # In the foreground it ends with its services, or stops them at a signal.
+    compose(node, "services:\n  c: {image: box, command: echo once}\n")
+    same(node.sh("aether compose up"), "c | once")
+    compose(
+        node,
+        "services:\n  c: {image: box, command: sh -c 'echo here; exec sleep 1000'}\n",
+    )
+    up = node.spawn("aether compose up 2>up.log", stdout=subprocess.PIPE)
+    Collected(up.stdout).until(lambda line: line == "c | here\n")
+    up.send_signal(signal.SIGINT)
+    same((up.wait(), states(node)["c"]["state"]), (130, "stopped"))
+    assert "service c stopped" in read(node.folder + "/up.log")
+
+
+main()

@@ -1,0 +1,4 @@
+import Foundation
+
+/// The folder of `Package.swift`.
+public let checkout = URL(fileURLWithPath: #filePath + "/../../../..").standardized

@@ -1,0 +1,120 @@
+// Fuzz targets for libFuzzer; scripts/testing/fuzz builds and runs them. Without $TARGET it prints their names.
+import Bytes
+import CoAP
+import Consensus
+import Containerfile
+import DataItems
+import Glibc
+import Identity
+import JSON
+import NodeProtocol
+import Protobuf
+import YAML
+
+@testable import DeviceProtocol
+@testable import Node
+
+struct Target: Sendable {
+  /// Where the search starts.
+  var sample: [UInt8]
+  var run: @Sendable ([UInt8]) -> Void
+}
+
+/// Whatever is read can be written, and is then read as the same.
+func roundTrip(
+  _ sample: [UInt8], read: @escaping @Sendable ([UInt8]) throws -> DataItem,
+  write: @escaping @Sendable (DataItem) -> [UInt8]
+) -> Target {
+  Target(sample: sample) { bytes in
+    guard let written = try? write(read(bytes)) else { return }
+    precondition((try? write(read(written))) == written)
+  }
+}
+
+@Sendable func readNames(_ bytes: [UInt8]) {
+  if bytes.count >= 12 { _ = NameMessage.reply(to: bytes, NameQuestion(bytes), .noSuchName, reason: "no") }
+  if let question = NameQuestion(bytes, isAnswer: true) { _ = NameMessage.addresses(bytes, question) }
+}
+
+/// Also as the body of a frame, since the search would not get past the checksum.
+@Sendable func readDeviceFrame(_ bytes: [UInt8]) {
+  _ = SessionFrame(bytes)?.refusal()
+  _ = BridgeLine.decode(bytes)
+  _ = try? Version1.decode(bytes)
+  for form in MessageForm.allCases { _ = try? form.encode(form.decode(bytes)) }
+  guard let kind = bytes.first.flatMap(SessionFrame.Kind.init) else { return }
+  let frame = SessionFrame(kind, connection: 1, body: Array(bytes.dropFirst()))
+  _ = frame.refusal()
+  _ = Claim(frame)
+}
+
+enum Targets {
+  private static let cluster = Cluster(id: ID(1, 2), sha256: { _, _ in .zero }, verifies: { _, _ in true })
+
+  static let all: [String: Target] = [
+    "json": Target(sample: Array(#"{"a": [1, -2.5e3, "\u00e9\ud83d\ude00\n", true, null], "b": {}}"#.utf8)) { bytes in
+      guard let written = try? JSON.parse(bytes).bytes() else { return }
+      precondition((try? JSON.parse(written).bytes()) == written)
+    },
+    "yaml": Target(sample: Array("a: &x {b: [1, 0x1f, ~]}\nc:\n  <<: *x\n  d: |\n    e\n---\n- !!str 1.5\n".utf8)) {
+      _ = try? YAML.parse($0)
+    },
+    "containerfile": Target(sample: Array("ARG V=1\nFROM a:${V:-2} AS b\nRUN <<E\nx\nE\nCMD [\"a\"]\n".utf8)) {
+      _ = try? Containerfile(Containerfile.text(of: $0))
+    },
+    "coap": Target(sample: [0x41, 0x02, 0, 1, 7, 0xB1, 0x61, 0xFF, 0x31]) { bytes in
+      guard let written = CoAPMessage(bytes)?.bytes else { return }
+      precondition(CoAPMessage(written)?.bytes == written)
+    },
+    "dns": Target(
+      sample: [
+        0, 1, 1, 0, 0, 1, 0, 1, 0, 0, 0, 0, 1, 0x61, 0, 0, 1, 0, 1, 0xC0, 12, 0, 1, 0, 1, 0, 0, 0, 9, 0, 4, 1, 2, 3, 4,
+      ], run: readNames),
+    "device": Target(sample: [0xAE, 1, 1, 1, 0, 12] + repeatElement(0, count: 12), run: readDeviceFrame),
+    "swarm": Target(sample: [1] + repeatElement(0, count: 400)) { bytes in
+      guard let message = Consensus.Message(bytes: bytes, in: cluster) else { return }
+      precondition(message.bytes == bytes)
+    },
+    "protobuf": Target(sample: [0x1A, 8, 0x0A, 6, 0x0A, 0, 0x12, 2, 0x61, 0x62]) { bytes in
+      guard let written = try? Link.Up(serialized: bytes).serialized() else { return }
+      precondition((try? Link.Up(serialized: written))?.serialized().count == written.count)
+    },
+    "token": Target(
+      sample: Array((#"{"alg":"EdDSA","kid":"k","typ":"JWT"}"# + "\n" + #"{"sub":"a","exp":1}"# + "\nx").utf8)
+    ) { bytes in
+      // Encoded here too, since the search would not get through Base64.
+      let encoded = bytes.split(separator: 10).map { Base64.encode($0, .url) }.joined(separator: ".")
+      for token in [encoded, String(decoding: bytes, as: UTF8.self)] { _ = try? CompactJWS(token).claims() }
+    },
+    "cbor": roundTrip([0xA1, 0x61, 0x61, 0x82, 1, 0xF5], read: { try CBOR.decode($0) }, write: { CBOR.encode($0) }),
+    "msgpack": roundTrip(
+      [0x81, 0xA1, 0x61, 0x92, 1, 0xC3], read: { try MessagePack.decode($0) }, write: { MessagePack.encode($0) }),
+  ]
+  static let chosen = getenv("TARGET").flatMap { all[String(cString: $0)] }
+}
+
+typealias Arguments = UnsafeMutablePointer<UnsafeMutablePointer<CChar>?>
+
+@_silgen_name("LLVMFuzzerRunDriver")
+func runFuzzer(
+  _ count: UnsafeMutablePointer<Int32>, _ arguments: UnsafeMutablePointer<Arguments>,
+  _ test: @convention(c) (UnsafePointer<UInt8>?, Int) -> Int32
+) -> Int32
+
+@_cdecl("LLVMFuzzerTestOneInput")
+func testOneInput(_ start: UnsafePointer<UInt8>?, _ count: Int) -> Int32 {
+  Targets.chosen?.run(Array(UnsafeBufferPointer(start: start, count: count)))
+  return 0
+}
+
+guard Targets.chosen != nil else {
+  print(Targets.all.keys.sorted().joined(separator: "\n"))
+  exit(getenv("TARGET") == nil ? 0 : 2)
+}
+if let folder = CommandLine.arguments.last, let file = fopen(folder + "/sample", "w"), let target = Targets.chosen {
+  fwrite(target.sample, 1, target.sample.count, file)
+  fclose(file)
+}
+var count = CommandLine.argc
+var arguments = CommandLine.unsafeArgv
+exit(runFuzzer(&count, &arguments, testOneInput))
