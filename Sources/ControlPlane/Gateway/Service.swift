@@ -127,6 +127,15 @@ extension ServiceSettings {
   ) {}
 }
 
+/// For a service without a section in the configuration.
+public struct NoSettings: ServiceSettings {
+  public static let section = ""
+
+  public init() {}
+
+  public func read(_ section: JSON) {}
+}
+
 /// The directories of a daemon. Each service has its own directories below these.
 public struct ServiceFolders: Sendable {
   public var state: String

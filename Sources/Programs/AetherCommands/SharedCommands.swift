@@ -16,7 +16,9 @@ extension Command {
   /// Where both run, they name their operands alike, and `other` gets what this one cannot take or find.
   private func joined(with other: Command) -> Command {
     var command = self
-    command.summary += "; " + other.summary.prefix(1).lowercased() + other.summary.dropFirst()
+    if !other.summary.isEmpty {
+      command.summary += "; " + other.summary.prefix(1).lowercased() + other.summary.dropFirst()
+    }
     command.discussion = [discussion, other.discussion].filter { !$0.isEmpty }.joined(separator: "\n\n")
     command.options += other.options.filter { option in !options.contains { $0.name == option.name } }
     command.subcommands = Command.joined(subcommands + other.subcommands)

@@ -242,7 +242,7 @@ extension Configuration {
       }
       try inner.refuseUnknown()
     }
-    for index in services.indices {
+    for index in services.indices where !services[index].section.isEmpty {
       if let value = try reader.optionalObject(services[index].section) { try services[index].read(value) }
     }
     if let value = try reader.optionalObject("outbound") { outbound = try OutboundSettings(value, path: "outbound") }

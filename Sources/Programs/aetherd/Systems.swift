@@ -1,8 +1,7 @@
+import AetherSwarmAPI
 import AetheriumAPI
 import AgentService
 import AlertService
-import MachineService
-import Guest
 import AppService
 import Apps
 import AuraeAPI
@@ -18,14 +17,18 @@ import DeviceService
 import DeviceTelemetry
 import Discovery
 import DiskService
+import E2BService
 import Egress
 import Gateway
+import Guest
 import HostService
 import ImageService
 import Images
 import JobService
 import KubernetesService
 import MCPService
+import MachineService
+import OpenAIService
 import PlacementService
 import RolloutService
 import RouteService
@@ -43,7 +46,10 @@ let systems: [any ServicePlan] = [
   Planned<GuestService>(),
   Planned<BuildService>(), Planned<RouteService>(), Planned<KubernetesService>(),
   Planned<DeviceService>(), Planned<DeviceTelemetryService>(), Planned<PlacementService>(), Planned<RolloutService>(),
-  Planned<AutomatonService>(), Planned<AppService>(), Planned<AgentService>(), Planned<SwarmService>(),
+  Planned<AutomatonService>(), Planned<AppService>(),
+  // First, since no other adapter may see the requests for the inside of a sandbox.
+  Planned<E2BService>(), Planned<AgentService>(), Planned<OpenAIService>(),
+  Planned<SwarmService>(), Planned<AetherSwarmService>(),
   Planned<JobService<CellService>>(), Planned<AlertService>(), Planned<ConsoleService>(),
   Planned<AetheriumService>(), Planned<MCPService>(),
   // Stopped before those above: wires deliver safe values to apps and cells that still run.

@@ -12,6 +12,7 @@ import YAML
   /// Every route of a system is in its part of the OpenAPI description, and vice versa. The end-to-end tests call
   /// everything in the description.
   @Test(arguments: [
+    ("Compatibility/AetherSwarm/AetherSwarmAPI", "aether-swarm"),
     ("Compatibility/Aetherium/AetheriumAPI", "aetherium"),
     ("ControlPlane/Gateway", "openapi"),
     ("Systems/Agents/AgentService", "agents"),

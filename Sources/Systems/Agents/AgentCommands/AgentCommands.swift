@@ -11,26 +11,31 @@ public enum AgentCommands {
     Command(
       "agent", "Create agents, talk to them, fork them",
       discussion: "`aether get agents` lists them; `aether explain agent` has all fields.",
-      subcommands: [Creation.create, Chat.command, ACPCommand.command] + actions.map(control) + [
-        Creation.fork, checkpoint, rollback, delete, exec, E2BEnvironment.command, OpenAIEnvironment.command,
+      subcommands: [Creation.create, Chat.command] + actions.map(control) + [
+        Creation.fork, checkpoint, rollback, delete, exec,
       ] + Inspection.all)
   ])
 
+  /// Adds a command of another module to `aether agent`.
+  package static func extended(by command: Command) -> CommandSet {
+    CommandSet([Command("agent", "", subcommands: [command])])
+  }
+
   static let resources = "/v1/resources/agents"
-  static let operand = Operand("AGENT", "its name", completion: .dynamic("agents"))
-  static let output = Option.value(
+  package static let operand = Operand("AGENT", "its name", completion: .dynamic("agents"))
+  package static let output = Option.value(
     "output", "o", "FORMAT", "Output format", default: "text", choices: ["text", "json"])
   private static let operands = Operand("AGENT", "their names", .atLeastOne, completion: .dynamic("agents"))
 
-  static func path(_ name: String) -> String { "/v1/agents/" + APIClient.segment(name) }
-  static func path(_ arguments: ParsedArguments) -> String { path(arguments.operand("AGENT") ?? "") }
-  static func resource(_ name: String) -> String { resources + "/" + APIClient.segment(name) }
+  package static func path(_ name: String) -> String { "/v1/agents/" + APIClient.segment(name) }
+  package static func path(_ arguments: ParsedArguments) -> String { path(arguments.operand("AGENT") ?? "") }
+  package static func resource(_ name: String) -> String { resources + "/" + APIClient.segment(name) }
 
   /// Waits until the specification is in effect, and says on a terminal what takes long.
   ///
   /// - Throws: why it is not.
   @discardableResult
-  static func settle(_ name: String, _ client: APIClient) async throws -> JSON {
+  package static func settle(_ name: String, _ client: APIClient) async throws -> JSON {
     var shown = ""
     while true {
       let state = try await client.call("GET", path(name) + "/state")

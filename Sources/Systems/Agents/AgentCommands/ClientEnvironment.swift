@@ -6,10 +6,10 @@ import Model
 
 /// What another system's client needs to call the daemon in the caller's name: an address, a token, and trust in its
 /// certificate.
-struct ClientEnvironment: Sendable {
-  typealias Variable = (name: String, value: String)
+package struct ClientEnvironment: Sendable {
+  package typealias Variable = (name: String, value: String)
 
-  static let options = [
+  package static let options = [
     Option.value(
       "for", nil, "TIME", "Make a token that is valid this long; for administrators [default: 24h, or your own token]")
   ]
@@ -21,13 +21,13 @@ struct ClientEnvironment: Sendable {
   ]
 
   /// Such as `https://127.0.0.1:7443`.
-  let origin: String
-  let token: String
+  package let origin: String
+  package let token: String
   /// A file with the daemon's authority and those that were trusted before; `nil` if those suffice.
   private let trustBundle: String?
 
   /// - Parameter arguments: of a command with ``options``.
-  init(_ arguments: ParsedArguments) async throws {
+  package init(_ arguments: ParsedArguments) async throws {
     guard !arguments.isGiven("owner") else {
       throw UsageError("--owner is not for this command: a token is your own", path: arguments.path)
     }
@@ -56,7 +56,7 @@ struct ClientEnvironment: Sendable {
   /// Lines for `eval` in a POSIX shell that set `variables`, and those that let programs reach the daemon.
   ///
   /// - Parameter domains: further names of the daemon.
-  func script(_ variables: [Variable], domains: [String] = []) -> String {
+  package func script(_ variables: [Variable], domains: [String] = []) -> String {
     let trust = trustBundle.map { path in Self.trustVariables.map { Variable($0, path) } } ?? []
     return (variables + trust + proxyExceptions(domains)).map { "export \($0.name)=\(Self.quoted($0.value))\n" }
       .joined()

@@ -5,14 +5,14 @@ import Model
 import Synchronization
 
 /// What the routes of agents share (schemas/agents.yaml).
-struct AgentAPI: Sendable {
-  let gateway: Gateway
-  let fleet: AgentFleet
+package struct AgentAPI: Sendable {
+  package let gateway: Gateway
+  package let fleet: AgentFleet
 
   /// The agent of the path, by its id or its name.
   ///
   /// - Parameter expectsID: an unknown name is a malformed id, as for Aura Swarm.
-  func find(_ context: HTTPContext, for action: AccessAction, expectsID: Bool = false) async throws -> Agent {
+  package func find(_ context: HTTPContext, for action: AccessAction, expectsID: Bool = false) async throws -> Agent {
     let (text, caller) = (context.parameter("name"), try context.caller())
     if let id = Self.id(text) {
       guard let agent = try await agent(id: id), await !agent.isLeaving else {
@@ -31,19 +31,20 @@ struct AgentAPI: Sendable {
   }
 
   /// On any node.
-  func agent(id: String) async throws -> Agent? {
+  package func agent(id: String) async throws -> Agent? {
     if let agent = fleet.index.withLock({ $0.byID[id] }) { return agent }
     guard let resource = try await fleet.everywhere.agent(id: id) else { return nil }
     return try await fleet.agent(resource)
   }
 
-  static func id(_ text: String) -> String? { (try? Hex.decode(text))?.count == 32 ? text.lowercased() : nil }
+  package static func id(_ text: String) -> String? { (try? Hex.decode(text))?.count == 32 ? text.lowercased() : nil }
 
   /// Ids cannot be guessed, so a refusal tells nobody anything.
   ///
   /// - Parameter needsNode: `false`: the resource is enough, as it is to change or delete it.
   /// - Throws: ``Elsewhere``.
-  func authorized(_ agent: Agent, for action: AccessAction, by caller: Caller, needsNode: Bool = true) async throws
+  package func authorized(_ agent: Agent, for action: AccessAction, by caller: Caller, needsNode: Bool = true)
+    async throws
     -> Agent
   {
     guard agent.key.owner.isExactly(caller.user) else {

@@ -5,8 +5,8 @@ import JSON
 import Model
 
 /// A long-lived program to talk to, in a sandbox of its own.
-enum AgentKind {
-  static let name = "Agent"
+package enum AgentKind {
+  package static let name = "Agent"
   /// What a fork takes from its source unless it says otherwise.
   static let inherited = [
     "image", "isolation", "disk", "memory", "cpu", "model", "tools", "egress", "speaks", "command", "environment",

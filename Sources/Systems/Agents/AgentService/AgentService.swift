@@ -13,27 +13,24 @@ public struct AgentService: Service {
   public static let kinds = AgentFleet.kinds
   public static var contract: [UInt8] { PackageResources.agents_yaml }
 
-  let fleet: AgentFleet
+  package let fleet: AgentFleet
 
   public init(_ settings: AgentSettings, _ context: ServiceContext) async throws {
     fleet = try await AgentFleet(settings, context)
   }
 
   public var driver: (any Driver)? { fleet }
-  public var adapter: HTTPMiddleware? {
-    { [fleet] request, context, next in
-      if let response = try await E2BAPI.adapt(request, context, next, fleet) { return response }
-      return try await PlatformAdapter.adapt(request, context, next)
-    }
-  }
+  public var adapter: HTTPMiddleware? { PlatformAdapter.adapt }
   /// Files are bounded by the agent's disk.
   public var bodyBytesMax: Int { 100 << 30 }
 
   public func routes(_ gateway: Gateway) -> [Route] {
-    let api = AgentAPI(gateway: gateway, fleet: fleet)
-    let own = api.platformRoutes + api.sessionRoutes + api.ownRoutes + api.portRoutes + api.openAIRoutes
-    return (own + E2BAPI(agents: api).routes).map(api.relaying)
+    let api = api(gateway)
+    return (api.platformRoutes + api.sessionRoutes + api.ownRoutes + api.portRoutes).map(api.relaying)
   }
+
+  /// Also for the APIs of other systems in front of agents.
+  package func api(_ gateway: Gateway) -> AgentAPI { AgentAPI(gateway: gateway, fleet: fleet) }
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
     let router = gateway.router()

@@ -9,7 +9,7 @@ public struct AgentSettings: ServiceSettings {
   public static let section = "agents"
 
   /// Of agents without one of their own.
-  var model = ModelSpec()
+  package var model = ModelSpec()
   /// For agents that are created through Aura Swarm's API, with their `runtime_version` as its tag.
   var runtimeImage: String?
   /// The API without TLS.
@@ -25,7 +25,7 @@ public struct AgentSettings: ServiceSettings {
   var freeMemoryBytes: Int64 = 256 << 20
   /// Machines that wait to become agents; one for each template at most.
   var spares = 4
-  var e2b = E2BSettings()
+  package var e2b = E2BSettings()
 
   /// For the ports of sandboxes.
   public var serverNames: [String] { ["*." + e2b.domain] }

@@ -6,20 +6,20 @@ import Model
 import NodeAPI
 
 /// The specification of an agent, validated and with every default filled in (schemas/agent.json).
-struct AgentSpec: WorkloadSpec {
-  static let memoryMebibytes: ClosedRange<Int64> = 128...8192
-  static let millicores: ClosedRange<Int64> = 100...4000
+package struct AgentSpec: WorkloadSpec {
+  package static let memoryMebibytes: ClosedRange<Int64> = 128...8192
+  package static let millicores: ClosedRange<Int64> = 100...4000
 
-  let json: JSON
-  let size: Sandbox.Size
+  package let json: JSON
+  package let size: Sandbox.Size
   let diskBytes: Int64
   /// Without its generation.
-  let wish: Wish
+  package let wish: Wish
 
   /// The image has a server of its own for the chat protocols.
-  var servesItself: Bool { json["speaks"] == "websocket" }
+  package var servesItself: Bool { json["speaks"] == "websocket" }
 
-  init(_ declared: JSON) throws(APIError) {
+  package init(_ declared: JSON) throws(APIError) {
     try AgentKind.definition.schema.validate(declared, path: "spec")
     json = AgentKind.definition.schema.fillingDefaults(declared)
     size = Sandbox.Size(
@@ -44,11 +44,11 @@ struct AgentSpec: WorkloadSpec {
 }
 
 /// `spec.model`, or `agents.model` of the daemon's configuration.
-struct ModelSpec {
+package struct ModelSpec {
   private static let urls = ["openai": "https://api.openai.com/v1", "anthropic": "https://api.anthropic.com"]
 
   /// What the runtime is told.
-  private(set) var json: JSON = [:]
+  package private(set) var json: JSON = [:]
   private(set) var rule: EgressRule?
 
   init() {}
@@ -88,7 +88,7 @@ struct ModelSpec {
 
 extension EgressRule {
   /// Those of a list such as `spec.egress`.
-  static func all(_ list: JSON?, _ path: String, owner: String) throws(APIError) -> [EgressRule] {
+  package static func all(_ list: JSON?, _ path: String, owner: String) throws(APIError) -> [EgressRule] {
     try list.items.enumerated().map { index, item throws(APIError) in
       let (field, host) = ("\(path)[\(index)]", item["host"].text)
       guard var rule = EgressRule(host) else {

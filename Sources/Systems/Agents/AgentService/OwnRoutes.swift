@@ -46,13 +46,13 @@ extension AgentAPI {
     ]
   }
 
-  func find(_ request: HTTPRequest, _ context: HTTPContext, for action: AccessAction) async throws -> Agent {
+  package func find(_ request: HTTPRequest, _ context: HTTPContext, for action: AccessAction) async throws -> Agent {
     try request.checkQuery([])
     return try await find(context, for: action)
   }
 
   /// Failures of a sandbox, such as a full disk, are for its user to read.
-  func explained<Value>(_ work: () async throws -> Value) async throws -> Value {
+  package func explained<Value>(_ work: () async throws -> Value) async throws -> Value {
     do { return try await work() } catch { throw error as? APIError ?? .unavailable(error.reason) }
   }
 

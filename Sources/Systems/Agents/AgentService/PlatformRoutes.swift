@@ -12,7 +12,7 @@ import System
 /// Aura Swarm's routes of agents. ``PlatformAdapter`` gives their errors its form.
 extension AgentAPI {
   /// Below the 30 s for which its clients wait.
-  static let platformPatience = Duration.seconds(25)
+  package static let platformPatience = Duration.seconds(25)
 
   var platformRoutes: [Route] {
     [

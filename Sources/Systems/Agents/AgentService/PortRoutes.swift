@@ -11,12 +11,12 @@ import Net
 import Synchronization
 
 /// The part of a URL that opens one port of one agent for a time: `AGENT-PORT-EXPIRY[-TENURE]-SIGNATURE`.
-enum PortTicket: HTTPContextKey {
+package enum PortTicket: HTTPContextKey {
   /// The request's path as it was sent.
-  typealias Value = String
+  package typealias Value = String
 
-  static let prefix = "/ports/"
-  static let methods: [HTTPMethod] = [.get, .post, .put, .patch, .delete, .options]
+  package static let prefix = "/ports/"
+  package static let methods: [HTTPMethod] = [.get, .post, .put, .patch, .delete, .options]
 
   /// - Parameter tenure: of the user who gets it.
   static func sign(_ claim: String, tenure: String?, key: [UInt8]) -> String {
@@ -25,7 +25,7 @@ enum PortTicket: HTTPContextKey {
   }
 
   /// What a ticket or token claims; its signature is not checked.
-  static func tenure(in ticket: String) -> String? {
+  package static func tenure(in ticket: String) -> String? {
     ticket.split(separator: "-").dropLast().last.flatMap {
       $0.count >= 17 && $0.first == "t" ? String($0.dropFirst()) : nil
     }
@@ -147,12 +147,12 @@ extension AgentAPI {
 }
 
 extension Agent {
-  func makePortKey() throws { if record.portKey.isEmpty { try save { $0.portKey = SecureRandom.bytes(32) } } }
+  package func makePortKey() throws { if record.portKey.isEmpty { try save { $0.portKey = SecureRandom.bytes(32) } } }
 }
 
 extension Lease {
   /// For a server of the agent's own, which may also speak WebSocket.
-  func forward(_ request: HTTPRequest, as head: HTTPRequestHead, toPort port: UInt16, capitalizes: Bool = false)
+  package func forward(_ request: HTTPRequest, as head: HTTPRequestHead, toPort port: UInt16, capitalizes: Bool = false)
     async throws -> HTTPResponse
   {
     var head = head
@@ -164,7 +164,9 @@ extension Lease {
   }
 
   /// Sends the request's content into the agent. The response holds the lease until it has been sent.
-  func forward(_ request: HTTPRequest, as head: HTTPRequestHead, on stream: ByteStream, capitalizes: Bool = false)
+  package func forward(
+    _ request: HTTPRequest, as head: HTTPRequestHead, on stream: ByteStream, capitalizes: Bool = false
+  )
     async throws -> HTTPResponse
   {
     atRelease { stream.close() }

@@ -6,7 +6,7 @@ import JSON
 import Model
 
 /// Proposing, validating and voting.
-enum Deciding {
+package enum Deciding {
   static let propose = Command(
     "propose", "Propose an initiative",
     discussion: "Its fields: docs/reference/swarms.md. --as and --key are for swarms that take a deposit.",
@@ -35,7 +35,7 @@ enum Deciding {
     return 0
   }
 
-  static func submit(_ fields: JSON, to swarm: SwarmClient, _ arguments: ParsedArguments) async throws -> JSON {
+  package static func submit(_ fields: JSON, to swarm: SwarmClient, _ arguments: ParsedArguments) async throws -> JSON {
     let (state, text) = (try await swarm.call("GET", "state"), fields.text())
     var ballot: Ballot?
     if (state["stake"]?["deposit"]).whole > 0 {

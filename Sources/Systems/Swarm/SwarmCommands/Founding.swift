@@ -4,7 +4,7 @@ import JSON
 import Model
 import System
 
-enum Founding {
+package enum Founding {
   static let create = Command(
     "create", "Found a swarm whose members run on this node",
     discussion: """
@@ -37,7 +37,7 @@ enum Founding {
   }
 
   /// - Parameter documents: the swarm and what comes with it.
-  static func found(_ swarm: JSON, with documents: [JSON], _ arguments: ParsedArguments) async throws {
+  package static func found(_ swarm: JSON, with documents: [JSON], _ arguments: ParsedArguments) async throws {
     let client = try SwarmClient(arguments, name: (swarm["metadata"]?["name"]).text)
     let results = try await client.client.call("POST", "/v1/apply", body: .array(documents))["results"].items
     for result in results {
@@ -57,7 +57,7 @@ enum Founding {
   }
 
   /// Adds name, members and keys.
-  static func completed(_ swarm: JSON, _ arguments: ParsedArguments) throws -> JSON {
+  package static func completed(_ swarm: JSON, _ arguments: ParsedArguments) throws -> JSON {
     guard var spec = (swarm["spec"] ?? [:]).objectValue else { return swarm }
     let count = try arguments.integer("members")?.integerValue
     guard (4...64).contains(count ?? 4) else {

@@ -8,8 +8,8 @@ import Replication
 import System
 
 /// The keys of voters and validators, beside the configuration of the command line. No daemon sees them.
-enum Keyring {
-  static let options: [Option] = [
+package enum Keyring {
+  package static let options: [Option] = [
     .value("as", nil, "NAME", "In whose name; default: the first with a key here who has not spoken yet"),
     .value("key", nil, "FILE", "The private key, if it is not in ~/.aether/keys", completion: .files),
   ]
@@ -19,7 +19,7 @@ enum Keyring {
     return (path.lastIndex(of: "/").map { String(path[...$0]) } ?? "") + "keys"
   }
 
-  static let command = Command(
+  package static let command = Command(
     "key", "Print the public key of a voter or validator; creates the key if there is none",
     discussion: "The private key is ~/.aether/keys/NAME.pem: Ed25519 in PKCS #8.", operands: [Operand("NAME", "whose")]
   ) { arguments in
@@ -27,7 +27,7 @@ enum Keyring {
     return 0
   }
 
-  static func key(of name: String) throws -> SigningKey {
+  package static func key(of name: String) throws -> SigningKey {
     guard ResourceName.isValid(name), !name.contains("/") else {
       throw APIError.invalid("name", "is \"\(name.prefix(80))\"", accepted: "up to 63 of a-z, A-Z, 0-9 and -")
     }

@@ -7,7 +7,7 @@ import Model
 import YAML
 
 /// Commands that only read.
-enum Reports {
+package enum Reports {
   static let status = Command(
     "status", "Print members, stakes, view, primary, height, lag and evidence; fails without a quorum",
     options: [SwarmClient.output], operands: [SwarmClient.operand]
@@ -51,14 +51,14 @@ enum Reports {
   }
 
   /// Computed here, so that it names the words that were printed.
-  static func digest(_ initiative: JSON) -> String {
+  package static func digest(_ initiative: JSON) -> String {
     Ballot.subject(
       swarm: ID(hex: initiative["swarm"].text) ?? .zero, initiative: UInt64(clamping: initiative["id"].whole),
       proposal: initiative["proposal"].text)
   }
 
   /// Where an initiative stands, and what it waits for.
-  static func line(_ json: JSON) -> String {
+  package static func line(_ json: JSON) -> String {
     var detail = json["message"].text
     if let initiative = try? Initiative(json), initiative.phase == .validating {
       let missing = initiative.validators.filter { name in !initiative.attestations.contains { $0.name == name } }
@@ -76,16 +76,16 @@ enum Reports {
       + (detail.isEmpty ? "" : ": \(Readable.whole(detail))") + "\n"
   }
 
-  static func fields(_ fields: KeyValuePairs<String, String>) -> String {
+  package static func fields(_ fields: KeyValuePairs<String, String>) -> String {
     fields.filter { !$1.isEmpty }.map {
       "\($0):" + repeatElement(" ", count: 13 - $0.count) + Readable.whole($1) + "\n"
     }.joined()
   }
 
-  static func shown(_ json: JSON?) -> String { json.map { $0.stringValue ?? $0.text() } ?? "" }
-  static func age(_ json: JSON?) -> String { Timestamp(json.text).map { Readable.age(.now() - $0) } ?? "" }
+  package static func shown(_ json: JSON?) -> String { json.map { $0.stringValue ?? $0.text() } ?? "" }
+  package static func age(_ json: JSON?) -> String { Timestamp(json.text).map { Readable.age(.now() - $0) } ?? "" }
 
-  static func table(_ titles: [String], _ rows: [[String]]) -> String {
+  package static func table(_ titles: [String], _ rows: [[String]]) -> String {
     var table = Table(titles)
     for row in rows { table.add(row.map(Readable.whole)) }
     return table.text

@@ -15,34 +15,36 @@ public enum SwarmCommands {
         Deciding.wait, Reports.tasks, Reports.audit, Receipts.receipt, Receipts.verify, Membership.member,
         Membership.join,
         Keyring.command,
-      ] + AetherSwarmCommands.all)
+      ])
   ])
 }
 
 /// The swarm that a command names.
-struct SwarmClient {
-  static let operand = Operand("SWARM", "name of the swarm")
+package struct SwarmClient {
+  package static let operand = Operand("SWARM", "name of the swarm")
   static let initiative = Operand("ID", "number of the initiative")
-  static let output = Option.value("output", "o", "FORMAT", "Output format", choices: ["json", "yaml"])
+  package static let output = Option.value("output", "o", "FORMAT", "Output format", choices: ["json", "yaml"])
 
-  let name: String
-  let client: APIClient
+  package let name: String
+  package let client: APIClient
 
-  init(_ arguments: ParsedArguments, name: String? = nil) throws {
+  package init(_ arguments: ParsedArguments, name: String? = nil) throws {
     (self.name, client) = (name ?? arguments.operand("SWARM") ?? "", try APIClient(arguments))
   }
 
   @discardableResult
-  func call(_ method: String, _ path: String, _ body: JSON? = nil) async throws -> JSON {
+  package func call(_ method: String, _ path: String, _ body: JSON? = nil) async throws -> JSON {
     try await client.call(method, "/v1/swarms/\(APIClient.segment(name))/\(path)", body: body)
   }
 
-  static func path(_ arguments: ParsedArguments) -> String {
+  package static func path(_ arguments: ParsedArguments) -> String {
     "initiatives/" + APIClient.segment(arguments.operand("ID") ?? "")
   }
 
   /// Prints the value in the format of `--output`, or else the text.
-  static func print(_ json: JSON, _ arguments: ParsedArguments, or text: @autoclosure () throws -> String) throws {
+  package static func print(_ json: JSON, _ arguments: ParsedArguments, or text: @autoclosure () throws -> String)
+    throws
+  {
     switch arguments.value("output") {
     case "json": try Output.write(json.text(.pretty) + "\n")
     case "yaml": try Output.write(YAML.text(json))
@@ -52,7 +54,7 @@ struct SwarmClient {
 }
 
 extension ParsedArguments {
-  func integer(_ name: String) throws -> JSON? {
+  package func integer(_ name: String) throws -> JSON? {
     guard let text = value(name) else { return nil }
     guard let number = Int64(text) else {
       throw UsageError("--\(name) is \"\(text)\"; accepted: a whole number", path: path)

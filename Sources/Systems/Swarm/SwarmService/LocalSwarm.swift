@@ -13,26 +13,26 @@ import Synchronization
 import System
 
 /// The members of one swarm that run on this node.
-actor LocalSwarm {
+package actor LocalSwarm {
   typealias Host = ReplicaHost<SwarmApplication>
 
   /// A member, and what it knows.
-  struct View: Sendable {
-    var name: String
+  package struct View: Sendable {
+    package var name: String
     var host: Host
-    var status: ReplicaStatus
-    var state: SwarmState
+    package var status: ReplicaStatus
+    package var state: SwarmState
   }
 
   private static let patience = Duration.seconds(15)
   private static let restartDelay = Duration.seconds(5)
 
-  nonisolated let key: ResourceKey
+  package nonisolated let key: ResourceKey
   nonisolated let founders: Int
   /// For metrics, which cannot wait.
   nonisolated let latest = Mutex<[(name: String, status: ReplicaStatus)]>([])
   let logger: Logger
-  let folder: SwarmFolder
+  package nonisolated let folder: SwarmFolder
   var record: SwarmRecord? {
     didSet {
       if !isStopped { reservePorts(of: record) }
@@ -43,9 +43,9 @@ actor LocalSwarm {
   /// Tasks and validations that are being carried out.
   var jobs: [String: Task<Void, Never>] = [:]
   /// What keeps a part from working, by its name.
-  var problems: [String: String] = [:]
+  package var problems: [String: String] = [:]
   var scouting = Scouting()
-  private(set) var startedAt = ContinuousClock.now
+  package private(set) var startedAt = ContinuousClock.now
 
   /// As it is stored now.
   private nonisolated let resource: Mutex<Resource>
@@ -63,7 +63,7 @@ actor LocalSwarm {
   /// The worker has stopped all members for `spec.stopped`.
   private var areMembersDown = false
 
-  nonisolated var unownedExecutor: UnownedSerialExecutor { executor.asUnownedSerialExecutor() }
+  package nonisolated var unownedExecutor: UnownedSerialExecutor { executor.asUnownedSerialExecutor() }
 
   private let mayFound: Bool
 
@@ -92,17 +92,17 @@ actor LocalSwarm {
   }
 
   /// By `spec.stopped`.
-  nonisolated var isSuspended: Bool { resource.withLock { $0.spec["stopped"] == true } }
+  package nonisolated var isSuspended: Bool { resource.withLock { $0.spec["stopped"] == true } }
   private var wasFounded: Bool { resource.withLock { $0.status[DataLocation.statusField] != nil } }
 
   /// Takes a newer version of its resource.
-  nonisolated func update(_ new: Resource) {
+  package nonisolated func update(_ new: Resource) {
     resource.withLock { if new.metadata.revision > $0.metadata.revision { $0 = new } }
   }
 
   // MARK: Life
 
-  func start(_ node: Node) async {
+  package func start(_ node: Node) async {
     guard !isStopped else { return }
     if worker == nil { startWorker(node) }
     if areMembersDown, !isSuspended { startMembers() }
@@ -125,7 +125,7 @@ actor LocalSwarm {
     }
   }
 
-  func stop() async {
+  package func stop() async {
     isStopped = true
     wakeups.finish()
     await worker?.value
@@ -313,7 +313,7 @@ actor LocalSwarm {
   }
 
   /// The member that has executed most.
-  func newest() async throws -> View {
+  package func newest() async throws -> View {
     guard let view = await views().max(by: { $0.state.height < $1.state.height }) else { throw absence }
     return view
   }

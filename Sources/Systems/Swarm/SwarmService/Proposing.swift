@@ -11,7 +11,7 @@ extension LocalSwarm {
   private static let rejectionPeriod: UInt64 = 60_000
 
   /// - Parameter ballot: for the deposit.
-  func propose(_ text: String, ballot: JSON? = nil, by caller: Caller) async throws -> Initiative {
+  package func propose(_ text: String, ballot: JSON? = nil, by caller: Caller) async throws -> Initiative {
     let (proposal, member) = (try Proposal(text), try await member())
     try member.state.check(proposal)
     if let address = proposal.fields["member"]?["address"] {
@@ -61,7 +61,7 @@ extension LocalSwarm {
     )
   }
 
-  func gateway() throws -> Gateway {
+  package func gateway() throws -> Gateway {
     guard let node else { throw APIError(.unavailable, "the daemon is starting or stopping") }
     return node.gateway
   }
@@ -83,7 +83,7 @@ extension LocalSwarm {
 
   /// With whose rights a task runs here: the proposer's if it was proposed on this node, else the plain ones of the owner.
   /// A quorum cannot give itself more, since the warrant is sealed with a secret of this node.
-  func caller(for initiative: Initiative) throws -> Caller {
+  package func caller(for initiative: Initiative) throws -> Caller {
     var caller = Caller(user: key.owner, expiresAt: .now() + .seconds(3600))
     let rights = String(initiative.warrant.dropFirst(64))
     guard constantTimeEqual(initiative.warrant.utf8.prefix(64), seal(rights, initiative.proposal.text).utf8),

@@ -7,20 +7,20 @@ import Model
 import SwarmFormats
 
 /// An entry of `spec.sources`. Its URL may hold a key, so messages and the replicated state have only its name.
-struct Source: Sendable {
+package struct Source: Sendable {
   private static let bytesMax = 4 << 20
   private static let secondsMax = 10
   private static let redirectsMax = 5
 
-  let json: JSON
+  package let json: JSON
 
-  var name: String { json["name"].text }
+  package var name: String { json["name"].text }
   var address: WebAddress? { WebAddress(json["url"].text) }
   var interval: Duration { .milliseconds(Quantity.parse(json["every"] ?? "1h", .duration) ?? 0) }
   /// Its name among the swarm's problems.
-  var part: String { "source \(name)" }
+  package var part: String { "source \(name)" }
 
-  static func all(of swarm: Resource) -> [Source] { swarm.spec["sources"].items.map(Source.init) }
+  package static func all(of swarm: Resource) -> [Source] { swarm.spec["sources"].items.map(Source.init) }
 
   static func check(_ swarm: Resource) throws(APIError) {
     var names: Set<String> = []
@@ -101,7 +101,7 @@ struct Source: Sendable {
   }
 
   /// Asks only the source's own server, since a feed must not choose where the daemon connects.
-  func reaches(_ discovery: Discovery) async -> Bool {
+  package func reaches(_ discovery: Discovery) async -> Bool {
     guard let address, WebAddress(discovery.url)?.origin == address.origin,
       let client = try? HTTPClient()
     else { return false }
@@ -119,11 +119,11 @@ struct Scouting {
 }
 
 /// The outcome of reading a source once.
-struct Reading: Sendable {
-  let source: Source
-  var found: [Discovery] = []
+package struct Reading: Sendable {
+  package let source: Source
+  package var found: [Discovery] = []
   var added = 0
-  var problem: String?
+  package var problem: String?
 }
 
 /// Reads the sources, records what is new, and proposes the best.
@@ -139,7 +139,7 @@ extension LocalSwarm {
   }
 
   /// Reads all sources now, side by side.
-  func scout() async throws -> [Reading] {
+  package func scout() async throws -> [Reading] {
     await withTaskGroup(of: Reading.self) { [sources = try await sources()] group in
       for source in sources { group.addTask { await self.scout(source) } }
       var readings: [Reading] = []
@@ -152,7 +152,7 @@ extension LocalSwarm {
   ///   - discovery: with its `source`.
   ///   - task: of a user, who may bring up again what was never decided.
   /// - Returns: the earlier initiative, if there is one for its URL.
-  func propose(discovery: JSON, task: String? = nil, by caller: Caller) async throws -> Initiative {
+  package func propose(discovery: JSON, task: String? = nil, by caller: Caller) async throws -> Initiative {
     let url = discovery["url"].text
     if let running = scouting.proposals[url] { return try await running.value }
     let proposal = JSON.fields([

@@ -24,7 +24,7 @@ extension SwarmRoutes {
 }
 
 extension Reading {
-  var json: JSON {
+  package var json: JSON {
     .fields([
       "source": .string(source.name), "found": .count(found.count), "added": .count(added),
       "problem": problem.map { .string($0) },

@@ -28,8 +28,8 @@ struct SwarmRecord: Sendable {
 }
 
 /// `swarm.json`, and a folder with the log of each member. Blocks.
-struct SwarmFolder: Sendable {
-  let path: String
+package struct SwarmFolder: Sendable {
+  package let path: String
 
   func folder(of member: SwarmRecord.Member) -> String { "\(path)/\(member.id.hex)" }
 

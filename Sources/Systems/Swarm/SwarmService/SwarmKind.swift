@@ -6,8 +6,8 @@ import Model
 import Net
 import Replication
 
-enum SwarmKind {
-  static let name = "Swarm"
+package enum SwarmKind {
+  package static let name = "Swarm"
 
   static let definition = {
     var definition = KindDefinition.embedded(

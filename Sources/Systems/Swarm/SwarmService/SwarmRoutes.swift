@@ -10,11 +10,11 @@ import Net
 import Replication
 
 /// Routes for swarms, beyond those that every kind has (schemas/swarms.yaml).
-struct SwarmRoutes: Sendable {
-  let gateway: Gateway
-  let swarms: SwarmTable
+package struct SwarmRoutes: Sendable {
+  package let gateway: Gateway
+  package let swarms: SwarmTable
 
-  var all: [Route] {
+  package var all: [Route] {
     [
       Route(.get, "/v1/swarms/{name}/state") { request, context in
         let swarm = try await find(request, context, query: ["genesis"])
@@ -44,16 +44,17 @@ struct SwarmRoutes: Sendable {
       },
       Route(.post, "/v1/swarms/{name}/join", join),
       Route(.post, "/v1/swarms/{name}/control", control),
-    ] + scouting + aetherSwarm
+    ] + scouting
   }
 
-  func find(_ request: HTTPRequest, _ context: HTTPContext, query: Set<String> = []) async throws -> LocalSwarm {
+  package func find(_ request: HTTPRequest, _ context: HTTPContext, query: Set<String> = []) async throws -> LocalSwarm
+  {
     try request.checkQuery(query)
     try request.requireAccept("application/json")
     return try await swarms.running(gateway.find(gateway.key(kind: SwarmKind.name, context)))
   }
 
-  func list(_ items: [JSON], _ state: SwarmState) -> HTTPResponse {
+  package func list(_ items: [JSON], _ state: SwarmState) -> HTTPResponse {
     .json(["items": .array(items), "height": .count(state.height)])
   }
 

@@ -14,7 +14,7 @@ public struct SwarmService: Approver {
   public static var contract: [UInt8] { PackageResources.swarms_yaml }
 
   let settings: SwarmSettings
-  let swarms: SwarmTable
+  package let swarms: SwarmTable
 
   public init(_ settings: SwarmSettings, _ context: ServiceContext) async throws {
     self.settings = settings
@@ -25,7 +25,10 @@ public struct SwarmService: Approver {
     if !settings.enforcesApprovals { Logger("swarm").warning("swarms.approvals is false: changes need no quorum") }
   }
 
-  public func routes(_ gateway: Gateway) -> [Route] { SwarmRoutes(gateway: gateway, swarms: swarms).all }
+  public func routes(_ gateway: Gateway) -> [Route] { api(gateway).all }
+
+  /// Also for the API of Aether Swarm.
+  package func api(_ gateway: Gateway) -> SwarmRoutes { SwarmRoutes(gateway: gateway, swarms: swarms) }
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
     await swarms.start(Node(gateway, loop: group.next()))
@@ -79,8 +82,8 @@ public struct SwarmSettings: ServiceSettings {
 }
 
 /// What swarms use of the daemon.
-struct Node: Sendable {
-  let gateway: Gateway
+package struct Node: Sendable {
+  package let gateway: Gateway
   let router: Router
   let loop: EventLoop
 

@@ -6,7 +6,7 @@ import Telemetry
 
 extension LocalSwarm {
   /// As this node sees it.
-  func status(withGenesis: Bool = false) async throws -> JSON {
+  package func status(withGenesis: Bool = false) async throws -> JSON {
     let (newest, views) = (try await newest(), await views())
     let (state, status) = (newest.state, newest.status)
     let known = status.mode == .learner && state.height == 0 ? record?.seats ?? [] : state.charter.seats

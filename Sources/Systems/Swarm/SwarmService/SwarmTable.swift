@@ -9,7 +9,7 @@ import System
 ///
 /// In a cluster, its members run on the control plane that has founded or joined it, whoever leads: their logs are there,
 /// and a second copy of a member would vote twice.
-actor SwarmTable {
+package actor SwarmTable {
   nonisolated let folder: String
   private let store: ResourceStore
   private let membership: Membership
@@ -27,7 +27,7 @@ actor SwarmTable {
   }
 
   /// - Parameter owner: `nil`: of all owners.
-  nonisolated func all(of owner: String? = nil) -> [LocalSwarm] {
+  package nonisolated func all(of owner: String? = nil) -> [LocalSwarm] {
     table.withLock { $0.values.filter { owner?.isExactly($0.key.owner) ?? true } }
   }
 
@@ -43,7 +43,7 @@ actor SwarmTable {
     earlier = Set(swarms.map(\.metadata.uid))
   }
 
-  func running(_ resource: Resource) async throws -> LocalSwarm {
+  package func running(_ resource: Resource) async throws -> LocalSwarm {
     if !hosted.contains(resource.metadata.uid) {
       let placed = try await claim(resource)
       guard membership.hosts(placed) else {

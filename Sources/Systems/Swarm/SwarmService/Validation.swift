@@ -110,7 +110,7 @@ extension LocalSwarm {
   }
 
   /// An object as it is; of text, the last line that begins with a verdict.
-  static func verdict(in answer: JSON?) -> JSON {
+  package static func verdict(in answer: JSON?) -> JSON {
     guard let text = answer?.stringValue else { return answer ?? [:] }
     for line in text.split(whereSeparator: \.isNewline).reversed() {
       let rest = line.drop { !$0.isLetter }

@@ -4,7 +4,7 @@ import Model
 import WebSocket
 
 /// A chat that outlasts its connections: no prompt is lost or run twice, and no event is lost or repeated.
-actor ChatLink {
+package actor ChatLink {
   private static let attemptsMax = 60
 
   private let client: SocketClient
@@ -19,11 +19,12 @@ actor ChatLink {
   private var seq: Int64
   private var failures = 0
 
-  init(_ name: String, _ client: SocketClient, followsAll: Bool, after seq: Int64 = 0, wakesAgain: Bool = false) {
+  package init(_ name: String, _ client: SocketClient, followsAll: Bool, after seq: Int64 = 0, wakesAgain: Bool = false)
+  {
     (self.name, self.client, self.followsAll, self.seq, self.wakesAgain) = (name, client, followsAll, seq, wakesAgain)
   }
 
-  static func prompt(_ text: String) throws(APIError) -> JSON {
+  package static func prompt(_ text: String) throws(APIError) -> JSON {
     let id = JSON.string("req-" + String(UInt64.random(in: 0 ... .max), radix: 36))
     let message: JSON = ["type": "prompt", "request_id": id, "key": id, "prompt": .string(text)]
     guard message.bytes().count <= 1 << 20 else {
@@ -33,19 +34,19 @@ actor ChatLink {
   }
 
   /// The answer to a `permission_request`.
-  static func permission(_ request: JSON, option: JSON) -> JSON {
+  package static func permission(_ request: JSON, option: JSON) -> JSON {
     request.members("request_id", "permission_id").with(["type": "permission", "option_id": option])
   }
 
   /// If that fails, it is sent on the next connection.
-  func send(_ message: JSON) async {
+  package func send(_ message: JSON) async {
     pending.append(message)
     try? await socket?.send(message.text())
   }
 
   /// - Parameter take: gets each event, and returns whether more are wanted.
   /// - Throws: why the chat has ended before that.
-  func run(_ take: @Sendable (JSON) throws -> Bool) async throws {
+  package func run(_ take: @Sendable (JSON) throws -> Bool) async throws {
     // An image's own runtime knows neither keys nor numbers.
     let isResumable =
       try await client.client.call("GET", AgentCommands.resource(name))["spec"]?["speaks"] != "websocket"

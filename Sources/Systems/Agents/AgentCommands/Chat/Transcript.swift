@@ -1,7 +1,7 @@
 import JSON
 
 /// The turns that the events of a chat add up to.
-struct Transcript {
+package struct Transcript {
   enum Part: Equatable {
     case text(String)
     case thinking(String)
@@ -37,7 +37,7 @@ struct Transcript {
     }
   }
 
-  struct Call: Equatable {
+  package struct Call: Equatable {
     var id: String
     var name: String
     var arguments: JSON
@@ -48,7 +48,7 @@ struct Transcript {
     /// The changes of files that a program has announced.
     var diffs: [JSON] = []
 
-    init(_ start: JSON) {
+    package init(_ start: JSON) {
       (id, name, arguments) = (start["tool_id"].text, start["tool_name"].text, start["args"] ?? [:])
       update(start)
     }
@@ -69,18 +69,18 @@ struct Transcript {
     }
 
     /// The program's own, or the name and the argument that says most.
-    var title: String {
+    package var title: String {
       givenTitle ?? name + " "
         + (["command", "pattern", "path", "url"].lazy.compactMap { arguments[$0]?.stringValue }.first
           ?? arguments.text())
     }
   }
 
-  struct Turn {
-    var request: JSON
-    var prompt: String
+  package struct Turn {
+    package var request: JSON
+    package var prompt: String
     var parts: [Part] = []
-    var ending: JSON?
+    package var ending: JSON?
     /// The number of the present step, and its first part.
     fileprivate var step: (number: Int64, start: Int) = (0, 0)
 
@@ -158,20 +158,20 @@ struct Transcript {
     }
   }
 
-  static let endings = ["turn_complete", "error", "cancelled"]
+  package static let endings = ["turn_complete", "error", "cancelled"]
   private static let turnsMax = 1000
 
   private(set) var turns: [Turn] = []
 
   /// An entry of a plan.
-  static func line(ofPlan entry: JSON) -> String {
+  package static func line(ofPlan entry: JSON) -> String {
     (["completed": "[x] ", "in_progress": "[>] "][entry["status"].text] ?? "[ ] ") + entry["content"].text
   }
 
-  var open: Turn? { turns.first { $0.ending == nil } }
+  package var open: Turn? { turns.first { $0.ending == nil } }
 
   /// Also takes a prompt that is being sent.
-  mutating func take(_ event: JSON) {
+  package mutating func take(_ event: JSON) {
     let request = event["request_id"] ?? open?.request ?? ""
     let index = turns.firstIndex { $0.ending == nil && $0.request == request }
     guard event["type"] == "prompt" else {

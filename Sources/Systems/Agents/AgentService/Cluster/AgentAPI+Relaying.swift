@@ -12,7 +12,7 @@ extension AgentAPI {
   private static let documentBytesMax = 4 << 20
 
   /// The route, for the agents of all nodes.
-  func relaying(_ route: Route) -> Route {
+  package func relaying(_ route: Route) -> Route {
     guard let relay = gateway.relay else { return route }
     // These handlers may read their document before they look for the agent.
     let hasDocument =
@@ -38,7 +38,7 @@ extension AgentAPI {
   /// Asks the node of an agent, for a caller who has been authorized.
   ///
   /// - Returns: `nil` if the agent is here.
-  func ask(
+  package func ask(
     nodeOf agent: Agent, _ method: HTTPMethod, _ path: String, _ content: JSON, _ context: HTTPContext
   ) async throws -> JSON? {
     guard await !agent.isHere else { return .none }
@@ -52,7 +52,7 @@ extension AgentAPI {
 }
 
 extension Agent {
-  var isHere: Bool { fleet.membership.hosts(resource) }
+  package var isHere: Bool { fleet.membership.hosts(resource) }
 
   /// For an agent of another node, as that has last reported it.
   var knownState: AgentState {

@@ -5,7 +5,7 @@ import Store
 import Synchronization
 
 /// Finds any agent of a cluster by what requests name it with instead of its owner and name. Empty on a single machine.
-final class AgentDirectory: Sendable {
+package final class AgentDirectory: Sendable {
   /// In a cluster, the id of a session begins with this many bytes of its agent's.
   static let prefixBytes = 6
 
@@ -27,15 +27,15 @@ final class AgentDirectory: Sendable {
 
   private static func prefix(of id: String) -> String { String(id.filter { $0 != "-" }.prefix(2 * prefixBytes)) }
 
-  func agent(id: String) async throws(StoreError) -> Resource? {
+  package func agent(id: String) async throws(StoreError) -> Resource? {
     try await agent(ofSession: id).flatMap { PlatformID.agent($0) == id ? $0 : nil }
   }
 
-  func agent(ofSession id: String) async throws(StoreError) -> Resource? {
+  package func agent(ofSession id: String) async throws(StoreError) -> Resource? {
     try await find(keys.withLock { $0.byPrefix[Self.prefix(of: id)] })
   }
 
-  func sandbox(id: String) async throws(StoreError) -> Resource? {
+  package func sandbox(id: String) async throws(StoreError) -> Resource? {
     try await find(keys.withLock { $0.byE2BID[id] }).flatMap(E2BSandbox.init)?.resource
   }
 

@@ -7,24 +7,24 @@ import Store
 import Synchronization
 
 /// What the node holds in memory for an agent that is a sandbox of E2B's API.
-struct E2BState {
-  struct Sample {
+package struct E2BState {
+  package struct Sample {
     var at: Timestamp
     var cpuNanoseconds: UInt64
-    var json: JSON
+    package var json: JSON
   }
 
   var timer: (endsAt: Timestamp, task: Task<Void, any Error>)?
-  var samples: [Sample] = []
+  package var samples: [Sample] = []
 }
 
 /// The timeout, tokens and metrics of a sandbox.
 extension Agent {
-  enum Token: String { case envd, traffic }
+  package enum Token: String { case envd, traffic }
 
   private static let samplesMax = 120
 
-  var sandbox: E2BSandbox? { isErased ? nil : E2BSandbox(resource) }
+  package var sandbox: E2BSandbox? { isErased ? nil : E2BSandbox(resource) }
 
   // MARK: The timeout
 
@@ -83,10 +83,12 @@ extension Agent {
   ///   - reboots: a paused one loses its memory.
   /// - Returns: whether it was paused.
   @discardableResult
-  func run(for seconds: Int64, shortens: Bool, resumes: Bool = false, reboots: Bool = false) async throws -> Bool {
+  package func run(for seconds: Int64, shortens: Bool, resumes: Bool = false, reboots: Bool = false) async throws
+    -> Bool
+  {
     var wasPaused = false
     try await revise { spec in
-      guard let sandbox else { throw E2BAPI.missing(key.name) }
+      guard let sandbox else { throw E2BSandbox.missing(key.name) }
       wasPaused = !sandbox.isRunning
       if wasPaused, !resumes { throw APIError(.notFound, "sandbox \(key.name) is paused; connect resumes it") }
       guard wasPaused || shortens || sandbox.endsAt ?? .now() < .now() + .seconds(seconds) else { return .none }
@@ -99,9 +101,9 @@ extension Agent {
   /// Waits until its specification is in effect.
   ///
   /// - Throws: why it is not.
-  func untilReady() async throws {
+  package func untilReady() async throws {
     try await until {
-      if isLeaving { throw E2BAPI.missing(key.name) }
+      if isLeaving { throw E2BSandbox.missing(key.name) }
       if life.state == .error { throw APIError(.failedPrecondition, life.message(facts)) }
       return life.isSettled
     }
@@ -110,14 +112,14 @@ extension Agent {
   // MARK: Tokens
 
   /// Like the URLs of its ports, they end with `aether agent ports --revoke`. Each begins with the sandbox's id.
-  func token(_ token: Token, tenure: String?) -> String? {
+  package func token(_ token: Token, tenure: String?) -> String? {
     record.portKey.isEmpty ? nil : PortTicket.sign("\(key.name)-\(token)", tenure: tenure, key: record.portKey)
   }
 
   // MARK: Metrics
 
   /// Measures a sandbox that is up. Only the guest of a machine knows how much of its memory and disk is used.
-  func sample() async throws {
+  package func sample() async throws {
     guard sandbox != nil, let since = upSince, let usage = await fleet.usage(of: uid, in: nil) else { return }
     var inside: JSON = ["mem_used": .integer(Int64(clamping: usage.memoryBytes)), "disk_used": .integer(cellBytes)]
     if record.lineage?.isMachine == true {

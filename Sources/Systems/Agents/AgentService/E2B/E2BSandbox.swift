@@ -4,25 +4,30 @@ import JSON
 import Model
 
 /// An agent with `spec.e2b`, as E2B's API shows it.
-struct E2BSandbox: Sendable {
+package struct E2BSandbox: Sendable {
+  /// SDKs look for the last three words.
+  package static func missing(_ id: String) -> APIError {
+    APIError(.notFound, "sandbox \(id.prefix(80)) was not found")
+  }
+
   /// SDKs choose their features by it.
-  static let envdVersion = "0.6.4"
-  static let envdPort: UInt16 = 49983
-  static let timeouts: ClosedRange<Int64> = 0...30 * 86_400
-  static let defaultTimeout: Int64 = 300
+  package static let envdVersion = "0.6.4"
+  package static let envdPort: UInt16 = 49983
+  package static let timeouts: ClosedRange<Int64> = 0...30 * 86_400
+  package static let defaultTimeout: Int64 = 300
 
-  let resource: Resource
-  let json: JSON
+  package let resource: Resource
+  package let json: JSON
 
-  init?(_ resource: Resource) {
+  package init?(_ resource: Resource) {
     guard !resource.isDeleting, let json = resource.spec["e2b"] else { return nil }
     (self.resource, self.json) = (resource, json)
   }
 
-  var id: String { resource.metadata.name }
-  var isRunning: Bool { Self.runs(resource.spec) }
-  var resumesOnRequest: Bool { json["autoResume"] == true && resource.spec["state"] != "stopped" }
-  var startedAt: Timestamp { Timestamp(json["startedAt"].text) ?? resource.metadata.createdAt }
+  package var id: String { resource.metadata.name }
+  package var isRunning: Bool { Self.runs(resource.spec) }
+  package var resumesOnRequest: Bool { json["autoResume"] == true && resource.spec["state"] != "stopped" }
+  package var startedAt: Timestamp { Timestamp(json["startedAt"].text) ?? resource.metadata.createdAt }
   var endsAt: Timestamp? { Timestamp(json["endsAt"].text) }
 
   static func runs(_ spec: JSON) -> Bool { spec["state"] ?? "running" == "running" }
@@ -31,14 +36,14 @@ struct E2BSandbox: Sendable {
 
   /// An id is the agent's name. Host names carry it without an owner, so its end ties it to one: nobody else can take
   /// it, now or later.
-  static func id(owner: String, start: String = Hex.encode(SecureRandom.bytes(8))) -> String {
+  package static func id(owner: String, start: String = Hex.encode(SecureRandom.bytes(8))) -> String {
     start + Hex.encode(Digest.sha256((start + owner).utf8).prefix(8))
   }
 
   // MARK: The timeout
 
   /// The specification with a timeout that begins now.
-  static func spec(_ spec: JSON, endingIn seconds: Int64) -> JSON {
+  package static func spec(_ spec: JSON, endingIn seconds: Int64) -> JSON {
     spec.with(["e2b": spec["e2b"]?.with(["endsAt": .string((Timestamp.now() + .seconds(seconds)).description)])])
   }
 
@@ -61,14 +66,14 @@ struct E2BSandbox: Sendable {
   // MARK: Views
 
   /// What all of E2B's descriptions of a sandbox have.
-  var identity: JSON {
+  package var identity: JSON {
     [
       "sandboxID": .string(id), "templateID": .string(json["template"].text), "alias": .string(json["template"].text),
       "clientID": "aether", "envdVersion": .string(Self.envdVersion),
     ]
   }
 
-  var listed: JSON {
+  package var listed: JSON {
     identity.withSize(of: resource.spec).with([
       "startedAt": .string(startedAt.description), "endAt": .string((endsAt ?? startedAt).description),
       "state": isRunning ? "running" : "paused", "metadata": json["metadata"] ?? [:],
@@ -78,7 +83,7 @@ struct E2BSandbox: Sendable {
   }
 
   /// Without tokens, since viewers may read it.
-  var detail: JSON {
+  package var detail: JSON {
     let network = json["network"] ?? [:]
     return listed.with([
       "allowInternetAccess": json["internet"], "network": network,
@@ -92,7 +97,7 @@ struct E2BSandbox: Sendable {
 
 extension JSON {
   /// With E2B's fields for the size of that agent.
-  func withSize(of spec: JSON) -> JSON {
+  package func withSize(of spec: JSON) -> JSON {
     let spec = AgentKind.definition.schema.fillingDefaults(spec)
     return with([
       "cpuCount": .integer(((spec.quantity("cpu", .cpu) ?? 0) + 999) / 1000),

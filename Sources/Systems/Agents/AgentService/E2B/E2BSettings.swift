@@ -3,15 +3,15 @@ import JSON
 import Model
 
 /// `agents.e2b` of the daemon's configuration: what a sandbox is like where E2B's API cannot say.
-struct E2BSettings: Sendable {
+package struct E2BSettings: Sendable {
   /// `isolation`, `memory`, `cpu` and `disk`, as in an agent's specification.
-  private(set) var size: JSON = [:]
+  package private(set) var size: JSON = [:]
   /// The hosts that stand for E2B's access to the Internet.
-  private(set) var egress: [String] = []
+  package private(set) var egress: [String] = []
   /// Images by the names of templates.
-  private(set) var templates: [String: String] = [:]
+  package private(set) var templates: [String: String] = [:]
   /// Ports of sandboxes have the names below it.
-  private(set) var domain = "e2b.localhost"
+  package private(set) var domain = "e2b.localhost"
 
   init() {}
 
@@ -29,14 +29,17 @@ struct E2BSettings: Sendable {
       throw .invalid(
         reader.path("domain"), "is \"\(domain.prefix(80))\"", accepted: "a name with a dot, such as sandboxes.example")
     }
-    try Self.check(size.with(["egress": E2BNetwork.rules(egress)]), from: "spec", as: path)
+    try Self.check(size.with(["egress": Self.rules(egress)]), from: "spec", as: path)
     for (name, image) in templates {
       try Self.check(["image": .string(image)], from: "spec.image", as: reader.path("templates.\(name)"))
     }
   }
 
+  /// As `spec.egress`.
+  package static func rules(_ hosts: [String]) -> JSON { .array(hosts.map { ["host": .string($0)] }) }
+
   /// Only this machine finds such names.
-  var isDomainLocal: Bool { domain.hasSuffix(".localhost") }
+  package var isDomainLocal: Bool { domain.hasSuffix(".localhost") }
 
   private static func check(_ spec: JSON, from field: String, as setting: String) throws(APIError) {
     do { try AgentKind.check(spec, against: .none) } catch {

@@ -7,7 +7,7 @@ extension Agent {
   private static let seqsPerRollback: Int64 = 1_000_000_000
 
   /// - Parameter name: `nil`: the last one.
-  func checkpoint(named name: String?) throws(APIError) -> Kept.Copy {
+  package func checkpoint(named name: String?) throws(APIError) -> Kept.Copy {
     guard let found = record.checkpoints.last(where: { $0.name == name ?? $0.name }) else {
       let known =
         record.checkpoints.isEmpty
@@ -32,7 +32,7 @@ extension Agent {
   }
 
   /// - Returns: a sandbox for another agent.
-  func fork(_ checkpoint: String?) async throws -> (Kept.Copy, Kept.Lineage) {
+  package func fork(_ checkpoint: String?) async throws -> (Kept.Copy, Kept.Lineage) {
     let id = Templates.newID()
     let boot = try checkpoint.map { try self.checkpoint(named: $0).boot }
     try await perform(.copy) { agent in
@@ -44,7 +44,7 @@ extension Agent {
   }
 
   /// Replaces one of that name.
-  func takeCheckpoint(_ name: String) async throws {
+  package func takeCheckpoint(_ name: String) async throws {
     try await perform(.copy) { agent in
       guard agent.record.checkpoints.count(where: { $0.name != name }) < Self.checkpointsMax else {
         throw APIError(
@@ -62,7 +62,7 @@ extension Agent {
     }
   }
 
-  func deleteCheckpoint(_ name: String) async throws {
+  package func deleteCheckpoint(_ name: String) async throws {
     try await perform(.copy) { agent in
       _ = try agent.checkpoint(named: name)
       try agent.save { $0.discard(checkpoint: name) }

@@ -58,7 +58,7 @@ extension Agent: EgressDelegate {
   }
 
   /// Read for each request, so that a new value is in effect at once.
-  nonisolated func value(of credential: EgressRule.Credential) async throws -> Secret {
+  package nonisolated func value(of credential: EgressRule.Credential) async throws -> Secret {
     let values = try await fleet.secrets.secret(credential.secret, owner: credential.owner)
     guard let value = credential.key.map({ values[$0] }) ?? (values.count == 1 ? values.first?.value : nil) else {
       throw APIError(.failedPrecondition, "key must name one of the values of secret \(credential.secret)")
@@ -66,16 +66,17 @@ extension Agent: EgressDelegate {
     return value
   }
 
-  nonisolated var owner: String { key.owner }
-  nonisolated var authoritiesFile: String { fleet.settings.authorities }
-  nonisolated func clientTLS() throws -> TLSContext { try fleet.clientTLS() }
+  package nonisolated var owner: String { key.owner }
+  package nonisolated var authoritiesFile: String { fleet.settings.authorities }
+  package nonisolated func clientTLS() throws -> TLSContext { try fleet.clientTLS() }
 
-  nonisolated func note(_ call: String, isRefused: Bool) {
+  package nonisolated func note(_ call: String, isRefused: Bool) {
     journal.add(call, from: .egress, level: isRefused ? "warn" : "info")
   }
 
   /// The listener is in the agent's own network, which says who asks.
-  func answer(_ head: HTTPRequestHead, content: [UInt8]) async throws -> (status: HTTPStatus, content: [UInt8]) {
+  package func answer(_ head: HTTPRequestHead, content: [UInt8]) async throws -> (status: HTTPStatus, content: [UInt8])
+  {
     if (head.method, head.path) == (.post, "/internal/heartbeat") {
       take(report: try JSON.parse(content))
       return (.ok, (["ack": true, "commands": []] as JSON).bytes())

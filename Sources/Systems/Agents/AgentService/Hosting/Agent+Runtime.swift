@@ -13,7 +13,7 @@ extension Agent {
     "npm_config_cafile", "PIP_CERT",
   ]
 
-  func model(_ spec: AgentSpec) throws -> ModelSpec {
+  package func model(_ spec: AgentSpec) throws -> ModelSpec {
     if let own = spec.json["model"] { return try ModelSpec(own, path: "spec.model", owner: key.owner) }
     // The code in a sandbox of E2B's API has no claim to the daemon's key, nor to a way out.
     return spec.json["e2b"] == nil ? fleet.settings.model : ModelSpec()
@@ -38,7 +38,7 @@ extension Agent {
   }
 
   /// Of the programs in the agent.
-  func environment(_ spec: AgentSpec) throws -> [String: String] {
+  package func environment(_ spec: AgentSpec) throws -> [String: String] {
     let (url, model) = ("http://" + EgressProxy.address, try model(spec).json)
     var all = RuntimeLink.main.environment.merging(["AGENT_ID": id, "USER_ID": userID, "CONTROL_PLANE_URL": url]) { $1 }
     all.merge(Self.proxyVariables(for: proxy?.server.rules ?? [])) { $1 }
@@ -116,7 +116,7 @@ extension Agent {
     }
   }
 
-  func probe() async throws {
+  package func probe() async throws {
     guard facts.presence == .ready else { return }
     let (link, servesItself, serial) = (link, spec.servesItself, reportCount)
     let report = try await within(min(fleet.settings.heartbeat, .seconds(30))) {
@@ -130,7 +130,7 @@ extension Agent {
     take(report: serial == reportCount ? report : report.members("logs"))
   }
 
-  func take(report: JSON) {
+  package func take(report: JSON) {
     heartbeatAt = .now()
     for line in report["logs"].items.prefix(256) {
       journal.add(
@@ -172,7 +172,7 @@ extension Agent {
   // MARK: Eviction
 
   /// Nothing but this bounds the files of a cell.
-  func checkDisk() async throws {
+  package func checkDisk() async throws {
     guard record.lineage?.isMachine == false, remote == nil else { return }
     cellBytes = try await fleet.cells.usedBytes(link.sandbox)
     guard cellBytes > spec.diskBytes else { return }

@@ -82,7 +82,7 @@ extension Agent {
     do { try result.get() } catch  where isLeaving && step != .erase { throw gone }
   }
 
-  func fail(_ message: String, _ wish: Wish) {
+  package func fail(_ message: String, _ wish: Wish) {
     facts.fail(message, wish, at: .now())
     journal.add(message, level: "error")
   }

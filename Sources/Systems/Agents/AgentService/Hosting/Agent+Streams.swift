@@ -19,8 +19,8 @@ struct StreamEnd: Equatable {
 }
 
 /// Keeps an agent awake for as long as it exists.
-final class Lease: Sendable {
-  enum Purpose: Equatable {
+package final class Lease: Sendable {
+  package enum Purpose: Equatable {
     case request
     case session(String)
     case port
@@ -28,8 +28,8 @@ final class Lease: Sendable {
     case command
   }
 
-  let agent: Agent
-  let link: RuntimeLink
+  package let agent: Agent
+  package let link: RuntimeLink
   private let number: Int
   private let cleanUps = Mutex<[@Sendable () -> Void]>([])
   private let ending: Task<StreamEnd?, Never>
@@ -47,18 +47,18 @@ final class Lease: Sendable {
   /// A response that holds the lease may never be sent.
   func atRelease(_ cleanUp: @escaping @Sendable () -> Void) { cleanUps.withLock { $0.append(cleanUp) } }
 
-  func release() async { await agent.release(number) }
+  package func release() async { await agent.release(number) }
 
   func untilEnded() async throws -> StreamEnd { try await leavable { [ending] in await ending.value } ?? .closed }
 
   /// A machine that is gone closes no connection, so work on one is cancelled.
-  func run<Value: Sendable>(_ work: @escaping @Sendable () async throws -> Value) async throws -> Value {
+  package func run<Value: Sendable>(_ work: @escaping @Sendable () async throws -> Value) async throws -> Value {
     try await race(work) { throw APIError.unavailable(try await self.untilEnded().reason) }
   }
 }
 
 extension APIError {
-  static func unavailable(_ reason: String) -> APIError {
+  package static func unavailable(_ reason: String) -> APIError {
     APIError(.unavailable, reason, field: PlatformAdapter.agentField)
   }
 }
@@ -69,7 +69,7 @@ extension Agent {
   private static let wakeTime = Duration.seconds(60)
 
   /// Wakes the agent and opens something in it. A runtime that turns out to be gone is waited for once more.
-  nonisolated func open<Value: Sendable>(
+  package nonisolated func open<Value: Sendable>(
     for purpose: Lease.Purpose = .request, on loop: EventLoop,
     _ body: @escaping @Sendable (RuntimeLink) async throws -> Value
   )
@@ -93,7 +93,9 @@ extension Agent {
   }
 
   /// - Parameter wakes: otherwise an agent that hibernates refuses.
-  nonisolated func lease(for purpose: Lease.Purpose, wakes: Bool = true, on loop: EventLoop) async throws -> Lease {
+  package nonisolated func lease(for purpose: Lease.Purpose, wakes: Bool = true, on loop: EventLoop) async throws
+    -> Lease
+  {
     do {
       return try await within(Self.wakeTime) { try await self.awake(purpose, wakes, loop) }
     } catch let error as APIError where error.code == .requestTimeout {

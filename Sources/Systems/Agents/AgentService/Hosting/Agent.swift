@@ -12,29 +12,29 @@ import Synchronization
 import System
 
 /// One agent on the node: gathers the facts from which ``Lifecycle`` decides, and carries that out.
-actor Agent {
+package actor Agent {
   private static let version: UInt32 = 1
 
-  nonisolated let uid: String
-  nonisolated let key: ResourceKey
+  package nonisolated let uid: String
+  package nonisolated let key: ResourceKey
   /// Aura Swarm's.
-  nonisolated let id: String
+  package nonisolated let id: String
   nonisolated let userID: String
-  nonisolated let fleet: AgentFleet
-  nonisolated let journal: Journal
-  private(set) var resource: Resource
-  private(set) var spec: AgentSpec
-  var record = Kept.Agent(version: Agent.version)
+  package nonisolated let fleet: AgentFleet
+  package nonisolated let journal: Journal
+  package private(set) var resource: Resource
+  package private(set) var spec: AgentSpec
+  package var record = Kept.Agent(version: Agent.version)
   /// Why the record cannot be read; it is not overwritten then.
   private(set) var damage: String?
   var isErased = false
   /// Its files are being copied to another node.
   var isHalted = false
-  var facts = Facts()
+  package var facts = Facts()
   var sessions: [String: Session] = [:]
   var leases: [Int: (purpose: Lease.Purpose, end: AsyncStream<StreamEnd>.Continuation)] = [:]
   /// These exist while it is up.
-  var proxy: (server: EgressProxy, task: Task<Void, Never>)?
+  package var proxy: (server: EgressProxy, task: Task<Void, Never>)?
   var remoteNetwork: RemoteNetwork?
   var toolServers: [String: ToolServer] = [:]
   var keeper: Task<Void, Never>?
@@ -43,11 +43,11 @@ actor Agent {
   var reportCount = 0
   /// Of the files of a cell, when they were last counted.
   var cellBytes: Int64 = 0
-  var e2b = E2BState()
+  package var e2b = E2BState()
   /// Waits for the end of the servers that have been taken out of `toolServers`.
   var toolServersEnding: Task<Void, Never>?
   /// The step in progress.
-  var work: Task<Void, any Error>?
+  package var work: Task<Void, any Error>?
   /// The sandbox has changed during it.
   var isStale = false
   var serial = 0
@@ -55,16 +55,16 @@ actor Agent {
   private var reported: Facts?
 
   nonisolated var folder: String { "\(fleet.directory)/\(uid)" }
-  var host: any SandboxRunner { remote ?? localHost }
+  package var host: any SandboxRunner { remote ?? localHost }
   var localHost: any SandboxHost { record.lineage?.isMachine == true ? fleet.machines : fleet.cells }
-  var link: RuntimeLink {
+  package var link: RuntimeLink {
     RuntimeLink(sandbox: record.sandbox?.id ?? "", node: fleet.node, loop: fleet.loop, remote: remoteNetwork)
   }
 
   var isLeaving: Bool { isErased || resource.isDeleting }
-  var life: Lifecycle { Lifecycle(wish, facts, at: .now()) }
+  package var life: Lifecycle { Lifecycle(wish, facts, at: .now()) }
 
-  var wish: Wish {
+  package var wish: Wish {
     var wish = spec.wish
     wish.generation = resource.metadata.generation
     return wish
@@ -124,7 +124,7 @@ actor Agent {
     (record, facts.boot, facts.restartedAt) = (new, new.sandbox?.boot ?? "", new.restartedAt)
   }
 
-  func warn(_ message: String, _ error: any Error) {
+  package func warn(_ message: String, _ error: any Error) {
     Logger("agents").warning(message, ["agent": .string("\(key)"), "error": .string(error.reason)])
   }
 
@@ -132,7 +132,7 @@ actor Agent {
 
   // MARK: The wish
 
-  func take(_ new: Resource) {
+  package func take(_ new: Resource) {
     if new.metadata.uid == uid, new.metadata.revision > resource.metadata.revision {
       let isChanged = new.metadata.generation != resource.metadata.generation
       (resource, spec) = (new, isChanged ? (try? AgentSpec(new.spec)) ?? spec : spec)
@@ -167,7 +167,7 @@ actor Agent {
   /// - Parameter isWanted: decides on the state that the write is based on.
   /// - Returns: that state.
   @discardableResult
-  func request(
+  package func request(
     _ operation: Operation, if isWanted: @Sendable (isolated Agent, AgentState) throws -> Bool = { _, _ in true }
   ) async throws -> AgentState {
     var state = life.state
@@ -224,7 +224,9 @@ actor Agent {
   }
 
   /// Waits until the wish is in effect or has failed, but not longer.
-  nonisolated func settle(atMost time: Duration) async { try? await within(time) { try await self.untilSettled() } }
+  package nonisolated func settle(atMost time: Duration) async {
+    try? await within(time) { try await self.untilSettled() }
+  }
 
   private func untilSettled() async throws { try await until { life.isSettled || life.state == .error || isLeaving } }
 

@@ -15,37 +15,36 @@ import Synchronization
 import System
 
 /// The agents of a node, and what they share.
-final class AgentFleet: Driver {
-  static let kinds = [ControlledKind(AgentKind.definition) { AgentCore(resource: $0) }]
+package final class AgentFleet: Driver {
+  package static let kinds = [ControlledKind(AgentKind.definition) { AgentCore(resource: $0) }]
 
-  struct Index {
+  package struct Index {
     var byUID: [String: Agent] = [:]
     var byID: [String: Agent] = [:]
     var bySandbox: [String: Agent] = [:]
     var bySession: [String: Agent] = [:]
-    var byE2BID: [String: Agent] = [:]
+    package var byE2BID: [String: Agent] = [:]
     /// Open chats by user.
     var connections: [ExactString: Int] = [:]
-    var unanswered: [Unanswered] = []
   }
 
-  let settings: AgentSettings
-  let store: ResourceStore
-  let membership: Membership
-  let audit: AuditLog
+  package let settings: AgentSettings
+  package let store: ResourceStore
+  package let membership: Membership
+  package let audit: AuditLog
   let node: NodeRuntime
-  let images: any ImageProvider
+  package let images: any ImageProvider
   let secrets: any SecretSource
-  let machines: any MachineSandboxHost
+  package let machines: any MachineSandboxHost
   let cells: CellSandboxes
   let remote: (any RemoteSandboxHost)?
-  let templates: Templates
-  let everywhere: AgentDirectory
-  let loop: EventLoop
+  package let templates: Templates
+  package let everywhere: AgentDirectory
+  package let loop: EventLoop
   /// Has a folder for each agent.
   let directory: String
   let staging: String
-  let index = Mutex(Index())
+  package let index = Mutex(Index())
   let observations = AsyncStream.makeStream(of: NodeReport.self)
   /// Known once the daemon serves.
   let entrance = Mutex<(gateway: Gateway, router: Router)?>(nil)
@@ -159,13 +158,13 @@ final class AgentFleet: Driver {
 
   // MARK: Finding agents
 
-  func all() -> [Agent] { index.withLock { Array($0.byUID.values) } }
-  func agent(uid: String) -> Agent? { index.withLock { $0.byUID[uid] } }
+  package func all() -> [Agent] { index.withLock { Array($0.byUID.values) } }
+  package func agent(uid: String) -> Agent? { index.withLock { $0.byUID[uid] } }
 
   /// The agent, which knows of this version of its resource or a later one.
   ///
   /// One on another node is only a view of its resource: nothing here knows of it, or acts for it.
-  func agent(_ resource: Resource) async throws(APIError) -> Agent {
+  package func agent(_ resource: Resource) async throws(APIError) -> Agent {
     let resource = try await placed(resource)
     return try await agent(resource, isHere: membership.hosts(resource))
   }
@@ -219,7 +218,7 @@ final class AgentFleet: Driver {
     return resource
   }
 
-  func gateway() throws -> (gateway: Gateway, router: Router) {
+  package func gateway() throws -> (gateway: Gateway, router: Router) {
     guard let entrance = entrance.withLock({ $0 }) else { throw APIError(.unavailable, "the daemon is starting") }
     return entrance
   }
@@ -274,7 +273,7 @@ final class AgentFleet: Driver {
 
   // MARK: Driver
 
-  func perform(_ command: AgentCommand) async -> Result<(any WorkloadObservation)?, NodeFailure> {
+  package func perform(_ command: AgentCommand) async -> Result<(any WorkloadObservation)?, NodeFailure> {
     do {
       if let resource = command.resource {
         try await agent(resource).advance()
@@ -291,20 +290,20 @@ final class AgentFleet: Driver {
     return .success(await agent(uid: command.workload)?.observation)
   }
 
-  func list() async -> Result<[any WorkloadObservation], NodeFailure> {
+  package func list() async -> Result<[any WorkloadObservation], NodeFailure> {
     var seen: [any WorkloadObservation] = []
     for agent in all() { seen.append(await agent.observation) }
     return .success(seen)
   }
 
-  func reports() -> AsyncStream<NodeReport> { observations.stream }
+  package func reports() -> AsyncStream<NodeReport> { observations.stream }
 
-  func usage(of workload: WorkloadID, in host: WorkloadID?) async -> WorkloadUsage? {
+  package func usage(of workload: WorkloadID, in host: WorkloadID?) async -> WorkloadUsage? {
     guard let id = await agent(uid: workload)?.record.sandbox?.id else { return nil }
     return (try? await node.stats(cell: id)).map(WorkloadUsage.init)
   }
 
-  func liveStatus(of workloads: [WorkloadID]) async -> [WorkloadID: JSONObject] {
+  package func liveStatus(of workloads: [WorkloadID]) async -> [WorkloadID: JSONObject] {
     var live: [WorkloadID: JSONObject] = [:]
     for uid in workloads { live[uid] = await agent(uid: uid)?.liveStatus }
     return live

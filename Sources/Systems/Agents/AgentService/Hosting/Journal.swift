@@ -6,9 +6,9 @@ import Synchronization
 import System
 
 /// The log of an agent. It is on the node, so that the agent cannot change it and need not wake for it.
-final class Journal: Sendable {
+package final class Journal: Sendable {
   /// Each has files of its own, so that none crowds out another.
-  enum Source: String, CaseIterable { case node, runtime, egress, tools }
+  package enum Source: String, CaseIterable { case node, runtime, egress, tools }
 
   /// Of each of a source's two files.
   private static let fileBytesMax = 4 << 20
@@ -24,7 +24,7 @@ final class Journal: Sendable {
 
   func close() { last.withLock { $0 = nil } }
 
-  func add(_ message: String, from source: Source = .node, level: String = "info") {
+  package func add(_ message: String, from source: Source = .node, level: String = "info") {
     last.withLock { last in
       guard let seq = last.map({ max($0 + 1, SystemClock.wall / 1000) }) else { return }
       last = seq
@@ -45,12 +45,12 @@ final class Journal: Sendable {
   }
 
   /// The last entries with higher numbers than `seq`, as the API returns them. Blocks.
-  func read(_ sources: [Source], after seq: Int64, tail: Int) -> [UInt8] {
+  package func read(_ sources: [Source], after seq: Int64, tail: Int) -> [UInt8] {
     Self.reading.withLock { _ in (["logs": .array(entries(sources, seq, tail))] as JSON).bytes() }
   }
 
   /// The same in another form, which `encode` gives them.
-  func read(tail: Int, _ encode: ([JSON]) -> JSON) -> [UInt8] {
+  package func read(tail: Int, _ encode: ([JSON]) -> JSON) -> [UInt8] {
     Self.reading.withLock { _ in encode(entries(Source.allCases, 0, tail)).bytes() }
   }
 

@@ -2,12 +2,12 @@ import Model
 
 extension Error {
   /// For users.
-  var reason: String { (self as? APIError)?.message ?? "\(self)" }
+  package var reason: String { (self as? APIError)?.message ?? "\(self)" }
 }
 
 extension String {
   /// The start of a runtime's text, without control characters.
-  func printable(_ limit: Int) -> String {
+  package func printable(_ limit: Int) -> String {
     String(UnicodeScalarView(unicodeScalars.prefix(limit).map { $0.properties.generalCategory == .control ? " " : $0 }))
   }
 }

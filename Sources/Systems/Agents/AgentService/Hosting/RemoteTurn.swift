@@ -5,16 +5,16 @@ import Net
 import WebSocket
 
 /// One turn that the node has asked a runtime for. The agent stays awake for as long as this exists.
-final class RemoteTurn: Sendable {
+package final class RemoteTurn: Sendable {
   /// An entry of the record holds JSON from outside some levels down.
   private static let limits = JSONLimits(depthMax: 96)
 
-  let lease: Lease
+  package let lease: Lease
   private let socket: WebSocket
   private let request: JSON
 
   /// - Parameter prompt: a message of the stream protocol.
-  init(_ prompt: JSON, to agent: Agent, on loop: EventLoop) async throws {
+  package init(_ prompt: JSON, to agent: Agent, on loop: EventLoop) async throws {
     let (target, port) =
       await agent.spec.servesItself ? ("/stream", RuntimeLink.foreignPort) : ("/record", RuntimeLink.port)
     let (lease, socket) = try await agent.open(on: loop) { try await $0.socket(target, port: port) }
@@ -25,7 +25,7 @@ final class RemoteTurn: Sendable {
   }
 
   /// The next event: an entry of the record, or a message of an agent that serves itself. Call it within `lease.run`.
-  func next() async throws -> JSON {
+  package func next() async throws -> JSON {
     guard case .text(let line)? = try? await socket.receive(), let event = try? JSON.parse(line, limits: Self.limits)
     else {
       try Task.checkCancellation()
@@ -35,7 +35,7 @@ final class RemoteTurn: Sendable {
   }
 
   /// Otherwise the turn goes on when nobody listens.
-  func cancel() {
+  package func cancel() {
     Task {
       // A runtime that is gone or deaf cannot be told.
       try? await within(.seconds(10)) {

@@ -10,11 +10,11 @@ import NodeAPI
 import WebSocket
 
 /// Connections into a sandbox that is up. Nothing that comes back is trusted.
-struct RuntimeLink {
-  static let port: UInt16 = 7079
+package struct RuntimeLink {
+  package static let port: UInt16 = 7079
   /// Where Aura Swarm has an image's own runtime listen.
   static let foreignPort: UInt16 = 8080
-  static let state = "/state"
+  package static let state = "/state"
   /// An entry of the record has a message of up to 1 MiB, and more.
   private static let messageBytesMax = 4 << 20
 
@@ -26,9 +26,9 @@ struct RuntimeLink {
     return process
   }()
 
-  let sandbox: String
+  package let sandbox: String
   let node: NodeRuntime
-  var loop: EventLoop
+  package var loop: EventLoop
   /// Of a sandbox that is not on this node.
   var remote: RemoteNetwork?
   /// For ::1, which only cells can be reached at.
@@ -65,7 +65,7 @@ struct RuntimeLink {
     }
   }
 
-  func connect(port: UInt16 = port) async throws -> ByteStream {
+  package func connect(port: UInt16 = port) async throws -> ByteStream {
     try await dial {
       try await ByteStream(
         to: .address(usesIPv6 ? .ipv6(high: 0, low: 1, port: port, scope: 0) : .loopback(port: port)), on: loop,
@@ -76,7 +76,7 @@ struct RuntimeLink {
   }
 
   /// A server that listens on "localhost" may have taken either address.
-  func connect(toLocalhost port: UInt16) async throws -> ByteStream {
+  package func connect(toLocalhost port: UInt16) async throws -> ByteStream {
     do { return try await connect(port: port) } catch {
       guard remote == nil,
         let stream = try? await Self(sandbox: sandbox, node: node, loop: loop, usesIPv6: true, isProxy: isProxy)
@@ -102,7 +102,9 @@ struct RuntimeLink {
 
   /// - Returns: `null` for an answer that is not JSON.
   @discardableResult
-  func call(_ method: HTTPMethod, _ target: String, body: JSON? = .none, port: UInt16 = port) async throws -> JSON {
+  package func call(_ method: HTTPMethod, _ target: String, body: JSON? = .none, port: UInt16 = port) async throws
+    -> JSON
+  {
     let stream = try await connect(port: port)
     defer { stream.close() }
     let bytes = body?.bytes()

@@ -15,12 +15,12 @@ import WebSocket
 /// Golden snapshots: machines that have booted and started the runtime, of which new agents are copies.
 ///
 /// A template is of one owner, since its copies share pages and the layout of the kernel. It has nothing of any agent.
-actor Templates {
+package actor Templates {
   /// What a sandbox is made from.
-  struct Origin {
-    var owner: String
-    var image: StoredImage?
-    var size: Sandbox.Size
+  package struct Origin {
+    package var owner: String
+    package var image: StoredImage?
+    package var size: Sandbox.Size
     var diskBytes: Int64
   }
 
@@ -54,7 +54,7 @@ actor Templates {
   nonisolated var ids: [String] { (try? Files.names(in: directory)) ?? [] }
 
   /// - Returns: a new sandbox whose runtime runs.
-  func take(_ origin: Origin) async throws -> String {
+  package func take(_ origin: Origin) async throws -> String {
     let traits = [
       try host.edition(), origin.image?.digest ?? "",
       "\(origin.size.memoryBytes) \(origin.size.millicores) \(origin.diskBytes)", origin.owner,

@@ -2,14 +2,14 @@ import Control
 import JSON
 import Model
 
-struct AgentCommand: NodeCommand {
-  var workload: WorkloadID
+package struct AgentCommand: NodeCommand {
+  package var workload: WorkloadID
   /// Takes the next step towards it; `nil`: erases the agent.
   var resource: Resource?
 
-  var name: String { isRemoval ? "erase" : "advance" }
-  var isRemoval: Bool { resource == nil }
-  var starter: String? { nil }
+  package var name: String { isRemoval ? "erase" : "advance" }
+  package var isRemoval: Bool { resource == nil }
+  package var starter: String? { nil }
 }
 
 struct AgentObservation: WorkloadObservation {
@@ -64,7 +64,7 @@ struct AgentCore: WorkloadCore {
 extension Lifecycle {
   static let silence = "the runtime has not been healthy for \(missedHeartbeatsMax) heartbeats"
 
-  func message(_ facts: Facts) -> String {
+  package func message(_ facts: Facts) -> String {
     switch facts.step ?? step {
     case .kill: Self.silence
     case _ where state == .error: facts.fault?.message ?? Self.silence

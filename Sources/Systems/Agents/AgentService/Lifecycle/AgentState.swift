@@ -1,24 +1,24 @@
 import JSON
 
 /// The states of Aura Swarm.
-enum AgentState: String, CaseIterable {
+package enum AgentState: String, CaseIterable {
   case provisioning, running, idle, hibernating, stopping, stopped, error
 
   /// schemas/agent-lifecycle.json; a test reads every cell.
   fileprivate static let table = (try? JSON.parse(PackageResources.agent_lifecycle_json)) ?? [:]
 
   /// As `status.phase`.
-  var phase: String { rawValue.prefix(1).uppercased() + rawValue.dropFirst() }
+  package var phase: String { rawValue.prefix(1).uppercased() + rawValue.dropFirst() }
 
   func canBecome(_ next: AgentState) -> Bool { (Self.table["transitions"]?[rawValue]).words.contains(next.rawValue) }
 }
 
 /// What a client can ask of an agent.
-enum Operation: String, CaseIterable {
+package enum Operation: String, CaseIterable {
   case start, stop, restart, hibernate, wake, delete, session
 
   /// What Aura Swarm's API answers; `nil`: it refuses. Aether's own API takes every operation in every state.
-  func result(in state: AgentState) -> String? {
+  package func result(in state: AgentState) -> String? {
     zip(AgentState.table["states"].words, (AgentState.table["operations"]?[rawValue]).items).first {
       $0.0 == state.rawValue
     }?.1.stringValue
@@ -35,7 +35,7 @@ enum Operation: String, CaseIterable {
     }
   }
 
-  var goal: Wish.Goal { self == .stop ? .stopped : self == .hibernate ? .hibernated : .running }
+  package var goal: Wish.Goal { self == .stop ? .stopped : self == .hibernate ? .hibernated : .running }
 
   /// Whether it gives up the agent's memory and processes.
   func reboots(in state: AgentState) -> Bool { self == .restart || (self == .start && state == .error) }

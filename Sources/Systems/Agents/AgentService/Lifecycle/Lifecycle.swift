@@ -3,10 +3,10 @@ import Control
 import Model
 
 /// The desired state of an agent.
-struct Wish: Equatable {
-  enum Goal: String { case running, hibernated, stopped }
+package struct Wish: Equatable {
+  package enum Goal: String { case running, hibernated, stopped }
 
-  var goal = Goal.running
+  package var goal = Goal.running
   var generation: Int64 = 0
   /// Fingerprints of what needs a boot, and of what the runtime is told.
   var boot = ""
@@ -19,8 +19,8 @@ struct Wish: Equatable {
 }
 
 /// The observed state of an agent.
-struct Facts: Equatable {
-  enum Presence {
+package struct Facts: Equatable {
+  package enum Presence {
     case absent, stopped, asleep
     /// The sandbox runs; the runtime is not known to answer.
     case started
@@ -28,25 +28,25 @@ struct Facts: Equatable {
   }
 
   /// A failed step, a crash, or the loss of its sandbox.
-  struct Fault: Equatable {
-    var message: String
+  package struct Fault: Equatable {
+    package var message: String
     var at: Timestamp
     var generation: Int64
     /// How many have followed each other closely.
-    var count: Int
+    package var count: Int
 
     /// Further attempts are no longer shown as provisioning, in which clients could neither delete nor start it.
     var isLasting: Bool { count > 2 }
     var delay: Duration { Backoff(first: .milliseconds(250), last: .seconds(300)).delay(failures: count) }
   }
 
-  var presence = Presence.absent
+  package var presence = Presence.absent
   /// What is in effect of the wish.
   var boot = ""
   var configuration = ""
   var restartedAt = ""
   var step: Step?
-  var fault: Fault?
+  package var fault: Fault?
   /// In a row; an answer that says `unhealthy` is missed, too.
   var missedHeartbeats = 0
   /// Open chats, terminals, transfers and connections to its ports.
@@ -64,7 +64,7 @@ struct Facts: Equatable {
   var isUp: Bool { presence == .started || presence == .ready }
   var isBusy: Bool { streams > 0 || !work.isEmpty }
 
-  mutating func fail(_ message: String, _ wish: Wish, at now: Timestamp) {
+  package mutating func fail(_ message: String, _ wish: Wish, at now: Timestamp) {
     let earlier =
       fault.map { $0.generation == wish.generation && now - $0.at < $0.delay + .seconds(60) ? $0.count : 0 } ?? 0
     fault = Fault(message: message, at: now, generation: wish.generation, count: earlier + 1)
@@ -72,7 +72,7 @@ struct Facts: Equatable {
 }
 
 /// One thing that is done to an agent at a time.
-enum Step: String, CaseIterable {
+package enum Step: String, CaseIterable {
   case create
   /// Boots or wakes it, and configures its runtime.
   case start
@@ -85,7 +85,7 @@ enum Step: String, CaseIterable {
   case look, copy, rollBack, erase
 
   /// After this time it is broken off, and has failed.
-  var bound: Duration {
+  package var bound: Duration {
     switch self {
     case .create, .copy, .rollBack, .erase: .seconds(1800)
     case .start, .hibernate: .seconds(300)
@@ -95,15 +95,15 @@ enum Step: String, CaseIterable {
 }
 
 /// Where an agent is, and what comes next. No I/O, clock or memory of its own.
-struct Lifecycle: Equatable {
+package struct Lifecycle: Equatable {
   static let idleAfter = Duration.seconds(300)
   static let missedHeartbeatsMax = 3
 
-  private(set) var state: AgentState
+  package private(set) var state: AgentState
   /// To be begun now.
   private(set) var step: Step?
   /// The wish is in effect.
-  private(set) var isSettled = false
+  package private(set) var isSettled = false
   /// When the result changes by time alone.
   private(set) var reviewAt: Timestamp?
 

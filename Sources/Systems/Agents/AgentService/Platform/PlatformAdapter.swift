@@ -10,7 +10,8 @@ enum PlatformAdapter {
   /// The field of errors that mean `agent_unavailable`.
   static let agentField = "agent"
   private static let ownRoutes: Set<Substring> = [
-    "chat", "checkpoints", "control", "events", "exec", "file", "files", "ports", "record", "rollback", "state", "task",
+    "chat", "checkpoints", "control", "events", "exec", "file", "files", "openai", "ports", "record", "rollback",
+    "state", "task",
     "usage",
   ]
   private static let codes = [
@@ -40,15 +41,9 @@ enum PlatformAdapter {
 
     var response: HTTPResponse
     if request.method == .options {
-      // A wildcard does not stand for Authorization.
-      response = HTTPResponse(headers: [
-        "access-control-allow-methods": "*", "access-control-allow-headers": "authorization, *",
-      ])
+      response = .preflight
     } else if route == "ws", request.method == .get, !request.headers.contains("upgrade", token: "websocket") {
       response = enveloped(.json(["error": ["message": "a WebSocket upgrade is required"]], status: .badRequest))
-    } else if route == "openai" {
-      response = OpenAIError.enveloped(try await next(request, context))
-      response.headers.set("access-control-expose-headers", "retry-after, x-request-id, x-should-retry")
     } else {
       if request.headers["authorization"]?.hasPrefix("Bearer ") == false {
         request.head.headers.set("authorization", "malformed")
@@ -78,5 +73,12 @@ enum PlatformAdapter {
     let message = code.replacing("_", with: " ") + ([401, 403, 429, 503].contains(status) ? "" : ": " + detail)
     response.body = .bytes((["error": ["code": .string(code), "message": .string(message)]] as JSON).bytes())
     return response
+  }
+}
+
+extension HTTPResponse {
+  /// Lets browsers send any method and header. A wildcard does not stand for Authorization.
+  package static var preflight: HTTPResponse {
+    HTTPResponse(headers: ["access-control-allow-methods": "*", "access-control-allow-headers": "authorization, *"])
   }
 }

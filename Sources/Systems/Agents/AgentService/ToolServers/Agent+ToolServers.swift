@@ -51,7 +51,7 @@ extension Agent {
   }
 
   /// What the runtime asks at `/internal/tools`: the list, or with a name and arguments, a call.
-  func answer(aboutTools method: HTTPMethod, _ content: [UInt8]) async throws -> JSON {
+  package func answer(aboutTools method: HTTPMethod, _ content: [UInt8]) async throws -> JSON {
     guard method == .post else {
       let (tools, servers) = try await servedTools()
       return ["items": .array(tools), "servers": .array(servers)]
@@ -71,7 +71,7 @@ extension Agent {
 }
 
 extension AgentAPI {
-  @Sendable func tools(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+  @Sendable package func tools(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     let agent = try await find(request, context, for: .exec)
     let (lease, own) = try await agent.open(on: context.peer.loop) { try await $0.call(.get, "/tools")["items"].items }
     let (tools, servers) = try await lease.run { try await agent.servedTools() }

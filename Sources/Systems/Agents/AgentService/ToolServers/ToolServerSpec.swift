@@ -112,5 +112,5 @@ struct ToolServerSpec: Sendable {
 
 extension Character {
   /// Providers of models take no others.
-  var fitsToolName: Bool { isASCII && (isLetter || isNumber || self == "-" || self == "_") }
+  package var fitsToolName: Bool { isASCII && (isLetter || isNumber || self == "-" || self == "_") }
 }

@@ -2,7 +2,6 @@
 
 import contextlib
 import os
-import sys
 
 from axe_playwright_python.sync_playwright import Axe
 from node import PROJECT, free_port, main, read, same, scenario, until, write

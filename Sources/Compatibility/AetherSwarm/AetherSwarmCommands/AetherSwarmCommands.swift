@@ -1,0 +1,253 @@
+import Arguments
+import Client
+import Governance
+import JSON
+import Model
+import SwarmCommands
+import SwarmFormats
+
+/// The commands of Aether Swarm, on our swarms.
+public enum AetherSwarmCommands {
+  public static let all = CommandSet([Command("swarm", "", subcommands: commands)])
+  private static let commands = [
+    initialize, spawn, list, stop, start, logs, validate, template, Demo.command, update, discoveries, analytics,
+  ]
+
+  private static let config = Option.value("config", "c", "FILE", "A configuration of Aether Swarm", completion: .files)
+  private static let name = Option.value("name", "n", "NAME", "The swarm's name, instead of that in the configuration")
+
+  private static let initialize = Command(
+    "init", "Found a swarm from a configuration of Aether Swarm; without one, from the template production",
+    options: [config, name, .value("task", "t", "TEXT", "Propose this as the first initiative")]
+  ) { arguments in
+    let task = try arguments.value("task").map { text in
+      let title = String(
+        String.UnicodeScalarView((text.split(whereSeparator: \.isNewline).first ?? "").unicodeScalars.prefix(200)))
+      guard !title.isEmpty, text.unicodeScalars.count <= 16384 else {
+        throw UsageError("--task is empty or too long; accepted: 1 to 16384 characters", path: arguments.path)
+      }
+      return JSON.fields(["title": .string(title), "description": title == text ? .none : .string(text)])
+    }
+    let template: SwarmTemplate
+    if arguments.isGiven("config") {
+      template = try configuration(arguments)
+    } else {
+      template = try SwarmTemplate(SwarmTemplate.Preset.production.json, name: arguments.value("name"))
+      for note in template.notes { Output.error("template production: \(note)") }
+    }
+    let swarm = try await found(template, arguments)
+    if let task { try await propose(task, to: swarm, arguments) }
+    return 0
+  }
+
+  private static let spawn = Command(
+    "spawn", "Found a swarm from a configuration of Aether Swarm", options: [config, name]
+  ) { arguments in
+    _ = try await found(configuration(arguments), arguments)
+    return 0
+  }
+
+  private static let list = Command("list", "List the swarms on this node", options: [SwarmClient.output]) {
+    arguments in
+    var items: [JSON] = []
+    for resource in try await APIClient(arguments).call("GET", "/v1/swarms")["items"].items {
+      let metadata = resource["metadata"]
+      let state: JSON
+      do {
+        state = try await SwarmClient(arguments, name: (metadata?["name"]).text).call("GET", "state")
+      } catch let error as APIError where [.unavailable, .notFound].contains(error.code) { state = [:] }
+      let absence: JSON = resource["spec"]?["stopped"] == true ? "stopped" : "unavailable"
+      items.append(
+        .fields([
+          "name": metadata?["name"],
+          "status": state["quorum"].map { $0 == true ? "running" : "no quorum" } ?? absence,
+          "members": state["members"]?.arrayValue.map { .count($0.count) },
+          "voters": state["voters"]?.arrayValue.map { .count($0.count) }, "open": state["open"],
+          "createdAt": metadata?["createdAt"],
+        ]))
+    }
+    let rows = items.map { item in
+      ["name", "status", "members", "voters", "open"].map { Reports.shown(item[$0]) } + [Reports.age(item["createdAt"])]
+    }
+    try SwarmClient.print(
+      ["items": .array(items)], arguments,
+      or: Reports.table(["NAME", "STATUS", "MEMBERS", "VOTERS", "OPEN", "AGE"], rows))
+    return 0
+  }
+
+  private static let stop = Command(
+    "stop", "Stop the members of a swarm on this node; they keep their keys and logs",
+    discussion: "Changes that need its approval are refused meanwhile. `aether delete swarm` deletes it.",
+    operands: [SwarmClient.operand]
+  ) { try await setStopped(true, $0) }
+
+  private static let start = Command("start", "Start a swarm that was stopped", operands: [SwarmClient.operand]) {
+    try await setStopped(false, $0)
+  }
+
+  private static func setStopped(_ isStopped: Bool, _ arguments: ParsedArguments) async throws -> Int32 {
+    let swarm = try SwarmClient(arguments)
+    let path = "/v1/swarms/" + APIClient.segment(swarm.name)
+    let resource = try await swarm.client.call("GET", path)
+    let spec = (resource["spec"] ?? [:]).with(["stopped": isStopped ? true : .none])
+    _ = try await swarm.client.call("PUT", path, body: resource.with(["spec": spec]))
+    try Output.write("swarm \(swarm.name) \(isStopped ? "stopped; its keys and logs are kept" : "started")\n")
+    return 0
+  }
+
+  private static let logs = Command(
+    "logs", "Print what the swarm has recorded, one line for each event",
+    options: [.flag("follow", "f", "Keep printing new events")], operands: [SwarmClient.operand]
+  ) { arguments in
+    let (swarm, follows) = (try SwarmClient(arguments), arguments.flag("follow"))
+    var last: Int64 = 0
+    if follows { Output.endWithReader() }
+    while true {
+      for event in try await swarm.call("GET", "audit?after=\(last)")["items"].items {
+        let subject = event["initiative"].map { "initiative \($0.text()) " } ?? ""
+        try Output.write(
+          Readable.whole("\(event["time"].text) \(subject)\(event["kind"].text): \(event["text"].text)") + "\n")
+        last = event["number"].whole
+      }
+      guard follows else { return 0 }
+      try await Task.sleep(for: .milliseconds(250))
+    }
+  }
+
+  private static let validate = Command(
+    "validate", "Check a configuration of Aether Swarm; needs no daemon", options: [config]
+  ) { arguments in
+    let template = try configuration(arguments)
+    let voters = template.voters.map { $0["name"].text + ($0["stake"].map { " (\($0.text()))" } ?? "") }
+    try Output.write(
+      "the configuration is valid\n"
+        + Reports.fields([
+          "Name": template.name, "Agents": "\(voters.count)", "Algorithm": template.voting["tally"].text,
+          "Categories": template.categories.joined(separator: ", "), "Voters": voters.joined(separator: ", "),
+          "Threshold": Reports.shown(template.voting["threshold"]), "Period": template.voting["period"].text,
+        ]))
+    return 0
+  }
+
+  private static let template = Command(
+    "template", "Write a configuration in the format of Aether Swarm; needs no daemon",
+    options: [
+      .value(
+        "template-type", "t", "TYPE", "Which", default: "basic", choices: SwarmTemplate.Preset.allCases.map(\.rawValue)),
+      .value("output", "o", "FILE", "Where to; default: standard output", completion: .files),
+    ]
+  ) { arguments in
+    let preset = SwarmTemplate.Preset(rawValue: arguments.value("template-type") ?? "") ?? .basic
+    let text = preset.json.text(.pretty) + "\n"
+    guard let path = arguments.value("output"), path != "-" else {
+      try Output.write(text)
+      return 0
+    }
+    try File.write(Array(text.utf8), to: path)
+    try Output.write("template \(preset.rawValue) written to \(path)\n")
+    return 0
+  }
+
+  private static let update = Command(
+    "update", "Propose the voting rules and voters of a configuration of Aether Swarm",
+    discussion: "Nothing changes until the present voters approve the initiative.", options: [config] + Keyring.options,
+    operands: [SwarmClient.operand]
+  ) { arguments in
+    let (template, swarm) = (try configuration(arguments), try SwarmClient(arguments))
+    let state = try await swarm.call("GET", "state")
+    let rules = (template.voting.objectValue?.members ?? []).filter { state["voting"]?[$0.name] != $0.value }
+    var voters = try template.voters.compactMap { voter -> JSON? in
+      guard let old = state["voters"].items.first(where: { $0["name"] == voter["name"] }) else {
+        return voter.with(["key": .string(try Keyring.key(of: voter["name"].text).key.hex)])
+      }
+      return voter["stake"] ?? old["stake"] == old["stake"] ? JSON?.none : voter
+    }
+    let leaving = state["voters"].items.map { $0["name"].text }.filter { name in
+      !template.voters.contains { $0["name"].text == name }
+    }
+    voters += leaving.map { ["name": .string($0), "stake": 0] }
+    guard !rules.isEmpty || !voters.isEmpty else {
+      try Output.write("swarm \(swarm.name) has these rules and voters already\n")
+      return 0
+    }
+    if !leaving.isEmpty { Output.error("this also proposes to remove the voters \(leaving.joined(separator: ", "))") }
+    let proposal = JSON.fields([
+      "title": .string("Adopt the configuration \(template.name)"), "voters": voters.isEmpty ? .none : .array(voters),
+      "rules": rules.isEmpty ? .none : ["voting": .object(JSONObject(uniqueMembers: rules))],
+    ])
+    try await propose(proposal, to: swarm, arguments)
+    return 0
+  }
+
+  private static let discoveries = Command(
+    "discoveries", "List what the sources of a swarm have found, newest first",
+    options: [
+      .value("limit", "l", "N", "At most so many"), .flag("scout", nil, "Read all sources first; fails if one does"),
+      SwarmClient.output,
+    ], operands: [SwarmClient.operand]
+  ) { arguments in
+    let (swarm, limit) = (try SwarmClient(arguments), try arguments.integer("limit"))
+    let readings = arguments.flag("scout") ? try await swarm.call("POST", "discoveries")["items"].items : []
+    let failed = readings.filter { $0["problem"] != nil }
+    for reading in failed { Output.error("source \(reading["source"].text): \(reading["problem"].text)") }
+    let list = try await swarm.call("GET", "discoveries" + (limit.map { "?limit=\($0.text())" } ?? ""))
+    try SwarmClient.print(list, arguments, or: table(list["items"].items))
+    return failed.isEmpty ? 0 : 1
+  }
+
+  private static let analytics = Command(
+    "analytics", "Print the counters of a swarm and its three latest discoveries", options: [SwarmClient.output],
+    operands: [SwarmClient.operand]
+  ) { arguments in
+    let swarm = try SwarmClient(arguments)
+    let totals = try await swarm.call("GET", "state")["totals"]
+    let found = try await swarm.call("GET", "discoveries")["items"].items
+    let (recent, sum) = (Array(found.prefix(3)), found.reduce(0) { $0 + Double($1["score"].whole) })
+    func total(_ name: String) -> Int64 { (totals?[name]).whole }
+    let mean = sum / Double(max(1, found.count))
+    let json: JSON = [
+      "swarm_id": .string(swarm.name), "total_tasks": .integer(total("proposed")),
+      "total_outputs": .integer(total("tasksDone")), "total_discoveries": .integer(total("discovered")),
+      "total_consensus": .integer(total("decided")), "average_confidence": .number(mean / 100),
+      "generated_at": .string(Timestamp.now().description), "recent_discoveries": .array(recent),
+    ]
+    let text = Reports.fields([
+      "Swarm": swarm.name, "Initiatives": "\(total("proposed"))",
+      "Decided": "\(total("decided")), of which \(total("approved")) approved", "Tasks done": "\(total("tasksDone"))",
+      "Discoveries": "\(total("discovered"))", "Mean score": found.isEmpty ? "" : "\((mean * 10).rounded() / 10)",
+    ])
+    try SwarmClient.print(json, arguments, or: text + (recent.isEmpty ? "" : "\n" + table(recent)))
+    return 0
+  }
+
+  private static func configuration(_ arguments: ParsedArguments) throws -> SwarmTemplate {
+    guard let path = arguments.value("config") else { throw UsageError("-c FILE is missing", path: arguments.path) }
+    let manifests = try Manifest.load([path], [])
+    guard manifests.count == 1, manifests[0].kind.isEmpty else {
+      throw APIError(.invalid, "\(path): is not one configuration of Aether Swarm; aether swarm template writes one")
+    }
+    return try TemplateReader.template(manifests[0], name: arguments.value("name"))
+  }
+
+  private static func found(_ template: SwarmTemplate, _ arguments: ParsedArguments) async throws -> SwarmClient {
+    let swarm = try Founding.completed(template.swarm, arguments)
+    try await Founding.found(swarm, with: [swarm], arguments)
+    return try SwarmClient(arguments, name: template.name)
+  }
+
+  private static func propose(_ fields: JSON, to swarm: SwarmClient, _ arguments: ParsedArguments) async throws {
+    let initiative = try await Deciding.submit(fields, to: swarm, arguments)
+    try Output.write(
+      Reports.line(initiative)
+        + "until \(initiative["deadline"].text): aether swarm vote \(swarm.name) \(initiative["id"].whole) approve\n")
+  }
+
+  private static func table(_ discoveries: [JSON]) -> String {
+    Reports.table(
+      ["AGE", "SOURCE", "CATEGORY", "SCORE", "INITIATIVE", "TITLE", "URL"],
+      discoveries.map { item in
+        [Reports.age(item["createdAt"])]
+          + ["source", "category", "score", "initiative", "title", "url"].map { Reports.shown(item[$0]) }
+      })
+  }
+}

@@ -1,0 +1,22 @@
+import AgentCommands
+import Arguments
+import Client
+
+/// `aether agent openai-env`
+public enum OpenAICommands {
+  public static let all = AgentCommands.extended(by: environment)
+
+  private static let environment = Command(
+    "openai-env", "Print the variables with which OpenAI's SDKs talk to an agent",
+    discussion: "example:\n  eval \"$(aether agent openai-env scout)\"; python my_chat.py",
+    options: ClientEnvironment.options, operands: [AgentCommands.operand]
+  ) { arguments in
+    let path = AgentCommands.path(arguments) + "/openai"
+    // No token is made for an agent that does not exist.
+    _ = try await APIClient(arguments).call("GET", AgentCommands.resource(arguments.operand("AGENT") ?? ""))
+    let environment = try await ClientEnvironment(arguments)
+    try Output.write(
+      environment.script([("OPENAI_BASE_URL", environment.origin + path), ("OPENAI_API_KEY", environment.token)]))
+    return 0
+  }
+}
