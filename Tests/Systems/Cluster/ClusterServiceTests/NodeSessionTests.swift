@@ -1,3 +1,4 @@
+import Async
 import Model
 import NodeProtocol
 import Testing
