@@ -138,6 +138,18 @@ import Testing
     }
   }
 
+  /// A supervisor's events are handled as they are read, and its list after a reconnect only afterwards.
+  @Test func anOlderListDoesNotReviveAProcess() async throws {
+    try await TestNode.with { node, _ in
+      _ = try await node.createCell(CellConfiguration(id: "c"))
+      #expect(try await node.run("exit 3", cell: "c").reason == .code(3))
+      var listed = ai_state()
+      listed.started_ns = 1
+      try await node.cell("c").bringInLine("p", listed, pid: 1)
+      #expect(try await node.status(cell: "c", process: "p").state.exitReason == .code(3))
+    }
+  }
+
   @Test func configurationsAreStoredWhole() throws {
     var cell = CellConfiguration(id: "c", name: "x/y")
     cell.limits.memoryMax = 1 << 40
