@@ -19,8 +19,8 @@ import traceback
 PROGRAMS = os.path.abspath(os.environ["AETHER_PROGRAMS"])
 PROJECT = os.path.abspath(os.path.dirname(__file__) + "/../../..")
 os.environ.setdefault("AETHER_INIT", PROJECT + "/.build/libexec/aether-init")
-# Where scripts/scenario finds modules. Other programs must not find them: one is called `compose`.
-SEARCH_PATH = os.environ.pop("PYTHONPATH", "")
+# Where scripts/scenario finds modules.
+SEARCH_PATH = os.environ.get("PYTHONPATH", "")
 scenarios = []
 
 
@@ -34,6 +34,8 @@ def scenario(function):
 
 
 def main():
+    # Other programs must not find our modules: one is called `compose`.
+    os.environ.pop("PYTHONPATH", None)
     signal.pthread_sigmask(signal.SIG_SETMASK, [])
     signal.signal(signal.SIGINT, signal.default_int_handler)
     signal.signal(signal.SIGALRM, lambda *_: sys.exit("the scenario hangs"))
