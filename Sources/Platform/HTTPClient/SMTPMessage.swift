@@ -45,6 +45,7 @@ public struct SMTPMessage: Sendable {
           "\(encryption == .implicit ? "smtps" : "smtp")://\(server)/\(client)", self, options)
         if encryption == .starttls { try session.set(CURLOPT_USE_SSL, Int(CURLUSESSL_ALL.rawValue)) }
         if let login {
+          session.needsLogin = true
           try session.set(CURLOPT_USERNAME, login.user)
           try session.set(CURLOPT_PASSWORD, login.password)
           try session.set(CURLOPT_LOGIN_OPTIONS, "AUTH=PLAIN;AUTH=LOGIN")
@@ -59,6 +60,8 @@ private final class SMTPSession: CurlHandle {
   /// Of all replies together.
   private static let replyBytesMax = 64 << 10
 
+  /// Until the server has accepted it. libcurl goes on without one if the server offers none.
+  var needsLogin = false
   private let recipients: [String]
   private var unsent: ArraySlice<UInt8>
   /// The last line of each.
@@ -97,6 +100,7 @@ private final class SMTPSession: CurlHandle {
     }
     if code == CURLE_OK { return [] }
     let refusal = replies.last { ($0.hasPrefix("4") || $0.hasPrefix("5")) }
+    if needsLogin, replies.last?.hasPrefix("354") == true { throw SMTPMessage.Failure.login(nil) }
     if code == CURLE_USE_SSL_FAILED { throw SMTPMessage.Failure.noStartTLS }
     if code == CURLE_LOGIN_DENIED || isLoggingIn {
       throw SMTPMessage.Failure.login(refusal.flatMap { Int($0.prefix(3)) })
@@ -128,6 +132,7 @@ private final class SMTPSession: CurlHandle {
     guard replyBytes <= Self.replyBytesMax else { return false }
     guard line.count > 3, line[3] != UInt8(ascii: "-") else { return true }
     replies.append(String(decoding: line.prefix { $0 != 13 && $0 != 10 }, as: UTF8.self))
-    return line[0] != UInt8(ascii: "4")
+    if line.starts(with: "235".utf8) { needsLogin = false }
+    return line[0] != UInt8(ascii: "4") && !(needsLogin && line.starts(with: "354".utf8))
   }
 }

@@ -100,6 +100,7 @@ def notices(node, hook, mailbox, authority):
 def receivers(node, hook, mailbox, authority, tls):
     plain, bare = Hook(None), Mailbox()
     implicit = Mailbox(ssl_context=tls, auth_require_tls=False, auth_exclude_mechanism=["PLAIN"])
+    without_login = Mailbox(ssl_context=tls)
     url = f"http://127.0.0.1:{plain.port}"
     for spec, error in [
         ({"webhook": {"url": url}}, "needs private: true"),
@@ -113,10 +114,12 @@ def receivers(node, hook, mailbox, authority, tls):
         ({"webhook": {"url": f"http://127.0.0.1:{free_port()}/", "private": True}}, "connection refused"),
         ({"mail": mailbox.spec(password=PASSWORD)}, "TLS: certificate verify failed"),
         ({"mail": mailbox.spec(password=PASSWORD, authority=authority, username="bob")}, "refused the login"),
+        ({"mail": without_login.spec(password=PASSWORD, authority=authority, tls="implicit")}, "offers no login"),
         ({"mail": implicit.spec(password=PASSWORD, authority=authority, tls="implicit")}, None),
     ]:
         node.apply("Alert", "one", wait=None, **spec)
         node.refuses("aether alert test one", error) if error else node.sh("aether alert test one")
+    same(without_login.seen, [])
     same(([set(body) for body in plain.seen], len(bare.seen), len(implicit.seen)), ([{"text", "path", "token"}], 1, 1))
 
     for spec, message in [
