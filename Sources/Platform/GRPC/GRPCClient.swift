@@ -202,7 +202,8 @@ public final class GRPCClient: @unchecked Sendable {
     state = .waiting(error)
     let waiting = queue
     queue = waiting.filter { $0.waitsForReady && !$0.hasEnded }
-    timer = loop.schedule(after: backoff.next() * Double.random(in: 0.8...1.2)) { [weak self] in self?.backoffEnded() }
+    var random = SystemRandomNumberGenerator()
+    timer = loop.schedule(after: backoff.nextWithJitter(using: &random)) { [weak self] in self?.backoffEnded() }
     for call in waiting where !call.waitsForReady { call.end(error) }
   }
 
@@ -217,5 +218,12 @@ public final class GRPCClient: @unchecked Sendable {
   /// The connection accepts no more calls: it was closed, or is about to be.
   func retired(_ transport: ClientTransport) {
     if case .ready(let current) = state, current === transport { state = .idle }
+  }
+}
+
+extension Backoff {
+  /// Clients that have lost the same server do not come back at once (gRPC, doc/connection-backoff.md).
+  mutating func nextWithJitter(using random: inout some RandomNumberGenerator) -> Duration {
+    next() * Double.random(in: 0.8...1.2, using: &random)
   }
 }

@@ -1,3 +1,4 @@
+import Async
 import Bytes
 import HTTP
 import PythonPeer
@@ -42,6 +43,20 @@ import Testing
     #expect(GRPCStatusCode.allCases.count == 17)
     #expect(StatusFields.read([:]) == nil)
     for text in ["17", "-1", "x", ""] { #expect(StatusFields.read(["grpc-status": text])?.code == .unknown, "\(text)") }
+  }
+
+  @Test func backoff() {
+    func waits(seed: UInt64) -> [Duration] {
+      var backoff = Backoff(first: .milliseconds(100), last: .seconds(1))
+      var random = SeededNumbers(seed: seed)
+      return (0..<30).map { _ in backoff.nextWithJitter(using: &random) }
+    }
+    let waits7 = waits(seed: 7)
+    for (wait, middle) in zip(waits7, [100, 200, 400, 800] + [Int](repeating: 1000, count: 26)) {
+      #expect(wait >= .milliseconds(middle) * 0.8 && wait <= .milliseconds(middle) * 1.2)
+    }
+    #expect(waits7 == waits(seed: 7))
+    #expect(waits7 != waits(seed: 8))
   }
 
   /// Back-pressure also applies to a sender of empty messages.
