@@ -206,6 +206,10 @@ def accidents_of_a_backup(node):
     node.start()
     until(lambda: "was killed" in node.get("backup all")["status"]["message"])
     same(node.sh(f"ls {data}"), "table")
+    node.spawn(RUN + " 2>/dev/null")
+    until(lambda: node.succeeds(f"test -e {data}/lock"))
+    node.sh("aether delete backup all")
+    until(lambda: node.sh(f"ls {data}") == "table")
 
     declare_backup(node, keep={"last": 1})
     shut_down(node)
