@@ -25,6 +25,9 @@ public protocol Service: Sendable {
   /// Stops workloads that an earlier daemon left running.
   static func endWork(_ settings: Settings, _ folders: ServiceFolders) async throws
 
+  /// Reserves the ports that the service has chosen before a restart. Called before any service starts, since adopted
+  /// workloads open their ports at once.
+  static func reservePorts(_ settings: Settings, _ context: ServiceContext) async throws
   /// Starts the service; workloads that an earlier daemon left running are adopted.
   init(_ settings: Settings, _ context: ServiceContext) async throws
 
@@ -63,6 +66,7 @@ extension Service {
   public static var administratorKinds: [String] { [] }
   public static func features() -> [ServiceFeature] { [] }
   public static func endWork(_ settings: Settings, _ folders: ServiceFolders) async throws {}
+  public static func reservePorts(_ settings: Settings, _ context: ServiceContext) async throws {}
   public var driver: (any Driver)? { nil }
   public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource { resource }
   public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] { [] }
@@ -210,6 +214,7 @@ public protocol ServicePlan: Sendable {
   mutating func take(_ arguments: ParsedArguments)
   mutating func enter(_ arguments: [String], _ folders: ServiceFolders, _ say: @escaping @Sendable (String) -> Void)
     async
+  func reservePorts(_ context: ServiceContext) async throws
   func start(_ context: ServiceContext) async throws -> any Service
   func endWork(_ folders: ServiceFolders) async throws
 }
@@ -234,6 +239,7 @@ public struct Planned<S: Service>: ServicePlan {
     _ arguments: [String], _ folders: ServiceFolders, _ say: @escaping @Sendable (String) -> Void
   ) async { await settings.enter(arguments, folders, say) }
 
+  public func reservePorts(_ context: ServiceContext) async throws { try await S.reservePorts(settings, context) }
   public func start(_ context: ServiceContext) async throws -> any Service { try await S(settings, context) }
   public func endWork(_ folders: ServiceFolders) async throws { try await S.endWork(settings, folders) }
 }

@@ -85,6 +85,7 @@ enum Daemon {
     context.configurationFile = configuration.paths.configuration
     context.membership = configuration.services.compactMap(\.membership).first ?? Membership()
     access.share(by: context.membership.files)
+    for service in configuration.services { try await service.reservePorts(context) }
     for service in configuration.services { context.services.append(try await service.start(context)) }
     let controller = Controller(
       store: store, drivers: context.services.compactMap(\.driver), membership: context.membership,

@@ -17,6 +17,10 @@ public struct DeviceService: Service {
   private let hub: Hub
   private let transports: Transports
 
+  public static func reservePorts(_ settings: DeviceSettings, _ context: ServiceContext) {
+    Transports.reservePorts(state: context.folders.state)
+  }
+
   public init(_ settings: DeviceSettings, _ context: ServiceContext) async throws {
     group = try EventLoopGroup(count: 1, name: "aether-devices")
     hub = try Hub(try settings.resolved(), context, loop: group.next())

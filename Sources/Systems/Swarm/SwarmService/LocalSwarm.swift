@@ -1,7 +1,6 @@
 import Async
 import Consensus
 import Control
-import Dialer
 import Gateway
 import Governance
 import JSON
@@ -74,16 +73,11 @@ package actor LocalSwarm {
     self.folder = folder
     founders = resource.spec["members"].items.count
     logger = Logger("swarm").with("swarm", .init(resource.key))
-    // Before any workload starts. An unreadable record is reported when the members start.
-    reservePorts(of: try? folder.read())
+    folder.reservePorts(spec: resource.spec)
   }
 
-  /// Those that the daemon has chosen.
-  private nonisolated func reservePorts(of record: SwarmRecord?) {
-    let spec = resource.withLock(\.spec)
-    let chosen = Set(spec["members"].items.filter { $0["listen"] == nil }.map { $0["name"].text })
-    let members = spec["joined"] == nil ? record?.members.filter { chosen.contains($0.name) } : nil
-    ReservedPorts.keep(members?.map(\.listen.port) ?? [], for: "a member of a swarm", holder: folder.path)
+  private func reservePorts(of record: SwarmRecord?) {
+    folder.reservePorts(of: record, spec: resource.withLock(\.spec))
   }
 
   private func noteMembersDown() {

@@ -50,6 +50,16 @@ package struct SwarmFolder: Sendable {
       secret: Secret(try Hex.decode(json["secret"].text)))
   }
 
+  /// An unreadable record is reported when the members start.
+  func reservePorts(spec: JSON) { reservePorts(of: try? read(), spec: spec) }
+
+  /// Those that the daemon has chosen.
+  func reservePorts(of record: SwarmRecord?, spec: JSON) {
+    let chosen = Set(spec["members"].items.filter { $0["listen"] == nil }.map { $0["name"].text })
+    let members = spec["joined"] == nil ? record?.members.filter { chosen.contains($0.name) } : nil
+    ReservedPorts.keep(members?.map(\.listen.port) ?? [], for: "a member of a swarm", holder: path)
+  }
+
   func write(_ record: SwarmRecord) throws {
     let members = try record.members.map { member -> JSON in
       [

@@ -16,6 +16,12 @@ public struct SwarmService: Approver {
   let settings: SwarmSettings
   package let swarms: SwarmTable
 
+  public static func reservePorts(_ settings: SwarmSettings, _ context: ServiceContext) async throws {
+    for swarm in try await context.store.all(kind: SwarmKind.name) {
+      SwarmFolder(path: "\(context.folders.state)/swarms/\(swarm.metadata.uid)").reservePorts(spec: swarm.spec)
+    }
+  }
+
   public init(_ settings: SwarmSettings, _ context: ServiceContext) async throws {
     self.settings = settings
     swarms = SwarmTable(folder: context.folders.state + "/swarms", store: context.store, membership: context.membership)

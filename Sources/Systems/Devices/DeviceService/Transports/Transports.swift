@@ -36,10 +36,13 @@ actor Transports {
     self.hub = hub
     self.group = group
     serial = SerialLines(hub)
-    portsFile = state + "/device-ports.json"
+    portsFile = state + Self.portsFileName
     emulatorSocket = runtime + "/devices.sock"
-    Self.reserve(Self.ports(in: portsFile))
   }
+
+  private static let portsFileName = "/device-ports.json"
+
+  static func reservePorts(state: String) { reserve(ports(in: state + portsFileName)) }
 
   /// Those that ``listenByDefault()`` has chosen, by transport.
   private static func ports(in file: String) -> JSONObject { (try? JSON.parse(Files.read(file)))?.objectValue ?? [:] }

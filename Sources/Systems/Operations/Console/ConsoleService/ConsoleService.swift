@@ -20,6 +20,11 @@ public final class ConsoleService: Service {
   /// While the API accepts requests.
   private let serving = Mutex<(access: Access, listener: LoopbackListener)?>(nil)
 
+  public static func reservePorts(_ settings: ConsoleSettings, _ context: ServiceContext) {
+    guard settings.isEnabled, settings.listen == .automatic else { return }
+    LoopbackListener.reserve(last: SessionStore.lastPort(in: context.folders.state + "/console"))
+  }
+
   public init(_ settings: ConsoleSettings, _ context: ServiceContext) throws {
     self.settings = settings
     let shared = context.store.isShared ? SharedSessions(store: context.store) : nil
@@ -27,7 +32,6 @@ public final class ConsoleService: Service {
     provider = settings.isEnabled ? try settings.provider.map { try Provider($0, key: Self.providerKey(context)) } : nil
     site = Site(folder: settings.folder)
     if let provider { Access.noteProvider(admitting: provider.settings.basis) }
-    if settings.isEnabled, settings.listen == .automatic { LoopbackListener.reserve(last: store.port.withLock { $0 }) }
   }
 
   /// A browser may come back from the provider to another control plane than it has left.

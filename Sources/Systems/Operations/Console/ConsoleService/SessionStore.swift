@@ -28,10 +28,9 @@ final class SessionStore: Sendable {
     (self.folder, self.shared) = (folder, shared)
     table = Mutex(SessionTable(idleTimeout: settings.idleTimeout, lifetime: settings.lifetime))
     do {
-      let json = try JSON.parse(Files.read(path, limit: 16 << 20))
-      guard json["format"] == .integer(Self.format) else { throw APIError(.invalid, "its format is not known") }
-      port.withLock { $0 = json["port"]?.integerValue.flatMap { UInt16(exactly: $0) } }
-      for case let session? in json["sessions"].items.map(Session.init(stored:)) {
+      let file = try Self.read(in: folder)
+      port.withLock { $0 = file.port }
+      for case let session? in file.sessions.map(Session.init(stored:)) {
         table.withLock { $0.restore(session) }
       }
     } catch {
@@ -40,7 +39,16 @@ final class SessionStore: Sendable {
     }
   }
 
-  private var path: String { folder + "/sessions.json" }
+  static func lastPort(in folder: String) -> UInt16? { try? read(in: folder).port }
+
+  private static func read(in folder: String) throws -> (port: UInt16?, sessions: [JSON]) {
+    let json = try JSON.parse(Files.read(path(in: folder), limit: 16 << 20))
+    guard json["format"] == .integer(format) else { throw APIError(.invalid, "its format is not known") }
+    return (json["port"]?.integerValue.flatMap { UInt16(exactly: $0) }, json["sessions"].items)
+  }
+
+  private static func path(in folder: String) -> String { folder + "/sessions.json" }
+  private var path: String { Self.path(in: folder) }
 
   /// Learns what other control planes have done to these sessions, and tells them of uses.
   func refresh(_ ids: [String]) async throws(StoreError) {

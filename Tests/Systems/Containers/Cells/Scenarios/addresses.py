@@ -248,4 +248,24 @@ def so_are_those_that_it_chooses_itself(node):
     node.sh(f"aether wait cell at-{member}-tcp --for phase=Running --timeout 120s")
 
 
+@scenario
+def an_adopted_cell_does_not_get_them_either(node):
+    node.start()
+    node.sh("aether console --no-open; aether device token")
+    found(node)
+    member = int(status(node)["members"][0]["address"].split(":")[1])
+    ports = [7480, json.loads(read(node.root + "/device-ports.json"))["websocket"], member]
+    cells = [document("Cell", f"at-{port}", ports=[{"port": 80, "hostPort": free_port()}]) for port in ports]
+    node.sh("aether apply --wait -f -", json.dumps(cells))
+    files = [f"{node.root}/node/cells/{node.get(f'cell at-{port}')['metadata']['uid']}/cell.json" for port in ports]
+    node.kill()
+    # As if the daemon had died after the start of a cell, and before its port was refused.
+    for port, file in zip(ports, files, strict=True):
+        write(file, re.sub(r'"hostPort":\d+', f'"hostPort":{port}', read(file)))
+    node.start()
+    same(node.sh("ss -Hltnp " + " or ".join(f"sport = {port}" for port in ports)).count("aether-init"), 0)
+    for port in ports:
+        until(lambda port=port: "is the daemon's own" in node.get(f"cell at-{port}")["status"].get("message", ""))
+
+
 main()
