@@ -43,7 +43,8 @@ public struct SMTPMessage: Sendable {
       do {
         let session = try SMTPSession(
           "\(encryption == .implicit ? "smtps" : "smtp")://\(server)/\(client)", self, options)
-        if encryption == .starttls { try session.set(CURLOPT_USE_SSL, Int(CURLUSESSL_ALL.rawValue)) }
+        // CURLUSESSL_ALL, which is an enum in the libcurl of Debian 12 and a macro in that of Debian 13.
+        if encryption == .starttls { try session.set(CURLOPT_USE_SSL, 3) }
         if let login {
           session.needsLogin = true
           try session.set(CURLOPT_USERNAME, login.user)
