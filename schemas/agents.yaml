@@ -486,3 +486,16 @@ components:
     SessionView: {type: object, properties: {session_id: {type: string}, agent_id: {type: string}, status: {type: string, enum: [active, closed]}, created_at: {type: string}, closed_at: {type: string}}}
     AgentProgress: {type: object, required: [phase, settled, message], properties: {phase: {type: string}, settled: {type: boolean}, message: {type: string}, isolation: {type: string}}}
     Checkpoints: {type: object, required: [items], properties: {items: {type: array, items: {type: object, properties: {name: {type: string}, takenAt: {type: string}}}}}}
+    AgentResourceStatus:
+      description: "Phases: Provisioning, Running, Idle, Hibernating, Stopping, Stopped, Error, Terminating"
+      allOf:
+        - {$ref: "#/components/schemas/ResourceStatus"}
+        - type: object
+          properties:
+            id: {type: string, description: "Its id in Aura Swarm's API"}
+            isolation: {type: string, enum: [machine, cell], description: "Absent until its sandbox has been made"}
+            isolationReason: {type: string, description: "Why it is not in a machine"}
+            sandbox: {type: string}
+            controlPlane: {type: string, description: "On Kubernetes: the daemon that runs it"}
+            lastFault: {type: object, required: [at, message], properties: {at: {type: string, format: date-time}, message: {type: string}}}
+            busy: {type: array, items: {type: string}, description: "What keeps it awake"}

@@ -23,3 +23,33 @@ components:
             properties:
               receiver: {type: string, enum: [webhook, mail]}
               error: {type: string, description: "Absent: the receiver accepted the notice"}
+    AlertReceiver:
+      type: object
+      properties:
+        sentAt: {type: string, format: date-time}
+        error: {type: string}
+        retryAt: {type: string, format: date-time}
+        failures: {type: integer, default: 0}
+    AlertResourceStatus:
+      description: "Phases: Ready, Firing, Degraded"
+      allOf:
+        - {$ref: "#/components/schemas/ResourceStatus"}
+        - type: object
+          properties:
+            firing: {type: integer, default: 0}
+            problems:
+              type: array
+              items:
+                type: object
+                required: [kind, name, rule, state, message, since, changedAt, told]
+                properties:
+                  kind: {type: string}
+                  name: {type: string}
+                  rule: {type: string, enum: [Failed, NotReady, Restarts, OutOfMemory, RolledBack, Phase, DiskPressure, Test]}
+                  state: {type: string, enum: [firing, resolved]}
+                  message: {type: string}
+                  since: {type: string, format: date-time}
+                  changedAt: {type: string, format: date-time}
+                  until: {type: string, format: date-time, description: "When it ends by itself"}
+                  told: {type: object, additionalProperties: {type: string, enum: [firing, resolved]}, description: "What each receiver has been told"}
+            receivers: {type: object, additionalProperties: {$ref: "#/components/schemas/AlertReceiver"}}

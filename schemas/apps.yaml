@@ -620,12 +620,21 @@ components:
         version: {type: string}
         device: {type: string}
         state: {type: string}
+        message: {type: string, description: "On a device: why it does not run"}
         sha256: {type: string}
         size: {type: integer}
         signed: {type: boolean}
+        source: {type: string}
+        autostart: {type: boolean}
+        priority: {type: integer}
         starts: {type: integer}
         crashes: {type: integer}
-        capabilities: {type: object}
+        crashesInARow: {type: integer}
+        capabilities: {$ref: "#/components/schemas/AppCapabilities"}
+        restart: {type: object, required: [policy, maxRetries, delayMilliseconds], properties: {policy: {type: string}, maxRetries: {type: integer}, delayMilliseconds: {type: integer}}}
+        commands: {type: array, items: {}}
+        previousVersion: {type: string}
+        onTrial: {type: boolean}
         statistics: {$ref: "#/components/schemas/AppStatistics"}
     AppStatistics:
       type: object
@@ -635,11 +644,20 @@ components:
         executionMicroseconds: {type: integer}
         calls: {type: integer}
         memoryBytes: {type: integer}
+        loadMicroseconds: {type: integer, default: 0}
+        memoryPeakBytes: {type: integer, default: 0}
+        storageBytes: {type: integer, default: 0}
+        handles: {type: integer, default: 0}
+        denied: {type: integer, default: 0}
+        rateLimited: {type: integer, default: 0}
+        droppedMessages: {type: integer, default: 0}
+        logLines: {type: integer, default: 0}
+        droppedLogLines: {type: integer, default: 0}
         fuelUsed: {type: integer, description: "Approximate number of instructions; only for apps with a fuel limit"}
     AppCrashList:
       type: object
       required: [items]
-      properties: {items: {type: array, items: {type: object, required: [at, kind, reason]}}}
+      properties: {items: {type: array, items: {$ref: "#/components/schemas/AppCrash"}}}
     AppAuditList:
       type: object
       required: [items]
@@ -780,5 +798,50 @@ components:
       type: object
       required: [error]
       properties: {error: {description: "A string, as in AkiraOS, or the error object of `Error`"}}
+    AppCapabilities:
+      type: object
+      required: [granted, denied]
+      properties:
+        requested: {type: array, items: {type: string}}
+        granted: {type: array, items: {type: string}}
+        denied: {type: array, items: {type: string}, description: "Requested, but not granted"}
+    AppCrash:
+      type: object
+      required: [at, kind, reason, version, uptimeMilliseconds]
+      properties:
+        at: {type: string, format: date-time}
+        kind: {type: string}
+        reason: {type: string}
+        version: {type: string}
+        uptimeMilliseconds: {type: integer}
+        exitCode: {type: integer}
+        backTrace: {type: array, items: {type: string}}
+    AppResourceStatus:
+      description: "Phases: Installed, Starting, Running, Stopping, Stopped, Completed, BackOff, Failed"
+      allOf:
+        - {$ref: "#/components/schemas/ResourceStatus"}
+        - type: object
+          properties:
+            version: {type: string}
+            sha256: {type: string}
+            signed: {type: boolean}
+            capabilities: {$ref: "#/components/schemas/AppCapabilities"}
+            restarts: {type: integer, default: 0}
+            crashes: {type: integer, default: 0}
+            lastCrash: {$ref: "#/components/schemas/AppCrash"}
+            startedAt: {type: string, format: date-time}
+            devices: {type: object, additionalProperties: {type: integer}, description: "On devices: their numbers, in all and by phase"}
+            placements:
+              type: array
+              items:
+                type: object
+                required: [device, phase, updated]
+                properties:
+                  device: {type: string}
+                  phase: {type: string}
+                  updated: {type: boolean}
+                  state: {type: string}
+                  message: {type: string}
+              description: "On devices: the first few, troubled ones first"
   responses:
     DeviceNameMissing: {description: "The name is missing or not valid", content: {application/json: {schema: {$ref: "#/components/schemas/DeviceError"}}}}

@@ -176,3 +176,39 @@ components:
         count: {type: integer, minimum: 1, maximum: 10000, description: "For step: number of ticks"}
         state: {type: string, description: "For force: the state to enter"}
         event: {type: string, description: "For raise: the event"}
+    AutomatonResourceStatus:
+      allOf:
+        - {$ref: "#/components/schemas/ResourceStatus"}
+        - type: object
+          properties:
+            startedAt: {type: string, format: date-time}
+            state: {type: string}
+            states: {type: array, items: {type: string}, description: "With parallel states"}
+            outputs: {type: object}
+            ticks: {type: integer}
+            transitions: {type: integer}
+            errors: {type: integer}
+            lastError: {type: string}
+            restarts: {type: integer, default: 0}
+            nextRestartAt: {type: string, format: date-time}
+            history:
+              type: object
+              required: [quickEnds]
+              properties:
+                quickEnds: {type: integer}
+                failedAt: {type: string, format: date-time}
+                fingerprint: {type: string}
+              description: "What a restarted daemon continues from"
+            devices: {type: object, additionalProperties: {type: integer}, description: "On devices: their numbers, in all and by phase"}
+            placements:
+              type: array
+              items:
+                type: object
+                required: [device, phase, updated]
+                properties:
+                  device: {type: string}
+                  phase: {type: string}
+                  updated: {type: boolean}
+                  state: {type: string}
+                  message: {type: string}
+              description: "On devices: the first few, troubled ones first"

@@ -69,3 +69,24 @@ components:
         as: {type: string, description: "Another name for it"}
         from: {type: string, description: "The id of a backup. Absent: the latest"}
         node: {type: string, description: "The node that had it. Absent: the one that has it now, or the leader"}
+    BackupRun:
+      type: object
+      required: [id, startedAt, finishedAt, addedBytes, pauseMilliseconds, problems, warnings]
+      properties:
+        id: {type: string}
+        startedAt: {type: string, format: date-time}
+        finishedAt: {type: string, format: date-time}
+        addedBytes: {type: integer}
+        pauseMilliseconds: {type: integer, description: "The longest pause of a workload"}
+        problems: {type: array, items: {type: string}}
+        warnings: {type: array, items: {type: string}}
+    BackupResourceStatus:
+      description: "Phases: Ready, Running, Degraded"
+      allOf:
+        - {$ref: "#/components/schemas/ResourceStatus"}
+        - type: object
+          properties:
+            lastRun: {$ref: "#/components/schemas/BackupRun"}
+            lastSuccessAt: {type: string, format: date-time}
+            nextRunAt: {type: string, format: date-time}
+            repositories: {type: array, items: {type: string}, description: "Those that have been written to"}

@@ -199,6 +199,161 @@ paths:
           description: "One JSON object per line, with `time` and `type`"
           content: {application/x-ndjson: {schema: {type: string}}}
 components:
+  schemas:
+    CellResourceStatus:
+      description: "Phases: Pending, Creating, Running, Paused, Degraded, Failed, Stopping, Stopped, Terminating"
+      allOf:
+        - {$ref: "#/components/schemas/ResourceStatus"}
+        - type: object
+          properties:
+            readyAt: {type: string, format: date-time, description: "When the cell was created on the node"}
+            addresses: {type: array, items: {type: string}}
+            processes: {type: object, required: [total, running], properties: {total: {type: integer}, running: {type: integer}}}
+            backups: {type: array, items: {type: string}, description: "The backups for which it is paused"}
+            layer: {type: string, description: "Set while it has files that it has written over its image"}
+            ports: {type: array, items: {$ref: "#/components/schemas/PortClaim"}}
+            restarts: {type: integer, default: 0, description: "Of all that runs in it"}
+    ReachedLimit:
+      description: "The limit for which a process was killed"
+      type: object
+      required: [kind, field]
+      properties:
+        kind: {type: string, description: "Of the resource that sets it"}
+        field: {type: string}
+        bytes: {type: integer}
+    ProcessExit:
+      description: "How a run has ended"
+      type: object
+      required: [reason, summary, finishedAt, message]
+      properties:
+        reason: {type: string, enum: [Completed, Error, Signaled, OOMKilled, Stopped, Unhealthy, StartFailed, Lost]}
+        summary: {type: string, description: "For tables, such as 0 or SIGSEGV"}
+        exitCode: {type: integer}
+        signal: {type: string}
+        limit: {$ref: "#/components/schemas/ReachedLimit"}
+        pid: {type: integer}
+        startedAt: {type: string, format: date-time, description: "Absent if it never ran"}
+        finishedAt: {type: string, format: date-time}
+        message: {type: string}
+    ProcessResourceStatus:
+      description: "Phases: Pending, Starting, Unready, Running, BackOff, Stopping, Stopped, Completed, Failed, Terminating"
+      allOf:
+        - {$ref: "#/components/schemas/ResourceStatus"}
+        - type: object
+          properties:
+            pid: {type: integer, description: "While it runs"}
+            startedAt: {type: string, format: date-time}
+            finishedAt: {type: string, format: date-time}
+            exitCode: {type: integer}
+            signal: {type: string}
+            limit: {$ref: "#/components/schemas/ReachedLimit"}
+            droppedOutputBytes: {type: integer, default: 0, description: "Lost because the log could not be written"}
+            restarts: {type: integer, default: 0, description: "Since its specification last changed"}
+            outOfMemoryKills: {type: integer, default: 0}
+            nextRestartAt: {type: string, format: date-time}
+            lastExit: {$ref: "#/components/schemas/ProcessExit"}
+            history:
+              type: object
+              required: [quickEnds]
+              properties:
+                quickEnds: {type: integer}
+                fingerprint: {type: string}
+                variables: {type: string}
+                files: {type: string}
+              description: "What a restarted daemon continues from"
+    ReplicaCounts:
+      type: object
+      required: [wanted, ready, updated, summary, cells]
+      properties:
+        wanted: {type: integer}
+        ready: {type: integer}
+        updated: {type: integer, description: "Of the current revision"}
+        summary: {type: string, description: "Such as 2/3"}
+        cells: {type: array, items: {type: string}}
+    Revision:
+      type: object
+      required: [revision, createdAt, cause, outcome, version, template]
+      properties:
+        revision: {type: integer}
+        createdAt: {type: string, format: date-time}
+        cause: {type: string}
+        outcome: {type: string, enum: [RollingOut, Complete, RolledBack, Superseded]}
+        version: {type: string, description: "Identifies all that its replicas are made from"}
+        template: {type: string, description: "A name in templates"}
+        message: {type: string, description: "Why it was rolled back"}
+    DeploymentResourceStatus:
+      description: "Phases: Pending, Progressing, Running, Degraded, Failed, Stopped, Terminating"
+      allOf:
+        - {$ref: "#/components/schemas/ResourceStatus"}
+        - type: object
+          properties:
+            replicas: {$ref: "#/components/schemas/ReplicaCounts"}
+            revision: {type: integer, description: "That of the replicas that are wanted"}
+            restartCount: {type: integer, default: 0, description: "Restarts on request"}
+            ports: {type: array, items: {$ref: "#/components/schemas/PortClaim"}}
+            history: {type: array, items: {$ref: "#/components/schemas/Revision"}, description: "Oldest first"}
+            templates: {type: object, additionalProperties: {type: object}, description: "What the revisions have declared"}
+    PodResourceStatus:
+      description: "Phases as for a deployment, and Completed"
+      allOf:
+        - {$ref: "#/components/schemas/ResourceStatus"}
+        - type: object
+          properties:
+            replicas: {$ref: "#/components/schemas/ReplicaCounts"}
+            revision: {type: integer, description: "That of the replicas that are wanted"}
+            restartCount: {type: integer, default: 0, description: "Restarts on request"}
+            ports: {type: array, items: {$ref: "#/components/schemas/PortClaim"}}
+            restarts: {type: integer, default: 0, description: "Of all containers"}
+            addresses: {type: array, items: {type: string}}
+            instances:
+              type: object
+              additionalProperties:
+                type: object
+                required: [ready, addresses, containers]
+                properties:
+                  ready: {type: boolean}
+                  addresses: {type: array, items: {type: string}}
+                  containers:
+                    type: object
+                    additionalProperties:
+                      type: object
+                      required: [phase, restarts]
+                      properties:
+                        phase: {type: string}
+                        restarts: {type: integer}
+                        message: {type: string}
+                        lastExit: {type: object, properties: {summary: {type: string}, exitCode: {type: integer}, finishedAt: {type: string, format: date-time}}}
+              description: "The replicas, by name"
+            history: {type: array, items: {$ref: "#/components/schemas/Revision"}, description: "Oldest first"}
+            templates: {type: object, additionalProperties: {type: object}, description: "What the revisions have declared"}
+    NetworkResourceStatus:
+      allOf:
+        - {$ref: "#/components/schemas/ResourceStatus"}
+        - type: object
+          properties:
+            range: {type: string}
+            gateway: {type: string}
+            range6: {type: string}
+            gateway6: {type: string}
+            memberCount: {type: integer, default: 0}
+            members: {type: array, items: {type: object, required: [name], properties: {name: {type: string}, address: {type: string}, address6: {type: string}}}}
+    ProcessEvent:
+      description: "A line of GET /v1/events"
+      type: object
+      required: [time, type]
+      properties:
+        time: {type: string, format: date-time}
+        type: {type: string, description: "fork, start, exit, signal, oom or phase; others are notices about the stream"}
+        cell: {type: string}
+        process: {type: string}
+        message: {type: string}
+        program: {type: string}
+        pid: {type: integer}
+        cellPid: {type: integer}
+        parent: {type: integer}
+        exitCode: {type: integer}
+        signal: {type: string}
+        sender: {type: integer}
   responses:
     CommandOutput:
       description: "The output as it is written; closing the connection kills the command. As text, both streams, and a last line `aether: …` if the command has failed. As JSON, lines with `stdout` or `stderr` in Base64, and a last one with `code`, `signal` or `error`."

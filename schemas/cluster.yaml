@@ -195,3 +195,34 @@ components:
               change: {type: string, enum: [created, moved, replaced], description: "Since the backup"}
               rivals: {type: array, items: {type: string}, description: "Other nodes with data under its name"}
               kept: {type: boolean, description: "Otherwise the node deletes it"}
+    NodeAmounts:
+      type: object
+      required: [cpu, memory, workloads]
+      properties:
+        cpu: {type: integer, description: "Thousandths of a core"}
+        memory: {type: integer, description: "Bytes"}
+        workloads: {type: integer}
+    NodeResourceStatus:
+      allOf:
+        - {$ref: "#/components/schemas/ResourceStatus"}
+        - type: object
+          properties:
+            role: {type: string, enum: [leader, follower, worker, kubernetes], description: "Absent until its machine has joined"}
+            connected: {type: boolean, default: false}
+            since: {type: string, format: date-time, description: "When connected last changed"}
+            version: {type: string}
+            protocol: {type: integer}
+            address: {type: string}
+            addresses: {type: array, items: {type: string}, description: "Where other nodes reach a control plane"}
+            key: {type: string, description: "The fingerprint of its key"}
+            epoch: {type: integer, default: 0}
+            arrivalRevision: {type: integer, description: "The latest revision at which a resource has arrived on it"}
+            awaitsRecovery: {type: boolean, default: false, description: "It knows more than a restored store"}
+            refusal: {type: string, description: "Why it is not connected"}
+            diskPressure: {type: string}
+            capacity: {$ref: "#/components/schemas/NodeAmounts"}
+            allocated: {$ref: "#/components/schemas/NodeAmounts"}
+            kinds: {type: array, items: {type: string}, description: "What it can run"}
+            onlyReplicas: {type: boolean, default: false}
+            labels: {$ref: "#/components/schemas/Labels"}
+            taints: {type: array, items: {type: object, required: [key], properties: {key: {type: string}, value: {type: string}, effect: {type: string}}}}

@@ -108,24 +108,24 @@ paths:
 components:
   schemas:
     DeviceResourceStatus:
-      type: object
-      description: "`status` of a Device. What describes its connection stays while it is away."
-      required: [phase]
-      properties:
-        phase: {type: string, enum: [Pending, Online, Offline, Failed, Terminating]}
-        transport: {type: string, enum: [serial, udp, websocket, mqtt, tcp, coap, ddi]}
-        address: {type: string}
-        protocol: {type: integer, description: "1 or 2; 0 for CoAP and DDI"}
-        attributes: {type: object, description: "What a client of DDI has told"}
-        instance: {type: string, description: "Changes when the device is reset; only while it is online"}
-        profile: {type: string}
-        board: {type: string}
-        firmware: {type: object, description: "version, sha256, state and more, as the device describes it"}
-        healthy: {type: boolean, description: "It is online, and reports no problem"}
-        problems: {type: array, items: {type: string}}
-        lastSeen: {type: string, format: date-time, description: "Its last message; in a watch, when its session began or ended"}
-        enrolled: {type: boolean, description: "It has a key"}
-        keyIssuedAt: {type: string, format: date-time}
+      description: "Phases: Pending, Online, Offline, Failed, Terminating. What describes its connection stays while it is away."
+      allOf:
+        - {$ref: "#/components/schemas/ResourceStatus"}
+        - type: object
+          properties:
+            transport: {type: string, enum: [serial, udp, websocket, mqtt, tcp, coap, ddi]}
+            address: {type: string}
+            protocol: {type: integer, description: "1 or 2; 0 for CoAP and DDI"}
+            attributes: {type: object, description: "What a client of DDI has told"}
+            instance: {type: string, description: "Changes when the device is reset; only while it is online"}
+            profile: {type: string}
+            board: {type: string}
+            firmware: {type: object, description: "version, sha256, state and more, as the device describes it"}
+            healthy: {type: boolean, default: false, description: "It is online, and reports no problem"}
+            problems: {type: array, items: {type: string}}
+            lastSeen: {type: string, format: date-time, description: "Its last message; in a watch, when its session began or ended"}
+            enrolled: {type: boolean, default: false, description: "It has a key"}
+            keyIssuedAt: {type: string, format: date-time}
     DeviceTokenRequest:
       type: object
       additionalProperties: false

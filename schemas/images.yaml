@@ -140,3 +140,12 @@ components:
         images: {type: integer}
         layers: {type: integer}
         bytes: {type: integer}
+    PullProgress:
+      description: "A line of POST /v1/image-pulls"
+      type: object
+      required: [layers, layersDone, bytes]
+      properties:
+        layers: {type: integer}
+        layersDone: {type: integer}
+        bytes: {type: integer}
+        bytesTotal: {type: integer}

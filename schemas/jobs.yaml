@@ -12,3 +12,47 @@ paths:
         "409": {$ref: "#/components/responses/Conflict"}
         "422": {$ref: "#/components/responses/FailedPrecondition"}
         "507": {$ref: "#/components/responses/StorageFull"}
+components:
+  schemas:
+    JobRun:
+      description: "One attempt of a job, which is one process"
+      type: object
+      required: [number, process, trigger, attempt, first, firstAt, dueAt, createdAt, phase]
+      properties:
+        number: {type: integer}
+        process: {type: string}
+        trigger: {type: string, enum: [apply, schedule, manual]}
+        attempt: {type: integer, description: "From 1"}
+        first: {type: integer, description: "The number of the first attempt"}
+        firstAt: {type: string, format: date-time}
+        dueAt: {type: string, format: date-time}
+        createdAt: {type: string, format: date-time}
+        phase: {type: string, enum: [Running, Completed, Failed]}
+        startedAt: {type: string, format: date-time}
+        finishedAt: {type: string, format: date-time}
+        exitCode: {type: integer}
+        reason: {type: string, description: "While it runs: why it is being stopped"}
+        message: {type: string}
+        retryAt: {type: string, format: date-time, description: "When the next attempt is due, until that starts"}
+    JobResourceStatus:
+      description: "Phases: Scheduled, Suspended, Running, Completed, Failed, Terminating"
+      allOf:
+        - {$ref: "#/components/schemas/ResourceStatus"}
+        - type: object
+          properties:
+            nextRunAt: {type: string, format: date-time}
+            nextRun: {type: string, description: "The same in the time zone of the schedule"}
+            lastSuccessAt: {type: string, format: date-time}
+            completed: {type: integer, default: 0}
+            failed: {type: integer, default: 0, description: "Runs that failed without a further attempt"}
+            skipped: {type: integer, default: 0, description: "Due times without a run"}
+            lastRun: {$ref: "#/components/schemas/JobRun"}
+            runs: {type: array, items: {$ref: "#/components/schemas/JobRun"}, description: "Oldest first"}
+            position:
+              type: object
+              required: [handledUntil, timing, work]
+              properties:
+                handledUntil: {type: string, format: date-time, description: "Due times up to this one have been run or skipped"}
+                timing: {type: string}
+                work: {type: string}
+              description: "What a restarted daemon continues from"

@@ -127,3 +127,63 @@ paths:
           description: "The connection has been upgraded to a WebSocket"
         "422": {$ref: "#/components/responses/FailedPrecondition"}
         "426": {$ref: "#/components/responses/UpgradeRequired"}
+components:
+  schemas:
+    MachineSize:
+      description: "What a machine has booted with"
+      type: object
+      required: [memory, cpus]
+      properties:
+        at: {type: string, format: date-time}
+        memory: {type: integer, description: "Bytes"}
+        cpus: {type: integer}
+        devices: {type: string, description: "Identifies its disks and mounts"}
+    MachineResourceStatus:
+      allOf:
+        - {$ref: "#/components/schemas/ResourceStatus"}
+        - type: object
+          properties:
+            driver: {type: string}
+            restarts: {type: integer, default: 0}
+            pid: {type: integer}
+            lastLoss: {type: object, required: [at, message], properties: {at: {type: string, format: date-time}, message: {type: string}}}
+            addresses: {type: array, items: {type: string}}
+            accelerator: {type: string, enum: [kvm, emulation]}
+            booted: {$ref: "#/components/schemas/MachineSize"}
+            saved:
+              type: object
+              required: [bytes, microseconds, onDisk]
+              properties:
+                bytes: {type: integer}
+                microseconds: {type: integer}
+                onDisk: {type: boolean}
+              description: "While it hibernates"
+            process:
+              type: object
+              required: [startedAt]
+              properties:
+                startedAt: {type: string, format: date-time}
+                finishedAt: {type: string, format: date-time}
+                message: {type: string}
+                exitCode: {type: integer}
+            ports: {type: array, items: {$ref: "#/components/schemas/PortClaim"}}
+    MachineSnapshotResourceStatus:
+      allOf:
+        - {$ref: "#/components/schemas/ResourceStatus"}
+        - type: object
+          properties:
+            version: {type: integer}
+            driver: {type: string}
+            bytes: {type: integer}
+            memory: {type: integer, description: "Bytes"}
+            cpus: {type: integer}
+            clones:
+              type: object
+              required: [memory, cpus, booted]
+              properties:
+                memory: {type: string}
+                cpus: {type: integer}
+                booted: {$ref: "#/components/schemas/MachineSize"}
+                process: {type: object}
+                mounts: {type: array, items: {type: object}}
+              description: "In a cluster: what its clones inherit"

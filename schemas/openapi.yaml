@@ -725,6 +725,7 @@ components:
               status: {type: integer}
               micros: {type: integer}
               refusal: {type: string}
+              app: {type: string}
               event: {type: string}
               detail: {type: string}
               lost: {type: integer}
@@ -1035,7 +1036,7 @@ components:
       required: [version, features]
       properties:
         version: {type: string}
-        features: {type: array, items: {type: object}}
+        features: {type: array, items: {type: object, required: [name, available], properties: {name: {type: string}, available: {type: boolean}, reason: {type: string, nullable: true}}}}
     TokenRequest:
       type: object
       additionalProperties: false
@@ -1064,6 +1065,62 @@ components:
             accepted: {type: string}
             retryAfterSeconds: {type: integer}
             requestId: {type: string}
+    Condition:
+      description: "One aspect of a status"
+      type: object
+      required: [type, status, reason, message, since]
+      properties:
+        type: {type: string, description: "Such as Ready and Updated"}
+        status: {type: string, enum: ["False", "True"]}
+        reason: {type: string, description: "One word in CamelCase, for programs"}
+        message: {type: string}
+        since: {type: string, format: date-time, description: "When status or reason last changed"}
+    ResourceStatus:
+      description: "What the `status` of every kind can have"
+      type: object
+      properties:
+        phase: {type: string, description: "Such as Pending, Running, Failed, Terminating"}
+        observedGeneration: {type: integer, description: "The `metadata.generation` that this status is about"}
+        reason: {type: string, description: "One word in CamelCase, for programs"}
+        message: {type: string}
+        notice: {type: string}
+        nextRetryAt: {type: string, format: date-time, description: "When a command that has failed on the node is tried again"}
+        dataOn: {type: string, description: "The node on which its data has been created"}
+        usage:
+          type: object
+          required: [memory]
+          properties:
+            memory: {type: integer, description: "Bytes"}
+            cpu: {type: integer, description: "Thousandths of a core"}
+            pressure: {type: object, additionalProperties: {type: number}, description: "Percent of the last ten seconds in which some process waited for cpu, memory or io"}
+          description: "While it runs; not in watches"
+        kubernetes: {$ref: "#/components/schemas/KubernetesPlace"}
+        conditions: {type: array, items: {$ref: "#/components/schemas/Condition"}}
+    PortClaim:
+      description: "A port of the node that a workload has declared"
+      type: object
+      required: [hostAddress, hostPort, declaredAt]
+      properties:
+        hostAddress: {type: string}
+        hostPort: {type: integer}
+        protocol: {type: string, enum: [tcp, udp], default: "tcp"}
+        declaredAt: {type: string, format: date-time, description: "Of two workloads that want the same port, the earlier one has it"}
+    KubernetesPlace:
+      description: "Where a workload runs on Kubernetes, and what a restarted daemon continues from"
+      type: object
+      properties:
+        pod: {type: string}
+        container: {type: string}
+        node: {type: string}
+        services: {type: array, items: {type: string}}
+        serving: {type: boolean, default: false}
+        claim: {type: string}
+        uid: {type: string, description: "Of its pod or claim"}
+        run: {type: string}
+        fingerprint: {type: string}
+        earlierRestarts: {type: integer, default: 0, description: "In pods before this one"}
+        turn: {type: integer, default: 0, description: "Restarts on request"}
+        process: {type: object, description: "Of a machine: the status of its process"}
   responses:
     Invalid: {description: "The request or one of its fields is invalid", content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}}
     Unimplemented: {description: "Not supported on this host; the message says why", content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}}

@@ -213,7 +213,7 @@ components:
         name: {type: string}
         value: {}
         message: {type: string}
-        cause: {type: object, description: "For an input from a connection: automaton, output, device, cursor"}
+        cause: {type: object, description: "For an input from a connection: automaton, output, device, cursor", required: [automaton, output], properties: {automaton: {type: string}, output: {type: string}, device: {type: string}, cursor: {type: integer}}}
     NetworkDelivery:
       type: object
       required: [from, to, name, value]

@@ -109,3 +109,38 @@ components:
         labels: {$ref: "#/components/schemas/Labels"}
         token: {type: string}
         url: {type: string, description: "The base of the device API on this machine"}
+    FirmwareResourceStatus:
+      allOf:
+        - {$ref: "#/components/schemas/ResourceStatus"}
+        - type: object
+          properties:
+            version: {type: string}
+            format: {type: string, description: "image, or any other file"}
+            sha256: {type: string, description: "Absent until its file has been read"}
+            securityCounter: {type: integer, default: 0}
+            size: {type: integer}
+            sha1: {type: string}
+            md5: {type: string}
+    RolloutResourceStatus:
+      description: "Phases: Pending, Running, Paused, Completed, Withdrawing, Withdrawn, Failed"
+      allOf:
+        - {$ref: "#/components/schemas/ResourceStatus"}
+        - type: object
+          properties:
+            version: {type: string}
+            stage: {type: integer, description: "From 1"}
+            progress: {type: string, description: "Updated devices, such as 3/10"}
+            devices: {type: object, additionalProperties: {type: integer}, description: "Their numbers: total, failed, and by state"}
+            stages:
+              type: array
+              items:
+                type: object
+                required: [size, updating, updated, failed, reverted]
+                properties:
+                  size: {type: integer}
+                  updating: {type: integer}
+                  updated: {type: integer}
+                  failed: {type: integer}
+                  reverted: {type: integer}
+            startedAt: {type: string, format: date-time}
+            finishedAt: {type: string, format: date-time}

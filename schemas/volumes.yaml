@@ -27,3 +27,16 @@ paths:
           description: "The files are on the disk"
         "409": {$ref: "#/components/responses/Conflict"}
         "422": {$ref: "#/components/responses/FailedPrecondition"}
+components:
+  schemas:
+    VolumeResourceStatus:
+      allOf:
+        - {$ref: "#/components/schemas/ResourceStatus"}
+        - type: object
+          properties:
+            size: {type: integer, description: "Bytes; absent without a limit"}
+            sharedByDefault: {type: boolean, default: false, description: "It was created before spec.shared existed"}
+            used: {type: integer, description: "Bytes"}
+            free: {type: integer, description: "Bytes"}
+            diskPressure: {type: string}
+            users: {type: array, items: {type: string}, description: "The cells that mount it"}

@@ -27,3 +27,17 @@ components:
       required: [value]
       properties:
         value: {description: "As the input got it"}
+    WireResourceStatus:
+      allOf:
+        - {$ref: "#/components/schemas/ResourceStatus"}
+        - type: object
+          properties:
+            from: {type: string}
+            to: {type: string}
+            values: {type: integer, default: 0}
+            refused: {type: integer, default: 0}
+            failures: {type: integer, default: 0}
+            value: {description: "The last one"}
+            valueAt: {type: string, format: date-time}
+            lastRefusal: {type: string}
+            lastRefusalAt: {type: string, format: date-time}

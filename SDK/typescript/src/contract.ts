@@ -1,4 +1,4 @@
-// Written by scripts/generate-sdk from schemas/; do not edit.
+// Written by scripts/generate from schemas/; do not edit.
 // deno-fmt-ignore-file
 import type { Body } from "./connection.js";
 import type { Manifest, Resource } from "./resource.js";
@@ -105,7 +105,7 @@ export type AgentSpec = {
   /** Its name in Aura Swarm's API. Absent: metadata.name. */ displayName?: string;
   /** The runtime_version that it was created with in Aura Swarm's API. */ runtimeVersion?: string;
 };
-export type Agent = Resource<AgentSpec>;
+export type Agent = Resource<AgentSpec, Schemas["AgentResourceStatus"]>;
 
 /** Tells a webhook or a mailbox when something is wrong with resources of its owner, and when that is over. */
 export type AlertSpec = {
@@ -157,7 +157,7 @@ export type AlertSpec = {
     /** The server may be this node or in a private network. Needs the right to the node's network. */ private?: boolean;
   };
 };
-export type Alert = Resource<AlertSpec>;
+export type Alert = Resource<AlertSpec, Schemas["AlertResourceStatus"]>;
 
 /** A WebAssembly app that runs on a node or on devices, in a sandbox with the capabilities that it was granted. */
 export type AppSpec = {
@@ -199,7 +199,7 @@ export type AppSpec = {
     /** allow: accept an unsigned app if the node accepts unsigned apps. refuse: one of the node's trusted keys must have signed it. */ unsigned?: "allow" | "refuse";
   };
 };
-export type App = Resource<AppSpec>;
+export type App = Resource<AppSpec, Schemas["AppResourceStatus"]>;
 
 /** A state machine that runs on a node or on devices. */
 export type AutomatonSpec = {
@@ -244,7 +244,7 @@ export type AutomatonSpec = {
     /** Values arrive one tick later; every cycle of connections needs at least one delayed connection. */ delayed?: boolean;
   }>;
 };
-export type Automaton = Resource<AutomatonSpec>;
+export type Automaton = Resource<AutomatonSpec, Schemas["AutomatonResourceStatus"]>;
 
 /** Encrypted, incremental backups of all nodes, stored by restic. Only administrators can declare one. */
 export type BackupSpec = {
@@ -272,7 +272,7 @@ export type BackupSpec = {
     /** For each command. */ timeout?: string | number;
   }>;
 };
-export type Backup = Resource<BackupSpec>;
+export type Backup = Resource<BackupSpec, Schemas["BackupResourceStatus"]>;
 
 /** An isolated environment on a node: namespaces, a root file system and limits that its processes share. */
 export type CellSpec = {
@@ -415,21 +415,234 @@ export type CellSpec = {
   /** End its processes and free its ports, memory and volumes. What it has written over its image stays. */ stopped?: boolean;
   /** Freeze every process of the cell. */ paused?: boolean;
 };
-export type Cell = Resource<CellSpec>;
+export type Cell = Resource<CellSpec, Schemas["CellResourceStatus"]>;
 
 /** Settings and configuration files, which processes get as variables or files. Whoever may get it reads the values. */
 export type ConfigSpec = {
   /** Values by name, as text. All values together have up to 512 KiB. */ data?: Record<string, string>;
   /** Values by name that are not text, in Base64. */ binary?: Record<string, string>;
 };
-export type Config = Resource<ConfigSpec>;
+export type Config = Resource<ConfigSpec, Schemas["ResourceStatus"]>;
 
 /** Replicas of a program behind the same ports, each in a cell of its own. A change replaces them one by one. */
 export type DeploymentSpec = {
   /** How many run. */ replicas?: number;
   /** None runs. The commands stop and start set this. */ stopped?: boolean;
-  /** The specification of each replica's cell. */ cell?: Record<string, unknown>;
-  /** The specification of the process in it. */ process?: Record<string, unknown>;
+  /** The specification of each replica's cell. */ cell?: {
+    /** Limits for all processes of the cell together. Absent: no limits. */ limits?: {
+      /** CPU time in cores, such as 0.5 or 500m. */ cpu?: string | number;
+      /** CPU time in microseconds per cpuPeriod, as in cpu.max; instead of cpu. */ cpuQuota?: number;
+      /** Length of a period in microseconds. Absent: 100000. */ cpuPeriod?: number;
+      /** Relative share of CPU time when the cores are busy. */ cpuWeight?: number;
+      /** The cores that it may use, such as 0-3,6. Absent: all. */ cpus?: string;
+      /** The memory nodes (NUMA) that it may use, such as 0. Absent: all. */ memoryNodes?: string;
+      /** Maximum memory. Above it the kernel kills a process (OOM). */ memory?: string | number;
+      /** Above it processes are slowed down and their memory is reclaimed. */ memoryHigh?: string | number;
+      /** Memory that is reclaimed only when others have none left to give. */ memoryLow?: string | number;
+      /** Memory that is never reclaimed. */ memoryMin?: string | number;
+      /** Swap in addition to limits.memory, which must be set. Absent: none. */ swap?: string | number;
+      /** Memory in huge pages, by page size: {2Mi: 64Mi}. Absent: no limit. */ hugePages?: Record<string, string | number>;
+      /** Relative share of disk time when disks are busy. */ ioWeight?: number;
+      /** Limits for single disks. */ io?: Array<{
+        /** Its numbers, such as 8:0 (lsblk). */ device: string;
+        /** Per second. */ readBytes?: string | number;
+        /** Per second. */ writeBytes?: string | number;
+        /** Operations per second. */ reads?: number;
+        /** Operations per second. */ writes?: number;
+      }>;
+      /** Maximum number of processes and threads. */ processes?: number;
+    };
+    /** Which kernel namespaces the cell has of its own. False: it shares the node's. */ namespaces?: {
+      /** File system mounts. */ mount?: boolean;
+      /** Process ids. */ pid?: boolean;
+      /** Network interfaces, addresses and ports. */ network?: boolean;
+      /** System V IPC and message queues. */ ipc?: boolean;
+      /** Hostname. */ uts?: boolean;
+      /** View of control groups. */ cgroup?: boolean;
+      /** User and group ids: user 0 inside owns nothing outside. False: user 0 is the node's root. */ user?: boolean;
+    };
+    /** The root file system. */ root?: {
+      /** Directory on the node. Absent: /, unless there is an image. */ path?: string;
+      /** Container image, such as debian:12, ghcr.io/owner/name@sha256:… or one that was loaded. */ image?: string;
+      /** When to fetch the image from its registry. */ pull?: "missing" | "always" | "never";
+      /** readOnly: nobody can write. overlay: writes go to a layer that lives as long as the cell. readWrite: writes change the directory of the node. Absent: overlay for images, else readOnly. */ mode?: "readOnly" | "overlay" | "readWrite";
+    };
+    /** Directories and files mounted into the root in this order, but each before those inside it. */ mounts?: Array<{
+      /** Directory or file on the node. */ source: string;
+      /** Mount point inside the cell. */ target: string;
+      mode?: "readOnly" | "readWrite";
+      /** User N of the cell owns what user N of the node owns. False: the cell accesses it like an unprivileged account of the node. Absent: true with readWrite. */ keepOwners?: boolean;
+    } | {
+      /** Name of a volume. */ volume: string;
+      /** Mount point inside the cell. */ target: string;
+      mode?: "readOnly" | "readWrite";
+      /** Directory or file in the volume to mount instead of all of it. A missing one is created as a directory. */ subPath?: string;
+      /** An empty volume first gets what the cell's image has at the target, with its owner and mode. Absent: true without subPath. */ copy?: boolean;
+    } | {
+      /** Name of a secret, whose values become files in memory. */ secret: string;
+      /** Directory inside the cell; with key, a file. */ target: string;
+      /** Only this value, as the file target. */ key?: string;
+      /** With key: of the file, in octal. Absent: "444". */ permissions?: string;
+      /** With key: the owner of the file. Absent: 0. */ user?: number;
+      /** With key: the group of the file. Absent: 0. */ group?: number;
+    } | {
+      /** Name of a config, whose values become files in memory. */ config: string;
+      /** Directory inside the cell; with key, a file. */ target: string;
+      /** Only this value, as the file target. */ key?: string;
+      /** With key: of the file, in octal. Absent: "444". */ permissions?: string;
+      /** With key: the owner of the file. Absent: 0. */ user?: number;
+      /** With key: the group of the file. Absent: 0. */ group?: number;
+    } | {
+      /** Name of a directory that the containers of the pod share. */ emptyDir: string;
+      /** Mount point inside the container. */ target: string;
+      mode?: "readOnly" | "readWrite";
+    } | {
+      /** Size of an in-memory file system, empty at the start. */ tmpfs: string | number;
+      /** Mount point inside the cell. */ target: string;
+    }>;
+    /** Hostname inside the cell. Absent: the last component of the name. */ hostname?: string;
+    /** NIS domain name inside the cell. Absent: that of the node. */ domainname?: string;
+    /** Kernel settings of the cell's own namespaces, such as net.core.somaxconn. */ sysctls?: Record<string, string>;
+    /** Devices of the node that the cell may read and write, as far as their modes allow. */ devices?: Array<{
+      /** Device file on the node. */ source: string;
+      /** Where it appears in the cell. Absent: as on the node. */ target?: string;
+    }>;
+    /** Give the cell an identity and the programs of Aether: a process without a command is then an aetherd of its own, on port 7443. */ daemon?: boolean;
+    /** Size of /dev/shm, which the containers of a pod share. Absent: 64Mi. */ shmSize?: string | number;
+    /** Services that the cell announces. While one is healthy, cells of the same network find it as NAME.service. */ services?: Array<{
+      /** Several cells may announce the same name. */ name: string;
+      /** Port inside the cell. */ port: number;
+      protocol?: "tcp" | "udp";
+      /** The health check. Without http, grpc and exec, a TCP port must accept a connection. */ check?: {
+        /** GET of this path must have a status from 200 to 399. */ http?: string;
+        /** grpc.health.v1 must report this service as serving; empty: the whole server. */ grpc?: string;
+        /** This command must exit with 0. */ exec?: Array<string>;
+        /** The TCP port to check. Absent: that of the service. */ port?: number;
+        /** Time between two checks. */ interval?: string | number;
+        /** A check that takes longer has failed. */ timeout?: string | number;
+        /** Failed checks in a row that make a healthy service unhealthy. */ failures?: number;
+      };
+    }>;
+    /** Ports of the cell that are published on the node. */ ports?: Array<{
+      /** http: TCP with HTTP/1, whose clients are asked to reconnect before a process is stopped. */ protocol?: "tcp" | "udp" | "http";
+      /** Absent, keep: connections come from the client's address. hidden: those of other machines come from 192.0.0.6. proxyProtocol: likewise, and they begin with a line of the PROXY protocol. */ clientAddress?: "hidden" | "keep" | "proxyProtocol";
+      /** Whether clients reach a program that listens only on loopback. Absent: they do. With false, clients on the node do not come from loopback either. */ loopback?: boolean;
+      /** The kernel forwards TCP clients (DNAT) to the cell's address in its network, which is faster. The program must listen on all addresses. */ direct?: boolean;
+      /** Port inside the cell. */ port: number;
+      /** Port on the node. */ hostPort: number;
+      /** Address on the node. */ hostAddress?: string;
+    }>;
+    /** Network access beyond the cell's loopback. Absent: none. */ network?: {
+      /** A private network of the owner. Its cells reach each other by name; cells of other owners cannot join it. */ name?: string;
+      /** Further names under which the network's members find it. */ aliases?: Array<string>;
+      /** Its IPv4 address in the range of a declared Network. Absent: the node chooses one. */ address?: string;
+      /** Its IPv6 address, likewise. */ address6?: string;
+      /** Further networks, each a declared Network. */ others?: Array<{
+        name: string;
+        /** Further names under which the network's members find it. */ aliases?: Array<string>;
+        /** Its IPv4 address in the range of a declared Network. Absent: the node chooses one. */ address?: string;
+        /** Its IPv6 address, likewise. */ address6?: string;
+      }>;
+      /** Names that it alone resolves, each to an address, or to gateway: the node's address in its declared Network. */ hosts?: Record<string, string>;
+      /** Limits for each of its links. */ bandwidth?: {
+        /** Bytes per second that it receives, such as 10Mi. */ ingress?: string | number;
+        /** Bytes per second that it sends. */ egress?: string | number;
+      };
+      /** Outside destinations that processes may connect to: all, none, or a list. */ egress?: "none" | "all" | Array<{
+        /** A hostname (*.example.org: all its subdomains), an address, or a network such as 10.1.0.0/16. */ to: string;
+        /** Ports such as 443 or 8000-8100. Absent: all. */ ports?: Array<number | string>;
+        /** Absent: TCP and UDP. */ protocol?: "tcp" | "udp";
+      }>;
+    };
+    /** namespaces (the default) shares the node's kernel; machine runs the cell in a virtual machine of its own. */ isolation?: "namespaces" | "machine";
+  };
+  /** The specification of the process in it. */ process?: {
+    /** Program and arguments. A program without a slash is looked up in PATH. Absent: the entry point of the cell's image. */ command?: Array<string>;
+    /** Further arguments. Without command they replace the default arguments of the image. */ args?: Array<string>;
+    /** Environment variables, in addition to those of the image. PATH, HOME and TERM have defaults. */ environment?: Record<string, string | {
+      /** Name of a secret. */ secret: string;
+      /** Which of its values. */ key: string;
+    } | {
+      /** Name of a config. */ config: string;
+      /** Which of its values. */ key: string;
+    }>;
+    /** Working directory. Absent: that of the image, or /. */ directory?: string;
+    /** User id; or USER or USER:GROUP with names of the cell's /etc/passwd and /etc/group. Absent: that of the image, or 0. */ user?: number | string;
+    /** Group id. Absent: the user's group in the cell's /etc/passwd, or the same number as the user id. */ group?: number;
+    /** Supplementary group ids. */ supplementaryGroups?: Array<number>;
+    /** Text passed on standard input, followed by end of file. Absent: empty input. */ stdin?: string;
+    /** Allocate a terminal. */ tty?: boolean;
+    /** What it leaves in the background runs until the process is deleted or restarted. Absent: it is killed when the process ends. */ keepDescendants?: boolean;
+    /** Limits for this process and its children, within those of the cell. */ limits?: {
+      /** CPU time in cores, such as 0.5 or 500m. */ cpu?: string | number;
+      /** Relative share of CPU time when the cores are busy. */ cpuWeight?: number;
+      /** Maximum memory. Above it the kernel kills the process (OOM). */ memory?: string | number;
+      /** Swap in addition to limits.memory, which must be set. Absent: none. */ swap?: string | number;
+      /** Maximum number of processes and threads. */ processes?: number;
+      /** Maximum number of open file descriptors (RLIMIT_NOFILE). */ openFiles?: number;
+      /** Maximum size of a written file (RLIMIT_FSIZE). */ fileSize?: string | number;
+      /** Maximum size of a core dump (RLIMIT_CORE). */ coreSize?: string | number;
+      /** Resource limits by their names in getrlimit(2), such as memlock or nproc, in the kernel's units. They come before openFiles, fileSize and coreSize. */ ulimits?: Record<string, {
+        /** The limit in effect; -1: unlimited. */ soft: number;
+        /** How far the process may raise it; -1: unlimited. */ hard: number;
+      }>;
+    };
+    /** Linux capabilities that the process keeps, such as NET_BIND_SERVICE. All others are dropped. */ capabilities?: Array<string>;
+    /** Seccomp filter. default: allows the system calls that ordinary programs need. unconfined: no filter. */ seccomp?: "default" | "unconfined";
+    /** What happens when the process ends. */ restart?: {
+      /** always: restart it. onFailure: restart it only after a failure. never: do not restart it. */ policy?: "always" | "onFailure" | "never";
+      /** Delay before the first restart. */ backoffMin?: string | number;
+      /** Maximum delay; the delay doubles with each restart up to this value. */ backoffMax?: string | number;
+      /** After running this long, the delay starts again at backoffMin. */ resetAfter?: string | number;
+      /** Restarts before the process is given up as failed. Absent: no limit. */ limit?: number;
+    };
+    /** How the process is stopped. */ stop?: {
+      /** Signal that is sent first. */ signal?: string;
+      /** Time between the signal and SIGKILL. */ gracePeriod?: string | number;
+      /** With a startup or readiness probe, or in a replica: how long open connections of the cell's ports may take to end before the signal. */ drainPeriod?: string | number;
+    };
+    /** How the process is told to read its configuration again. */ reload?: {
+      /** Sent to the process itself, not to its children. */ signal?: string;
+    };
+    /** What happens when a secret or config changes that it has as a variable, or its cell as files. reload restarts it for variables. Absent: ignore; in a deployment or pod restart. */ onChange?: "ignore" | "reload" | "restart";
+    /** Checks of its health, each with one of http, tcp, grpc and exec. */ probes?: {
+      /** Must pass once before the others begin. The process is restarted if it has not within failures times interval. */ startup?: {
+        /** GET of this path at port must have a status from 200 to 399. */ http?: string;
+        /** This port must accept a connection. */ tcp?: number;
+        /** grpc.health.v1 at port must report this service as serving; empty: the whole server. */ grpc?: string;
+        /** This command must exit with 0. It runs with the user and environment of the process. */ exec?: Array<string>;
+        /** The port of http and grpc, on the loopback of the cell. */ port?: number;
+        /** Time between two checks. */ interval?: string | number;
+        /** A check that takes longer has failed. */ timeout?: string | number;
+        /** How many checks in a row must fail. */ failures?: number;
+      };
+      /** False: the probes only report. Ports and names of the cell lead to the process whether it is ready or not. Absent: true. */ holdClients?: boolean;
+      /** While it fails, the ports of the cell take no new clients. */ readiness?: {
+        /** GET of this path at port must have a status from 200 to 399. */ http?: string;
+        /** This port must accept a connection. */ tcp?: number;
+        /** grpc.health.v1 at port must report this service as serving; empty: the whole server. */ grpc?: string;
+        /** This command must exit with 0. It runs with the user and environment of the process. */ exec?: Array<string>;
+        /** The port of http and grpc, on the loopback of the cell. */ port?: number;
+        /** Time between two checks. */ interval?: string | number;
+        /** A check that takes longer has failed. */ timeout?: string | number;
+        /** How many checks in a row must fail. */ failures?: number;
+      };
+      /** When it fails, the process is restarted. */ liveness?: {
+        /** GET of this path at port must have a status from 200 to 399. */ http?: string;
+        /** This port must accept a connection. */ tcp?: number;
+        /** grpc.health.v1 at port must report this service as serving; empty: the whole server. */ grpc?: string;
+        /** This command must exit with 0. It runs with the user and environment of the process. */ exec?: Array<string>;
+        /** The port of http and grpc, on the loopback of the cell. */ port?: number;
+        /** Time between two checks. */ interval?: string | number;
+        /** A check that takes longer has failed. */ timeout?: string | number;
+        /** How many checks in a row must fail. */ failures?: number;
+      };
+    };
+    /** How much of its output is kept. */ log?: {
+      /** Size of one log file. */ maxSize?: string | number;
+      /** Number of log files, including the current one. */ maxFiles?: number;
+    };
+  };
   /** How a new revision replaces the one before. */ rollout?: {
     /** How many more than replicas may exist meanwhile. 0: an old one ends before a new one starts. Absent: 0 if a replica can write to a volume or a folder of the node, otherwise 1. */ surge?: number;
     /** How long a new replica must stay ready before it replaces an old one. */ minReady?: string | number;
@@ -437,7 +650,7 @@ export type DeploymentSpec = {
     /** rollback: return to the last revision that was complete. wait: keep trying. */ onFailure?: "rollback" | "wait";
   };
 };
-export type Deployment = Resource<DeploymentSpec>;
+export type Deployment = Resource<DeploymentSpec, Schemas["DeploymentResourceStatus"]>;
 
 /** A microcontroller or small computer that connects to this node. Enrolment creates it, or finds it declared. Its status has phase (Pending, Online, Offline), transport, address, protocol, instance, profile, board, firmware, healthy, problems, lastSeen, enrolled and keyIssuedAt. */
 export type DeviceSpec = {
@@ -454,7 +667,7 @@ export type DeviceSpec = {
   /** Its key is replaced when it is this old; 0: only on command. */ keyLifetime?: string | number;
   /** Ends its session and refuses new ones. It keeps its key. */ disabled?: boolean;
 };
-export type Device = Resource<DeviceSpec>;
+export type Device = Resource<DeviceSpec, Schemas["DeviceResourceStatus"]>;
 
 /** A release for devices: an MCUboot image, an .akfw package, or for DDI targets any file. Its specification cannot change. Its status has phase (Ready, Failed, Terminating), format (image, file), version, size, sha256 (as devices report it), securityCounter, sha1 and md5. */
 export type FirmwareSpec = {
@@ -465,7 +678,7 @@ export type FirmwareSpec = {
   /** What DDI targets are told that it is called; SWUpdate takes only names that end in .swu. Absent: the name of the resource. */ fileName?: string;
   /** For a file that is not an image. Absent: the name of the resource. */ version?: string;
 };
-export type Firmware = Resource<FirmwareSpec>;
+export type Firmware = Resource<FirmwareSpec, Schemas["FirmwareResourceStatus"]>;
 
 /** What a swarm decides. */
 export type InitiativeSpec = {
@@ -544,22 +757,22 @@ export type JobSpec = {
   /** Time after which one attempt is stopped and has failed. Absent: no limit. */ timeout?: string | number;
   /** Time for all attempts together, with the delays between them. Absent: no limit. */ deadline?: string | number;
   /** Number of runs that are kept with their logs. The latest failed run is kept in addition. */ history?: number;
-  command?: Array<string>;
-  args?: Array<string>;
-  environment?: Record<string, string | {
+  /** Program and arguments. A program without a slash is looked up in PATH. Absent: the entry point of the cell's image. */ command?: Array<string>;
+  /** Further arguments. Without command they replace the default arguments of the image. */ args?: Array<string>;
+  /** Environment variables, in addition to those of the image. PATH, HOME and TERM have defaults. */ environment?: Record<string, string | {
     /** Name of a secret. */ secret: string;
     /** Which of its values. */ key: string;
   } | {
     /** Name of a config. */ config: string;
     /** Which of its values. */ key: string;
   }>;
-  directory?: string;
-  user?: number | string;
-  group?: number;
-  supplementaryGroups?: Array<number>;
-  stdin?: string;
-  tty?: boolean;
-  limits?: {
+  /** Working directory. Absent: that of the image, or /. */ directory?: string;
+  /** User id; or USER or USER:GROUP with names of the cell's /etc/passwd and /etc/group. Absent: that of the image, or 0. */ user?: number | string;
+  /** Group id. Absent: the user's group in the cell's /etc/passwd, or the same number as the user id. */ group?: number;
+  /** Supplementary group ids. */ supplementaryGroups?: Array<number>;
+  /** Text passed on standard input, followed by end of file. Absent: empty input. */ stdin?: string;
+  /** Allocate a terminal. */ tty?: boolean;
+  /** Limits for this process and its children, within those of the cell. */ limits?: {
     /** CPU time in cores, such as 0.5 or 500m. */ cpu?: string | number;
     /** Relative share of CPU time when the cores are busy. */ cpuWeight?: number;
     /** Maximum memory. Above it the kernel kills the process (OOM). */ memory?: string | number;
@@ -573,25 +786,25 @@ export type JobSpec = {
       /** How far the process may raise it; -1: unlimited. */ hard: number;
     }>;
   };
-  capabilities?: Array<string>;
-  seccomp?: "default" | "unconfined";
-  stop?: {
+  /** Linux capabilities that the process keeps, such as NET_BIND_SERVICE. All others are dropped. */ capabilities?: Array<string>;
+  /** Seccomp filter. default: allows the system calls that ordinary programs need. unconfined: no filter. */ seccomp?: "default" | "unconfined";
+  /** How the process is stopped. */ stop?: {
     /** Signal that is sent first. */ signal?: string;
     /** Time between the signal and SIGKILL. */ gracePeriod?: string | number;
     /** With a startup or readiness probe, or in a replica: how long open connections of the cell's ports may take to end before the signal. */ drainPeriod?: string | number;
   };
-  log?: {
+  /** How much of its output is kept. */ log?: {
     /** Size of one log file. */ maxSize?: string | number;
     /** Number of log files, including the current one. */ maxFiles?: number;
   };
 };
-export type Job = Resource<JobSpec>;
+export type Job = Resource<JobSpec, Schemas["JobResourceStatus"]>;
 
 /** Memory and disk of a machine at one moment, from which clones start. */
 export type MachineSnapshotSpec = {
   /** The machine of which it is taken, once. */ machine: string;
 };
-export type MachineSnapshot = Resource<MachineSnapshotSpec>;
+export type MachineSnapshot = Resource<MachineSnapshotSpec, Schemas["MachineSnapshotResourceStatus"]>;
 
 /** A microVM: a kernel of its own around an image, with a disk that lasts until it is deleted. */
 export type MachineSpec = {
@@ -659,7 +872,7 @@ export type MachineSpec = {
     }>;
   };
 };
-export type Machine = Resource<MachineSpec>;
+export type Machine = Resource<MachineSpec, Schemas["MachineResourceStatus"]>;
 
 /** A bridge with its own addresses and policy, for the cells of its owner that name it in spec.network. */
 export type NetworkSpec = {
@@ -690,7 +903,7 @@ export type NetworkSpec = {
     }>;
   };
 };
-export type Network = Resource<NetworkSpec>;
+export type Network = Resource<NetworkSpec, Schemas["NetworkResourceStatus"]>;
 
 /** A machine of the cluster, or a Kubernetes cluster, on which work is placed. */
 export type NodeSpec = {
@@ -707,19 +920,330 @@ export type NodeSpec = {
     /** Resources of all kinds. */ workloads?: number;
   };
 };
-export type Node = Resource<NodeSpec>;
+export type Node = Resource<NodeSpec, Schemas["NodeResourceStatus"]>;
 
-/** Containers that share a network, IPC and a host name. The daemon adds replicas, stopped and rollout of deployment.json, and isolation, hostname, domainname, namespaces, limits, ports, network, services, shmSize and emptyDirs of cell.json. A container also has mounts of cell.json, and every field of process.json but stopped. */
+/** Containers that share a network, IPC and a host name. */
 export type PodSpec = {
-  /** They run one after the other, each until it succeeds, before the containers start. Fields as in containers, without probes; restart.policy is onFailure or never. */ initContainers?: Array<unknown>;
+  /** They run one after the other, each until it succeeds, before the containers start. Fields as in containers, without probes; restart.policy is onFailure or never. */ initContainers?: Array<{
+    /** Unique in the pod. Commands take POD/NAME. */ name: string;
+    /** Container image, such as debian:12. Absent: the root of the node. */ image?: string;
+    /** When to fetch the image from its registry. */ pull?: "missing" | "always" | "never";
+    /** Nobody can write to its root. False: writes go to a layer that lasts as long as the replica. Absent: false with an image, else true. */ readOnly?: boolean;
+    /** Directories and files mounted into the root in this order, but each before those inside it. */ mounts?: Array<{
+      /** Directory or file on the node. */ source: string;
+      /** Mount point inside the cell. */ target: string;
+      mode?: "readOnly" | "readWrite";
+      /** User N of the cell owns what user N of the node owns. False: the cell accesses it like an unprivileged account of the node. Absent: true with readWrite. */ keepOwners?: boolean;
+    } | {
+      /** Name of a volume. */ volume: string;
+      /** Mount point inside the cell. */ target: string;
+      mode?: "readOnly" | "readWrite";
+      /** Directory or file in the volume to mount instead of all of it. A missing one is created as a directory. */ subPath?: string;
+      /** An empty volume first gets what the cell's image has at the target, with its owner and mode. Absent: true without subPath. */ copy?: boolean;
+    } | {
+      /** Name of a secret, whose values become files in memory. */ secret: string;
+      /** Directory inside the cell; with key, a file. */ target: string;
+      /** Only this value, as the file target. */ key?: string;
+      /** With key: of the file, in octal. Absent: "444". */ permissions?: string;
+      /** With key: the owner of the file. Absent: 0. */ user?: number;
+      /** With key: the group of the file. Absent: 0. */ group?: number;
+    } | {
+      /** Name of a config, whose values become files in memory. */ config: string;
+      /** Directory inside the cell; with key, a file. */ target: string;
+      /** Only this value, as the file target. */ key?: string;
+      /** With key: of the file, in octal. Absent: "444". */ permissions?: string;
+      /** With key: the owner of the file. Absent: 0. */ user?: number;
+      /** With key: the group of the file. Absent: 0. */ group?: number;
+    } | {
+      /** Name of a directory that the containers of the pod share. */ emptyDir: string;
+      /** Mount point inside the container. */ target: string;
+      mode?: "readOnly" | "readWrite";
+    } | {
+      /** Size of an in-memory file system, empty at the start. */ tmpfs: string | number;
+      /** Mount point inside the cell. */ target: string;
+    }>;
+    /** Devices of the node that the cell may read and write, as far as their modes allow. */ devices?: Array<{
+      /** Device file on the node. */ source: string;
+      /** Where it appears in the cell. Absent: as on the node. */ target?: string;
+    }>;
+    /** Program and arguments. A program without a slash is looked up in PATH. Absent: the entry point of the cell's image. */ command?: Array<string>;
+    /** Further arguments. Without command they replace the default arguments of the image. */ args?: Array<string>;
+    /** Environment variables, in addition to those of the image. PATH, HOME and TERM have defaults. */ environment?: Record<string, string | {
+      /** Name of a secret. */ secret: string;
+      /** Which of its values. */ key: string;
+    } | {
+      /** Name of a config. */ config: string;
+      /** Which of its values. */ key: string;
+    }>;
+    /** Working directory. Absent: that of the image, or /. */ directory?: string;
+    /** User id; or USER or USER:GROUP with names of the cell's /etc/passwd and /etc/group. Absent: that of the image, or 0. */ user?: number | string;
+    /** Group id. Absent: the user's group in the cell's /etc/passwd, or the same number as the user id. */ group?: number;
+    /** Supplementary group ids. */ supplementaryGroups?: Array<number>;
+    /** Text passed on standard input, followed by end of file. Absent: empty input. */ stdin?: string;
+    /** Allocate a terminal. */ tty?: boolean;
+    /** What it leaves in the background runs until the process is deleted or restarted. Absent: it is killed when the process ends. */ keepDescendants?: boolean;
+    /** Limits for this process and its children, within those of the cell. */ limits?: {
+      /** CPU time in cores, such as 0.5 or 500m. */ cpu?: string | number;
+      /** Relative share of CPU time when the cores are busy. */ cpuWeight?: number;
+      /** Maximum memory. Above it the kernel kills the process (OOM). */ memory?: string | number;
+      /** Swap in addition to limits.memory, which must be set. Absent: none. */ swap?: string | number;
+      /** Maximum number of processes and threads. */ processes?: number;
+      /** Maximum number of open file descriptors (RLIMIT_NOFILE). */ openFiles?: number;
+      /** Maximum size of a written file (RLIMIT_FSIZE). */ fileSize?: string | number;
+      /** Maximum size of a core dump (RLIMIT_CORE). */ coreSize?: string | number;
+      /** Resource limits by their names in getrlimit(2), such as memlock or nproc, in the kernel's units. They come before openFiles, fileSize and coreSize. */ ulimits?: Record<string, {
+        /** The limit in effect; -1: unlimited. */ soft: number;
+        /** How far the process may raise it; -1: unlimited. */ hard: number;
+      }>;
+    };
+    /** Linux capabilities that the process keeps, such as NET_BIND_SERVICE. All others are dropped. */ capabilities?: Array<string>;
+    /** Seccomp filter. default: allows the system calls that ordinary programs need. unconfined: no filter. */ seccomp?: "default" | "unconfined";
+    /** What happens when the process ends. */ restart?: {
+      /** onFailure: run it again until it succeeds. never: the pod fails with it. */ policy?: "onFailure" | "never";
+      /** Delay before the first restart. */ backoffMin?: string | number;
+      /** Maximum delay; the delay doubles with each restart up to this value. */ backoffMax?: string | number;
+      /** After running this long, the delay starts again at backoffMin. */ resetAfter?: string | number;
+      /** Restarts before the process is given up as failed. Absent: no limit. */ limit?: number;
+    };
+    /** How the process is stopped. */ stop?: {
+      /** Signal that is sent first. */ signal?: string;
+      /** Time between the signal and SIGKILL. */ gracePeriod?: string | number;
+      /** With a startup or readiness probe, or in a replica: how long open connections of the cell's ports may take to end before the signal. */ drainPeriod?: string | number;
+    };
+    /** How the process is told to read its configuration again. */ reload?: {
+      /** Sent to the process itself, not to its children. */ signal?: string;
+    };
+    /** What happens when a secret or config changes that it has as a variable, or its cell as files. reload restarts it for variables. Absent: ignore; in a deployment or pod restart. */ onChange?: "ignore" | "reload" | "restart";
+    /** How much of its output is kept. */ log?: {
+      /** Size of one log file. */ maxSize?: string | number;
+      /** Number of log files, including the current one. */ maxFiles?: number;
+    };
+  }>;
   /** They start in this order, each when the one before runs and has passed its startup probe, and end in reverse. */ containers: Array<{
     /** Unique in the pod. Commands take POD/NAME. */ name: string;
     /** Container image, such as debian:12. Absent: the root of the node. */ image?: string;
     /** When to fetch the image from its registry. */ pull?: "missing" | "always" | "never";
     /** Nobody can write to its root. False: writes go to a layer that lasts as long as the replica. Absent: false with an image, else true. */ readOnly?: boolean;
+    /** Directories and files mounted into the root in this order, but each before those inside it. */ mounts?: Array<{
+      /** Directory or file on the node. */ source: string;
+      /** Mount point inside the cell. */ target: string;
+      mode?: "readOnly" | "readWrite";
+      /** User N of the cell owns what user N of the node owns. False: the cell accesses it like an unprivileged account of the node. Absent: true with readWrite. */ keepOwners?: boolean;
+    } | {
+      /** Name of a volume. */ volume: string;
+      /** Mount point inside the cell. */ target: string;
+      mode?: "readOnly" | "readWrite";
+      /** Directory or file in the volume to mount instead of all of it. A missing one is created as a directory. */ subPath?: string;
+      /** An empty volume first gets what the cell's image has at the target, with its owner and mode. Absent: true without subPath. */ copy?: boolean;
+    } | {
+      /** Name of a secret, whose values become files in memory. */ secret: string;
+      /** Directory inside the cell; with key, a file. */ target: string;
+      /** Only this value, as the file target. */ key?: string;
+      /** With key: of the file, in octal. Absent: "444". */ permissions?: string;
+      /** With key: the owner of the file. Absent: 0. */ user?: number;
+      /** With key: the group of the file. Absent: 0. */ group?: number;
+    } | {
+      /** Name of a config, whose values become files in memory. */ config: string;
+      /** Directory inside the cell; with key, a file. */ target: string;
+      /** Only this value, as the file target. */ key?: string;
+      /** With key: of the file, in octal. Absent: "444". */ permissions?: string;
+      /** With key: the owner of the file. Absent: 0. */ user?: number;
+      /** With key: the group of the file. Absent: 0. */ group?: number;
+    } | {
+      /** Name of a directory that the containers of the pod share. */ emptyDir: string;
+      /** Mount point inside the container. */ target: string;
+      mode?: "readOnly" | "readWrite";
+    } | {
+      /** Size of an in-memory file system, empty at the start. */ tmpfs: string | number;
+      /** Mount point inside the cell. */ target: string;
+    }>;
+    /** Devices of the node that the cell may read and write, as far as their modes allow. */ devices?: Array<{
+      /** Device file on the node. */ source: string;
+      /** Where it appears in the cell. Absent: as on the node. */ target?: string;
+    }>;
+    /** Program and arguments. A program without a slash is looked up in PATH. Absent: the entry point of the cell's image. */ command?: Array<string>;
+    /** Further arguments. Without command they replace the default arguments of the image. */ args?: Array<string>;
+    /** Environment variables, in addition to those of the image. PATH, HOME and TERM have defaults. */ environment?: Record<string, string | {
+      /** Name of a secret. */ secret: string;
+      /** Which of its values. */ key: string;
+    } | {
+      /** Name of a config. */ config: string;
+      /** Which of its values. */ key: string;
+    }>;
+    /** Working directory. Absent: that of the image, or /. */ directory?: string;
+    /** User id; or USER or USER:GROUP with names of the cell's /etc/passwd and /etc/group. Absent: that of the image, or 0. */ user?: number | string;
+    /** Group id. Absent: the user's group in the cell's /etc/passwd, or the same number as the user id. */ group?: number;
+    /** Supplementary group ids. */ supplementaryGroups?: Array<number>;
+    /** Text passed on standard input, followed by end of file. Absent: empty input. */ stdin?: string;
+    /** Allocate a terminal. */ tty?: boolean;
+    /** What it leaves in the background runs until the process is deleted or restarted. Absent: it is killed when the process ends. */ keepDescendants?: boolean;
+    /** Limits for this process and its children, within those of the cell. */ limits?: {
+      /** CPU time in cores, such as 0.5 or 500m. */ cpu?: string | number;
+      /** Relative share of CPU time when the cores are busy. */ cpuWeight?: number;
+      /** Maximum memory. Above it the kernel kills the process (OOM). */ memory?: string | number;
+      /** Swap in addition to limits.memory, which must be set. Absent: none. */ swap?: string | number;
+      /** Maximum number of processes and threads. */ processes?: number;
+      /** Maximum number of open file descriptors (RLIMIT_NOFILE). */ openFiles?: number;
+      /** Maximum size of a written file (RLIMIT_FSIZE). */ fileSize?: string | number;
+      /** Maximum size of a core dump (RLIMIT_CORE). */ coreSize?: string | number;
+      /** Resource limits by their names in getrlimit(2), such as memlock or nproc, in the kernel's units. They come before openFiles, fileSize and coreSize. */ ulimits?: Record<string, {
+        /** The limit in effect; -1: unlimited. */ soft: number;
+        /** How far the process may raise it; -1: unlimited. */ hard: number;
+      }>;
+    };
+    /** Linux capabilities that the process keeps, such as NET_BIND_SERVICE. All others are dropped. */ capabilities?: Array<string>;
+    /** Seccomp filter. default: allows the system calls that ordinary programs need. unconfined: no filter. */ seccomp?: "default" | "unconfined";
+    /** What happens when the process ends. */ restart?: {
+      /** always: restart it. onFailure: restart it only after a failure. never: do not restart it. */ policy?: "always" | "onFailure" | "never";
+      /** Delay before the first restart. */ backoffMin?: string | number;
+      /** Maximum delay; the delay doubles with each restart up to this value. */ backoffMax?: string | number;
+      /** After running this long, the delay starts again at backoffMin. */ resetAfter?: string | number;
+      /** Restarts before the process is given up as failed. Absent: no limit. */ limit?: number;
+    };
+    /** How the process is stopped. */ stop?: {
+      /** Signal that is sent first. */ signal?: string;
+      /** Time between the signal and SIGKILL. */ gracePeriod?: string | number;
+      /** With a startup or readiness probe, or in a replica: how long open connections of the cell's ports may take to end before the signal. */ drainPeriod?: string | number;
+    };
+    /** How the process is told to read its configuration again. */ reload?: {
+      /** Sent to the process itself, not to its children. */ signal?: string;
+    };
+    /** What happens when a secret or config changes that it has as a variable, or its cell as files. reload restarts it for variables. Absent: ignore; in a deployment or pod restart. */ onChange?: "ignore" | "reload" | "restart";
+    /** Checks of its health, each with one of http, tcp, grpc and exec. */ probes?: {
+      /** Must pass once before the others begin. The process is restarted if it has not within failures times interval. */ startup?: {
+        /** GET of this path at port must have a status from 200 to 399. */ http?: string;
+        /** This port must accept a connection. */ tcp?: number;
+        /** grpc.health.v1 at port must report this service as serving; empty: the whole server. */ grpc?: string;
+        /** This command must exit with 0. It runs with the user and environment of the process. */ exec?: Array<string>;
+        /** The port of http and grpc, on the loopback of the cell. */ port?: number;
+        /** Time between two checks. */ interval?: string | number;
+        /** A check that takes longer has failed. */ timeout?: string | number;
+        /** How many checks in a row must fail. */ failures?: number;
+      };
+      /** False: the probes only report. Ports and names of the cell lead to the process whether it is ready or not. Absent: true. */ holdClients?: boolean;
+      /** While it fails, the ports of the cell take no new clients. */ readiness?: {
+        /** GET of this path at port must have a status from 200 to 399. */ http?: string;
+        /** This port must accept a connection. */ tcp?: number;
+        /** grpc.health.v1 at port must report this service as serving; empty: the whole server. */ grpc?: string;
+        /** This command must exit with 0. It runs with the user and environment of the process. */ exec?: Array<string>;
+        /** The port of http and grpc, on the loopback of the cell. */ port?: number;
+        /** Time between two checks. */ interval?: string | number;
+        /** A check that takes longer has failed. */ timeout?: string | number;
+        /** How many checks in a row must fail. */ failures?: number;
+      };
+      /** When it fails, the process is restarted. */ liveness?: {
+        /** GET of this path at port must have a status from 200 to 399. */ http?: string;
+        /** This port must accept a connection. */ tcp?: number;
+        /** grpc.health.v1 at port must report this service as serving; empty: the whole server. */ grpc?: string;
+        /** This command must exit with 0. It runs with the user and environment of the process. */ exec?: Array<string>;
+        /** The port of http and grpc, on the loopback of the cell. */ port?: number;
+        /** Time between two checks. */ interval?: string | number;
+        /** A check that takes longer has failed. */ timeout?: string | number;
+        /** How many checks in a row must fail. */ failures?: number;
+      };
+    };
+    /** How much of its output is kept. */ log?: {
+      /** Size of one log file. */ maxSize?: string | number;
+      /** Number of log files, including the current one. */ maxFiles?: number;
+    };
   }>;
+  /** Which kernel namespaces the cell has of its own. False: it shares the node's. */ namespaces?: {
+    /** File system mounts. */ mount?: boolean;
+    /** Process ids. */ pid?: boolean;
+    /** Network interfaces, addresses and ports. */ network?: boolean;
+    /** System V IPC and message queues. */ ipc?: boolean;
+    /** Hostname. */ uts?: boolean;
+    /** View of control groups. */ cgroup?: boolean;
+    /** User and group ids: user 0 inside owns nothing outside. False: user 0 is the node's root. */ user?: boolean;
+  };
+  /** Limits for all processes of the cell together. Absent: no limits. */ limits?: {
+    /** CPU time in cores, such as 0.5 or 500m. */ cpu?: string | number;
+    /** CPU time in microseconds per cpuPeriod, as in cpu.max; instead of cpu. */ cpuQuota?: number;
+    /** Length of a period in microseconds. Absent: 100000. */ cpuPeriod?: number;
+    /** Relative share of CPU time when the cores are busy. */ cpuWeight?: number;
+    /** The cores that it may use, such as 0-3,6. Absent: all. */ cpus?: string;
+    /** The memory nodes (NUMA) that it may use, such as 0. Absent: all. */ memoryNodes?: string;
+    /** Maximum memory. Above it the kernel kills a process (OOM). */ memory?: string | number;
+    /** Above it processes are slowed down and their memory is reclaimed. */ memoryHigh?: string | number;
+    /** Memory that is reclaimed only when others have none left to give. */ memoryLow?: string | number;
+    /** Memory that is never reclaimed. */ memoryMin?: string | number;
+    /** Swap in addition to limits.memory, which must be set. Absent: none. */ swap?: string | number;
+    /** Memory in huge pages, by page size: {2Mi: 64Mi}. Absent: no limit. */ hugePages?: Record<string, string | number>;
+    /** Relative share of disk time when disks are busy. */ ioWeight?: number;
+    /** Limits for single disks. */ io?: Array<{
+      /** Its numbers, such as 8:0 (lsblk). */ device: string;
+      /** Per second. */ readBytes?: string | number;
+      /** Per second. */ writeBytes?: string | number;
+      /** Operations per second. */ reads?: number;
+      /** Operations per second. */ writes?: number;
+    }>;
+    /** Maximum number of processes and threads. */ processes?: number;
+  };
+  /** Directories that the containers of a pod can mount. They are empty at first, and last as long as the replica. */ emptyDirs?: Array<{
+    name: string;
+    /** memory counts towards the limits of whoever writes, and is empty again after a reboot. */ medium?: "disk" | "memory";
+    /** Writes beyond it fail. Needed with memory; on disk at least 16Mi, and absent: no limit. */ size?: string | number;
+  }>;
+  /** namespaces (the default) shares the node's kernel; machine runs the cell in a virtual machine of its own. */ isolation?: "namespaces" | "machine";
+  /** Hostname inside the cell. Absent: the last component of the name. */ hostname?: string;
+  /** NIS domain name inside the cell. Absent: that of the node. */ domainname?: string;
+  /** Ports of the cell that are published on the node. */ ports?: Array<{
+    /** http: TCP with HTTP/1, whose clients are asked to reconnect before a process is stopped. */ protocol?: "tcp" | "udp" | "http";
+    /** Absent, keep: connections come from the client's address. hidden: those of other machines come from 192.0.0.6. proxyProtocol: likewise, and they begin with a line of the PROXY protocol. */ clientAddress?: "hidden" | "keep" | "proxyProtocol";
+    /** Whether clients reach a program that listens only on loopback. Absent: they do. With false, clients on the node do not come from loopback either. */ loopback?: boolean;
+    /** The kernel forwards TCP clients (DNAT) to the cell's address in its network, which is faster. The program must listen on all addresses. */ direct?: boolean;
+    /** Port inside the cell. */ port: number;
+    /** Port on the node. */ hostPort: number;
+    /** Address on the node. */ hostAddress?: string;
+  }>;
+  /** Network access beyond the cell's loopback. Absent: none. */ network?: {
+    /** A private network of the owner. Its cells reach each other by name; cells of other owners cannot join it. */ name?: string;
+    /** Further names under which the network's members find it. */ aliases?: Array<string>;
+    /** Its IPv4 address in the range of a declared Network. Absent: the node chooses one. */ address?: string;
+    /** Its IPv6 address, likewise. */ address6?: string;
+    /** Further networks, each a declared Network. */ others?: Array<{
+      name: string;
+      /** Further names under which the network's members find it. */ aliases?: Array<string>;
+      /** Its IPv4 address in the range of a declared Network. Absent: the node chooses one. */ address?: string;
+      /** Its IPv6 address, likewise. */ address6?: string;
+    }>;
+    /** Names that it alone resolves, each to an address, or to gateway: the node's address in its declared Network. */ hosts?: Record<string, string>;
+    /** Limits for each of its links. */ bandwidth?: {
+      /** Bytes per second that it receives, such as 10Mi. */ ingress?: string | number;
+      /** Bytes per second that it sends. */ egress?: string | number;
+    };
+    /** Outside destinations that processes may connect to: all, none, or a list. */ egress?: "none" | "all" | Array<{
+      /** A hostname (*.example.org: all its subdomains), an address, or a network such as 10.1.0.0/16. */ to: string;
+      /** Ports such as 443 or 8000-8100. Absent: all. */ ports?: Array<number | string>;
+      /** Absent: TCP and UDP. */ protocol?: "tcp" | "udp";
+    }>;
+  };
+  /** Services that the cell announces. While one is healthy, cells of the same network find it as NAME.service. */ services?: Array<{
+    /** Several cells may announce the same name. */ name: string;
+    /** Port inside the cell. */ port: number;
+    protocol?: "tcp" | "udp";
+    /** The health check. Without http, grpc and exec, a TCP port must accept a connection. */ check?: {
+      /** GET of this path must have a status from 200 to 399. */ http?: string;
+      /** grpc.health.v1 must report this service as serving; empty: the whole server. */ grpc?: string;
+      /** This command must exit with 0. */ exec?: Array<string>;
+      /** The TCP port to check. Absent: that of the service. */ port?: number;
+      /** Time between two checks. */ interval?: string | number;
+      /** A check that takes longer has failed. */ timeout?: string | number;
+      /** Failed checks in a row that make a healthy service unhealthy. */ failures?: number;
+    };
+  }>;
+  /** Size of /dev/shm, which the containers of a pod share. Absent: 64Mi. */ shmSize?: string | number;
+  /** Kernel settings of the cell's own namespaces, such as net.core.somaxconn. */ sysctls?: Record<string, string>;
+  /** How many run. */ replicas?: number;
+  /** None runs. The commands stop and start set this. */ stopped?: boolean;
+  /** How a new revision replaces the one before. */ rollout?: {
+    /** How many more than replicas may exist meanwhile. 0: an old one ends before a new one starts. Absent: 0 if a replica can write to a volume or a folder of the node, otherwise 1. */ surge?: number;
+    /** How long a new replica must stay ready before it replaces an old one. */ minReady?: string | number;
+    /** How long a new replica may take to get ready. */ timeout?: string | number;
+    /** rollback: return to the last revision that was complete. wait: keep trying. */ onFailure?: "rollback" | "wait";
+  };
 };
-export type Pod = Resource<PodSpec>;
+export type Pod = Resource<PodSpec, Schemas["PodResourceStatus"]>;
 
 /** A program that runs in a cell. The cell is the name without its last component. */
 export type ProcessSpec = {
@@ -810,7 +1334,7 @@ export type ProcessSpec = {
     /** Number of log files, including the current one. */ maxFiles?: number;
   };
 };
-export type Process = Resource<ProcessSpec>;
+export type Process = Resource<ProcessSpec, Schemas["ProcessResourceStatus"]>;
 
 /** Brings firmware to devices in stages, stops when too many fail, and then brings back those that were updated. Its status has phase (Pending, Running, Paused, Completed, Withdrawing, Withdrawn, Failed), reason, message, version, stage (from 1), progress, startedAt, finishedAt, devices (counts by state, total and failed) and stages (size, updating, updated, failed and reverted of each). */
 export type RolloutSpec = {
@@ -828,7 +1352,7 @@ export type RolloutSpec = {
   /** No further device is started. */ paused?: boolean;
   /** It is withdrawn. Cannot be undone. */ aborted?: boolean;
 };
-export type Rollout = Resource<RolloutSpec>;
+export type Rollout = Resource<RolloutSpec, Schemas["RolloutResourceStatus"]>;
 
 /** Leads HTTP requests for a host name and its paths to ports of pods, deployments or cells of the same owner. */
 export type RouteSpec = {
@@ -854,7 +1378,7 @@ export type RouteSpec = {
   /** How long the target may take to begin its response, or to take more of a request's content. */ timeout?: string | number;
   /** How long a response that has begun, or a WebSocket, may be silent. */ idleTimeout?: string | number;
 };
-export type Route = Resource<RouteSpec>;
+export type Route = Resource<RouteSpec, Schemas["RouteResourceStatus"]>;
 
 /** Passwords, keys and other confidential values. They are encrypted before they are stored, and shown only in that form. */
 export type SecretSpec = {
@@ -862,7 +1386,7 @@ export type SecretSpec = {
   /** Values by name that are not text, in Base64. */ binary?: Record<string, string>;
   /** Host of a container registry, such as ghcr.io, whose credentials are data.username and data.password. */ registry?: string;
 };
-export type Secret = Resource<SecretSpec>;
+export type Secret = Resource<SecretSpec, Schemas["ResourceStatus"]>;
 
 /** Members that agree though some of them lie, and the voters who decide through them. This is how it is founded: afterwards only initiatives change it, except for sources and stopped. */
 export type SwarmSpec = {
@@ -920,14 +1444,14 @@ export type SwarmSpec = {
   }>;
   /** Set by aether swarm join: the fingerprint of a swarm that was founded elsewhere. */ joined?: string;
 };
-export type Swarm = Resource<SwarmSpec>;
+export type Swarm = Resource<SwarmSpec, Schemas["ResourceStatus"]>;
 
 /** A directory that outlives the cells that mount it. */
 export type VolumeSpec = {
   /** Size of a file system of its own, from 16Mi; it can be raised later. Needs a daemon that runs as root. Absent: it shares the disk of the daemon's state. */ size?: string | number;
   /** Whether several workloads may mount it for writing at once. Otherwise the second one waits. Volumes from version 0.1.0 are shared unless this is false. */ shared?: boolean;
 };
-export type Volume = Resource<VolumeSpec>;
+export type Volume = Resource<VolumeSpec, Schemas["VolumeResourceStatus"]>;
 
 /** Carries values between a port of an automaton and MQTT, HTTP, Modbus TCP, an app or a process. */
 export type WireSpec = {
@@ -1030,7 +1554,7 @@ export type WireSpec = {
   /** Time between polls (default: 10s), or after which an unchanged output is sent again (default: never). At least 100ms. */ every?: string | number;
   /** Also allow the node's own addresses and those of its cells. For administrators, and users whose policy has namespaces: [network]. */ allowLocal?: boolean;
 };
-export type Wire = Resource<WireSpec>;
+export type Wire = Resource<WireSpec, Schemas["WireResourceStatus"]>;
 
 export interface Kinds {
   agents: Agent;
@@ -1091,10 +1615,13 @@ export interface Schemas {
   SessionView: { session_id?: string; agent_id?: string; status?: "active" | "closed"; created_at?: string; closed_at?: string };
   AgentProgress: { phase: string; settled: boolean; message: string; isolation?: string };
   Checkpoints: { items: Array<{ name?: string; takenAt?: string }> };
+  AgentResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; id?: string; isolation?: "machine" | "cell"; isolationReason?: string; sandbox?: string; controlPlane?: string; lastFault?: { at: string; message: string }; busy?: Array<string> };
   AlertTest: { items: Array<{ receiver: "webhook" | "mail"; error?: string }> };
-  AppState: { name: string; version?: string; device?: string; state: string; sha256: string; size?: number; signed?: boolean; starts?: number; crashes?: number; capabilities: Record<string, unknown>; statistics?: Schemas["AppStatistics"] };
-  AppStatistics: { executionMicroseconds: number; calls: number; memoryBytes: number; fuelUsed?: number };
-  AppCrashList: { items: Array<Record<string, unknown>> };
+  AlertReceiver: { sentAt?: string; error?: string; retryAt?: string; failures?: number };
+  AlertResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; firing?: number; problems?: Array<{ kind: string; name: string; rule: "Failed" | "NotReady" | "Restarts" | "OutOfMemory" | "RolledBack" | "Phase" | "DiskPressure" | "Test"; state: "firing" | "resolved"; message: string; since: string; changedAt: string; until?: string; told: Record<string, "firing" | "resolved"> }>; receivers?: Record<string, Schemas["AlertReceiver"]> };
+  AppState: { name: string; version?: string; device?: string; state: string; message?: string; sha256: string; size?: number; signed?: boolean; source?: string; autostart?: boolean; priority?: number; starts?: number; crashes?: number; crashesInARow?: number; capabilities: Schemas["AppCapabilities"]; restart?: { policy: string; maxRetries: number; delayMilliseconds: number }; commands?: Array<unknown>; previousVersion?: string; onTrial?: boolean; statistics?: Schemas["AppStatistics"] };
+  AppStatistics: { executionMicroseconds: number; calls: number; memoryBytes: number; loadMicroseconds?: number; memoryPeakBytes?: number; storageBytes?: number; handles?: number; denied?: number; rateLimited?: number; droppedMessages?: number; logLines?: number; droppedLogLines?: number; fuelUsed?: number };
+  AppCrashList: { items: Array<Schemas["AppCrash"]> };
   AppAuditList: { items: Array<Record<string, unknown>> };
   AppControl: { action: "start" | "stop" | "restart" | "rollback" };
   AppCommand: { command: string; arguments?: unknown | null; timeoutSeconds?: number | null };
@@ -1118,29 +1645,47 @@ export interface Schemas {
   DeviceInstalled: { status: "ok"; name: string; size: number };
   DeviceLogs: { logs: Array<string> };
   DeviceError: { error: unknown };
+  AppCapabilities: { requested?: Array<string>; granted: Array<string>; denied: Array<string> };
+  AppCrash: { at: string; kind: string; reason: string; version: string; uptimeMilliseconds: number; exitCode?: number; backTrace?: Array<string> };
+  AppResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; version?: string; sha256?: string; signed?: boolean; capabilities?: Schemas["AppCapabilities"]; restarts?: number; crashes?: number; lastCrash?: Schemas["AppCrash"]; startedAt?: string; devices?: Record<string, number>; placements?: Array<{ device: string; phase: string; updated: boolean; state?: string; message?: string }> };
   AutomatonState: { name: string; device?: string; execution: "loaded" | "running" | "paused" | "stopped" | "error"; state: string; states: Array<string>; inputs: Record<string, unknown>; outputs: Record<string, unknown>; variables: Record<string, unknown>; ticks: number; transitions: number; errors: number; skippedTicks?: number; latenessMaxMilliseconds?: number; startedAt?: string; clockMilliseconds?: number; resting?: boolean; lastError?: string; safe?: "asked" | "stopped" | "error" | "silence"; silent?: Array<string>; connectionProblems?: Array<string> };
   TraceRunList: { items: Array<Schemas["TraceRun"]> };
   TraceRun: { run: number; current: boolean; whole: boolean; files: number; bytes: number; writtenAt: string };
   AutomatonValues: Record<string, unknown>;
   AutomatonControl: { action: "pause" | "resume" | "step" | "stop" | "start" | "reset" | "force" | "raise"; count?: number; state?: string; event?: string };
+  AutomatonResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; startedAt?: string; state?: string; states?: Array<string>; outputs?: Record<string, unknown>; ticks?: number; transitions?: number; errors?: number; lastError?: string; restarts?: number; nextRestartAt?: string; history?: { quickEnds: number; failedAt?: string; fingerprint?: string }; devices?: Record<string, number>; placements?: Array<{ device: string; phase: string; updated: boolean; state?: string; message?: string }> };
   BackupProgress: { progress?: string; result?: Record<string, unknown>; error?: Record<string, unknown> };
   BackupRuns: { items: Array<{ id: string; complete: boolean; node?: string }>; problems: Array<string> };
   BackupRestore: { kind: "Volume" | "Machine" | "MachineSnapshot" | "Agent" | "Cell"; name: string; owner?: string; as?: string; from?: string; node?: string };
+  BackupRun: { id: string; startedAt: string; finishedAt: string; addedBytes: number; pauseMilliseconds: number; problems: Array<string>; warnings: Array<string> };
+  BackupResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; lastRun?: Schemas["BackupRun"]; lastSuccessAt?: string; nextRunAt?: string; repositories?: Array<string> };
+  CellResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; readyAt?: string; addresses?: Array<string>; processes?: { total: number; running: number }; backups?: Array<string>; layer?: string; ports?: Array<Schemas["PortClaim"]>; restarts?: number };
+  ReachedLimit: { kind: string; field: string; bytes?: number };
+  ProcessExit: { reason: "Completed" | "Error" | "Signaled" | "OOMKilled" | "Stopped" | "Unhealthy" | "StartFailed" | "Lost"; summary: string; exitCode?: number; signal?: string; limit?: Schemas["ReachedLimit"]; pid?: number; startedAt?: string; finishedAt: string; message: string };
+  ProcessResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; pid?: number; startedAt?: string; finishedAt?: string; exitCode?: number; signal?: string; limit?: Schemas["ReachedLimit"]; droppedOutputBytes?: number; restarts?: number; outOfMemoryKills?: number; nextRestartAt?: string; lastExit?: Schemas["ProcessExit"]; history?: { quickEnds: number; fingerprint?: string; variables?: string; files?: string } };
+  ReplicaCounts: { wanted: number; ready: number; updated: number; summary: string; cells: Array<string> };
+  Revision: { revision: number; createdAt: string; cause: string; outcome: "RollingOut" | "Complete" | "RolledBack" | "Superseded"; version: string; template: string; message?: string };
+  DeploymentResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; replicas?: Schemas["ReplicaCounts"]; revision?: number; restartCount?: number; ports?: Array<Schemas["PortClaim"]>; history?: Array<Schemas["Revision"]>; templates?: Record<string, Record<string, unknown>> };
+  PodResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; replicas?: Schemas["ReplicaCounts"]; revision?: number; restartCount?: number; ports?: Array<Schemas["PortClaim"]>; restarts?: number; addresses?: Array<string>; instances?: Record<string, { ready: boolean; addresses: Array<string>; containers: Record<string, { phase: string; restarts: number; message?: string; lastExit?: { summary?: string; exitCode?: number; finishedAt?: string } }> }>; history?: Array<Schemas["Revision"]>; templates?: Record<string, Record<string, unknown>> };
+  NetworkResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; range?: string; gateway?: string; range6?: string; gateway6?: string; memberCount?: number; members?: Array<{ name: string; address?: string; address6?: string }> };
+  ProcessEvent: { time: string; type: string; cell?: string; process?: string; message?: string; program?: string; pid?: number; cellPid?: number; parent?: number; exitCode?: number; signal?: string; sender?: number };
   ClusterPlace: { clustered: boolean; role: "single" | "leader" | "follower" | "worker"; node?: string; leader?: string; connected?: boolean; problem?: string };
   JoinTokenRequest: { lifetimeSeconds?: number | null; uses?: number | null; labels?: Record<string, string> | null; controlPlane?: boolean | null };
   JoinToken: { id: string; token?: string; uses: number; expiresAt: string; labels: Schemas["Labels"]; controlPlane: boolean; createdBy: string };
   ClusterJoin: { token: string; name?: string | null; labels?: Record<string, string> | null; through?: Array<string> | null; listen?: string | null };
   ClusterChange: { node: string; removed?: boolean };
   ClusterRecovery: { nodes: Array<string>; items: Array<{ owner: string; kind: string; name: string; node: string; change: "created" | "moved" | "replaced"; rivals: Array<string>; kept: boolean }> };
+  NodeAmounts: { cpu: number; memory: number; workloads: number };
+  NodeResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; role?: "leader" | "follower" | "worker" | "kubernetes"; connected?: boolean; since?: string; version?: string; protocol?: number; address?: string; addresses?: Array<string>; key?: string; epoch?: number; arrivalRevision?: number; awaitsRecovery?: boolean; refusal?: string; diskPressure?: string; capacity?: Schemas["NodeAmounts"]; allocated?: Schemas["NodeAmounts"]; kinds?: Array<string>; onlyReplicas?: boolean; labels?: Schemas["Labels"]; taints?: Array<{ key: string; value?: string; effect?: string }> };
   ConsoleTicket: { url: string; expiresAt: string; notice?: string };
   ConsoleSignIn: { ticket?: string; token?: string; code?: string; state?: string; attempt?: string };
   ConsoleSession: { id: string; user: string; method: "ticket" | "token" | "provider"; origin: string; remote: string; browser: string; createdAt: string; usedAt: string; expiresAt: string; current: boolean };
   DeviceSeriesList: { items: Array<{ name: string; automaton?: string; points: Array<Array<number>> }> };
   DeviceRecordList: { items: Array<{ cursor: number; series: "events" | "snapshots"; time: string; source: string; fields: Record<string, unknown> }> };
-  DeviceResourceStatus: { phase: "Pending" | "Online" | "Offline" | "Failed" | "Terminating"; transport?: "serial" | "udp" | "websocket" | "mqtt" | "tcp" | "coap" | "ddi"; address?: string; protocol?: number; attributes?: Record<string, unknown>; instance?: string; profile?: string; board?: string; firmware?: Record<string, unknown>; healthy?: boolean; problems?: Array<string>; lastSeen?: string; enrolled?: boolean; keyIssuedAt?: string };
+  DeviceResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; transport?: "serial" | "udp" | "websocket" | "mqtt" | "tcp" | "coap" | "ddi"; address?: string; protocol?: number; attributes?: Record<string, unknown>; instance?: string; profile?: string; board?: string; firmware?: Record<string, unknown>; healthy?: boolean; problems?: Array<string>; lastSeen?: string; enrolled?: boolean; keyIssuedAt?: string };
   DeviceTokenRequest: { name?: string | null; prefix?: string | null; labels?: Record<string, string> | null; for?: string | null | number; uses?: number | null };
   DeviceToken: { id: string; name?: string; prefix?: string; labels?: Schemas["Labels"]; uses: number; used: number; createdAt: string; expiresAt: string };
-  IssuedDeviceToken: unknown;
+  IssuedDeviceToken: { id: string; name?: string; prefix?: string; labels?: Schemas["Labels"]; uses: number; used: number; createdAt: string; expiresAt: string; token: string; servers: Record<string, string> };
   DeviceTokenList: { items: Array<Schemas["DeviceToken"]> };
   DeviceDiscoveries: { servers: Record<string, string>; items: Array<{ transport: string; address: string; name: string; reason: string; count: number; lastSeen: string }>; ports: Array<{ path: string; state: string }> };
   DeviceState: { protocol: number; transport: string; address: string; instance: string; profile: string; problems: Array<string>; description?: Record<string, unknown> };
@@ -1153,6 +1698,12 @@ export interface Schemas {
   HostUpdate: { state: "idle" | "receiving" | "validating" | "installing" | "ready" | "onTrial" | "confirmed" | "rolledBack" | "failed"; running: string; release?: string; previous?: string; percent?: number; reason?: string; enabled: boolean };
   Image: { name: string; names: Array<string>; digest: string; owner: string; size: number; layers: number; createdAt: string; configuration: { entrypoint?: Array<string>; command?: Array<string>; environment?: Array<string>; user?: string; directory?: string; ports?: Array<string>; volumes?: Array<string>; labels?: Record<string, string>; architecture?: string; os?: string; healthCheck?: { test?: Array<string>; retries?: number; intervalMilliseconds?: number; timeoutMilliseconds?: number; startPeriodMilliseconds?: number; startIntervalMilliseconds?: number } | null } };
   ImagePrune: { images: number; layers: number; bytes: number };
+  PullProgress: { layers: number; layersDone: number; bytes: number; bytesTotal?: number };
+  JobRun: { number: number; process: string; trigger: "apply" | "schedule" | "manual"; attempt: number; first: number; firstAt: string; dueAt: string; createdAt: string; phase: "Running" | "Completed" | "Failed"; startedAt?: string; finishedAt?: string; exitCode?: number; reason?: string; message?: string; retryAt?: string };
+  JobResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; nextRunAt?: string; nextRun?: string; lastSuccessAt?: string; completed?: number; failed?: number; skipped?: number; lastRun?: Schemas["JobRun"]; runs?: Array<Schemas["JobRun"]>; position?: { handledUntil: string; timing: string; work: string } };
+  MachineSize: { at?: string; memory: number; cpus: number; devices?: string };
+  MachineResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; driver?: string; restarts?: number; pid?: number; lastLoss?: { at: string; message: string }; addresses?: Array<string>; accelerator?: "kvm" | "emulation"; booted?: Schemas["MachineSize"]; saved?: { bytes: number; microseconds: number; onDisk: boolean }; process?: { startedAt: string; finishedAt?: string; message?: string; exitCode?: number }; ports?: Array<Schemas["PortClaim"]> };
+  MachineSnapshotResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; version?: number; driver?: string; bytes?: number; memory?: number; cpus?: number; clones?: { memory: string; cpus: number; booted: Schemas["MachineSize"]; process?: Record<string, unknown>; mounts?: Array<Record<string, unknown>> } };
   Labels: Record<string, string>;
   Roles: Array<string>;
   NewUser: { name: string; roles?: Schemas["Roles"]; team?: Schemas["Team"] };
@@ -1163,7 +1714,7 @@ export interface Schemas {
   UserAccess: { access: Schemas["AccessRules"] };
   Caller: { name: string; owner: string; team?: Schemas["Team"]; roles: Array<string>; access: Schemas["AccessRules"] };
   Rights: Record<string, Array<"get" | "apply" | "delete" | "logs" | "exec" | "control" | "send">>;
-  AuditPage: { items: Array<{ time: string; user?: string | null; owner?: string; requestId?: string; remote?: string; method?: string; path?: string; status?: number; micros?: number; refusal?: string; event?: string; detail?: string; lost?: number }>; continue?: string };
+  AuditPage: { items: Array<{ time: string; user?: string | null; owner?: string; requestId?: string; remote?: string; method?: string; path?: string; status?: number; micros?: number; refusal?: string; app?: string; event?: string; detail?: string; lost?: number }>; continue?: string };
   QuotaChanges: Record<string, unknown>;
   UserRoles: { roles?: Schemas["Roles"] };
   User: { name: string; roles: Schemas["Roles"]; team?: Schemas["Team"]; access?: Schemas["AccessRules"]; createdAt: string; tokens: Array<{ id: string; createdAt: string; expiresAt: string }> };
@@ -1191,10 +1742,14 @@ export interface Schemas {
   OpenConnections: { items: Array<{ id: string; user: string; owner: string; method: string; path: string; address: string; startedAt: string }> };
   EventList: { items: Array<{ time: string; warning: boolean; reason: string; message: string }> };
   LogEntry: { time: string; stream: "stdout" | "stderr"; line: string };
-  Version: { version: string; features: Array<Record<string, unknown>> };
+  Version: { version: string; features: Array<{ name: string; available: boolean; reason?: string | null }> };
   TokenRequest: { user: string; roles?: Array<"admin"> | null; lifetimeSeconds?: number | null };
   Token: { token: string; expiresAt: string };
   Error: { error: { code: string; message: string; field?: string; accepted?: string; retryAfterSeconds?: number; requestId?: string } };
+  Condition: { type: string; status: "False" | "True"; reason: string; message: string; since: string };
+  ResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]> };
+  PortClaim: { hostAddress: string; hostPort: number; protocol?: "tcp" | "udp"; declaredAt: string };
+  KubernetesPlace: { pod?: string; container?: string; node?: string; services?: Array<string>; serving?: boolean; claim?: string; uid?: string; run?: string; fingerprint?: string; earlierRestarts?: number; turn?: number; process?: Record<string, unknown> };
   PlacementList: { items: Array<Schemas["Placement"]> };
   Placement: { device: string; phase: "Pending" | "Waiting" | "Running" | "Paused" | "Stopped" | "Failed" | "Refused" | "Offline"; updated: boolean; state?: string; message?: string; kind?: "Automaton" | "App"; name?: string; generation?: number; execution?: string; inputs?: Record<string, unknown>; outputs?: Record<string, unknown>; variables?: Record<string, unknown>; version?: string };
   DeviceRewindRequest: { to: string; automata?: Array<string> | null; network?: boolean | null; dryRun?: boolean | null };
@@ -1205,11 +1760,14 @@ export interface Schemas {
   DeviceConnection: { from: Schemas["ConnectionEnd"]; to: Schemas["ConnectionEnd"]; delivered: number; failed: number; dropped: number; lastError?: string; value?: unknown; valueAt?: string; latencyMilliseconds?: { last: number; average: number; max: number } };
   ConnectionEnd: { automaton: string; output?: string; input?: string; onNode: boolean; devices: Array<string>; deviceCount: number };
   NetworkTimeline: { devices: Array<string>; items: Array<Schemas["NetworkEvent"]>; deliveries: Array<Schemas["NetworkDelivery"]> };
-  NetworkEvent: { cursor: number; at: string; device: string; source: string; type?: string; from?: string; to?: string; transition?: string; name?: string; value?: unknown; message?: string; cause?: Record<string, unknown> };
+  NetworkEvent: { cursor: number; at: string; device: string; source: string; type?: string; from?: string; to?: string; transition?: string; name?: string; value?: unknown; message?: string; cause?: { automaton: string; output: string; device?: string; cursor?: number } };
   NetworkDelivery: { from: Schemas["NetworkEvent"]; to: Schemas["NetworkEvent"]; name: string; value: unknown };
   RolloutDeviceList: { items: Array<Schemas["RolloutDevice"]>; total: number };
   RolloutDevice: { name: string; state: "Waiting" | "Sending" | "Installing" | "Soaking" | "Updated" | "Current" | "Skipped" | "Reverting" | "Reverted" | "Stranded"; failed: boolean; message: string; since: string; stage?: number; from?: string; sent?: number; size?: number };
   FirmwareToken: { id: string; createdAt: string; device?: string; labels?: Schemas["Labels"]; token?: string; url?: string };
+  FirmwareResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; version?: string; format?: string; sha256?: string; securityCounter?: number; size?: number; sha1?: string; md5?: string };
+  RolloutResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; version?: string; stage?: number; progress?: string; devices?: Record<string, number>; stages?: Array<{ size: number; updating: number; updated: number; failed: number; reverted: number }>; startedAt?: string; finishedAt?: string };
+  RouteResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; url?: string; ready?: string; paths?: Array<{ path: string; target: string; replicas: number }>; certificate?: { source: string; state: "Pending" | "Valid" | "Expired" | "Failed"; issuer?: string; notAfter?: string; renewAt?: string; failures?: number; retryAt?: string; message?: string; authority?: string } };
   SecretRotation: { sealed: number; unreadable: number };
   SwarmState: { name: string; id: string; fingerprint: string; epoch: number; view: number; primary: string; height: number; logHash: string; quorum: boolean; members: Array<Record<string, unknown>>; voters: Array<Record<string, unknown>>; validators: Array<Record<string, unknown>>; evidence: Array<Record<string, unknown>>; problems?: Array<string> };
   SwarmList: { items: Array<Record<string, unknown>>; height: number };
@@ -1217,7 +1775,9 @@ export interface Schemas {
   Ballot: { text: string; signature: string };
   Receipt: { format: string; fingerprint: string; initiative: Record<string, unknown>; proposal: string; certificate: string };
   Trash: { items: Array<{ id: string; kind: string; name: string; owner: string; node?: string; bytes: number; deletedAt: string; expiresAt: string }>; unreachable: Array<string> };
+  VolumeResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; size?: number; sharedByDefault?: boolean; used?: number; free?: number; diskPressure?: string; users?: Array<string> };
   WireValue: { value: unknown };
+  WireResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; from?: string; to?: string; values?: number; refused?: number; failures?: number; value?: unknown; valueAt?: string; lastRefusal?: string; lastRefusalAt?: string };
 }
 
 export interface Operations {

@@ -1,5 +1,6 @@
 import Arguments
 import Bytes
+import CommonSchema
 import Glibc
 import HTTPClient
 import JSON
@@ -180,12 +181,12 @@ public struct APIClient: Sendable {
   }
 
   public func developmentToken(user: String) async throws -> String {
-    var wanted: JSONObject = ["user": .string(user), "lifetimeSeconds": 86_400]
-    if context.isDevelopmentAdministrator { wanted["roles"] = ["admin"] }
+    let wanted = V1.TokenRequest(
+      user: user, roles: context.isDevelopmentAdministrator ? ["admin"] : nil, lifetimeSeconds: 86_400)
     let request = HTTPClient.Request(
       "POST", context.baseURL + "/v1/dev/token",
       headers: ["content-type": "application/json", "accept": "application/json"],
-      body: .bytes(JSON.object(wanted).bytes()))
+      body: .bytes(wanted.json.bytes()))
     let http = try http()
     let response: HTTPClient.CompleteResponse
     do { response = try await http.fetch(request) } catch { throw unreachable(error) }
@@ -194,7 +195,7 @@ public struct APIClient: Sendable {
       throw error.code == .notFound
         ? APIError(.failedPrecondition, "the daemon issues no development tokens: start it with --dev-issuer") : error
     }
-    guard let token = answer["token"]?.stringValue else { throw APIError(.internal, "the daemon sent no token") }
+    guard let token = V1.Token(answer).token.nonEmpty else { throw APIError(.internal, "the daemon sent no token") }
     return token
   }
 

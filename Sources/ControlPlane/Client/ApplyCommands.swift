@@ -1,4 +1,5 @@
 import Arguments
+import CommonSchema
 import Glibc
 import JSON
 import Model
@@ -39,9 +40,9 @@ enum ApplyCommands {
       let (answer, client) = try await send(arguments, readers, isDryRun: isDryRun)
       try print(answer, OutputForm(arguments), isDryRun: isDryRun)
       var failure: APIError?
-      for member in answer["pruned"].items where member["action"] == "kept" {
-        let error = APIError(envelope: member)
-        Output.error("\(Difference.label(member)) is not pruned: \(error?.message ?? member["notice"].text)")
+      for member in answer.pruned where member.action == "kept" {
+        let error = APIError(envelope: member.json)
+        Output.error("\(member.label) is not pruned: \(error?.message ?? member.notice ?? "")")
         failure = failure ?? error
       }
       if waits { try await wait(for: answer, client, try Waiting.deadline(arguments)) }
@@ -60,11 +61,11 @@ enum ApplyCommands {
     ) { arguments in
       do {
         let answer = try await send(arguments, readers, isDryRun: true).answer
-        guard answer["results"].items.allSatisfy({ $0["planned"] != nil }) else {
+        guard answer.results.allSatisfy({ $0.planned != nil }) else {
           throw APIError(.unimplemented, "the daemon is too old for diff")
         }
         try Output.write(
-          arguments.value("output") == "json" ? answer.text(.pretty) + "\n" : Difference.text(of: answer))
+          arguments.value("output") == "json" ? answer.json.text(.pretty) + "\n" : Difference.text(of: answer))
         return Difference.exists(in: answer) ? 1 : 0
       } catch let error as UsageError {
         throw error
@@ -81,7 +82,7 @@ enum ApplyCommands {
 
   private static func send(
     _ arguments: ParsedArguments, _ readers: [any ManifestReader], isDryRun: Bool
-  ) async throws -> (answer: JSON, client: APIClient) {
+  ) async throws -> (answer: V1.ApplyResults, client: APIClient) {
     guard arguments.isGiven("file") else { throw UsageError("-f FILE is missing", path: arguments.path) }
     var query = isDryRun ? ["dryRun=true"] : []
     if let set = arguments.value("set") {
@@ -117,47 +118,44 @@ enum ApplyCommands {
     for warning in manifests.flatMap({ manifest in readers.flatMap { $0.warnings(of: manifest) } }) {
       try Output.write(warning + "\n", to: STDERR_FILENO)
     }
-    return (answer, client)
+    return (V1.ApplyResults(answer), client)
   }
 
-  private static func print(_ answer: JSON, _ form: OutputForm, isDryRun: Bool) throws {
-    let results = answer["results"].items
+  private static func print(_ answer: V1.ApplyResults, _ form: OutputForm, isDryRun: Bool) throws {
     switch form {
-    case .json: try Output.write(answer.text(.pretty) + "\n")
-    case .yaml: try Output.write(YAML.text(documents: results.compactMap { $0["resource"] }))
-    case .name: try Output.write(results.map { Difference.label($0["resource"]) + "\n" }.joined())
+    case .json: try Output.write(answer.json.text(.pretty) + "\n")
+    case .yaml: try Output.write(YAML.text(documents: answer.results.map(\.resource.json)))
+    case .name: try Output.write(answer.results.map { $0.label + "\n" }.joined())
     case .table, .wide:
-      for result in results {
-        let action = isDryRun ? "valid" : result["action"].text
-        let notice = result["notice"]?.stringValue.map { ": \($0)" } ?? ""
-        try Output.write("\(Difference.label(result["resource"])) \(action)\(notice)\n")
+      for result in answer.results {
+        let notice = result.notice.map { ": \($0)" } ?? ""
+        try Output.write("\(result.label) \(isDryRun ? "valid" : result.action)\(notice)\n")
       }
-      for member in answer["pruned"].items where member["action"] == "pruned" {
-        let notice = member["notice"]?.stringValue.map { ": " + $0 } ?? ""
-        try Output.write("\(Difference.label(member)) \(isDryRun ? "would be pruned" : "pruned")\(notice)\n")
+      for member in answer.pruned where member.action == "pruned" {
+        let notice = member.notice.map { ": " + $0 } ?? ""
+        try Output.write("\(member.label) \(isDryRun ? "would be pruned" : "pruned")\(notice)\n")
       }
     }
   }
 
   /// For what was pruned, what was applied, and what restarts with that.
-  private static func wait(for answer: JSON, _ client: APIClient, _ deadline: ContinuousClock.Instant) async throws {
+  private static func wait(for answer: V1.ApplyResults, _ client: APIClient, _ deadline: ContinuousClock.Instant)
+    async throws
+  {
     let kinds = try await client.kinds()
-    func kind(_ json: JSON?) throws -> KindDescription { try KindDescription.find((json?["kind"]).text, among: kinds) }
-    let (results, pruned) = (answer["results"].items, answer["pruned"].items.filter { $0["action"] == "pruned" })
+    func kind(_ name: String) throws -> KindDescription { try KindDescription.find(name, among: kinds) }
+    let results = answer.results
+    let pruned = answer.pruned.filter { $0.action == "pruned" }
     for member in pruned {
-      try await Waiting.untilGone(try kind(member), member["name"].text, uid: member["uid"].text, client, deadline)
+      try await Waiting.untilGone(try kind(member.kind), member.name, uid: member.uid ?? "", client, deadline)
     }
-    var targets = try results.map { result in
-      Waiting.Target(
-        try kind(result["resource"]), (result["resource"]?["metadata"]?["name"]).text, applied: result["resource"])
-    }
-    var known = Set(results.map { Difference.label($0["resource"]) })
-    for other in results.flatMap({ $0["restarts"].items + $0["usedBy"].items })
-    where known.insert(Difference.label(other)).inserted {
-      targets.append(Waiting.Target(try kind(other), other["name"].text))
+    var targets = try results.map(\.resource).map { Waiting.Target(try kind($0.kind), $0.metadata.name, applied: $0) }
+    var known = Set(results.map(\.label))
+    for other in results.flatMap({ $0.restarts + $0.usedBy }) where known.insert(other.label).inserted {
+      targets.append(Waiting.Target(try kind(other.kind), other.name))
     }
     // A pruned cell frees its ports, and a changed secret restarts what uses it.
-    let isIndirect = !pruned.isEmpty || results.contains { $0["usedBy"] != nil }
+    let isIndirect = !pruned.isEmpty || results.contains { !$0.usedBy.isEmpty }
     try await Waiting.untilReady(targets, isIndirect: isIndirect, client, deadline) {
       try Output.write($0 + "\n", to: STDERR_FILENO)
     }

@@ -1,4 +1,5 @@
 import Arguments
+import CommonSchema
 import JSON
 import Model
 
@@ -7,16 +8,15 @@ enum ConnectionCommands {
     "connections", "List open terminals, tunnels and streams",
     options: [.value("output", "o", "FORMAT", "Output format", default: "table", choices: ["table", "json"])]
   ) { arguments in
-    let answer = try await APIClient(arguments).call("GET", "/v1/connections")
+    let answer = V1.OpenConnections(try await APIClient(arguments).call("GET", "/v1/connections"))
     var table = Table(["ID", "USER", "FROM", "AGE", "PATH"])
     let now = Timestamp.now()
-    for item in answer["items"].items {
-      let age = Readable.age(now - (Timestamp(item["startedAt"].text) ?? now))
-      table.add(
-        [item["id"].text, item["user"].text, item["address"].text, age, item["path"].text].map { Readable.line($0) })
+    for item in answer.items {
+      let age = Readable.age(now - (Timestamp(item.startedAt) ?? now))
+      table.add([item.id, item.user, item.address, age, item.path].map { Readable.line($0) })
     }
-    let text = answer["items"].items.isEmpty ? "no connection is open\n" : table.text
-    try Output.write(arguments.value("output") == "json" ? answer.text() + "\n" : text)
+    let text = answer.items.isEmpty ? "no connection is open\n" : table.text
+    try Output.write(arguments.value("output") == "json" ? answer.json.text() + "\n" : text)
     return 0
   }
 

@@ -1,4 +1,5 @@
 import Arguments
+import CommonSchema
 import Glibc
 import JSON
 import Model
@@ -136,10 +137,10 @@ public enum ContextCommands {
 
   public static let version = Command("version", "Print the versions of this command and of the daemon") { arguments in
     try Output.write("aether \(Version.current)\n")
-    let answer = try await APIClient(arguments).call("GET", "/v1/version")
-    try Output.write("aetherd \(answer["version"]?.stringValue ?? "unknown")\n")
-    for feature in answer["features"]?.arrayValue ?? [] where feature["available"]?.boolValue == false {
-      try Output.write("  without \(feature["name"]?.stringValue ?? ""): \(feature["reason"]?.stringValue ?? "")\n")
+    let answer = V1.Version(try await APIClient(arguments).call("GET", "/v1/version"))
+    try Output.write("aetherd \(answer.version.nonEmpty ?? "unknown")\n")
+    for feature in answer.features where !feature.available {
+      try Output.write("  without \(feature.name): \(feature.reason ?? "")\n")
     }
     return 0
   }

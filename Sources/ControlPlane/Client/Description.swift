@@ -1,82 +1,69 @@
+import CommonSchema
 import JSON
 import Model
 
 /// The output of `aether describe`.
 public enum Description {
   public static func text(of kind: KindDescription, _ name: String, _ client: APIClient) async throws -> String {
-    let resource = try await client.call("GET", kind.path(name))
+    let resource = V1.Resource(try await client.call("GET", kind.path(name)))
     var text = ""
     func line(_ title: String, _ value: String?) {
       guard let value, !value.isEmpty else { return }
       text += title + ":" + String(repeating: " ", count: max(1, 14 - title.count)) + Readable.whole(value) + "\n"
     }
-    let metadata = resource["metadata"]
-    let status = resource["status"]
-    line("Name", metadata?["name"]?.stringValue)
+    let metadata = resource.metadata
+    let status = resource.commonStatus
+    line("Name", metadata.name)
     line("Kind", kind.kind)
-    line("Owner", metadata?["owner"]?.stringValue)
-    line(
-      "Labels",
-      metadata?["labels"]?.objectValue?.members.map { "\($0.name)=\($0.value.stringValue ?? "")" }.joined(
-        separator: ", "))
-    line("Approval", metadata?["approval"]?.stringValue)
-    line("Placement", metadata?["placement"]?.text())
-    line("Created", metadata?["createdAt"]?.stringValue)
-    line("Deleting", metadata?["deletedAt"]?.stringValue)
-    line(
-      "Generation",
-      metadata?["generation"]?.integerValue.map {
-        "\($0), observed \(status?["observedGeneration"]?.integerValue ?? 0)"
-      })
-    line("Phase", status?["phase"]?.stringValue ?? "Pending")
-    line("Reason", status?["reason"]?.stringValue)
-    line("Message", status?["message"]?.stringValue)
-    line("Notice", status?["notice"]?.stringValue)
+    line("Owner", metadata.owner)
+    line("Labels", metadata.labels.map { "\($0)=\($1)" }.joined(separator: ", "))
+    line("Approval", metadata.approval)
+    line("Placement", metadata.placement?.json.text())
+    line("Created", metadata.createdAt.description)
+    line("Deleting", metadata.deletedAt?.description)
+    line("Generation", "\(metadata.generation), observed \(status.observedGeneration ?? 0)")
+    line("Phase", status.phase ?? "Pending")
+    line("Reason", status.reason)
+    line("Message", status.message)
+    line("Notice", status.notice)
 
-    text += "\nSpec:\n" + outline(resource["spec"] ?? [:], level: 1)
-    var rest = status?.objectValue ?? [:]
-    let internals = ["fingerprint", "liveFingerprint"]
-    for shown in ["phase", "reason", "message", "observedGeneration", "conditions"] + internals { rest[shown] = nil }
-    if var usage = rest["usage"]?.objectValue {
-      if let bytes = usage["memory"]?.integerValue { usage["memory"] = .string(Readable.bytes(bytes)) }
-      if let cpu = usage["cpu"]?.integerValue { usage["cpu"] = .string(Readable.cpu(cpu)) }
-      rest["usage"] = .object(usage)
+    text += "\nSpec:\n" + outline(resource.spec, level: 1)
+    var rest = status.without(.phase, .reason, .message, .observedGeneration, .conditions)
+    for name in ["fingerprint", "liveFingerprint"] { rest.object[name] = nil }
+    if let usage = status.usage {
+      rest.usage?[.memory] = Readable.bytes(usage.memory).json
+      rest.usage?[.cpu] = usage.cpu.map(Readable.cpu)?.json
     }
-    if !rest.isEmpty { text += "\nStatus:\n" + outline(.object(rest), level: 1) }
+    if !rest.object.isEmpty { text += "\nStatus:\n" + outline(rest.json, level: 1) }
 
-    let conditions = status?["conditions"]?.arrayValue ?? []
-    if !conditions.isEmpty {
+    if !status.conditions.isEmpty {
       var table = Table(["  CONDITION", "STATUS", "SINCE", "REASON", "MESSAGE"])
-      for condition in conditions {
+      for condition in status.conditions {
         table.add([
-          "  " + (condition["type"]?.stringValue ?? ""), condition["status"]?.stringValue ?? "",
-          condition["since"]?.stringValue ?? "", condition["reason"]?.stringValue ?? "",
-          Readable.line(condition["message"]?.stringValue ?? ""),
+          "  " + condition.type, "\(condition.status)", "\(condition.since)", condition.reason,
+          Readable.line(condition.message),
         ])
       }
       text += "\nConditions:\n" + table.text
     }
     for inner in try await client.kinds() where inner.parentKind == kind.kind {
       let items = try await client.list(inner, selector: nil).items.filter {
-        ResourceName.parent($0["metadata"]?["name"]?.stringValue ?? "") == name
+        ResourceName.parent($0.metadata.name) == name
       }
       guard !items.isEmpty else { continue }
       let columns = inner.columns.filter { !$0.isWide }
       var table = Table(columns.enumerated().map { $0.offset == 0 ? "  " + $0.element.title : $0.element.title })
       let now = Timestamp.now()
       for item in items {
-        table.add(columns.enumerated().map { ($0.offset == 0 ? "  " : "") + $0.element.cell(of: item, now: now) })
+        table.add(columns.enumerated().map { ($0.offset == 0 ? "  " : "") + $0.element.cell(of: item.json, now: now) })
       }
       text += "\n\(inner.plural.prefix(1).uppercased() + inner.plural.dropFirst()):\n" + table.text
     }
-    let events = try await client.call("GET", kind.path(name) + "/events")["items"]?.arrayValue ?? []
+    let events = V1.EventList(try await client.call("GET", kind.path(name) + "/events")).items
     if !events.isEmpty {
       var table = Table(["  TIME", "TYPE", "REASON", "MESSAGE"])
       for event in events.suffix(20) {
-        table.add([
-          "  " + (event["time"]?.stringValue ?? ""), event["warning"]?.boolValue == true ? "Warning" : "Normal",
-          event["reason"]?.stringValue ?? "", Readable.line(event["message"]?.stringValue ?? ""),
-        ])
+        table.add(["  \(event.time)", event.warning ? "Warning" : "Normal", event.reason, Readable.line(event.message)])
       }
       text += "\nEvents:\n" + table.text
     }

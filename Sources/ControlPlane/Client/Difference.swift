@@ -1,4 +1,6 @@
+import CommonSchema
 import JSON
+import Model
 
 /// The answer of a dry run as text.
 enum Difference {
@@ -9,40 +11,34 @@ enum Difference {
   private static let valueLengthMax = 2000
 
   /// Whether an apply would write or delete anything.
-  static func exists(in answer: JSON) -> Bool {
-    answer["results"].items.contains { $0["planned"] != "unchanged" }
-      || answer["pruned"].items.contains { $0["action"] == "pruned" }
+  static func exists(in answer: V1.ApplyResults) -> Bool {
+    answer.results.contains { $0.planned != "unchanged" } || answer.pruned.contains { $0.action == "pruned" }
   }
 
-  static func label(_ reference: JSON?) -> String {
-    "\((reference?["kind"]).text.lowercased()) \((reference?["name"] ?? reference?["metadata"]?["name"]).text)"
-  }
-
-  static func text(of answer: JSON) -> String {
+  static func text(of answer: V1.ApplyResults) -> String {
     var lines: [String] = []
-    let (results, pruned) = (answer["results"].items, answer["pruned"].items)
-    for result in results where result["planned"] != "unchanged" {
-      lines.append((result["planned"] == "created" ? "+ " : "~ ") + label(result["resource"]))
-      lines += result["changes"].items.flatMap(self.lines).map { "    " + $0 }
-      if let notice = result["notice"]?.stringValue { lines.append("    ! " + notice) }
-      for (member, title) in [("restarts", "restarts with it"), ("usedBy", "used by")] where result[member] != nil {
-        lines.append("    ! \(title): " + result[member].items.map(label).joined(separator: ", "))
+    for result in answer.results where result.planned != "unchanged" {
+      lines.append((result.planned == "created" ? "+ " : "~ ") + result.label)
+      lines += result.changes.flatMap(self.lines).map { "    " + $0 }
+      if let notice = result.notice { lines.append("    ! " + notice) }
+      for (others, title) in [(result.restarts, "restarts with it"), (result.usedBy, "used by")] where !others.isEmpty {
+        lines.append("    ! \(title): " + others.map(\.label).joined(separator: ", "))
       }
     }
-    for member in pruned {
-      let notice = member["notice"]?.stringValue.map { ": " + $0 } ?? ""
-      lines.append((member["action"] == "pruned" ? "- \(label(member))" : "  \(label(member)) is kept") + notice)
+    for member in answer.pruned {
+      let notice = member.notice.map { ": " + $0 } ?? ""
+      lines.append((member.action == "pruned" ? "- \(member.label)" : "  \(member.label) is kept") + notice)
     }
-    func count(_ action: JSON) -> Int { results.count { $0["planned"] == action } }
-    let pruning = answer["pruned"] == nil ? "" : ", \(pruned.count { $0["action"] == "pruned" }) to prune"
+    func count(_ action: String) -> Int { answer.results.count { $0.planned == action } }
+    let pruning = answer.has(.pruned) ? ", \(answer.pruned.count { $0.action == "pruned" }) to prune" : ""
     lines.append(
       "\(count("created")) to create, \(count("updated")) to change\(pruning), \(count("unchanged")) unchanged")
     return lines.map { Readable.whole($0) + "\n" }.joined()
   }
 
-  private static func lines(of change: JSON) -> [String] {
-    let (path, old, new) = (change["path"].text, change["old"], change["new"])
-    let sign = ["added": "+", "removed": "-"][change["type"].text] ?? "~"
+  private static func lines(of change: V1.ApplyResults.Result.Change) -> [String] {
+    let (path, old, new) = (change.path, change.old, change.new)
+    let sign = ["added": "+", "removed": "-"][change.type] ?? "~"
     if old == nil, new == nil { return ["\(sign) \(path): (not shown)"] }
     let texts = [old, new].compactMap { $0 }
     if texts.allSatisfy({ $0.stringValue != nil }),
@@ -95,4 +91,16 @@ enum Difference {
     }
     return shown
   }
+}
+
+extension V1.Reference {
+  var label: String { "\(kind.lowercased()) \(name)" }
+}
+
+extension V1.ApplyResults.Result {
+  var label: String { V1.Reference(kind: resource.kind, name: resource.metadata.name).label }
+}
+
+extension V1.ApplyResults.PrunedItem {
+  var label: String { V1.Reference(kind: kind, name: name).label }
 }

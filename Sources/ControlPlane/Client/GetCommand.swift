@@ -89,7 +89,8 @@ public enum GetCommand {
     for var kind in wanted {
       if arguments.flag("all-owners") { kind.columns.insert(PrinterColumn("OWNER", "metadata.owner"), at: 0) }
       sections.append(
-        Section(kind: kind, items: try await reader.list(kind, selector: arguments.value("selector")).items))
+        Section(kind: kind, items: try await reader.list(kind, selector: arguments.value("selector")).items.map(\.json))
+      )
     }
     return sections
   }

@@ -1,3 +1,4 @@
+import ContainersSchema
 import Glibc
 import HTTPClient
 import JSON
@@ -29,12 +30,13 @@ public struct ImageSource: Sendable {
     var image = JSON.null
     try await client.lines("POST", "/v1/image-pulls", body: ["name": .string(text)]) { line in
       image = line
-      guard let bytes = line["bytes"]?.integerValue else { return }
-      let total = line["bytesTotal"]?.integerValue.map { " of \(Readable.bytes($0))" } ?? ""
-      let layers = "\(line["layersDone"]?.integerValue ?? 0) of \(line["layers"]?.integerValue ?? 0) layers"
-      Self.show(progress: "\(Readable.bytes(bytes))\(total), \(layers)")
+      let progress = V1.PullProgress(line)
+      guard progress.has(.bytes) else { return }
+      let total = progress.bytesTotal.map { " of \(Readable.bytes($0))" } ?? ""
+      Self.show(
+        progress: "\(Readable.bytes(progress.bytes))\(total), \(progress.layersDone) of \(progress.layers) layers")
     }
-    guard image["digest"] != nil else {
+    guard V1.Image(image).has(.digest) else {
       throw APIError(.unavailable, "the connection ended before the image was complete; try again")
     }
     return image

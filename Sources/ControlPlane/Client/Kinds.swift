@@ -1,3 +1,4 @@
+import CommonSchema
 import JSON
 import Model
 
@@ -46,30 +47,29 @@ public struct KindDescription: Sendable {
 
 extension APIClient {
   public func kinds() async throws -> [KindDescription] {
-    var kinds: [KindDescription] = []
-    for item in try await call("GET", "/v1/kinds")["items"]?.arrayValue ?? [] {
-      kinds.append(try KindDescription(item))
-    }
-    return kinds
+    try V1.KindList(try await call("GET", "/v1/kinds")).items.map { try KindDescription($0) }
   }
 
   public func kind(_ name: String) async throws -> KindDescription {
     try KindDescription.find(name, among: try await kinds())
   }
 
+  /// - Parameter path: of one resource.
+  public func resource(_ path: String) async throws -> V1.Resource { V1.Resource(try await call("GET", path)) }
+
   /// All resources of a kind, read page by page.
-  public func list(_ kind: KindDescription, selector: String?) async throws -> (items: [JSON], revision: Int64) {
-    var items: [JSON] = []
+  public func list(_ kind: KindDescription, selector: String?) async throws -> (items: [V1.Resource], revision: Int64) {
+    var items: [V1.Resource] = []
     var revision: Int64 = 0
     var next: String?
     repeat {
       var path = kind.path() + "?limit=1000"
       if let selector { path += "&selector=" + APIClient.segment(selector) }
       if let next { path += "&continue=" + APIClient.segment(next) }
-      let page = try await call("GET", path)
-      items += page["items"]?.arrayValue ?? []
-      revision = page["revision"]?.integerValue ?? 0
-      next = page["continue"]?.stringValue
+      let page = V1.ResourceList(try await call("GET", path))
+      items += page.items
+      revision = page.revision
+      next = page.continue
     } while next != nil
     return (items, revision)
   }

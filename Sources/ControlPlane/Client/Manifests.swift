@@ -1,3 +1,4 @@
+import CommonSchema
 import JSON
 import Model
 import YAML
@@ -20,8 +21,8 @@ public struct Manifest: Sendable {
     json = document.value
   }
 
-  public var kind: String { json["kind"]?.stringValue ?? "" }
-  public var name: String { json["metadata"]?["name"]?.stringValue ?? "" }
+  public var kind: String { V1.Manifest(json).kind }
+  public var name: String { V1.Manifest(json).metadata.name }
 
   /// Reads files (YAML or JSON, with one or more documents), directories of `.yaml`, `.yml` and `.json` files, or `-`,
   /// and the files that they include.
@@ -108,7 +109,7 @@ public struct Manifest: Sendable {
 
   /// Converts the values of variables to the numbers and truth values that the kind expects.
   mutating func convertVariables(among kinds: [KindDescription]) {
-    guard hasVariables, let spec = json["spec"], let kind = kinds.first(where: { $0.kind == kind }),
+    guard hasVariables, let spec = V1.Manifest(json).spec, let kind = kinds.first(where: { $0.kind == kind }),
       let schema = try? Schema(json: kind.schema)
     else { return }
     json = json.with(["spec": schema.converting(spec)])

@@ -1,8 +1,9 @@
-import System
 import Arguments
+import CommonSchema
 import Glibc
 import JSON
 import Model
+import System
 import YAML
 
 /// Output formats of results.
@@ -110,7 +111,7 @@ extension OutputForm {
       return value.text(.pretty) + "\n"
     case .yaml: return YAML.text(documents: items)
     case .name:
-      return items.map { "\(kind.singular) \($0["metadata"]?["name"]?.stringValue ?? "")\n" }.joined()
+      return items.map { "\(kind.singular) \(V1.Resource($0).metadata.name)\n" }.joined()
     case .table, .wide: return kind.table(items, isWide: self == .wide, hasKind: false, now: now).text
     }
   }

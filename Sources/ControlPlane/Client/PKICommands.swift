@@ -1,4 +1,5 @@
 import Arguments
+import CommonSchema
 import Crypto
 import Glibc
 import Identity
@@ -68,9 +69,8 @@ public enum PKICommands {
       "\(try reader.string("id")) is valid until \(try reader.string("expiresAt"))\n"
         + written.map { "  \($0)\n" }.joined())
     if isAurae {
-      let users = try await client.call("GET", "/v1/users")["items"]?.arrayValue ?? []
-      let user = users.first { $0["name"] == .string(name) }
-      if user?["roles"]?.arrayValue?.contains("admin") != true {
+      let user = V1.UserList(try await client.call("GET", "/v1/users")).items.first { $0.name == name }
+      if user?.roles.contains("admin") != true {
         Output.error(
           "\(name) may allocate only cells that isolate processes and network; everything that Aurae's daemon allows needs "
             + (user == nil ? "`aether user add \(name) --role admin`" : "the role admin (aether user role)"))
@@ -82,8 +82,8 @@ public enum PKICommands {
   private static let list = Command("list", "List the certificates that were issued and are valid") { arguments in
     var table = Table(["NAME", "SERIAL", "CREATED", "EXPIRES"])
     let answer = try await APIClient(arguments).call("GET", "/v1/identities/certificates")
-    for item in answer["items"]?.arrayValue ?? [] {
-      table.add(["name", "serial", "createdAt", "expiresAt"].map { item[$0]?.stringValue ?? "" })
+    for item in V1.CertificateList(answer).items {
+      table.add([item.name, item.serial, "\(item.createdAt)", "\(item.expiresAt)"])
     }
     try Output.write(table.text)
     return 0
@@ -100,7 +100,7 @@ public enum PKICommands {
     let name = arguments.operand("NAME") ?? ""
     let answer = try await APIClient(arguments).call(
       "DELETE", "/v1/identities/certificates/" + APIClient.segment(name))
-    let count = answer["revoked"]?.integerValue ?? 0
+    let count = V1.RevokedTokens(answer).revoked
     try Output.write("\(count) \(count == 1 ? "certificate" : "certificates") revoked\n")
     return 0
   }
@@ -123,9 +123,9 @@ public enum PKICommands {
     var client: APIClient?
     do {
       let found = try APIClient(arguments)
-      let answer = try await found.call("GET", "/v1/identities/daemon")
-      authorities = try Certificate.bundle(pem: answer["authority"]?.stringValue ?? "")
-      if what == nil { certificates = try Certificate.bundle(pem: answer["certificate"]?.stringValue ?? "") }
+      let answer = V1.DaemonCertificates(try await found.call("GET", "/v1/identities/daemon"))
+      authorities = try Certificate.bundle(pem: answer.authority)
+      if what == nil { certificates = try Certificate.bundle(pem: answer.certificate) }
       client = found
     } catch {
       // A file can be read without a daemon.
@@ -138,8 +138,7 @@ public enum PKICommands {
       var revocation: String?
       if let client {
         let path = "/v1/identities/certificates/0x" + certificate.serialHex
-        let answer = try await client.call("GET", path)
-        revocation = answer["revokedAt"]?.stringValue ?? "no"
+        revocation = V1.CertificateStatus(try await client.call("GET", path)).revokedAt?.description ?? "no"
       }
       texts.append(
         CertificateText.text(
@@ -162,7 +161,7 @@ public enum PKICommands {
   ) { arguments in
     let answer = try await APIClient(arguments).call(
       "POST", "/v1/identities/daemon", body: ["authority": .bool(arguments.flag("authority"))])
-    for certificate in try Certificate.bundle(pem: answer["certificate"]?.stringValue ?? "").prefix(1) {
+    for certificate in try Certificate.bundle(pem: V1.DaemonCertificates(answer).certificate).prefix(1) {
       try Output.write("the daemon has a new certificate, valid until \(certificate.notAfter)\n")
     }
     return 0

@@ -1,4 +1,5 @@
 import Arguments
+import CommonSchema
 import JSON
 import Model
 
@@ -19,10 +20,10 @@ public enum QuotaCommand {
 
   public static func table(_ answer: JSON) -> String {
     var table = Table(["QUOTA", "USED", "LIMIT"])
-    for member in answer["quotas"]?.objectValue?.members ?? [] {
+    for member in V1.Quotas(answer).quotas {
       let unit = Quota.allCases.first { $0.name == member.name }?.unit
-      func text(_ name: String) -> String? {
-        member.value[name]?.integerValue.map { amount in
+      func text(_ amount: Int64?) -> String? {
+        amount.map { amount in
           switch unit {
           case .bytes: Readable.bytes(amount)
           case .cpu: Readable.cpu(amount)
@@ -30,7 +31,7 @@ public enum QuotaCommand {
           }
         }
       }
-      table.add([Readable.line(member.name), text("used") ?? "-", text("limit") ?? "unlimited"])
+      table.add([Readable.line(member.name), text(member.value.used) ?? "-", text(member.value.limit) ?? "unlimited"])
     }
     return table.text
   }

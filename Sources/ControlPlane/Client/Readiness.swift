@@ -1,3 +1,4 @@
+import CommonSchema
 import JSON
 import Model
 
@@ -14,63 +15,53 @@ enum Readiness: Equatable {
   ]
 
   /// - Parameter parent: the resource that it is inside of.
-  init(_ resource: JSON, parent: JSON? = nil) {
-    let status = resource["status"] ?? [:]
-    let (phase, updated) = (status["phase"]?.stringValue ?? "Pending", Readiness.condition("Updated", of: resource))
-    let ready = Readiness.condition("Ready", of: resource)
-    let messages = [status["message"], ready?["message"], updated?["status"] == "False" ? updated?["message"] : .none]
-    let state = phase + (messages.map { $0.text }.first { !$0.isEmpty }.map { ": \($0)" } ?? "")
-    let parentPhase = parent?["status"]?["phase"]
-    if resource["metadata"]?["deletedAt"] != nil {
+  init(_ resource: V1.Resource, parent: V1.Resource? = nil) {
+    let status = resource.commonStatus
+    let phase = status.phase ?? "Pending"
+    let ready = status.conditions[type: "Ready"]
+    let outdated = status.conditions[type: "Updated"].flatMap { $0.isTrue ? nil : $0 }
+    let messages = [status.message, ready?.message, outdated?.message].compactMap { $0?.nonEmpty }
+    let state = phase + (messages.first.map { ": \($0)" } ?? "")
+    let parentPhase = parent?.commonStatus.phase
+    if resource.metadata.deletedAt != nil {
       self = .failed("being deleted")
-    } else if !Readiness.isObserved(resource) {
+    } else if !resource.isObserved {
       self = .waiting("Pending")
     } else if let message = Readiness.rollback(of: resource) {
       self = .failed("rolled back: \(message)")
-    } else if let parent, !Readiness.isObserved(parent) || parentPhase == "Creating" {
+    } else if let parent, !parent.isObserved || parentPhase == "Creating" {
       // Its status is about the run that is going to end with the parent's change.
       self = .waiting("Pending")
     } else if phase == "Failed" || phase == "Error" {
       // While the node takes a new version over, the phase is still that of the old one.
-      self = ["Installing", "Starting"].contains(status["reason"].text) ? .waiting("Starting") : .failed(state)
+      self = ["Installing", "Starting"].contains(status.reason) ? .waiting("Starting") : .failed(state)
     } else if phase == "Pending", parentPhase == "Failed", let parent, case .failed(let cause) = Readiness(parent) {
-      self = .failed("Pending, since its \(parent["kind"].text.lowercased()) is \(cause)")
-    } else if updated?["status"] == "False" {
+      self = .failed("Pending, since its \(parent.kind.lowercased()) is \(cause)")
+    } else if outdated != nil {
       self = .waiting(state)
-    } else if Readiness.resting.contains(phase) || phase == "Installed" && resource["spec"]?["autostart"] == false {
+    } else if Readiness.resting.contains(phase) || phase == "Installed" && resource.spec["autostart"] == false {
       self = .reached(phase)
-    } else if phase == "Running", status["runs"] != nil {
+    } else if phase == "Running", resource.status["runs"] != nil {
       // Work that runs to an end, such as a migration. What has a schedule is in effect already.
-      self = resource["spec"]?["schedule"] == nil ? .waiting(state) : .reached("Scheduled")
+      self = resource.spec["schedule"] == nil ? .waiting(state) : .reached("Scheduled")
     } else if parentPhase == "Paused" {
       self = .reached("Paused")
     } else {
-      let isReady = ready.map { $0["status"] == "True" } ?? ["Ready", "Running"].contains(phase)
-      self = isReady ? .reached("ready") : .waiting(state)
+      self = ready?.isTrue ?? ["Ready", "Running"].contains(phase) ? .reached("ready") : .waiting(state)
     }
   }
 
-  static func condition(_ type: String, of resource: JSON) -> JSON? {
-    (resource["status"]?["conditions"]).items.first { $0["type"].text == type }
-  }
-
-  /// Whether the status is about the latest specification.
-  static func isObserved(_ resource: JSON) -> Bool {
-    (resource["status"]?["observedGeneration"]).whole >= (resource["metadata"]?["generation"]).whole
-  }
-
   /// Why the daemon went back to an earlier version; `nil`: it did not.
-  static func rollback(of resource: JSON) -> String? {
-    guard let updated = condition("Updated", of: resource), updated["status"] == "False",
-      updated["reason"] == "RolledBack"
-    else { return nil }
-    return updated["message"].text
+  static func rollback(of resource: V1.Resource) -> String? {
+    resource.commonStatus.conditions[type: "Updated"].flatMap {
+      !$0.isTrue && $0.reason == "RolledBack" ? $0.message : nil
+    }
   }
 
   /// Whether the status tells of a run that began before the parent was last created.
-  static func predates(_ resource: JSON, _ parent: JSON?) -> Bool {
-    guard resource["status"]?["phase"] == "Running", let started = Timestamp((resource["status"]?["startedAt"]).text),
-      let created = Timestamp((parent?["status"]?["readyAt"]).text)
+  static func predates(_ resource: V1.Resource, _ parent: V1.Resource?) -> Bool {
+    guard resource.commonStatus.phase == "Running", let started = Timestamp(resource.status["startedAt"].text),
+      let created = Timestamp((parent?.status["readyAt"]).text)
     else { return false }
     return started < created
   }
@@ -82,9 +73,9 @@ extension Waiting {
     public var kind: KindDescription
     public var name: String
     /// The resource as it was written; `nil`: whatever is declared.
-    public var applied: JSON?
+    public var applied: V1.Resource?
 
-    public init(_ kind: KindDescription, _ name: String, applied: JSON? = nil) {
+    public init(_ kind: KindDescription, _ name: String, applied: V1.Resource? = nil) {
       (self.kind, self.name, self.applied) = (kind, name, applied)
     }
   }
@@ -109,13 +100,13 @@ extension Waiting {
     var suspected: [Int: ContinuousClock.Instant] = [:]
     func line(_ index: Int) -> String { "\(targets[index].kind.singular) \(targets[index].name) is \(states[index])" }
     try await poll(deadline) {
-      var parents: [String: JSON] = [:]
+      var parents: [String: V1.Resource] = [:]
       do {
         for index in open {
           let target = targets[index]
           // The parent is read first: once its status is new, that of its resources is no older.
           let parent = try await parent(of: target, kinds, &parents, client)
-          let resource = try await client.call("GET", target.kind.path(target.name))
+          let resource = try await client.resource(target.kind.path(target.name))
           var readiness = try readiness(of: resource, parent: parent, target)
           if case .reached = readiness, Readiness.predates(resource, parent) {
             let since = suspected[index] ?? .now
@@ -142,13 +133,13 @@ extension Waiting {
   }
 
   private static func parent(
-    of target: Target, _ kinds: [KindDescription], _ known: inout [String: JSON], _ client: APIClient
-  ) async throws -> JSON? {
+    of target: Target, _ kinds: [KindDescription], _ known: inout [String: V1.Resource], _ client: APIClient
+  ) async throws -> V1.Resource? {
     guard let kind = kinds.first(where: { $0.kind == target.kind.parentKind }),
       let path = ResourceName.parent(target.name).map({ kind.path($0) })
     else { return .none }
     if let parent = known[path] { return parent }
-    do { known[path] = try await client.call("GET", path) } catch let error as APIError
+    do { known[path] = try await client.resource(path) } catch let error as APIError
       where error.code == .notFound || error.code == .forbidden
     {
       return .none
@@ -156,12 +147,13 @@ extension Waiting {
     return known[path]
   }
 
-  private static func readiness(of resource: JSON, parent: JSON?, _ target: Target) throws(APIError) -> Readiness {
-    guard let applied = target.applied?["metadata"], let now = resource["metadata"], now["deletedAt"] == nil else {
-      return Readiness(resource, parent: parent)
-    }
-    let isSame = now["generation"] == applied["generation"] || resource["spec"] == target.applied?["spec"]
-    guard now["uid"] == applied["uid"], isSame || Readiness.rollback(of: resource) != nil else {
+  private static func readiness(of resource: V1.Resource, parent: V1.Resource?, _ target: Target) throws(APIError)
+    -> Readiness
+  {
+    let now = resource.metadata
+    guard let applied = target.applied, now.deletedAt == nil else { return Readiness(resource, parent: parent) }
+    let isSame = now.generation == applied.metadata.generation || resource.spec == applied.spec
+    guard now.uid == applied.metadata.uid, isSame || Readiness.rollback(of: resource) != nil else {
       throw APIError(.conflict, "\(target.kind.singular) \(target.name) was changed again in the meantime")
     }
     return Readiness(resource, parent: parent)

@@ -1,4 +1,5 @@
 import Arguments
+import CommonSchema
 import Glibc
 import JSON
 import Model
@@ -68,8 +69,8 @@ public enum ResourceCommands {
             throw UsageError("--all and --selector are for a KIND without NAME", path: arguments.path)
           }
           let kind = try await client.kind(kind)
-          targets = try await client.list(kind, selector: arguments.value("selector")).items.map { item in
-            (kind, item["metadata"]?["name"]?.stringValue ?? "")
+          targets = try await client.list(kind, selector: arguments.value("selector")).items.map {
+            (kind, $0.metadata.name)
           }
         } else {
           targets = try await ResourceTarget.all([kind] + arguments.allOperands("NAME"), client).map {
@@ -96,7 +97,7 @@ public enum ResourceCommands {
             continue
           }
           let answer = try await client.call("DELETE", kind.path(name) + (arguments.flag("purge") ? "?purge=true" : ""))
-          waiting.append((kind, name, answer["metadata"]?["uid"]?.stringValue ?? ""))
+          waiting.append((kind, name, V1.Resource(answer).metadata.uid))
         } catch let error as APIError where error.code == .notFound {
           if arguments.flag("ignore-missing") { continue }
           if let missing { Output.error(missing.message) }

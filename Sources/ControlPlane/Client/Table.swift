@@ -1,3 +1,4 @@
+import CommonSchema
 import JSON
 import Model
 
@@ -26,7 +27,7 @@ extension KindDescription {
   /// - Parameter hasKind: whether names are printed as KIND/NAME.
   public func table(_ items: [JSON], isWide: Bool, hasKind: Bool, now: Timestamp) -> Table {
     var columns = columns.filter { isWide || !$0.isWide }
-    if items.contains(where: { $0["metadata"]?["labels"]?[Metadata.nodeLabel] != nil }) {
+    if items.contains(where: { V1.Resource($0).metadata.labels[Metadata.nodeLabel] != nil }) {
       let place = columns.firstIndex { $0.format == .age } ?? columns.count
       columns.insert(PrinterColumn("NODE", "metadata.labels.\(Metadata.nodeLabel)"), at: place)
     }

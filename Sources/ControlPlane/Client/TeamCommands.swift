@@ -1,4 +1,5 @@
 import Arguments
+import CommonSchema
 import JSON
 import Model
 
@@ -14,7 +15,7 @@ extension UserCommands {
     let team = arguments.operand("TEAM").flatMap { $0 == "none" ? nil : $0 }
     let user = try await APIClient(arguments).call(
       "PUT", path(arguments) + "/team", body: JSON.object([:]).with(["team": team.map { .string($0) }]))
-    try Output.write(description(user))
+    try Output.write(description(V1.User(user)))
     return 0
   }
 
@@ -49,7 +50,7 @@ extension UserCommands {
       arguments.flag("reset")
       ? try await client.call("PUT", path, body: ["access": .array(rule.isEmpty ? [] : [.object(rule)])])
       : try await client.call("POST", path, body: .object(rule))
-    try Output.write(description(user))
+    try Output.write(description(V1.User(user)))
     return 0
   }
 
@@ -75,8 +76,8 @@ extension UserCommands {
       changes.isEmpty
       ? try await theirs.call("GET", "/v1/quota") : try await theirs.call("PUT", "/v1/quota", body: .object(changes))
     try Output.write(QuotaCommand.table(answer))
-    let users = try await client.call("GET", "/v1/users")["items"].items
-    if let team = users.first(where: { $0["name"].text == owner })?["team"]?.stringValue, team != owner {
+    let users = V1.UserList(try await client.call("GET", "/v1/users")).items
+    if let team = users.first(where: { $0.name == owner })?.team, team != owner {
       Output.error("what \(owner) declares for the team counts towards the quotas of \(team)")
     }
     return 0
@@ -88,22 +89,21 @@ extension UserCommands {
   ) { arguments in
     let client = try APIClient(arguments)
     guard let name = arguments.operand("NAME") else {
-      try Output.write(description(try await client.call("GET", "/v1/caller")))
+      try Output.write(description(V1.User(try await client.call("GET", "/v1/caller"))))
       return 0
     }
-    guard let user = try await client.call("GET", "/v1/users")["items"].items.first(where: { $0["name"].text == name })
+    guard let user = V1.UserList(try await client.call("GET", "/v1/users")).items.first(where: { $0.name == name })
     else { throw APIError(.notFound, "there is no user \(name)") }
     try Output.write(description(user))
     return 0
   }
 
-  private static func description(_ user: JSON) -> String {
-    let roles = user["roles"].words
+  private static func description(_ user: V1.User) -> String {
     var lines = [
-      "user:  \(user["name"].text)", "team:  \(user["team"]?.stringValue ?? "none")",
-      "roles: \(roles.isEmpty ? "none" : roles.joined(separator: ", "))",
+      "user:  \(user.name)", "team:  \(user.team ?? "none")",
+      "roles: \(user.roles.nonEmpty?.joined(separator: ", ") ?? "none")",
     ]
-    for rule in user["access"].items {
+    for rule in user.access.map(\.json) {
       let parts = ruleFields.filter { rule[$0] != nil }.map { "\($0) \(rule[$0].words.joined(separator: ","))" }
       lines.append("rule:  " + (parts.isEmpty ? "everything" : parts.joined(separator: "; ")))
     }

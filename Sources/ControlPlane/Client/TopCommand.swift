@@ -1,4 +1,5 @@
 import Arguments
+import CommonSchema
 import Glibc
 import JSON
 import Model
@@ -17,12 +18,12 @@ public enum TopCommand {
   }
 
   /// - Parameter isShown: asked for each item of `/v1/stats`.
-  public static func run(_ arguments: ParsedArguments, isShown: (JSON) -> Bool) async throws -> Int32 {
+  public static func run(_ arguments: ParsedArguments, isShown: (V1.StatsList.Item) -> Bool) async throws -> Int32 {
     let client = try APIClient(arguments)
     func stats() async throws -> JSON {
-      var stats = try await client.call("GET", "/v1/stats").objectValue ?? [:]
-      stats["items"] = .array((stats["items"]?.arrayValue ?? []).filter(isShown))
-      return .object(stats)
+      var stats = V1.StatsList(try await client.call("GET", "/v1/stats"))
+      stats.items = stats.items.filter(isShown)
+      return stats.json
     }
     guard let interval = Quantity.parse(arguments.value("interval") ?? "", .duration), interval >= 200 else {
       throw UsageError(
@@ -48,13 +49,10 @@ public enum TopCommand {
 
   private static func table(_ stats: JSON) -> String {
     var table = Table(["KIND", "NAME", "CPU", "MEMORY", "LIMIT", "PROCESSES"])
-    for item in stats["items"]?.arrayValue ?? [] {
+    for item in V1.StatsList(stats).items {
       table.add([
-        item["kind"]?.stringValue ?? "", item["name"]?.stringValue ?? "",
-        item["cpuMillicores"]?.integerValue.map(Readable.cpu) ?? "-",
-        item["memoryBytes"]?.integerValue.map(Readable.bytes) ?? "-",
-        item["memoryLimitBytes"]?.integerValue.map(Readable.bytes) ?? "-",
-        item["processes"]?.integerValue.map { String($0) } ?? "-",
+        item.kind, item.name, item.cpuMillicores.map(Readable.cpu) ?? "-", item.memoryBytes.map(Readable.bytes) ?? "-",
+        item.memoryLimitBytes.map(Readable.bytes) ?? "-", item.processes.map { String($0) } ?? "-",
       ])
     }
     return table.text

@@ -1,4 +1,5 @@
 import Arguments
+import CommonSchema
 import JSON
 import Model
 
@@ -27,9 +28,8 @@ public enum UserCommands {
       ) { arguments in
         let user = arguments.operand("NAME") ?? ""
         let roles = arguments.all("role")
-        let body: JSON = ["name": .string(user), "roles": .array(roles.map { .string($0) })]
-        _ = try await APIClient(arguments).call(
-          "POST", "/v1/users", body: body.with(["team": arguments.value("team").map { .string($0) }]))
+        let body = V1.NewUser(name: user, roles: roles, team: arguments.value("team"))
+        _ = try await APIClient(arguments).call("POST", "/v1/users", body: body.json)
         try Output.write("user \(user) added; next: aether user token \(user)\n")
         if !arguments.isGiven("team"), try await hasResources(user, APIClient(arguments)) {
           Output.error(
@@ -61,23 +61,21 @@ public enum UserCommands {
         }
         let answer = try await APIClient(arguments).call(
           "POST", path(arguments) + "/tokens", body: ["lifetimeSeconds": .integer(milliseconds / 1000)])
-        guard let token = answer["token"]?.stringValue else { throw APIError(.internal, "the daemon sent no token") }
-        try Output.write(token + "\n")
+        let issued = V1.IssuedToken(answer)
+        guard !issued.token.isEmpty else { throw APIError(.internal, "the daemon sent no token") }
+        try Output.write(issued.token + "\n")
         Output.error(
-          "token \(answer["id"]?.stringValue ?? "") is valid until \(answer["expiresAt"]?.stringValue ?? ""); "
+          "token \(issued.id) is valid until \(issued.expiresAt); "
             + "to use it: aether login --server https://SERVER:7443 --token -")
         return 0
       },
       Command("list", "List the users and their tokens") { arguments in
         var table = Table(["NAME", "ROLES", "TOKEN", "CREATED", "EXPIRES", "TEAM"])
-        for user in try await APIClient(arguments).call("GET", "/v1/users")["items"]?.arrayValue ?? [] {
-          let name = user["name"]?.stringValue ?? ""
-          let roles = user["roles"]?.arrayValue?.compactMap(\.stringValue).joined(separator: ",") ?? ""
-          let tokens = user["tokens"]?.arrayValue ?? []
-          let team = user["team"].text
-          if tokens.isEmpty { table.add([name, roles, "", "", "", team]) }
-          for token in tokens {
-            table.add([name, roles] + ["id", "createdAt", "expiresAt"].map { token[$0]?.stringValue ?? "" } + [team])
+        for user in V1.UserList(try await APIClient(arguments).call("GET", "/v1/users")).items {
+          let roles = user.roles.joined(separator: ",")
+          if user.tokens.isEmpty { table.add([user.name, roles, "", "", "", user.team ?? ""]) }
+          for token in user.tokens {
+            table.add([user.name, roles, token.id, "\(token.createdAt)", "\(token.expiresAt)", user.team ?? ""])
           }
         }
         try Output.write(table.text)
@@ -88,7 +86,7 @@ public enum UserCommands {
         options: [.value("token", nil, "ID", "Only this token, with its id from `aether user list`")], operands: [name]
       ) { arguments in
         let tokens = path(arguments) + "/tokens" + (arguments.value("token").map { "/" + APIClient.segment($0) } ?? "")
-        let count = try await APIClient(arguments).call("DELETE", tokens)["revoked"]?.integerValue ?? 0
+        let count = V1.RevokedTokens(try await APIClient(arguments).call("DELETE", tokens)).revoked
         try Output.write("\(count) \(count == 1 ? "token" : "tokens") revoked\n")
         return 0
       },
@@ -110,7 +108,7 @@ public enum UserCommands {
     ])
 
   private static func hasResources(_ owner: String, _ client: APIClient) async throws -> Bool {
-    try await (client.acting(for: owner).call("GET", "/v1/quota")["quotas"]?["resources"]?["used"]).whole > 0
+    V1.Quotas(try await client.acting(for: owner).call("GET", "/v1/quota")).quotas[Quota.resources.name]?.used ?? 0 > 0
   }
 
   static func path(_ arguments: ParsedArguments) -> String {

@@ -1,5 +1,6 @@
 import Arguments
 import Async
+import CommonSchema
 import JSON
 import Model
 
@@ -31,9 +32,7 @@ public enum Waiting {
   public static func until(
     _ kind: KindDescription, _ name: String, phase: String, _ client: APIClient, _ deadline: ContinuousClock.Instant
   ) async throws {
-    try await until(kind, name, needsUpdate: phase == "Running", client, deadline) { status in
-      status["phase"]?.stringValue == phase
-    }
+    try await until(kind, name, needsUpdate: phase == "Running", client, deadline) { $0.phase == phase }
   }
 
   /// - Parameter condition: its type, optionally followed by `=False`.
@@ -43,9 +42,8 @@ public enum Waiting {
     let parts = condition.lowercased().split(separator: "=").map(String.init)
     let needsUpdate = ["ready", "ready=true", "updated", "updated=true"].contains(condition.lowercased())
     try await until(kind, name, needsUpdate: needsUpdate, client, deadline) { status in
-      (status["conditions"]?.arrayValue ?? []).contains {
-        $0["type"]?.stringValue?.lowercased() == parts.first
-          && $0["status"]?.stringValue?.lowercased() == (parts.count > 1 ? parts[1] : "true")
+      status.conditions.contains {
+        $0.type.lowercased() == parts.first && $0.status.rawValue.lowercased() == (parts.count > 1 ? parts[1] : "true")
       }
     }
   }
@@ -54,22 +52,19 @@ public enum Waiting {
   private static func until(
     _ kind: KindDescription, _ name: String, needsUpdate: Bool, _ client: APIClient,
     _ deadline: ContinuousClock.Instant,
-    _ isReached: (JSON) -> Bool
+    _ isReached: (V1.ResourceStatus) -> Bool
   ) async throws {
     try await poll(deadline) {
-      let resource = try await client.call("GET", kind.path(name))
-      let status = resource["status"] ?? [:]
-      let message = status["message"]?.stringValue
+      let resource = try await client.resource(kind.path(name))
+      let status = resource.commonStatus
       // The status must belong to the latest specification, not to an earlier one.
-      let isCurrent =
-        (status["observedGeneration"]?.integerValue ?? .max) >= (resource["metadata"]?["generation"]?.integerValue ?? 0)
-      if needsUpdate, Readiness.isObserved(resource), let cause = Readiness.rollback(of: resource) {
+      let isCurrent = status.observedGeneration ?? .max >= resource.metadata.generation
+      if needsUpdate, resource.isObserved, let cause = Readiness.rollback(of: resource) {
         throw APIError(.internal, "\(kind.singular) \(name) is rolled back: \(cause)")
       }
-      let isUpdated = !needsUpdate || Readiness.condition("Updated", of: resource)?["status"] != "False"
-      let state =
-        "\(kind.singular) \(name) is \(status["phase"]?.stringValue ?? "Pending")" + (message.map { ": \($0)" } ?? "")
-      if isCurrent, !isReached(status), Readiness.condition("Ended", of: resource)?["status"] == "True" {
+      let isUpdated = !needsUpdate || status.conditions[type: "Updated"]?.isTrue != false
+      let state = "\(kind.singular) \(name) is \(status.phase ?? "Pending")" + (status.message.map { ": \($0)" } ?? "")
+      if isCurrent, !isReached(status), status.conditions[type: "Ended"]?.isTrue == true {
         throw APIError(.internal, state)
       }
       return (isReached(status) && isCurrent && isUpdated, state)
@@ -81,9 +76,9 @@ public enum Waiting {
   ) async throws {
     try await poll(deadline) {
       do {
-        let resource = try await client.call("GET", kind.path(name))
-        let isOther = uid != nil && resource["metadata"]?["uid"]?.stringValue != uid
-        return (isOther, "\(kind.singular) \(name) is \(resource["status"]?["phase"]?.stringValue ?? "present")")
+        let resource = try await client.resource(kind.path(name))
+        let isOther = uid != nil && resource.metadata.uid != uid
+        return (isOther, "\(kind.singular) \(name) is \(resource.commonStatus.phase ?? "present")")
       } catch let error as APIError where error.code == .notFound {
         return (true, "")
       }

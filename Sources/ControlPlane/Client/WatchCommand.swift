@@ -1,5 +1,6 @@
 import Arguments
 import Async
+import CommonSchema
 import JSON
 import Model
 import WebSocket
@@ -86,32 +87,30 @@ private struct WatchStream {
     var isSynced = position != nil
     while let message = try await socket.receive() {
       guard case .text(let text) = message else { continue }
-      let event = try JSON.parse(text, limits: JSONLimits(depthMax: 128, sizeMax: 8 << 20))
-      switch event["type"]?.stringValue {
+      let event = V1.WatchEvent(try JSON.parse(text, limits: JSONLimits(depthMax: 128, sizeMax: 8 << 20)))
+      switch event.type {
       case "error":
-        throw APIError(envelope: event) ?? APIError(.internal, "the daemon ended the watch: \(text.prefix(200))")
+        throw APIError(envelope: event.json) ?? APIError(.internal, "the daemon ended the watch: \(text.prefix(200))")
       case "synced":
         isSynced = true
-        position = event["revision"]?.integerValue
+        position = event.revision
       default:
-        if isSynced, let revision = event["revision"]?.integerValue { position = revision }
+        if isSynced, let revision = event.revision { position = revision }
       }
       try print(event, text)
     }
   }
 
-  private func print(_ event: JSON, _ text: String) throws {
+  private func print(_ event: V1.WatchEvent, _ text: String) throws {
     if isJSON { return try Output.write(text + "\n") }
-    guard let resource = event["resource"] else { return }
-    func column(_ value: String?, _ width: Int) -> String {
-      let value = value ?? "-"
-      return value + String(repeating: " ", count: max(0, width - value.count) + 2)
+    guard let resource = event.resource else { return }
+    func column(_ value: String, _ width: Int) -> String {
+      value + String(repeating: " ", count: max(0, width - value.count) + 2)
     }
-    let status = resource["status"]
+    let status = resource.commonStatus
     try Output.write(
-      column(Timestamp.now().description, 24) + column(event["type"]?.stringValue, 7)
-        + column(resource["kind"]?.stringValue, 8) + column(resource["metadata"]?["name"]?.stringValue, 24)
-        + column(status?["phase"]?.stringValue ?? "Pending", 11)
-        + Readable.line(status?["message"]?.stringValue ?? "") + "\n")
+      column(Timestamp.now().description, 24) + column(event.type, 7) + column(resource.kind, 8)
+        + column(resource.metadata.name, 24) + column(status.phase ?? "Pending", 11)
+        + Readable.line(status.message ?? "") + "\n")
   }
 }

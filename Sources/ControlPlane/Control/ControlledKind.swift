@@ -34,26 +34,21 @@ extension KindDefinition {
   /// Whether its deletion leaves something for the trash.
   public func hasData(_ resource: Resource) -> Bool { keepsData(resource) || hasOwnFiles?(resource) == true }
 
-  /// A kind whose schema is part of the program. A schema that cannot be loaded is a build error, which a test catches;
-  /// no input can cause it.
+  /// A kind whose schema is part of the program.
   public static func embedded(
-    _ kind: String, plural: String, singular: String, shortNames: [String], summary: String, schema: [UInt8],
+    _ kind: String, plural: String, singular: String, shortNames: [String], summary: String, schema: SpecSchema,
     columns: [PrinterColumn], parentKind: String? = nil,
     validate: @escaping @Sendable (_ resource: Resource, _ previous: Resource?) throws(APIError) -> Void,
     peers: PeerRule? = nil,
     rights: @escaping @Sendable (_ resource: Resource) -> [NodeRight.Request] = { _ in [] },
     consequence: @escaping @Sendable (_ resource: Resource, _ previous: Resource) -> String? = { _, _ in nil }
   ) -> KindDefinition {
-    do {
-      var definition = try KindDefinition(
-        kind: kind, plural: plural, singular: singular, shortNames: shortNames, summary: summary,
-        schemaJSON: JSON.parse(schema), columns: columns, parentKind: parentKind,
-        finalizers: [KindDefinition.nodeFinalizer], validate: validate, peers: peers)
-      definition.rights = rights
-      definition.consequence = consequence
-      return definition
-    } catch {
-      preconditionFailure("the embedded schema of \(kind) cannot be loaded: \(error)")
-    }
+    var definition = KindDefinition(
+      kind: kind, plural: plural, singular: singular, shortNames: shortNames, summary: summary, schema: schema,
+      columns: columns, parentKind: parentKind, finalizers: [KindDefinition.nodeFinalizer], validate: validate,
+      peers: peers)
+    definition.rights = rights
+    definition.consequence = consequence
+    return definition
   }
 }

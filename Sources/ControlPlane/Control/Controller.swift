@@ -1,4 +1,5 @@
 import Async
+import CommonSchema
 import JSON
 import Logging
 import Model
@@ -393,17 +394,17 @@ public actor Controller {
     var result = resources
     for (index, resource) in resources.enumerated() {
       let uid = resource.metadata.uid
-      guard case .object(var status) = resource.status else { continue }
+      guard resource.status.objectValue != nil else { continue }
+      var status = resource.commonStatus
       if let use = usage[ExactString(resource.metadata.owner)]?[uid].flatMap({ present(uid, $0) }),
         use.usage.taskCount > 0
       {
-        var members: JSONObject = ["memory": .integer(Int64(clamping: use.usage.memoryBytes))]
-        if let cpu = use.cpuMillicores { members["cpu"] = .integer(cpu) }
-        if !use.usage.pressure.isEmpty { members["pressure"] = .object(use.usage.pressure) }
-        status["usage"] = .object(members)
+        status.usage = .init(
+          memory: Int64(clamping: use.usage.memoryBytes), cpu: use.cpuMillicores,
+          pressure: use.usage.pressure.isEmpty ? nil : Members(object: use.usage.pressure))
       }
-      for member in live[uid]?.members ?? [] { status[member.name] = member.value }
-      result[index].status = .object(status)
+      for member in live[uid]?.members ?? [] { status.object[member.name] = member.value }
+      result[index].commonStatus = status
     }
     return result
   }

@@ -1,3 +1,4 @@
+import CommonSchema
 import Control
 import JSON
 import Logging
@@ -89,7 +90,7 @@ public actor DataRecords {
     let isElsewhere = node != nil && resource.metadata.node ?? node != node
     if isDeleted || resource.isDeleting || !kind.hasData(resource) || isElsewhere {
       // Data that is missing cannot be erased, and its disk may come back.
-      try forget(uid, asOrphan: resource.status["reason"].text == DataLocation.missingReason)
+      try forget(uid, asOrphan: resource.commonStatus.reason ?? "" == DataLocation.missingReason)
     } else {
       var record = resource
       record.metadata.revision = 0

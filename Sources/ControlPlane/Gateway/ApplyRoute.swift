@@ -1,3 +1,4 @@
+import CommonSchema
 import HTTP
 import HTTPServer
 import JSON
@@ -42,10 +43,10 @@ extension Gateway {
       text: try await Share.work(on: size) {
         var results = [JSON](repeating: .null, count: order.count)
         for (place, index) in order.enumerated() {
-          results[index] = JSON.object(effects[place]).with([
-            "action": .string(outcomes[place].action.rawValue),
-            "resource": (outcomes[place].resource ?? resources[place]).json,
-          ])
+          var result = effects[place]
+          result.action = outcomes[place].action.rawValue
+          result.resource = V1.Resource((outcomes[place].resource ?? resources[place]).json)
+          results[index] = result.json
         }
         let answer: JSON = ["results": .array(results)]
         return answer.with(["pruned": prunes ? .array(pruned) : .none]).bytes()
@@ -55,33 +56,33 @@ extension Gateway {
   /// For each resource, what writing it does to what is there.
   private func effects(
     of resources: [Resource], without pruned: Set<ResourceKey>, isDryRun: Bool, by caller: Caller
-  ) async throws -> [JSONObject] {
-    var effects: [JSONObject] = []
+  ) async throws -> [V1.ApplyResults.Result] {
+    var effects: [V1.ApplyResults.Result] = []
     var users: [ResourceKey: [ResourceKey]]?
-    func named(_ keys: [ResourceKey]) -> JSON? {
+    func named(_ keys: [ResourceKey]) -> [V1.Reference]? {
       let shown = keys.filter { !pruned.contains($0) && allows(.get, kind: $0.kind, name: $0.name, by: caller) }
-      return shown.isEmpty ? .none : .array(shown.prefix(Gateway.affectedCountMax).map(\.reference))
+      return shown.isEmpty ? nil : shown.prefix(Gateway.affectedCountMax).map { .init(kind: $0.kind, name: $0.name) }
     }
     for resource in resources {
       let (kind, previous) = (try kinds.require(resource.kind), try await present(resource.key))
-      var effect: JSONObject = [:]
+      var effect = V1.ApplyResults.Result.empty
       if let previous, isDryRun || kind.nests,
         let notice = kind.consequence(resource, isDryRun ? await controller.withLiveStatus([previous])[0] : previous)
       {
-        if isDryRun { effect["notice"] = .string(notice) }
-        effect["restarts"] = named(try await active(inside: resource.key))
+        if isDryRun { effect.notice = notice }
+        if let restarts = named(try await active(inside: resource.key)) { effect.restarts = restarts }
       }
       if isDryRun {
         if previous?.isDeleting == true { throw StoreError.deleting(resource.key) }
         let changes = FieldChange.between(previous, resource, isConfidential: kind.isConfidential)
-        effect["planned"] = previous == nil ? "created" : changes.isEmpty ? "unchanged" : "updated"
+        effect.planned = previous == nil ? "created" : changes.isEmpty ? "unchanged" : "updated"
         if allows(.get, kind: kind.kind, name: resource.metadata.name, by: caller) {
-          effect["changes"] = .array(changes.map(\.json))
+          effect.changes = changes.map { .init($0.json) }
         }
       }
       if kind.isOnlyStored, let previous, previous.spec != resource.spec {
         if users == nil { users = try await usersByUsed(owner: caller.user) }
-        effect["usedBy"] = named(users?[resource.key] ?? [])
+        if let usedBy = named(users?[resource.key] ?? []) { effect.usedBy = usedBy }
       }
       effects.append(effect)
     }
@@ -130,8 +131,4 @@ extension Resource {
     !isDeleting
       && ["Running", "Idle", "Starting", "Paused", "Degraded", "BackOff", "Unready", "Progressing"].contains(phase)
   }
-}
-
-extension ResourceKey {
-  var reference: JSON { ["kind": .string(kind), "name": .string(name)] }
 }

@@ -1,3 +1,4 @@
+import CommonSchema
 import Crypto
 import HTTP
 import HTTPServer
@@ -107,9 +108,9 @@ extension Gateway {
         "name", "is \"\(text.prefix(80))\"", accepted: "a serial number of 16 or more hexadecimal digits, or after 0x")
     }
     let revokedAt = access.certificates.revocation(of: serial)
-    var answer: JSONObject = ["serial": .string(serial), "revoked": .bool(revokedAt != nil)]
-    if let revokedAt { answer["revokedAt"] = .string(Timestamp(revokedAt).description) }
-    return .json(.object(answer))
+    let answer = V1.CertificateStatus(
+      serial: serial, revoked: revokedAt != nil, revokedAt: revokedAt.map { Timestamp($0) })
+    return .json(answer.json)
   }
 
   @Sendable private func revokeCertificates(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse

@@ -1,3 +1,4 @@
+import CommonSchema
 import HTTP
 import HTTPServer
 import JSON
@@ -93,12 +94,8 @@ extension Gateway {
         let visible = page.items.filter {
           rights.allows(.get, kind: kind.kind, .one($0.metadata.name), owner: caller.user)
         }
-        var answer: JSONObject = [
-          "items": .array(await controller.withLiveStatus(visible).map(shown).map(\.json)),
-          "revision": .integer(page.revision),
-        ]
-        if let next = page.continue { answer["continue"] = .string(next) }
-        return JSON.object(answer).bytes()
+        let items = await controller.withLiveStatus(visible).map { V1.Resource(shown($0).json) }
+        return V1.ResourceList(items: items, revision: page.revision, continue: page.continue).json.bytes()
       })
   }
 }

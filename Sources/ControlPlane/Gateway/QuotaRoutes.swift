@@ -1,3 +1,4 @@
+import CommonSchema
 import HTTP
 import HTTPServer
 import Identity
@@ -61,14 +62,11 @@ extension Gateway {
     try request.requireAccept("application/json")
     let usage = await controller.usage(owner: try context.caller().user)
     let items = usage.sorted { $0.key < $1.key }.map { key, usage, cpuMillicores -> JSON in
-      var item: JSONObject = [
-        "kind": .string(key.kind), "name": .string(key.name),
-        "cpuNanoseconds": .integer(Int64(clamping: usage.cpuNanoseconds)),
-        "memoryBytes": .integer(Int64(clamping: usage.memoryBytes)), "processes": .integer(Int64(usage.taskCount)),
-      ]
-      if let cpuMillicores { item["cpuMillicores"] = .integer(cpuMillicores) }
-      if let limit = usage.memoryLimitBytes { item["memoryLimitBytes"] = .integer(Int64(clamping: limit)) }
-      return .object(item)
+      V1.StatsList.Item(
+        kind: key.kind, name: key.name, cpuMillicores: cpuMillicores,
+        cpuNanoseconds: Int64(clamping: usage.cpuNanoseconds), memoryBytes: Int64(clamping: usage.memoryBytes),
+        memoryLimitBytes: usage.memoryLimitBytes.map { Int64(clamping: $0) }, processes: Int64(usage.taskCount)
+      ).json
     }
     return .json(["items": .array(items)])
   }
@@ -83,14 +81,13 @@ extension Gateway {
     used[.disk] = try await service((any DiskMeter).self)?.bytes(of: owner) ?? 0
     var answer: JSONObject = [:]
     for quota in Quota.allCases {
-      var item: JSONObject = [:]
-      if quota != .requestsPerSecond { item["used"] = .integer(used[quota]) }
+      var item = V1.Quota(used: quota == .requestsPerSecond ? nil : used[quota])
       if limits[quota] != .max {
-        item["limit"] = .integer(limits[quota])
+        item.limit = limits[quota]
       } else if quota == .requestsPerSecond {
-        item["limit"] = .integer(Int64(configuration.requestsPerSecond))
+        item.limit = Int64(configuration.requestsPerSecond)
       }
-      answer[quota.name] = .object(item)
+      answer[quota.name] = item.json
     }
     return .json(["owner": .string(owner), "quotas": .object(answer)])
   }

@@ -1,3 +1,4 @@
+import CommonSchema
 import Control
 import HTTP
 import HTTPServer
@@ -45,12 +46,8 @@ extension Gateway {
       kind: kind.kind, owner: owner, selector: selector, limit: Int(limit), continue: request.query("continue").first)
     return try .json(
       text: try await Share.work(on: page.byteCount) { [self] in
-        let items = await controller.withLiveStatus(page.items).map(shown)
-        var answer: JSONObject = [
-          "items": .array(items.map(\.json)), "revision": .integer(page.revision),
-        ]
-        if let next = page.continue { answer["continue"] = .string(next) }
-        return JSON.object(answer).bytes()
+        let items = await controller.withLiveStatus(page.items).map { V1.Resource(shown($0).json) }
+        return V1.ResourceList(items: items, revision: page.revision, continue: page.continue).json.bytes()
       })
   }
 
@@ -140,10 +137,10 @@ extension Gateway {
     }
     // Parents are written first, whatever their order in the request.
     func isInside(_ index: Int) -> Bool {
-      documents[index]["kind"]?.stringValue.flatMap { try? kinds.require($0) }?.parentKind != nil
+      (try? kinds.require(V1.Manifest(documents[index]).kind))?.parentKind != nil
     }
     func depth(_ index: Int) -> Int {
-      (documents[index]["metadata"]?["name"]?.stringValue ?? "").utf8.count { $0 == UInt8(ascii: "/") }
+      V1.Manifest(documents[index]).metadata.name.utf8.count { $0 == UInt8(ascii: "/") }
     }
     let outer = documents.indices.filter { !isInside($0) }.sorted { (depth($0), $0) < (depth($1), $1) }
     let order = outer + documents.indices.filter(isInside)
@@ -377,7 +374,7 @@ extension Gateway {
   /// that a resource can be read, changed and sent back; another owner is rejected.
   private func declared(_ json: JSON, by caller: Caller) throws(APIError) -> Resource {
     // The general error would quote it, and it may be a secret.
-    if let spec = json["spec"], !spec.isNull, spec.objectValue == nil {
+    if let spec = V1.Manifest(json).spec, !spec.isNull, spec.objectValue == nil {
       throw .invalid("spec", "is \(spec.typeName)", accepted: "object")
     }
     let sent = try Resource(json: json)

@@ -1,3 +1,4 @@
+import CommonSchema
 import Control
 import JSON
 import Model
@@ -136,7 +137,9 @@ extension Gateway {
   ///
   /// - Returns: a result for each member.
   func prune(_ pruning: Pruning, isDryRun: Bool, by caller: Caller) async -> [JSON] {
-    var results = pruning.kept.map { $0.key.reference.with(["action": "kept", "notice": .string($0.reason)]) }
+    var results = pruning.kept.map {
+      V1.ApplyResults.PrunedItem(kind: $0.key.kind, name: $0.key.name, action: "kept", notice: $0.reason).json
+    }
     var failures: [ResourceKey: APIError] = [:]
     let all = pruning.removed.map(\.key)
     func outermost(_ key: ResourceKey) -> ResourceKey { all.first { isInside(key, $0) } ?? key }
@@ -153,16 +156,16 @@ extension Gateway {
     for member in pruning.removed {
       let failure = failures[outermost(member.key)]
       results.append(
-        member.key.reference.with([
-          "uid": .string(member.metadata.uid), "action": failure == nil ? "pruned" : "kept",
-          "notice": loss(of: member),
-          "error": failure?.json()["error"],
-        ]))
+        V1.ApplyResults.PrunedItem(
+          kind: member.kind, name: member.metadata.name, uid: member.metadata.uid,
+          action: failure == nil ? "pruned" : "kept", notice: loss(of: member),
+          error: failure.map { V1.Error($0.json()).error.json }
+        ).json)
     }
     return results
   }
 
-  private func loss(of member: Resource) -> JSON? {
+  private func loss(of member: Resource) -> String? {
     guard let kind = kinds[member.kind], kind.hasData(member) else { return nil }
     return kind.keepsData(member) ? "its data is erased" : "what it has written over its image moves to the trash"
   }

@@ -76,18 +76,18 @@ public struct KindDefinition: Sendable {
   public var fixedOwner: String?
 
   public init(
-    kind: String, plural: String, singular: String, shortNames: [String] = [], summary: String, schemaJSON: JSON,
+    kind: String, plural: String, singular: String, shortNames: [String] = [], summary: String, schema: SpecSchema,
     columns: [PrinterColumn], parentKind: String? = nil, finalizers: [String] = [],
     validate: @escaping @Sendable (_ resource: Resource, _ previous: Resource?) throws(APIError) -> Void,
     peers: PeerRule? = nil
-  ) throws(SchemaError) {
+  ) {
     self.kind = kind
     self.plural = plural
     self.singular = singular
     self.shortNames = shortNames
     self.summary = summary
-    self.schema = try Schema(json: schemaJSON)
-    self.schemaJSON = schemaJSON
+    self.schema = schema.rules
+    self.schemaJSON = schema.json
     self.columns = columns
     self.parentKind = parentKind
     self.finalizers = finalizers

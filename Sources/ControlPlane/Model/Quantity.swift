@@ -30,15 +30,22 @@ public enum Quantity {
       }
     }
 
-    fileprivate var suffixes: [String: Double] {
-      switch self {
-      case .cpu: ["": 1000, "m": 1]
-      case .bytes:
-        [
-          "": 1, "K": 1e3, "M": 1e6, "G": 1e9, "T": 1e12, "Ki": 1024, "Mi": 1_048_576, "Gi": 1_073_741_824,
-          "Ti": 1_099_511_627_776,
-        ]
-      case .duration: ["": 1000, "ms": 1, "s": 1000, "m": 60_000, "h": 3_600_000, "d": 86_400_000]
+    /// What a number with that suffix is multiplied by; `nil` for a suffix that the unit does not have.
+    fileprivate func factor(_ suffix: Substring) -> Double? {
+      switch (self, suffix) {
+      case (.cpu, "m"), (.bytes, ""), (.duration, "ms"): 1
+      case (.cpu, ""), (.bytes, "K"), (.duration, ""), (.duration, "s"): 1e3
+      case (.bytes, "M"): 1e6
+      case (.bytes, "G"): 1e9
+      case (.bytes, "T"): 1e12
+      case (.bytes, "Ki"): 0x1p10
+      case (.bytes, "Mi"): 0x1p20
+      case (.bytes, "Gi"): 0x1p30
+      case (.bytes, "Ti"): 0x1p40
+      case (.duration, "m"): 60_000
+      case (.duration, "h"): 3_600_000
+      case (.duration, "d"): 86_400_000
+      default: nil
       }
     }
   }
@@ -46,8 +53,8 @@ public enum Quantity {
   /// The amount in the smallest unit (see ``Unit``); `nil` when the text is not valid or out of range.
   public static func parse(_ value: JSON, _ unit: Unit) -> Int64? {
     switch value {
-    case .integer(let number): scaled(Double(number), unit.suffixes[""] ?? 1, unit)
-    case .number(let number): scaled(number, unit.suffixes[""] ?? 1, unit)
+    case .integer(let number): scaled(Double(number), unit.factor("") ?? 1, unit)
+    case .number(let number): scaled(number, unit.factor("") ?? 1, unit)
     case .string(let text): parse(text, unit)
     default: nil
     }
@@ -63,7 +70,7 @@ public enum Quantity {
       rest = rest.dropFirst(digits.count)
       let suffix = rest.prefix { $0.isASCII && $0.isLetter }
       rest = rest.dropFirst(suffix.count)
-      guard let factor = unit.suffixes[String(suffix)], let amount = scaled(number, factor, unit) else { return nil }
+      guard let factor = unit.factor(suffix), let amount = scaled(number, factor, unit) else { return nil }
       total += amount
       parts += 1
       guard total <= unit.range.upperBound else { return nil }

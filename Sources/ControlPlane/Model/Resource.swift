@@ -2,7 +2,8 @@ import JSON
 
 /// A declared object of any kind: its desired state (`spec`), observed state (`status`) and identity (`metadata`).
 ///
-/// The generic form that is stored, served and watched. Each kind parses `spec` and `status` into its own types.
+/// The generic form that is stored, served and watched. The types of `spec` and `status` are
+/// generated for each kind (``ResourceParts``).
 public struct Resource: Sendable, Equatable {
   public static let apiVersion = "aether/v1"
 
@@ -153,31 +154,5 @@ extension Resource {
       throw .invalid(field, "is \"\(text)\"", accepted: "an RFC 3339 time such as 2026-01-31T12:00:00.000Z")
     }
     return value
-  }
-}
-
-/// A condition of a status: whether one aspect is true, since when and why.
-public struct Condition: Sendable, Equatable {
-  public var type: String
-  public var isTrue: Bool
-  /// A CamelCase identifier for programs.
-  public var reason: String
-  /// A sentence for people.
-  public var message: String
-  public var since: Timestamp
-
-  public init(_ type: String, _ isTrue: Bool, reason: String, message: String, since: Timestamp) {
-    self.type = type
-    self.isTrue = isTrue
-    self.reason = reason
-    self.message = message
-    self.since = since
-  }
-
-  public var json: JSON {
-    [
-      "type": .string(type), "status": .string(isTrue ? "True" : "False"), "reason": .string(reason),
-      "message": .string(message), "since": .string(since.description),
-    ]
   }
 }

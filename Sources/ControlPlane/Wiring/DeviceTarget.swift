@@ -1,4 +1,6 @@
+import AutomataSchema
 import Control
+import DevicesSchema
 import JSON
 import Model
 
@@ -9,7 +11,9 @@ public enum DeviceTarget: WorkloadSpec, Equatable {
 
   /// - Parameter spec: the whole specification.
   public init(_ spec: JSON) throws(APIError) {
-    switch (spec["device"]?["name"]?.stringValue, spec["device"]?["label"]?.stringValue) {
+    // Apps have the same field.
+    let device = V1.Automaton.Spec(spec).device
+    switch (device?.name, device?.label) {
     case (let name?, nil):
       guard ResourceName.isValid(name, allowsUnderscores: true) else {
         throw .invalid("spec.device.name", "is \"\(name.prefix(80))\"", accepted: ResourceName.accepted)
@@ -35,14 +39,14 @@ public enum DeviceTarget: WorkloadSpec, Equatable {
 
   /// Placing work is like running a command on the devices; a label may come to match any of them.
   public static func accesses(of work: Resource) -> [(action: AccessAction, kind: String, name: String)] {
-    work.isPlaced ? [(.exec, "Device", work.spec["device"]?["name"]?.stringValue ?? "*")] : []
+    work.isPlaced ? [(.exec, V1.Device.kind, work.automatonSpec.device?.name ?? "*")] : []
   }
 
   /// Validates `spec.device`, and refuses fields that have no effect on a device unless they have their default.
   ///
   /// - Parameter nodeOnly: paths such as `quotas.cpu`.
   public static func check(_ spec: JSON, schema: Schema, nodeOnly: [String]) throws(APIError) {
-    guard spec["device"] != nil else { return }
+    guard V1.Automaton.Spec(spec).has(.device) else { return }
     _ = try DeviceTarget(spec)
     let (filled, defaults) = (schema.fillingDefaults(spec), schema.fillingDefaults([:]))
     for path in nodeOnly {
@@ -63,7 +67,7 @@ public enum DeviceTarget: WorkloadSpec, Equatable {
 
 extension Resource {
   /// Whether this automaton or app runs on devices.
-  public var isPlaced: Bool { spec["device"] != nil }
+  public var isPlaced: Bool { automatonSpec.has(.device) }
 
   /// The device that a request names in its query.
   ///

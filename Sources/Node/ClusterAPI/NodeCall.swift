@@ -1,3 +1,4 @@
+import ClusterSchema
 import Gateway
 import HTTP
 import HTTPServer
@@ -55,9 +56,9 @@ extension Gateway {
   public func daemons() async throws -> [(name: String?, isWorker: Bool)] {
     guard let own = membership.node else { return [(nil, false)] }
     let others = try await store.all(kind: NodeRecord.kind, owner: NodeRecord.owner).filter {
-      !$0.isDeleting && $0.metadata.name != own && ["worker", "follower"].contains($0.status["role"].text)
+      !$0.isDeleting && $0.metadata.name != own && [.worker, .follower].contains($0.nodeStatus.role)
     }
-    return others.map { ($0.metadata.name, $0.status["role"] == "worker") } + [(own, false)]
+    return others.map { ($0.metadata.name, $0.nodeStatus.role == .worker) } + [(own, false)]
   }
 }
 

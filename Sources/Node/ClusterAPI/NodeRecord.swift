@@ -1,3 +1,4 @@
+import ClusterSchema
 import JSON
 import Model
 import Store
@@ -5,17 +6,11 @@ import System
 
 /// A resource of the kind Node (schemas/node.json). Administrators declare labels and `spec`; the rest is reported.
 public struct NodeRecord: Sendable, Equatable {
-  public static let kind = "Node"
+  public static let kind = V1.Node.kind
   /// The owner of all nodes. No user can have this name.
   public static let owner = "aether:cluster"
 
-  public struct Taint: Sendable, Equatable {
-    public enum Effect: String, Sendable { case preferNoSchedule, noSchedule, noExecute }
-
-    public var key: String
-    public var value: String?
-    public var effect: Effect
-  }
+  public typealias Taint = V1.Node.Spec.Taint
 
   /// What a node offers, or what is taken of that.
   public struct Amounts: Sendable, Equatable {
@@ -28,14 +23,7 @@ public struct NodeRecord: Sendable, Equatable {
       (self.millicores, self.memoryBytes, self.workloads) = (millicores, memoryBytes, workloads)
     }
 
-    init(_ json: JSON?) {
-      self.init(
-        millicores: (json?["cpu"]).whole, memoryBytes: (json?["memory"]).whole, workloads: (json?["workloads"]).whole)
-    }
-
-    public var json: JSON {
-      ["cpu": .integer(millicores), "memory": .integer(memoryBytes), "workloads": .integer(workloads)]
-    }
+    public var status: V1.NodeAmounts { .init(cpu: millicores, memory: memoryBytes, workloads: workloads) }
   }
 
   public let resource: Resource
@@ -45,43 +33,37 @@ public struct NodeRecord: Sendable, Equatable {
   public static func key(_ name: String) -> ResourceKey { ResourceKey(owner: owner, kind: kind, name: name) }
 
   public var name: String { resource.metadata.name }
-  public var isCordoned: Bool { resource.spec["cordoned"] == true || isDraining || awaitsRecovery }
+  private var spec: V1.Node.Spec { resource.nodeSpec }
+  private var status: V1.Node.Status { resource.nodeStatus }
+  public var role: V1.Node.Status.Role? { status.role }
+  public var isCordoned: Bool { spec.cordoned || isDraining || awaitsRecovery }
   /// A worker that knows more than a restored store, and takes no orders from it.
-  public var awaitsRecovery: Bool { isConnected && resource.status["awaitsRecovery"] == true }
-  public var diskPressure: String? { resource.status["diskPressure"]?.stringValue }
-  public var isDraining: Bool { resource.spec["drain"] == true }
-
-  public var taints: [Taint] {
-    (resource.spec["taints"].items + resource.status["taints"].items).map {
-      Taint(
-        key: $0["key"].text, value: $0["value"]?.stringValue,
-        effect: Taint.Effect(rawValue: $0["effect"].text) ?? .noSchedule)
-    }
-  }
+  public var awaitsRecovery: Bool { isConnected && status.awaitsRecovery }
+  public var diskPressure: String? { status.diskPressure }
+  public var isDraining: Bool { spec.drain }
+  public var taints: [Taint] { spec.taints + status.taints.map { Taint($0.json) } }
 
   /// Those that the node reports, its name as ``Metadata/nodeLabel``, and the declared ones, which take precedence.
   public var labels: [String: String] {
     var labels = [Metadata.nodeLabel: name]
-    for label in resource.status["labels"]?.objectValue?.members ?? [] { labels[label.name] = label.value.stringValue }
+    for (name, value) in status.labels { labels[name] = value }
     return labels.merging(resource.metadata.labels) { $1 }
   }
 
   /// The kinds that it can run.
-  public var kinds: [String] { resource.status["kinds"].items.compactMap(\.stringValue) }
+  public var kinds: [String] { status.kinds }
   /// It runs pods as a whole and nothing else of their kinds: no cell or process of its own.
-  public var runsOnlyReplicas: Bool { resource.status["onlyReplicas"] == true }
-  public var isConnected: Bool { resource.status["connected"] == true }
+  public var runsOnlyReplicas: Bool { status.onlyReplicas }
+  public var isConnected: Bool { status.connected }
   /// When ``isConnected`` last changed.
-  public var since: Timestamp { Timestamp(resource.status["since"].text) ?? resource.metadata.createdAt }
+  public var since: Timestamp { status.since ?? resource.metadata.createdAt }
 
   /// What the node reports, unless `spec.capacity` says otherwise.
   public var capacity: Amounts {
-    var amounts = Amounts(resource.status["capacity"])
-    let declared = resource.spec["capacity"]
-    amounts.millicores = declared?.quantity("cpu", .cpu) ?? amounts.millicores
-    amounts.memoryBytes = declared?.quantity("memory", .bytes) ?? amounts.memoryBytes
-    amounts.workloads = declared?["workloads"]?.integerValue ?? amounts.workloads
-    return amounts
+    let reported = status.capacity ?? .empty
+    return Amounts(
+      millicores: spec.capacity?.cpu ?? reported.cpu, memoryBytes: spec.capacity?.memory ?? reported.memory,
+      workloads: spec.capacity?.workloads ?? reported.workloads)
   }
 }
 
@@ -90,21 +72,26 @@ extension ResourceStore {
   /// and whoever speaks for the node writes the rest.
   ///
   /// - Parameter fields: `null` removes one.
-  public func report(_ fields: JSONObject, ofNode name: String) async throws(StoreError) {
+  public func report(_ fields: V1.Node.Status, ofNode name: String) async throws(StoreError) {
     while true {
       let node = try await get(NodeRecord.key(name))
-      var status = node.status.objectValue ?? [:]
-      if let isConnected = fields["connected"], isConnected != status["connected"] {
-        status["since"] = .string(Timestamp.now().description)
-      }
-      for field in fields.members { status[field.name] = field.value.isNull ? .none : .some(field.value) }
+      var status = node.nodeStatus
+      if fields.has(.connected), fields[.connected] != status[.connected] { status.since = .now() }
+      for field in fields.object.members { status.object[field.name] = field.value.isNull ? .none : .some(field.value) }
       do {
-        try await updateStatus(node.key, expected: node.metadata.revision, status: .object(status))
+        try await updateStatus(node.key, expected: node.metadata.revision, status: status.json)
         return
       } catch {
         guard case .conflict = error else { throw error }
       }
     }
+  }
+}
+
+extension V1.Node.Status {
+  /// Whether reporting these fields would change the node.
+  public func changes(_ node: Resource) -> Bool {
+    object.members.contains { node.status[$0.name] ?? .null != $0.value }
   }
 }
 

@@ -1,3 +1,4 @@
+import CommonSchema
 import Gateway
 import HTTP
 import HTTPServer
@@ -50,7 +51,7 @@ extension Gateway {
 
 extension Resource {
   /// Whether its status says more than that it has been placed on a node.
-  public var isDecided: Bool { observedGeneration > 0 || status["reason"] != nil }
+  public var isDecided: Bool { observedGeneration > 0 || commonStatus.reason != nil }
 }
 
 extension HTTPRequest {

@@ -1,3 +1,4 @@
+import ContainersSchema
 import Control
 import JSON
 import Model
@@ -17,12 +18,11 @@ public struct CellNetworkSpec: Sendable, Equatable {
     set { network.labels = newValue }
   }
 
-  /// - Parameter json: already validated against the schema.
-  public init(_ json: JSON, path: String) throws(APIError) {
-    do throws(NodeError) { network = try CellNetwork(json, owner: "", cell: "", field: path) } catch {
+  public init(_ spec: V1.Cell.Spec.Network, path: String) throws(APIError) {
+    do throws(NodeError) { network = try CellNetwork(spec.json, owner: "", cell: "", field: path) } catch {
       throw APIError(invalid: error)
     }
-    network.bandwidth = try Bandwidth(spec: json["bandwidth"], path: "\(path).bandwidth")
+    network.bandwidth = try Bandwidth(spec: spec.bandwidth, path: "\(path).bandwidth")
     guard case .only(let destinations) = network.egress else { return }
     for (index, destination) in destinations.enumerated() {
       if let refusal = destination.refusal { throw .invalid("\(path).egress[\(index)].to", refusal) }
@@ -38,9 +38,8 @@ public struct CellNetworkSpec: Sendable, Equatable {
 }
 
 extension Bandwidth {
-  /// - Parameter spec: already validated against the schema.
-  public init(spec: JSON?, path: String) throws(APIError) {
-    self.init(ingress: spec?.quantity("ingress", .bytes), egress: spec?.quantity("egress", .bytes))
+  public init(spec: V1.Cell.Spec.Network.Bandwidth?, path: String) throws(APIError) {
+    self.init(ingress: spec?.ingress, egress: spec?.egress)
     for (field, rate) in [("ingress", ingress), ("egress", egress)] {
       guard let rate, !((1 << 10)...(1 << 40)).contains(rate) else { continue }
       throw .invalid("\(path).\(field)", "is \(rate) bytes per second", accepted: "1Ki to 1Ti, such as 10Mi")

@@ -1,3 +1,5 @@
+import CommonSchema
+import ContainersSchema
 import Control
 import JSON
 import Model
@@ -11,12 +13,12 @@ public struct CellPortRecord: Sendable {
   private var createdAt: Timestamp?
 
   public init(_ resource: Resource) {
-    claims = (resource.status["ports"]?.arrayValue ?? []).compactMap { json in
-      guard let address = json["hostAddress"]?.stringValue, let number = json["hostPort"]?.integerValue,
-        let port = UInt16(exactly: number), let declaredAt = json["declaredAt"]?.stringValue.flatMap(Timestamp.init)
-      else { return nil }
-      let transport = json["protocol"]?.stringValue.flatMap(HostPort.Transport.init) ?? .tcp
-      return PortClaim(port: HostPort(address: address, port: port, transport: transport), declaredAt: declaredAt)
+    // Pods, deployments and machines have the same field.
+    claims = resource.cellStatus.ports.map { claim in
+      let port = HostPort(
+        address: claim.hostAddress, port: UInt16(clamping: claim.hostPort),
+        transport: claim.protocol == .udp ? .udp : .tcp)
+      return PortClaim(port: port, declaredAt: claim.declaredAt)
     }
     createdAt = claims.isEmpty ? resource.metadata.createdAt : nil
   }
@@ -30,14 +32,13 @@ public struct CellPortRecord: Sendable {
     createdAt = nil
   }
 
-  public var json: JSON {
-    .array(
-      claims.map {
-        [
-          "hostAddress": .string($0.port.address), "hostPort": .integer(Int64($0.port.port)),
-          "protocol": .string($0.port.transport.rawValue), "declaredAt": .string($0.declaredAt.description),
-        ]
-      })
+  /// `status.ports`; `nil` without ports.
+  public var status: [V1.PortClaim]? {
+    claims.nonEmpty?.map {
+      V1.PortClaim(
+        hostAddress: $0.port.address, hostPort: Int64($0.port.port), protocol: $0.port.transport == .udp ? .udp : .tcp,
+        declaredAt: $0.declaredAt)
+    }
   }
 }
 

@@ -1,42 +1,42 @@
+import ContainersSchema
 import JSON
 import Model
 import Net
 import Node
 
 extension NodeRight {
-  /// What `spec.mounts` and `spec.ports` need.
-  public static func requests(ofMountsAndPorts spec: JSON) -> [Request] {
+  /// What `spec.mounts` and `spec.ports` of a cell or a machine need.
+  public static func requests(ofMountsAndPorts json: JSON) -> [Request] {
+    let spec = V1.Cell.Spec(json)
     var requests: [Request] = []
-    for (index, mount) in (spec["mounts"]?.arrayValue ?? []).enumerated() {
-      guard let path = mount["source"]?.stringValue else { continue }
-      let isModest = mount["mode"] != "readWrite" && mount["keepOwners"] != true
+    for (index, mount) in spec.mounts.enumerated() {
+      guard let path = mount.source else { continue }
+      let isModest = mount.mode != .readWrite && mount.keepOwners != true
       requests.append(.init("spec.mounts[\(index)].source", .path(path, isModest: isModest)))
     }
-    for (index, port) in (spec["ports"]?.arrayValue ?? []).enumerated() {
-      if let number = port["hostPort"]?.integerValue.flatMap({ UInt16(exactly: $0) }) {
+    for (index, port) in spec.ports.enumerated() {
+      if port.has(.hostPort), let number = UInt16(exactly: port.hostPort) {
         requests.append(.init("spec.ports[\(index)].hostPort", .port(number)))
       }
-      if let address = port["hostAddress"]?.stringValue, !address.hasPrefix("127."), address != "::1" {
-        requests.append(.init("spec.ports[\(index)].hostAddress", .address(address)))
+      if !port.hostAddress.hasPrefix("127."), port.hostAddress != "::1" {
+        requests.append(.init("spec.ports[\(index)].hostAddress", .address(port.hostAddress)))
       }
       // Its clients do not pass the input rules of the node's firewall.
-      if port["direct"] == true { requests.append(.init("spec.ports[\(index)].direct", .namespace("network"))) }
+      if port.direct == true { requests.append(.init("spec.ports[\(index)].direct", .namespace("network"))) }
     }
     return requests
   }
 }
 
 extension PublishedPort {
-  /// - Parameter spec: an item of `spec.ports`, validated against the schema.
-  public init(spec: JSON) {
+  public init(spec: V1.Cell.Spec.Port) {
     self.init(
-      hostAddress: spec["hostAddress"]?.stringValue ?? "127.0.0.1",
-      hostPort: UInt16(clamping: spec["hostPort"]?.integerValue ?? 0),
-      cellPort: UInt16(clamping: spec["port"]?.integerValue ?? 0), transport: spec["protocol"] == "udp" ? .udp : .tcp)
-    isHTTP = spec["protocol"] == "http"
-    isDirect = spec["direct"] == true
-    clientAddress = spec["clientAddress"]?.stringValue.flatMap(ClientAddress.init)
-    reachesLoopback = spec["loopback"]?.boolValue
+      hostAddress: spec.hostAddress, hostPort: UInt16(clamping: spec.hostPort), cellPort: UInt16(clamping: spec.port),
+      transport: spec.protocol == .udp ? .udp : .tcp)
+    isHTTP = spec.protocol == .http
+    isDirect = spec.direct == true
+    clientAddress = spec.clientAddress.flatMap { ClientAddress(rawValue: $0.rawValue) }
+    reachesLoopback = spec.loopback
   }
 
   /// Refuses ports that overlap.

@@ -1,18 +1,21 @@
+import ContainersSchema
 import JSON
+import MachinesSchema
 import Model
 
 extension NodeNeeds {
   /// Of the fields that cells and machines have in common: volumes, networks and ports.
   public init(cellOrMachine resource: Resource) {
     self.init()
-    let spec = resource.spec
-    for mount in spec["mounts"].items { tie(resource, to: "Volume", mount["volume"]?.stringValue) }
-    for network in [spec["network"] ?? [:]] + (spec["network"]?["others"]).items {
-      tie(resource, to: "Network", network["name"]?.stringValue)
-    }
-    ports = spec["ports"].items.compactMap { port in
-      port["hostPort"]?.integerValue.map { "\(port["protocol"] == "udp" ? "udp" : "tcp")/\($0)" }
-    }
-    if resource.kind == "Machine" || spec["isolation"] == "machine" { features = [NodeNeeds.machines] }
+    let spec = resource.cellSpec
+    for mount in spec.mounts { tie(resource, to: V1.Volume.kind, mount.volume) }
+    for name in spec.network?.names ?? [] { tie(resource, to: V1.Network.kind, name) }
+    ports = spec.ports.map { "\($0.protocol == .udp ? "udp" : "tcp")/\($0.hostPort)" }
+    if resource.kind == V1.Machine.kind || spec.isolation == .machine { features = [NodeNeeds.machines] }
   }
+}
+
+extension V1.Cell.Spec.Network {
+  /// The declared networks that it joins.
+  public var names: [String] { [name].compactMap(\.self) + others.map(\.name) }
 }

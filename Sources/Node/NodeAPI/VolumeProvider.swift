@@ -1,3 +1,4 @@
+import ContainersSchema
 import Control
 import JSON
 import Model
@@ -16,7 +17,7 @@ public protocol VolumeProvider: Sendable {
 
 /// An item of `spec.mounts` that names a volume.
 public struct VolumeMount: Sendable, Equatable {
-  public static let kind = "Volume"
+  public static let kind = V1.Volume.kind
 
   public var name: String
   public var target: String
@@ -26,21 +27,21 @@ public struct VolumeMount: Sendable, Equatable {
   /// Whether an empty volume gets what the image has at the target.
   public var copies: Bool
 
-  /// - Parameter json: validated against the schema; `nil` for other mounts.
-  public init?(_ json: JSON) {
-    guard let name = json["volume"]?.stringValue else { return nil }
+  /// `nil` for other mounts.
+  public init?(_ mount: V1.Cell.Spec.Mount) {
+    guard let name = mount.volume else { return nil }
     self.name = name
-    target = json["target"]?.stringValue ?? ""
-    isWritable = json["mode"] != "readOnly"
-    subPath = (json["subPath"]?.stringValue ?? "").utf8.split(separator: UInt8(ascii: "/"))
+    target = mount.target
+    isWritable = mount.mode != .readOnly
+    subPath = (mount.subPath ?? "").utf8.split(separator: UInt8(ascii: "/"))
       .map { String(decoding: $0, as: UTF8.self) }.filter { $0 != "." }
-    copies = json.flag("copy") ?? subPath.isEmpty
+    copies = mount.copy ?? subPath.isEmpty
   }
 
   /// Refuses what the schema cannot, in a list of mounts at `path`.
-  public static func check(_ mounts: JSON?, path: String) throws(APIError) {
-    for (index, json) in (mounts?.arrayValue ?? []).enumerated() {
-      guard let mount = VolumeMount(json), let text = json["subPath"]?.stringValue else { continue }
+  public static func check(_ mounts: [V1.Cell.Spec.Mount], path: String) throws(APIError) {
+    for (index, declared) in mounts.enumerated() {
+      guard let mount = VolumeMount(declared), let text = declared.subPath else { continue }
       if text.utf8.first == UInt8(ascii: "/") || text.utf8.contains(0) || mount.subPath.contains("..") {
         throw .invalid("\(path)[\(index)].subPath", "leads out of the volume", accepted: "a relative path without ..")
       }

@@ -1,4 +1,6 @@
 import Client
+import CommonSchema
+import ContainersSchema
 import JSON
 import Model
 
@@ -10,18 +12,15 @@ public struct NamedVolume {
   public init(_ name: String, _ client: APIClient) { (self.name, self.client) = (name, client) }
 
   public func create(size: JSON? = nil, isShared: Bool = false) async throws {
-    let spec: JSON = size.map { ["size": $0] } ?? [:]
-    _ = try await client.call(
-      "POST", "/v1/volumes",
-      body: [
-        "kind": "Volume", "metadata": ["name": .string(name)], "spec": isShared ? spec.with(["shared": true]) : spec,
-      ])
+    let spec = V1.Volume.Spec(size: size, shared: isShared ? true : nil)
+    _ = try await client.call("POST", "/v1/volumes", body: V1.Manifest(V1.Volume.kind, name, spec).json)
   }
 
   public func untilReady() async throws {
     try await Waiting.poll(.now + .seconds(300)) {
-      let status = try await client.call("GET", "/v1/volumes/" + APIClient.segment(name))["status"] ?? [:]
-      let (phase, message) = (status["phase"].text, "volume \(name): \(status["message"].text)")
+      let status = try await client.resource("/v1/volumes/" + APIClient.segment(name)).commonStatus
+      let phase = status.phase
+      let message = "volume \(name): \(status.message ?? "")"
       if ["Failed", "Terminating"].contains(phase) { throw APIError(.failedPrecondition, message) }
       return (["Ready", "Degraded"].contains(phase), message)
     }
@@ -31,7 +30,7 @@ public struct NamedVolume {
 extension RunOptions {
   /// Creates the volumes of `-v NAME:TARGET` that do not exist.
   public func createVolumes(_ client: APIClient) async throws {
-    for name in (cell["mounts"]?.arrayValue ?? []).compactMap({ $0["volume"]?.stringValue }) {
+    for name in cell.mounts.compactMap(\.volume) {
       let volume = NamedVolume(name, client)
       do { try await volume.untilReady() } catch let error as APIError where error.code == .notFound {
         do { try await volume.create() } catch let error as APIError where error.code == .alreadyExists {}

@@ -1,5 +1,6 @@
 import Arguments
 import Client
+import ContainersSchema
 import Glibc
 import JSON
 import Model
@@ -33,17 +34,17 @@ public struct RunOptions {
     .value("pull", nil, "WHEN", "Fetch the image from its registry", choices: ["missing", "always", "never"]),
   ]
 
-  private static let restartPolicies = [
-    "no": "never", "never": "never", "on-failure": "onFailure", "onFailure": "onFailure", "always": "always",
-    "unless-stopped": "always",
+  private static let restartPolicies: [String: V1.Process.Spec.Restart.Policy] = [
+    "no": .never, "never": .never, "on-failure": .onFailure, "onFailure": .onFailure, "always": .always,
+    "unless-stopped": .always,
   ]
 
   private let arguments: ParsedArguments
   private let isAdministrator: Bool
   private let image: String
   public let name: String
-  public private(set) var cell: JSONObject = [:]
-  public private(set) var process: JSONObject = [:]
+  public private(set) var cell = V1.Cell.Spec()
+  public private(set) var process = V1.Process.Spec()
 
   public var hasInput: Bool { arguments.flag("stdin") || arguments.flag("interactive") }
 
@@ -78,7 +79,7 @@ public struct RunOptions {
   ///
   /// - Parameter isWaitedFor: the daemon would not show the progress of a download.
   public mutating func fetchImage(_ client: APIClient, isWaitedFor: Bool) async throws {
-    if !image.isEmpty, let found = try await find(client, isWaitedFor) { try use(found) }
+    if !image.isEmpty, let found = try await find(client, isWaitedFor) { try use(V1.Image(found)) }
   }
 
   private func find(_ client: APIClient, _ isWaitedFor: Bool) async throws -> JSON? {
@@ -94,72 +95,63 @@ public struct RunOptions {
     }
   }
 
-  /// - Parameter image: as the daemon describes it.
-  mutating func use(_ image: JSON) throws {
+  mutating func use(_ image: V1.Image) throws {
     // Another archive, or a registry, could have something else under its name.
-    if ImageSource(self.image).isPath {
-      setRoot(image["digest"]?.stringValue ?? "", pulls: false)
-    }
+    if ImageSource(self.image).isPath { setRoot(image.digest, pulls: false) }
     guard arguments.flag("publish-all") else { return }
-    let given = cell["ports"]?.arrayValue ?? []
-    let exposed = try (image["configuration"]?["ports"]?.arrayValue ?? []).flatMap { try ports($0.stringValue ?? "") }
-    cell["ports"] = .array(given + exposed.filter { port in !given.contains { $0["port"] == port["port"] } })
+    let given = cell.ports
+    let exposed = try image.configuration.ports.flatMap(ports)
+    cell.ports = given + exposed.filter { port in !given.contains { $0.port == port.port } }
   }
 
   private mutating func setRoot(_ image: String, pulls: Bool) {
-    var root: JSONObject = ["image": .string(image)]
-    if !pulls { root["pull"] = "never" }
-    if arguments.flag("read-only") { root["mode"] = "readOnly" }
-    cell["root"] = .object(root)
+    cell.root = .init(image: image, pull: pulls ? nil : .never, mode: arguments.flag("read-only") ? .readOnly : nil)
   }
 
   private mutating func readCell() throws {
-    var limits: JSONObject = [:]
-    limits["memory"] = try arguments.value("memory").map { try Self.size($0, option: "memory", arguments) }
-    limits["cpu"] = arguments.value("cpus").map { .string($0.hasPrefix(".") ? "0" + $0 : $0) }
-    limits["processes"] = arguments.value("pids-limit").map { Int64($0).map(JSON.integer) ?? .string($0) }
-    if !limits.isEmpty { cell["limits"] = .object(limits) }
-    cell["hostname"] = arguments.value("hostname").map { .string($0) }
-    cell["isolation"] = arguments.value("isolation").map { .string($0) }
-    if arguments.flag("rm") { cell["autoRemove"] = true }
+    var limits = V1.Cell.Spec.Limits()
+    limits[.memory] = try arguments.value("memory").map { try Self.size($0, option: "memory", arguments) }
+    limits[.cpu] = arguments.value("cpus").map { .string($0.hasPrefix(".") ? "0" + $0 : $0) }
+    limits[.processes] = arguments.value("pids-limit").map { Int64($0)?.json ?? $0.json }
+    if limits != .empty { cell.limits = limits }
+    cell.hostname = arguments.value("hostname")
+    cell[.isolation] = arguments.value("isolation")?.json
+    if arguments.flag("rm") { cell.autoRemove = true }
     let ports = try arguments.all("publish").flatMap(ports)
-    if !ports.isEmpty { cell["ports"] = .array(ports) }
+    if !ports.isEmpty { cell.ports = ports }
     var mounts = try arguments.all("volume").map(volume) + arguments.all("tmpfs").map(memory)
     for secret in arguments.all("secret") where !secret.contains("=") {
-      mounts.append(["secret": .string(secret), "target": .string("/run/secrets/" + secret)])
+      mounts.append(.init(target: "/run/secrets/" + secret, secret: secret))
     }
     // A mount must not hide those below it.
-    mounts.sort { $0["target"]?.stringValue ?? "" < $1["target"]?.stringValue ?? "" }
-    if !mounts.isEmpty { cell["mounts"] = .array(mounts) }
-    var network: JSONObject = [:]
+    if !mounts.isEmpty { cell.mounts = mounts.sorted { $0.target < $1.target } }
+    var network = V1.Cell.Spec.Network()
     switch arguments.value("network") {
     case nil, "none": break
-    case "host": cell["namespaces"] = ["network": false]
-    case let name?: network["name"] = .string(name)
+    case "host": cell.namespaces.network = false
+    case let name?: network.name = name
     }
-    network["egress"] = try arguments.egress()
-    if !network.isEmpty { cell["network"] = .object(network) }
+    network[.egress] = try arguments.egress()
+    if network != .empty { cell.network = network }
   }
 
   private mutating func readProcess() throws {
     if let program = arguments.value("entrypoint") {
-      process["command"] = .array(((program.isEmpty ? [] : [program]) + arguments.rest).map { .string($0) })
+      process.command = (program.isEmpty ? [] : [program]) + arguments.rest
     } else if !arguments.rest.isEmpty {
-      process[image.isEmpty ? "command" : "args"] = .array(arguments.rest.map { .string($0) })
+      process[image.isEmpty ? .command : .args] = arguments.rest.json
     }
-    var environment: JSONObject = [:]
-    for (name, value) in try RunOptions.variables(arguments) { environment[name] = .string(value) }
+    for (name, value) in try RunOptions.variables(arguments) { process.environment[name] = .text(value) }
     for text in arguments.all("secret") where text.contains("=") {
       let parts = text.split { $0 == "=" || $0 == ":" }.map(String.init)
       guard parts.count == 3 else { throw refusal("secret", text, "NAME, or VARIABLE=NAME:KEY") }
-      environment[parts[0]] = ["secret": .string(parts[1]), "key": .string(parts[2])]
+      process.environment[parts[0]] = .value(.init(secret: parts[1], key: parts[2]))
     }
-    if !environment.isEmpty { process["environment"] = .object(environment) }
-    process["directory"] = arguments.value("workdir").map { .string($0) }
-    process["user"] = arguments.value("user").map { .string($0) }
+    process.directory = arguments.value("workdir")
+    process.user = arguments.value("user").map(TextOr.text)
     guard arguments.flag("detach") else { return }
-    process["restart"] = ["policy": .string(RunOptions.restartPolicies[arguments.value("restart") ?? ""] ?? "never")]
-    if arguments.flag("tty") { process["tty"] = true }
+    process.restart.policy = RunOptions.restartPolicies[arguments.value("restart") ?? ""] ?? .never
+    if arguments.flag("tty") { process.tty = true }
   }
 
   // MARK: Single options
@@ -211,7 +203,7 @@ public struct RunOptions {
   }
 
   /// `[[ADDRESS:]HOSTPORT:]PORT[/udp]`, also with ranges.
-  private func ports(_ text: String) throws(UsageError) -> [JSON] {
+  private func ports(_ text: String) throws(UsageError) -> [V1.Cell.Spec.Port] {
     func range(_ text: Substring?) -> ClosedRange<UInt16>? {
       let ends = (text ?? "").split(separator: "-", omittingEmptySubsequences: false).map { UInt16($0) ?? 0 }
       return ends.count <= 2 && ends[0] > 0 && ends[0] <= ends[ends.count - 1] ? ends[0]...ends[ends.count - 1] : nil
@@ -222,19 +214,16 @@ public struct RunOptions {
       let outside = range(numbers.suffix(2).first), inside.count == outside.count
     else { throw refusal("publish", text, "HOSTPORT:PORT such as 8080:80, 0.0.0.0:8080:80 or 5353:53/udp") }
     let address = numbers.dropLast(2).joined(separator: ":").filter { $0 != "[" && $0 != "]" }
+    let isLocal = address.isEmpty || address.hasPrefix("127.") || address == "::1"
     return zip(inside, outside).map { port, hostPort in
-      var json: JSONObject = ["port": .integer(Int64(port)), "hostPort": .integer(Int64(hostPort))]
-      if parts.last == "udp" { json["protocol"] = "udp" }
-      if !address.isEmpty { json["hostAddress"] = .string(address) }
-      if !address.isEmpty, !address.hasPrefix("127."), address != "::1" {
-        json["loopback"] = .bool(arguments.flag("publish-loopback"))
-      }
-      return .object(json)
+      .init(
+        protocol: parts.last == "udp" ? .udp : nil, loopback: isLocal ? nil : arguments.flag("publish-loopback"),
+        port: Int64(port), hostPort: Int64(hostPort), hostAddress: address.nonEmpty)
     }
   }
 
   /// `FOLDER:TARGET[:ro]`, or `VOLUME:TARGET[:ro]` with a name without a slash.
-  private func volume(_ text: String) throws -> JSON {
+  private func volume(_ text: String) throws -> V1.Cell.Spec.Mount {
     let parts = text.split(separator: ":", omittingEmptySubsequences: false).map(String.init)
     guard (2...3).contains(parts.count), parts[1].hasPrefix("/"), parts.count == 2 || ["ro", "rw"].contains(parts[2]),
       parts[0].contains("/") || parts[0].hasPrefix(".") || ResourceName.isValid(parts[0])
@@ -244,32 +233,25 @@ public struct RunOptions {
         "FOLDER:TARGET or VOLUME:TARGET, also with :ro, such as ./data:/var/lib/data; a volume's name has a-z, 0-9 and -"
       )
     }
-    let target = JSON.string("/" + parts[1].split(separator: "/").joined(separator: "/"))
-    let mode: JSON = parts.last == "ro" ? "readOnly" : "readWrite"
-    if !parts[0].contains("/"), !parts[0].hasPrefix(".") {
-      return ["volume": .string(parts[0]), "target": target, "mode": mode]
-    }
+    let target = "/" + parts[1].split(separator: "/").joined(separator: "/")
+    let mode: V1.Cell.Spec.Mount.Mode = parts.last == "ro" ? .readOnly : .readWrite
+    if !parts[0].contains("/"), !parts[0].hasPrefix(".") { return .init(target: target, mode: mode, volume: parts[0]) }
     // An absolute path may be one of another machine.
     guard parts[0].hasPrefix("/") || Files.exists(parts[0]) else {
       throw refusal("volume", text, "a file or folder that exists")
     }
-    return [
-      "source": .string(Files.resolved(parts[0])),
-      "target": target, "mode": mode, "keepOwners": .bool(parts.last != "ro" || isAdministrator),
-    ]
+    return .init(
+      source: Files.resolved(parts[0]), target: target, mode: mode, keepOwners: parts.last != "ro" || isAdministrator)
   }
 
   /// `TARGET[:SIZE]`
-  private func memory(_ text: String) throws(UsageError) -> JSON {
+  private func memory(_ text: String) throws(UsageError) -> V1.Cell.Spec.Mount {
     let parts = text.split(separator: ":", maxSplits: 1).map(String.init)
     guard let target = parts.first, target.hasPrefix("/") else {
       throw refusal("tmpfs", text, "TARGET or TARGET:SIZE, such as /tmp:64m")
     }
-    return [
-      "tmpfs": try Self.size(
-        parts.count > 1 ? parts[1].replacing("size=", with: "") : "64m", option: "tmpfs", arguments),
-      "target": .string(target),
-    ]
+    let size = parts.count > 1 ? parts[1].replacing("size=", with: "") : "64m"
+    return .init(target: target, tmpfs: try Self.size(size, option: "tmpfs", arguments))
   }
 }
 

@@ -1,4 +1,6 @@
 import Client
+import CommonSchema
+import ContainersSchema
 import JSON
 import Model
 
@@ -11,7 +13,7 @@ public enum Target {
   public struct Pod: Sendable {
     public var name: String
     public var container: String?
-    var resource: JSON
+    var resource: V1.Resource
 
     /// Selects its cells and processes.
     public var selector: String { "aether/pod=\(name)" + (container.map { ",aether/container=\($0)" } ?? "") }
@@ -42,7 +44,7 @@ public enum Target {
 
   private static func cell(_ name: String, kind: String?, _ client: APIClient) async throws -> String? {
     if kind ?? "cell" == "cell", let cell = try await read("cells", name, client) {
-      return (cell["spec"]?["containers"]).items.first?.stringValue.map { "\(name)/\($0)" } ?? name
+      return cell.cellSpec.containers.first.map { "\(name)/\($0)" } ?? name
     }
     if kind ?? "pod" == "pod" {
       if let pod = try await pod(named: name, client: client) {
@@ -51,7 +53,7 @@ public enum Target {
       }
       // A replica may have been meant, whose cell the caller may not read.
       if let parent = ResourceName.parent(name), let pod = try await read("pods", parent, client),
-        !(pod["status"]?["replicas"]?["cells"]).items.contains(.string(name))
+        pod.podStatus.replicas?.cells.contains(name) != true
       {
         throw APIError(
           .notFound,
@@ -65,34 +67,35 @@ public enum Target {
     return try await replica(of: deployment, container: nil, client)
   }
 
-  private static func containers(of pod: JSON) -> [String] {
-    ["containers", "initContainers"].flatMap { (pod["spec"]?[$0]).items }.map { $0["name"].text }
+  private static func containers(of pod: V1.Resource) -> [String] {
+    pod.podSpec.containers.map(\.name) + pod.podSpec.initContainers.map(\.name)
   }
 
-  private static func replica(of resource: JSON, container: String?, _ client: APIClient) async throws -> String {
-    let (status, name) = (resource["status"], (resource["metadata"]?["name"]).text)
-    let cells = (status?["replicas"]?["cells"]).items.compactMap(\.stringValue)
-      .map { replica in container.map { "\(replica)/\($0)" } ?? replica }
+  /// - Parameter resource: a deployment or a pod.
+  private static func replica(of resource: V1.Resource, container: String?, _ client: APIClient) async throws -> String
+  {
+    let status = resource.deploymentStatus
+    let name = resource.metadata.name
+    let cells = (status.replicas?.cells ?? []).map { replica in container.map { "\(replica)/\($0)" } ?? replica }
     // Those of the current revision stay longest.
-    let current = "\(name)/v\((status?["revision"]).whole)-"
+    let current = "\(name)/v\(status.revision ?? 0)-"
     var idle: String?
     for cell in cells.filter({ $0.hasPrefix(current) }) + cells.filter({ !$0.hasPrefix(current) }) {
       let process = try await read("processes", cell + "/main", client)
-      guard process?["metadata"]?["deletedAt"] == nil else { continue }
-      if process?["status"]?["phase"] == "Running" { return cell }
+      guard process?.metadata.deletedAt == nil else { continue }
+      if process?.commonStatus.phase == "Running" { return cell }
       idle = idle ?? cell
     }
     guard let idle else {
       throw APIError(
-        .failedPrecondition,
-        "\(resource["kind"].text.lowercased()) \(name) has no replica; it is \((status?["phase"]).text)")
+        .failedPrecondition, "\(resource.kind.lowercased()) \(name) has no replica; it is \(status.phase ?? "")")
     }
     return idle
   }
 
-  private static func read(_ plural: String, _ name: String, _ client: APIClient) async throws -> JSON? {
+  private static func read(_ plural: String, _ name: String, _ client: APIClient) async throws -> V1.Resource? {
     guard ResourceName.isValid(name) else { return nil }
-    do { return try await client.call("GET", "/v1/\(plural)/\(APIClient.segment(name))") } catch let error as APIError
+    do { return try await client.resource("/v1/\(plural)/\(APIClient.segment(name))") } catch let error as APIError
       where error.code == .notFound || error.code == .forbidden
     {
       return nil

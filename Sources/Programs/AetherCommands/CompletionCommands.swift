@@ -44,6 +44,6 @@ public enum CompletionCommands {
     default: kindName = operands.first ?? ""
     }
     let kind = try await client.kind(kindName)
-    return try await client.list(kind, selector: nil).items.compactMap { $0["metadata"]?["name"]?.stringValue }
+    return try await client.list(kind, selector: nil).items.map(\.metadata.name)
   }
 }

@@ -1,6 +1,8 @@
+import AppsSchema
 import Arguments
 import CellService
 import ClusterService
+import ContainersSchema
 import Control
 import DataRecords
 import EtcdStore
@@ -108,13 +110,13 @@ enum DataCommands {
       guard var resource = orphan.resource else {
         throw APIError(.failedPrecondition, "the record of \(orphan.uid) cannot be read; name the others")
       }
-      if resource.kind == "Cell", resource.isPartOfReplica {
+      if resource.kind == V1.Cell.kind, resource.isPartOfReplica {
         resource = resource.bareCell
         resource.metadata.name = resource.bareName
       }
       change(&resource.metadata)
       resource.metadata.node = node
-      guard resource.kind != "App" || resource.isDeleting || resource.key == orphan.resource?.key else {
+      guard resource.kind != V1.App.kind || resource.isDeleting || resource.key == orphan.resource?.key else {
         throw APIError(
           .failedPrecondition, "an app has its data under its name; delete the new app and adopt without --as")
       }

@@ -247,8 +247,8 @@ import Testing
   @Test func specificationsAreTyped() throws {
     let cell = try CellSpec(
       JSON.parse(#"{"limits":{"cpu":"500m","memory":"1Ki"},"mounts":[{"tmpfs":"1Ki","target":"/t"}]}"#))
-    #expect(cell.limits.cpuMillicores == 500)
-    #expect(cell.limits.memoryBytes == 1024)
+    #expect(cell.limits.cpu == 500)
+    #expect(cell.limits.memory == 1024)
     #expect(cell.mounts == [CellSpec.Mount(source: .tmpfs(sizeBytes: 1024), target: "/t")])
     #expect(cell.namespaces.network && cell.namespaces.user)
     let process = try ProcessSpec(JSON.parse(#"{"command":["x"],"stop":{"signal":"SIGINT","gracePeriod":"1s"}}"#))

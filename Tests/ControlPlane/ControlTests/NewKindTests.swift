@@ -14,9 +14,8 @@ private enum NoteKind {
   static func definition(named kind: String) -> KindDefinition {
     KindDefinition.embedded(
       kind, plural: "notes", singular: "note", shortNames: ["n"], summary: "A file with a text.",
-      schema: Array(
-        #"{"type":"object","required":["text"],"additionalProperties":false,"properties":{"text":{"type":"string"}}}"#
-          .utf8),
+      schema: SpecSchema(
+        #"{"type":"object","required":["text"],"additionalProperties":false,"properties":{"text":{"type":"string"}}}"#),
       columns: [PrinterColumn("NAME", "metadata.name")],
       validate: { (resource, _) throws(APIError) in _ = try NoteSpec(resource.spec) })
   }

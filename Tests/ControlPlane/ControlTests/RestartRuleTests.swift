@@ -1,3 +1,4 @@
+import Async
 import Model
 import Testing
 
@@ -5,7 +6,8 @@ import Testing
 
 @Suite struct RestartRuleTests {
   @Test func aClockThatIsSetBackDoesNotProlongABackoff() {
-    let rule = RestartRule(["backoffMin": "1s", "backoffMax": "30s"], policy: .always)
+    let rule = RestartRule(
+      policy: .always, backoff: Backoff(first: .seconds(1), last: .seconds(30)), resetAfter: .seconds(60))
     let now = Timestamp(milliseconds: 1_800_000_000_000)
     #expect(rule.isWaiting(until: now + .seconds(30), at: now))
     #expect(!rule.isWaiting(until: now, at: now))

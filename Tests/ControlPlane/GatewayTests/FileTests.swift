@@ -1,3 +1,4 @@
+import CommonSchema
 import JSON
 import Model
 import Substitution
@@ -38,7 +39,7 @@ import Testing
         "status": status.with(["observedGeneration": status["observedGeneration"] ?? 2]),
       ]
     }
-    return Readiness(try resource(status), parent: try parent.map(resource))
+    return Readiness(V1.Resource(try resource(status)), parent: try parent.map { V1.Resource(try resource($0)) })
   }
 
   @Test func readinessIsOfTheLatestVersion() throws {

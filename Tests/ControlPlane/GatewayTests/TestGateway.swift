@@ -34,7 +34,7 @@ struct NoteService: Service {
     ControlledKind(
       .embedded(
         "Note", plural: "notes", singular: "note", shortNames: [], summary: "A text.",
-        schema: Array(#"{"type":"object","properties":{"text":{"type":"string"}}}"#.utf8), columns: [],
+        schema: SpecSchema(#"{"type":"object","properties":{"text":{"type":"string"}}}"#), columns: [],
         validate: { _, _ in })
     ) { Core(resource: $0) }
   ]

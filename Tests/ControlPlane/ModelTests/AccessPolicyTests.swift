@@ -136,8 +136,9 @@ import Testing
 
   private static var cell: KindDefinition {
     get throws {
-      try KindDefinition(
-        kind: "Cell", plural: "cells", singular: "cell", shortNames: ["c"], summary: "", schemaJSON: ["type": "object"],
+      KindDefinition(
+        kind: "Cell", plural: "cells", singular: "cell", shortNames: ["c"], summary: "",
+        schema: SpecSchema(#"{"type":"object"}"#),
         columns: [], validate: { _, _ in })
     }
   }

@@ -1,4 +1,4 @@
-"""Types of the API. Written by scripts/generate-sdk from schemas/; do not edit."""
+"""Types of the API. Written by scripts/generate from schemas/; do not edit."""
 # fmt: off
 # ruff: noqa
 # mypy: disable-error-code=performance-limit
@@ -8,7 +8,7 @@ from typing import Any, Literal, TypeAlias, overload
 from typing_extensions import Required, TypedDict
 
 from .connection import Body, Headers
-from .resource import DeclaredMetadata, Resource, ResourceOf, Untyped
+from .resource import DeclaredMetadata, Resource, ResourceOf, ResourceWith, Untyped
 
 AgentSpecFrom = TypedDict("AgentSpecFrom", {"agent": Required[str], "checkpoint": str}, total=False)
 AgentSpecModel = TypedDict("AgentSpecModel", {"provider": Required[Literal["scripted", "openai", "anthropic"]], "name": str, "url": str, "instructions": str, "maxTokens": int, "context": str | int, "options": dict[str, Any], "private": bool, "secret": str, "key": str, "header": str}, total=False)
@@ -65,8 +65,6 @@ CellSpecNetworkEgressItem = TypedDict("CellSpecNetworkEgressItem", {"to": Requir
 CellSpecNetwork = TypedDict("CellSpecNetwork", {"name": str, "aliases": list[str], "address": str, "address6": str, "others": list[CellSpecNetworkOthersItem], "hosts": dict[str, str], "bandwidth": CellSpecNetworkBandwidth, "egress": Literal["none", "all"] | list[CellSpecNetworkEgressItem]}, total=False)
 CellSpec = TypedDict("CellSpec", {"limits": CellSpecLimits, "namespaces": CellSpecNamespaces, "root": CellSpecRoot, "mounts": list[CellSpecMountsItem | CellSpecMountsItemFields | CellSpecMountsItemFieldsFields | CellSpecMountsItemFieldsFieldsFields | CellSpecMountsItemFieldsFieldsFieldsFields | CellSpecMountsItemFieldsFieldsFieldsFieldsFields], "hostname": str, "domainname": str, "sysctls": dict[str, str], "devices": list[CellSpecDevicesItem], "daemon": bool, "replica": bool, "pod": bool, "initContainers": list[str], "containers": list[str], "emptyDirs": list[CellSpecEmptyDirsItem], "shmSize": str | int, "autoRemove": bool, "services": list[CellSpecServicesItem], "ports": list[CellSpecPortsItem], "network": CellSpecNetwork, "isolation": Literal["namespaces", "machine"], "stopped": bool, "paused": bool}, total=False)
 ConfigSpec = TypedDict("ConfigSpec", {"data": dict[str, str], "binary": dict[str, str]}, total=False)
-DeploymentSpecRollout = TypedDict("DeploymentSpecRollout", {"surge": int, "minReady": str | float, "timeout": str | float, "onFailure": Literal["rollback", "wait"]}, total=False)
-DeploymentSpec = TypedDict("DeploymentSpec", {"replicas": int, "stopped": bool, "cell": dict[str, Any], "process": dict[str, Any], "rollout": DeploymentSpecRollout}, total=False)
 DeviceSpecMaintenanceWindowsItem = TypedDict("DeviceSpecMaintenanceWindowsItem", {"days": list[Literal["mon", "tue", "wed", "thu", "fri", "sat", "sun"]], "start": Required[str], "duration": Required[str | float]}, total=False)
 DeviceSpecMaintenance = TypedDict("DeviceSpecMaintenance", {"timeZone": str, "windows": Required[list[DeviceSpecMaintenanceWindowsItem]]}, total=False)
 DeviceSpec = TypedDict("DeviceSpec", {"profile": Literal["desktop_v1", "esp32_lua_v1", "esp32_ir_v1", "mcxn947_lua_v1", "avr_uno_v1"], "settings": dict[str, str], "maintenance": DeviceSpecMaintenance, "keyLifetime": str | float, "disabled": bool}, total=False)
@@ -101,8 +99,6 @@ NetworkSpec = TypedDict("NetworkSpec", {"range": str, "ipv6": bool, "range6": st
 NodeSpecTaintsItem = TypedDict("NodeSpecTaintsItem", {"key": Required[str], "value": str, "effect": Literal["preferNoSchedule", "noSchedule", "noExecute"]}, total=False)
 NodeSpecCapacity = TypedDict("NodeSpecCapacity", {"cpu": str | float, "memory": str | int, "workloads": int}, total=False)
 NodeSpec = TypedDict("NodeSpec", {"cordoned": bool, "drain": bool, "taints": list[NodeSpecTaintsItem], "capacity": NodeSpecCapacity}, total=False)
-PodSpecContainersItem = TypedDict("PodSpecContainersItem", {"name": Required[str], "image": str, "pull": Literal["missing", "always", "never"], "readOnly": bool}, total=False)
-PodSpec = TypedDict("PodSpec", {"initContainers": list[Any], "containers": Required[list[PodSpecContainersItem]]}, total=False)
 ProcessSpecRestart = TypedDict("ProcessSpecRestart", {"policy": Literal["always", "onFailure", "never"], "backoffMin": str | float, "backoffMax": str | float, "resetAfter": str | float, "limit": int}, total=False)
 ProcessSpecReload = TypedDict("ProcessSpecReload", {"signal": str}, total=False)
 ProcessSpecProbesStartup = TypedDict("ProcessSpecProbesStartup", {"http": str, "tcp": int, "grpc": str, "exec": list[str], "port": int, "interval": str | float, "timeout": str | float, "failures": int}, total=False)
@@ -139,53 +135,14 @@ WireSpecToProcess = TypedDict("WireSpecToProcess", {"name": Required[str], "comm
 WireSpecTo = TypedDict("WireSpecTo", {"automaton": str, "mqtt": WireSpecToMqtt, "http": WireSpecToHttp, "modbus": WireSpecToModbus, "app": WireSpecFromApp, "process": WireSpecToProcess}, total=False)
 WireSpecWords = TypedDict("WireSpecWords", {"on": Required[str], "off": Required[str]}, total=False)
 WireSpec = TypedDict("WireSpec", {"from": Required[WireSpecFrom], "to": Required[WireSpecTo], "field": str, "scale": float, "offset": float, "words": WireSpecWords, "every": str | float, "allowLocal": bool}, total=False)
-Agent: TypeAlias = ResourceOf[AgentSpec]
-AgentManifest = TypedDict("AgentManifest", {"apiVersion": str, "kind": Required[Literal["Agent"]], "metadata": Required[DeclaredMetadata], "spec": AgentSpec}, total=False)
-Alert: TypeAlias = ResourceOf[AlertSpec]
-AlertManifest = TypedDict("AlertManifest", {"apiVersion": str, "kind": Required[Literal["Alert"]], "metadata": Required[DeclaredMetadata], "spec": AlertSpec}, total=False)
-App: TypeAlias = ResourceOf[AppSpec]
-AppManifest = TypedDict("AppManifest", {"apiVersion": str, "kind": Required[Literal["App"]], "metadata": Required[DeclaredMetadata], "spec": AppSpec}, total=False)
-Automaton: TypeAlias = ResourceOf[AutomatonSpec]
-AutomatonManifest = TypedDict("AutomatonManifest", {"apiVersion": str, "kind": Required[Literal["Automaton"]], "metadata": Required[DeclaredMetadata], "spec": AutomatonSpec}, total=False)
-Backup: TypeAlias = ResourceOf[BackupSpec]
-BackupManifest = TypedDict("BackupManifest", {"apiVersion": str, "kind": Required[Literal["Backup"]], "metadata": Required[DeclaredMetadata], "spec": BackupSpec}, total=False)
-Cell: TypeAlias = ResourceOf[CellSpec]
-CellManifest = TypedDict("CellManifest", {"apiVersion": str, "kind": Required[Literal["Cell"]], "metadata": Required[DeclaredMetadata], "spec": CellSpec}, total=False)
-Config: TypeAlias = ResourceOf[ConfigSpec]
-ConfigManifest = TypedDict("ConfigManifest", {"apiVersion": str, "kind": Required[Literal["Config"]], "metadata": Required[DeclaredMetadata], "spec": ConfigSpec}, total=False)
-Deployment: TypeAlias = ResourceOf[DeploymentSpec]
-DeploymentManifest = TypedDict("DeploymentManifest", {"apiVersion": str, "kind": Required[Literal["Deployment"]], "metadata": Required[DeclaredMetadata], "spec": DeploymentSpec}, total=False)
-Device: TypeAlias = ResourceOf[DeviceSpec]
-DeviceManifest = TypedDict("DeviceManifest", {"apiVersion": str, "kind": Required[Literal["Device"]], "metadata": Required[DeclaredMetadata], "spec": DeviceSpec}, total=False)
-Firmware: TypeAlias = ResourceOf[FirmwareSpec]
-FirmwareManifest = TypedDict("FirmwareManifest", {"apiVersion": str, "kind": Required[Literal["Firmware"]], "metadata": Required[DeclaredMetadata], "spec": FirmwareSpec}, total=False)
-Job: TypeAlias = ResourceOf[JobSpec]
-JobManifest = TypedDict("JobManifest", {"apiVersion": str, "kind": Required[Literal["Job"]], "metadata": Required[DeclaredMetadata], "spec": JobSpec}, total=False)
-MachineSnapshot: TypeAlias = ResourceOf[MachineSnapshotSpec]
-MachineSnapshotManifest = TypedDict("MachineSnapshotManifest", {"apiVersion": str, "kind": Required[Literal["MachineSnapshot"]], "metadata": Required[DeclaredMetadata], "spec": MachineSnapshotSpec}, total=False)
-Machine: TypeAlias = ResourceOf[MachineSpec]
-MachineManifest = TypedDict("MachineManifest", {"apiVersion": str, "kind": Required[Literal["Machine"]], "metadata": Required[DeclaredMetadata], "spec": MachineSpec}, total=False)
-Network: TypeAlias = ResourceOf[NetworkSpec]
-NetworkManifest = TypedDict("NetworkManifest", {"apiVersion": str, "kind": Required[Literal["Network"]], "metadata": Required[DeclaredMetadata], "spec": NetworkSpec}, total=False)
-Node: TypeAlias = ResourceOf[NodeSpec]
-NodeManifest = TypedDict("NodeManifest", {"apiVersion": str, "kind": Required[Literal["Node"]], "metadata": Required[DeclaredMetadata], "spec": NodeSpec}, total=False)
-Pod: TypeAlias = ResourceOf[PodSpec]
-PodManifest = TypedDict("PodManifest", {"apiVersion": str, "kind": Required[Literal["Pod"]], "metadata": Required[DeclaredMetadata], "spec": PodSpec}, total=False)
-Process: TypeAlias = ResourceOf[ProcessSpec]
-ProcessManifest = TypedDict("ProcessManifest", {"apiVersion": str, "kind": Required[Literal["Process"]], "metadata": Required[DeclaredMetadata], "spec": ProcessSpec}, total=False)
-Rollout: TypeAlias = ResourceOf[RolloutSpec]
-RolloutManifest = TypedDict("RolloutManifest", {"apiVersion": str, "kind": Required[Literal["Rollout"]], "metadata": Required[DeclaredMetadata], "spec": RolloutSpec}, total=False)
-Route: TypeAlias = ResourceOf[RouteSpec]
-RouteManifest = TypedDict("RouteManifest", {"apiVersion": str, "kind": Required[Literal["Route"]], "metadata": Required[DeclaredMetadata], "spec": RouteSpec}, total=False)
-Secret: TypeAlias = ResourceOf[SecretSpec]
-SecretManifest = TypedDict("SecretManifest", {"apiVersion": str, "kind": Required[Literal["Secret"]], "metadata": Required[DeclaredMetadata], "spec": SecretSpec}, total=False)
-Swarm: TypeAlias = ResourceOf[SwarmSpec]
-SwarmManifest = TypedDict("SwarmManifest", {"apiVersion": str, "kind": Required[Literal["Swarm"]], "metadata": Required[DeclaredMetadata], "spec": SwarmSpec}, total=False)
-Volume: TypeAlias = ResourceOf[VolumeSpec]
-VolumeManifest = TypedDict("VolumeManifest", {"apiVersion": str, "kind": Required[Literal["Volume"]], "metadata": Required[DeclaredMetadata], "spec": VolumeSpec}, total=False)
-Wire: TypeAlias = ResourceOf[WireSpec]
-WireManifest = TypedDict("WireManifest", {"apiVersion": str, "kind": Required[Literal["Wire"]], "metadata": Required[DeclaredMetadata], "spec": WireSpec}, total=False)
-Manifest: TypeAlias = AgentManifest | AlertManifest | AppManifest | AutomatonManifest | BackupManifest | CellManifest | ConfigManifest | DeploymentManifest | DeviceManifest | FirmwareManifest | JobManifest | MachineSnapshotManifest | MachineManifest | NetworkManifest | NodeManifest | PodManifest | ProcessManifest | RolloutManifest | RouteManifest | SecretManifest | SwarmManifest | VolumeManifest | WireManifest
+DeploymentSpecCell = TypedDict("DeploymentSpecCell", {"limits": CellSpecLimits, "namespaces": CellSpecNamespaces, "root": CellSpecRoot, "mounts": list[CellSpecMountsItem | CellSpecMountsItemFields | CellSpecMountsItemFieldsFields | CellSpecMountsItemFieldsFieldsFields | CellSpecMountsItemFieldsFieldsFieldsFields | CellSpecMountsItemFieldsFieldsFieldsFieldsFields], "hostname": str, "domainname": str, "sysctls": dict[str, str], "devices": list[CellSpecDevicesItem], "daemon": bool, "shmSize": str | int, "services": list[CellSpecServicesItem], "ports": list[CellSpecPortsItem], "network": CellSpecNetwork, "isolation": Literal["namespaces", "machine"]}, total=False)
+DeploymentSpecProcess = TypedDict("DeploymentSpecProcess", {"command": list[str], "args": list[str], "environment": dict[str, str | AlertSpecWebhookUrl | JobSpecEnvironmentValue], "directory": str, "user": int | str, "group": int, "supplementaryGroups": list[int], "stdin": str, "tty": bool, "keepDescendants": bool, "limits": JobSpecLimits, "capabilities": list[str], "seccomp": Literal["default", "unconfined"], "restart": ProcessSpecRestart, "stop": JobSpecStop, "reload": ProcessSpecReload, "onChange": Literal["ignore", "reload", "restart"], "probes": ProcessSpecProbes, "log": JobSpecLog}, total=False)
+DeploymentSpecRollout = TypedDict("DeploymentSpecRollout", {"surge": int, "minReady": str | float, "timeout": str | float, "onFailure": Literal["rollback", "wait"]}, total=False)
+DeploymentSpec = TypedDict("DeploymentSpec", {"replicas": int, "stopped": bool, "cell": DeploymentSpecCell, "process": DeploymentSpecProcess, "rollout": DeploymentSpecRollout}, total=False)
+PodSpecInitContainersItemRestart = TypedDict("PodSpecInitContainersItemRestart", {"policy": Literal["onFailure", "never"], "backoffMin": str | float, "backoffMax": str | float, "resetAfter": str | float, "limit": int}, total=False)
+PodSpecInitContainersItem = TypedDict("PodSpecInitContainersItem", {"name": Required[str], "image": str, "pull": Literal["missing", "always", "never"], "readOnly": bool, "mounts": list[CellSpecMountsItem | CellSpecMountsItemFields | CellSpecMountsItemFieldsFields | CellSpecMountsItemFieldsFieldsFields | CellSpecMountsItemFieldsFieldsFieldsFields | CellSpecMountsItemFieldsFieldsFieldsFieldsFields], "devices": list[CellSpecDevicesItem], "command": list[str], "args": list[str], "environment": dict[str, str | AlertSpecWebhookUrl | JobSpecEnvironmentValue], "directory": str, "user": int | str, "group": int, "supplementaryGroups": list[int], "stdin": str, "tty": bool, "keepDescendants": bool, "limits": JobSpecLimits, "capabilities": list[str], "seccomp": Literal["default", "unconfined"], "restart": PodSpecInitContainersItemRestart, "stop": JobSpecStop, "reload": ProcessSpecReload, "onChange": Literal["ignore", "reload", "restart"], "log": JobSpecLog}, total=False)
+PodSpecContainersItem = TypedDict("PodSpecContainersItem", {"name": Required[str], "image": str, "pull": Literal["missing", "always", "never"], "readOnly": bool, "mounts": list[CellSpecMountsItem | CellSpecMountsItemFields | CellSpecMountsItemFieldsFields | CellSpecMountsItemFieldsFieldsFields | CellSpecMountsItemFieldsFieldsFieldsFields | CellSpecMountsItemFieldsFieldsFieldsFieldsFields], "devices": list[CellSpecDevicesItem], "command": list[str], "args": list[str], "environment": dict[str, str | AlertSpecWebhookUrl | JobSpecEnvironmentValue], "directory": str, "user": int | str, "group": int, "supplementaryGroups": list[int], "stdin": str, "tty": bool, "keepDescendants": bool, "limits": JobSpecLimits, "capabilities": list[str], "seccomp": Literal["default", "unconfined"], "restart": ProcessSpecRestart, "stop": JobSpecStop, "reload": ProcessSpecReload, "onChange": Literal["ignore", "reload", "restart"], "probes": ProcessSpecProbes, "log": JobSpecLog}, total=False)
+PodSpec = TypedDict("PodSpec", {"initContainers": list[PodSpecInitContainersItem], "containers": Required[list[PodSpecContainersItem]], "namespaces": CellSpecNamespaces, "limits": CellSpecLimits, "emptyDirs": list[CellSpecEmptyDirsItem], "isolation": Literal["namespaces", "machine"], "hostname": str, "domainname": str, "ports": list[CellSpecPortsItem], "network": CellSpecNetwork, "services": list[CellSpecServicesItem], "shmSize": str | int, "sysctls": dict[str, str], "replicas": int, "stopped": bool, "rollout": DeploymentSpecRollout}, total=False)
 AgentState: TypeAlias = Literal["provisioning", "running", "idle", "hibernating", "stopping", "stopped", "error"]
 AgentSizeFields = TypedDict("AgentSizeFields", {"cpu_millicores": Required[int], "memory_mb": Required[int], "runtime_version": Required[str], "isolation": Literal["container", "micro_v_m", "microvm"] | None}, total=False)
 AgentSize: TypeAlias = AgentSizeFields | None
@@ -194,12 +151,23 @@ SessionView = TypedDict("SessionView", {"session_id": str, "agent_id": str, "sta
 AgentProgress = TypedDict("AgentProgress", {"phase": Required[str], "settled": Required[bool], "message": Required[str], "isolation": str}, total=False)
 CheckpointsItemsItem = TypedDict("CheckpointsItemsItem", {"name": str, "takenAt": str}, total=False)
 Checkpoints = TypedDict("Checkpoints", {"items": Required[list[CheckpointsItemsItem]]}, total=False)
+AgentResourceStatusUsage = TypedDict("AgentResourceStatusUsage", {"memory": Required[int], "cpu": int, "pressure": dict[str, float]}, total=False)
+KubernetesPlace = TypedDict("KubernetesPlace", {"pod": str, "container": str, "node": str, "services": list[str], "serving": bool, "claim": str, "uid": str, "run": str, "fingerprint": str, "earlierRestarts": int, "turn": int, "process": dict[str, Any]}, total=False)
+Condition = TypedDict("Condition", {"type": Required[str], "status": Required[Literal["False", "True"]], "reason": Required[str], "message": Required[str], "since": Required[str]}, total=False)
+AgentResourceStatusLastFault = TypedDict("AgentResourceStatusLastFault", {"at": Required[str], "message": Required[str]}, total=False)
+AgentResourceStatus = TypedDict("AgentResourceStatus", {"phase": str, "observedGeneration": int, "reason": str, "message": str, "notice": str, "nextRetryAt": str, "dataOn": str, "usage": AgentResourceStatusUsage, "kubernetes": KubernetesPlace, "conditions": list[Condition], "id": str, "isolation": Literal["machine", "cell"], "isolationReason": str, "sandbox": str, "controlPlane": str, "lastFault": AgentResourceStatusLastFault, "busy": list[str]}, total=False)
 AlertTestItemsItem = TypedDict("AlertTestItemsItem", {"receiver": Required[Literal["webhook", "mail"]], "error": str}, total=False)
 AlertTest = TypedDict("AlertTest", {"items": Required[list[AlertTestItemsItem]]}, total=False)
-AppStatistics = TypedDict("AppStatistics", {"executionMicroseconds": Required[int], "calls": Required[int], "memoryBytes": Required[int], "fuelUsed": int}, total=False)
-AppState = TypedDict("AppState", {"name": Required[str], "version": str, "device": str, "state": Required[str], "sha256": Required[str], "size": int, "signed": bool, "starts": int, "crashes": int, "capabilities": Required[dict[str, Any]], "statistics": AppStatistics}, total=False)
-AppCrashList = TypedDict("AppCrashList", {"items": Required[list[dict[str, Any]]]}, total=False)
-AppAuditList: TypeAlias = AppCrashList
+AlertReceiver = TypedDict("AlertReceiver", {"sentAt": str, "error": str, "retryAt": str, "failures": int}, total=False)
+AlertResourceStatusProblemsItem = TypedDict("AlertResourceStatusProblemsItem", {"kind": Required[str], "name": Required[str], "rule": Required[Literal["Failed", "NotReady", "Restarts", "OutOfMemory", "RolledBack", "Phase", "DiskPressure", "Test"]], "state": Required[Literal["firing", "resolved"]], "message": Required[str], "since": Required[str], "changedAt": Required[str], "until": str, "told": Required[dict[str, Literal["firing", "resolved"]]]}, total=False)
+AlertResourceStatus = TypedDict("AlertResourceStatus", {"phase": str, "observedGeneration": int, "reason": str, "message": str, "notice": str, "nextRetryAt": str, "dataOn": str, "usage": AgentResourceStatusUsage, "kubernetes": KubernetesPlace, "conditions": list[Condition], "firing": int, "problems": list[AlertResourceStatusProblemsItem], "receivers": dict[str, AlertReceiver]}, total=False)
+AppCapabilities = TypedDict("AppCapabilities", {"requested": list[str], "granted": Required[list[str]], "denied": Required[list[str]]}, total=False)
+AppStateRestart = TypedDict("AppStateRestart", {"policy": Required[str], "maxRetries": Required[int], "delayMilliseconds": Required[int]}, total=False)
+AppStatistics = TypedDict("AppStatistics", {"executionMicroseconds": Required[int], "calls": Required[int], "memoryBytes": Required[int], "loadMicroseconds": int, "memoryPeakBytes": int, "storageBytes": int, "handles": int, "denied": int, "rateLimited": int, "droppedMessages": int, "logLines": int, "droppedLogLines": int, "fuelUsed": int}, total=False)
+AppState = TypedDict("AppState", {"name": Required[str], "version": str, "device": str, "state": Required[str], "message": str, "sha256": Required[str], "size": int, "signed": bool, "source": str, "autostart": bool, "priority": int, "starts": int, "crashes": int, "crashesInARow": int, "capabilities": Required[AppCapabilities], "restart": AppStateRestart, "commands": list[Any], "previousVersion": str, "onTrial": bool, "statistics": AppStatistics}, total=False)
+AppCrash = TypedDict("AppCrash", {"at": Required[str], "kind": Required[str], "reason": Required[str], "version": Required[str], "uptimeMilliseconds": Required[int], "exitCode": int, "backTrace": list[str]}, total=False)
+AppCrashList = TypedDict("AppCrashList", {"items": Required[list[AppCrash]]}, total=False)
+AppAuditList = TypedDict("AppAuditList", {"items": Required[list[dict[str, Any]]]}, total=False)
 AppControl = TypedDict("AppControl", {"action": Required[Literal["start", "stop", "restart", "rollback"]]}, total=False)
 AppCommand = TypedDict("AppCommand", {"command": Required[str], "arguments": Any | None, "timeoutSeconds": int | None}, total=False)
 AppAnswer = TypedDict("AppAnswer", {"answer": Any, "answerBase64": str}, total=False)
@@ -225,15 +193,38 @@ DeviceResult = TypedDict("DeviceResult", {"status": Required[Literal["ok"]], "na
 DeviceInstalled = TypedDict("DeviceInstalled", {"status": Required[Literal["ok"]], "name": Required[str], "size": Required[int]}, total=False)
 DeviceLogs = TypedDict("DeviceLogs", {"logs": Required[list[str]]}, total=False)
 DeviceError = TypedDict("DeviceError", {"error": Required[Any]}, total=False)
+AppResourceStatusPlacementsItem = TypedDict("AppResourceStatusPlacementsItem", {"device": Required[str], "phase": Required[str], "updated": Required[bool], "state": str, "message": str}, total=False)
+AppResourceStatus = TypedDict("AppResourceStatus", {"phase": str, "observedGeneration": int, "reason": str, "message": str, "notice": str, "nextRetryAt": str, "dataOn": str, "usage": AgentResourceStatusUsage, "kubernetes": KubernetesPlace, "conditions": list[Condition], "version": str, "sha256": str, "signed": bool, "capabilities": AppCapabilities, "restarts": int, "crashes": int, "lastCrash": AppCrash, "startedAt": str, "devices": dict[str, int], "placements": list[AppResourceStatusPlacementsItem]}, total=False)
 AutomatonState = TypedDict("AutomatonState", {"name": Required[str], "device": str, "execution": Required[Literal["loaded", "running", "paused", "stopped", "error"]], "state": Required[str], "states": Required[list[str]], "inputs": Required[dict[str, Any]], "outputs": Required[dict[str, Any]], "variables": Required[dict[str, Any]], "ticks": Required[int], "transitions": Required[int], "errors": Required[int], "skippedTicks": int, "latenessMaxMilliseconds": int, "startedAt": str, "clockMilliseconds": int, "resting": bool, "lastError": str, "safe": Literal["asked", "stopped", "error", "silence"], "silent": list[str], "connectionProblems": list[str]}, total=False)
 TraceRun = TypedDict("TraceRun", {"run": Required[int], "current": Required[bool], "whole": Required[bool], "files": Required[int], "bytes": Required[int], "writtenAt": Required[str]}, total=False)
 TraceRunList = TypedDict("TraceRunList", {"items": Required[list[TraceRun]]}, total=False)
 AutomatonValues: TypeAlias = dict[str, Any]
 AutomatonControl = TypedDict("AutomatonControl", {"action": Required[Literal["pause", "resume", "step", "stop", "start", "reset", "force", "raise"]], "count": int, "state": str, "event": str}, total=False)
+AutomatonResourceStatusHistory = TypedDict("AutomatonResourceStatusHistory", {"quickEnds": Required[int], "failedAt": str, "fingerprint": str}, total=False)
+AutomatonResourceStatus = TypedDict("AutomatonResourceStatus", {"phase": str, "observedGeneration": int, "reason": str, "message": str, "notice": str, "nextRetryAt": str, "dataOn": str, "usage": AgentResourceStatusUsage, "kubernetes": KubernetesPlace, "conditions": list[Condition], "startedAt": str, "state": str, "states": list[str], "outputs": dict[str, Any], "ticks": int, "transitions": int, "errors": int, "lastError": str, "restarts": int, "nextRestartAt": str, "history": AutomatonResourceStatusHistory, "devices": dict[str, int], "placements": list[AppResourceStatusPlacementsItem]}, total=False)
 BackupProgress = TypedDict("BackupProgress", {"progress": str, "result": dict[str, Any], "error": dict[str, Any]}, total=False)
 BackupRunsItemsItem = TypedDict("BackupRunsItemsItem", {"id": Required[str], "complete": Required[bool], "node": str}, total=False)
 BackupRuns = TypedDict("BackupRuns", {"items": Required[list[BackupRunsItemsItem]], "problems": Required[list[str]]}, total=False)
 BackupRestore = TypedDict("BackupRestore", {"kind": Required[Literal["Volume", "Machine", "MachineSnapshot", "Agent", "Cell"]], "name": Required[str], "owner": str, "as": str, "from": str, "node": str}, total=False)
+BackupRun = TypedDict("BackupRun", {"id": Required[str], "startedAt": Required[str], "finishedAt": Required[str], "addedBytes": Required[int], "pauseMilliseconds": Required[int], "problems": Required[list[str]], "warnings": Required[list[str]]}, total=False)
+BackupResourceStatus = TypedDict("BackupResourceStatus", {"phase": str, "observedGeneration": int, "reason": str, "message": str, "notice": str, "nextRetryAt": str, "dataOn": str, "usage": AgentResourceStatusUsage, "kubernetes": KubernetesPlace, "conditions": list[Condition], "lastRun": BackupRun, "lastSuccessAt": str, "nextRunAt": str, "repositories": list[str]}, total=False)
+CellResourceStatusProcesses = TypedDict("CellResourceStatusProcesses", {"total": Required[int], "running": Required[int]}, total=False)
+PortClaim = TypedDict("PortClaim", {"hostAddress": Required[str], "hostPort": Required[int], "protocol": Literal["tcp", "udp"], "declaredAt": Required[str]}, total=False)
+CellResourceStatus = TypedDict("CellResourceStatus", {"phase": str, "observedGeneration": int, "reason": str, "message": str, "notice": str, "nextRetryAt": str, "dataOn": str, "usage": AgentResourceStatusUsage, "kubernetes": KubernetesPlace, "conditions": list[Condition], "readyAt": str, "addresses": list[str], "processes": CellResourceStatusProcesses, "backups": list[str], "layer": str, "ports": list[PortClaim], "restarts": int}, total=False)
+ReachedLimit = TypedDict("ReachedLimit", {"kind": Required[str], "field": Required[str], "bytes": int}, total=False)
+ProcessExit = TypedDict("ProcessExit", {"reason": Required[Literal["Completed", "Error", "Signaled", "OOMKilled", "Stopped", "Unhealthy", "StartFailed", "Lost"]], "summary": Required[str], "exitCode": int, "signal": str, "limit": ReachedLimit, "pid": int, "startedAt": str, "finishedAt": Required[str], "message": Required[str]}, total=False)
+ProcessResourceStatusHistory = TypedDict("ProcessResourceStatusHistory", {"quickEnds": Required[int], "fingerprint": str, "variables": str, "files": str}, total=False)
+ProcessResourceStatus = TypedDict("ProcessResourceStatus", {"phase": str, "observedGeneration": int, "reason": str, "message": str, "notice": str, "nextRetryAt": str, "dataOn": str, "usage": AgentResourceStatusUsage, "kubernetes": KubernetesPlace, "conditions": list[Condition], "pid": int, "startedAt": str, "finishedAt": str, "exitCode": int, "signal": str, "limit": ReachedLimit, "droppedOutputBytes": int, "restarts": int, "outOfMemoryKills": int, "nextRestartAt": str, "lastExit": ProcessExit, "history": ProcessResourceStatusHistory}, total=False)
+ReplicaCounts = TypedDict("ReplicaCounts", {"wanted": Required[int], "ready": Required[int], "updated": Required[int], "summary": Required[str], "cells": Required[list[str]]}, total=False)
+Revision = TypedDict("Revision", {"revision": Required[int], "createdAt": Required[str], "cause": Required[str], "outcome": Required[Literal["RollingOut", "Complete", "RolledBack", "Superseded"]], "version": Required[str], "template": Required[str], "message": str}, total=False)
+DeploymentResourceStatus = TypedDict("DeploymentResourceStatus", {"phase": str, "observedGeneration": int, "reason": str, "message": str, "notice": str, "nextRetryAt": str, "dataOn": str, "usage": AgentResourceStatusUsage, "kubernetes": KubernetesPlace, "conditions": list[Condition], "replicas": ReplicaCounts, "revision": int, "restartCount": int, "ports": list[PortClaim], "history": list[Revision], "templates": dict[str, dict[str, Any]]}, total=False)
+PodResourceStatusInstancesValueContainersValueLastExit = TypedDict("PodResourceStatusInstancesValueContainersValueLastExit", {"summary": str, "exitCode": int, "finishedAt": str}, total=False)
+PodResourceStatusInstancesValueContainersValue = TypedDict("PodResourceStatusInstancesValueContainersValue", {"phase": Required[str], "restarts": Required[int], "message": str, "lastExit": PodResourceStatusInstancesValueContainersValueLastExit}, total=False)
+PodResourceStatusInstancesValue = TypedDict("PodResourceStatusInstancesValue", {"ready": Required[bool], "addresses": Required[list[str]], "containers": Required[dict[str, PodResourceStatusInstancesValueContainersValue]]}, total=False)
+PodResourceStatus = TypedDict("PodResourceStatus", {"phase": str, "observedGeneration": int, "reason": str, "message": str, "notice": str, "nextRetryAt": str, "dataOn": str, "usage": AgentResourceStatusUsage, "kubernetes": KubernetesPlace, "conditions": list[Condition], "replicas": ReplicaCounts, "revision": int, "restartCount": int, "ports": list[PortClaim], "restarts": int, "addresses": list[str], "instances": dict[str, PodResourceStatusInstancesValue], "history": list[Revision], "templates": dict[str, dict[str, Any]]}, total=False)
+NetworkResourceStatusMembersItem = TypedDict("NetworkResourceStatusMembersItem", {"name": Required[str], "address": str, "address6": str}, total=False)
+NetworkResourceStatus = TypedDict("NetworkResourceStatus", {"phase": str, "observedGeneration": int, "reason": str, "message": str, "notice": str, "nextRetryAt": str, "dataOn": str, "usage": AgentResourceStatusUsage, "kubernetes": KubernetesPlace, "conditions": list[Condition], "range": str, "gateway": str, "range6": str, "gateway6": str, "memberCount": int, "members": list[NetworkResourceStatusMembersItem]}, total=False)
+ProcessEvent = TypedDict("ProcessEvent", {"time": Required[str], "type": Required[str], "cell": str, "process": str, "message": str, "program": str, "pid": int, "cellPid": int, "parent": int, "exitCode": int, "signal": str, "sender": int}, total=False)
 ClusterPlace = TypedDict("ClusterPlace", {"clustered": Required[bool], "role": Required[Literal["single", "leader", "follower", "worker"]], "node": str, "leader": str, "connected": bool, "problem": str}, total=False)
 JoinTokenRequest = TypedDict("JoinTokenRequest", {"lifetimeSeconds": int | None, "uses": int | None, "labels": dict[str, str] | None, "controlPlane": bool | None}, total=False)
 Labels: TypeAlias = dict[str, str]
@@ -242,6 +233,9 @@ ClusterJoin = TypedDict("ClusterJoin", {"token": Required[str], "name": str | No
 ClusterChange = TypedDict("ClusterChange", {"node": Required[str], "removed": bool}, total=False)
 ClusterRecoveryItemsItem = TypedDict("ClusterRecoveryItemsItem", {"owner": Required[str], "kind": Required[str], "name": Required[str], "node": Required[str], "change": Required[Literal["created", "moved", "replaced"]], "rivals": Required[list[str]], "kept": Required[bool]}, total=False)
 ClusterRecovery = TypedDict("ClusterRecovery", {"nodes": Required[list[str]], "items": Required[list[ClusterRecoveryItemsItem]]}, total=False)
+NodeAmounts = TypedDict("NodeAmounts", {"cpu": Required[int], "memory": Required[int], "workloads": Required[int]}, total=False)
+NodeResourceStatusTaintsItem = TypedDict("NodeResourceStatusTaintsItem", {"key": Required[str], "value": str, "effect": str}, total=False)
+NodeResourceStatus = TypedDict("NodeResourceStatus", {"phase": str, "observedGeneration": int, "reason": str, "message": str, "notice": str, "nextRetryAt": str, "dataOn": str, "usage": AgentResourceStatusUsage, "kubernetes": KubernetesPlace, "conditions": list[Condition], "role": Literal["leader", "follower", "worker", "kubernetes"], "connected": bool, "since": str, "version": str, "protocol": int, "address": str, "addresses": list[str], "key": str, "epoch": int, "arrivalRevision": int, "awaitsRecovery": bool, "refusal": str, "diskPressure": str, "capacity": NodeAmounts, "allocated": NodeAmounts, "kinds": list[str], "onlyReplicas": bool, "labels": Labels, "taints": list[NodeResourceStatusTaintsItem]}, total=False)
 ConsoleTicket = TypedDict("ConsoleTicket", {"url": Required[str], "expiresAt": Required[str], "notice": str}, total=False)
 ConsoleSignIn = TypedDict("ConsoleSignIn", {"ticket": str, "token": str, "code": str, "state": str, "attempt": str}, total=False)
 ConsoleSession = TypedDict("ConsoleSession", {"id": Required[str], "user": Required[str], "method": Required[Literal["ticket", "token", "provider"]], "origin": Required[str], "remote": Required[str], "browser": Required[str], "createdAt": Required[str], "usedAt": Required[str], "expiresAt": Required[str], "current": Required[bool]}, total=False)
@@ -249,10 +243,10 @@ DeviceSeriesListItemsItem = TypedDict("DeviceSeriesListItemsItem", {"name": Requ
 DeviceSeriesList = TypedDict("DeviceSeriesList", {"items": Required[list[DeviceSeriesListItemsItem]]}, total=False)
 DeviceRecordListItemsItem = TypedDict("DeviceRecordListItemsItem", {"cursor": Required[int], "series": Required[Literal["events", "snapshots"]], "time": Required[str], "source": Required[str], "fields": Required[dict[str, Any]]}, total=False)
 DeviceRecordList = TypedDict("DeviceRecordList", {"items": Required[list[DeviceRecordListItemsItem]]}, total=False)
-DeviceResourceStatus = TypedDict("DeviceResourceStatus", {"phase": Required[Literal["Pending", "Online", "Offline", "Failed", "Terminating"]], "transport": Literal["serial", "udp", "websocket", "mqtt", "tcp", "coap", "ddi"], "address": str, "protocol": int, "attributes": dict[str, Any], "instance": str, "profile": str, "board": str, "firmware": dict[str, Any], "healthy": bool, "problems": list[str], "lastSeen": str, "enrolled": bool, "keyIssuedAt": str}, total=False)
+DeviceResourceStatus = TypedDict("DeviceResourceStatus", {"phase": str, "observedGeneration": int, "reason": str, "message": str, "notice": str, "nextRetryAt": str, "dataOn": str, "usage": AgentResourceStatusUsage, "kubernetes": KubernetesPlace, "conditions": list[Condition], "transport": Literal["serial", "udp", "websocket", "mqtt", "tcp", "coap", "ddi"], "address": str, "protocol": int, "attributes": dict[str, Any], "instance": str, "profile": str, "board": str, "firmware": dict[str, Any], "healthy": bool, "problems": list[str], "lastSeen": str, "enrolled": bool, "keyIssuedAt": str}, total=False)
 DeviceTokenRequest = TypedDict("DeviceTokenRequest", {"name": str | None, "prefix": str | None, "labels": dict[str, str] | None, "for": str | None | float, "uses": int | None}, total=False)
 DeviceToken = TypedDict("DeviceToken", {"id": Required[str], "name": str, "prefix": str, "labels": Labels, "uses": Required[int], "used": Required[int], "createdAt": Required[str], "expiresAt": Required[str]}, total=False)
-IssuedDeviceToken: TypeAlias = Any
+IssuedDeviceToken = TypedDict("IssuedDeviceToken", {"id": Required[str], "name": str, "prefix": str, "labels": Labels, "uses": Required[int], "used": Required[int], "createdAt": Required[str], "expiresAt": Required[str], "token": Required[str], "servers": Required[dict[str, str]]}, total=False)
 DeviceTokenList = TypedDict("DeviceTokenList", {"items": Required[list[DeviceToken]]}, total=False)
 DeviceDiscoveriesItemsItem = TypedDict("DeviceDiscoveriesItemsItem", {"transport": Required[str], "address": Required[str], "name": Required[str], "reason": Required[str], "count": Required[int], "lastSeen": Required[str]}, total=False)
 DeviceDiscoveriesPortsItem = TypedDict("DeviceDiscoveriesPortsItem", {"path": Required[str], "state": Required[str]}, total=False)
@@ -269,6 +263,16 @@ ImageConfigurationHealthCheck = TypedDict("ImageConfigurationHealthCheck", {"tes
 ImageConfiguration = TypedDict("ImageConfiguration", {"entrypoint": list[str], "command": list[str], "environment": list[str], "user": str, "directory": str, "ports": list[str], "volumes": list[str], "labels": dict[str, str], "architecture": str, "os": str, "healthCheck": ImageConfigurationHealthCheck | None}, total=False)
 Image = TypedDict("Image", {"name": Required[str], "names": Required[list[str]], "digest": Required[str], "owner": Required[str], "size": Required[int], "layers": Required[int], "createdAt": Required[str], "configuration": Required[ImageConfiguration]}, total=False)
 ImagePrune = TypedDict("ImagePrune", {"images": Required[int], "layers": Required[int], "bytes": Required[int]}, total=False)
+PullProgress = TypedDict("PullProgress", {"layers": Required[int], "layersDone": Required[int], "bytes": Required[int], "bytesTotal": int}, total=False)
+JobRun = TypedDict("JobRun", {"number": Required[int], "process": Required[str], "trigger": Required[Literal["apply", "schedule", "manual"]], "attempt": Required[int], "first": Required[int], "firstAt": Required[str], "dueAt": Required[str], "createdAt": Required[str], "phase": Required[Literal["Running", "Completed", "Failed"]], "startedAt": str, "finishedAt": str, "exitCode": int, "reason": str, "message": str, "retryAt": str}, total=False)
+JobResourceStatusPosition = TypedDict("JobResourceStatusPosition", {"handledUntil": Required[str], "timing": Required[str], "work": Required[str]}, total=False)
+JobResourceStatus = TypedDict("JobResourceStatus", {"phase": str, "observedGeneration": int, "reason": str, "message": str, "notice": str, "nextRetryAt": str, "dataOn": str, "usage": AgentResourceStatusUsage, "kubernetes": KubernetesPlace, "conditions": list[Condition], "nextRunAt": str, "nextRun": str, "lastSuccessAt": str, "completed": int, "failed": int, "skipped": int, "lastRun": JobRun, "runs": list[JobRun], "position": JobResourceStatusPosition}, total=False)
+MachineSize = TypedDict("MachineSize", {"at": str, "memory": Required[int], "cpus": Required[int], "devices": str}, total=False)
+MachineResourceStatusSaved = TypedDict("MachineResourceStatusSaved", {"bytes": Required[int], "microseconds": Required[int], "onDisk": Required[bool]}, total=False)
+MachineResourceStatusProcess = TypedDict("MachineResourceStatusProcess", {"startedAt": Required[str], "finishedAt": str, "message": str, "exitCode": int}, total=False)
+MachineResourceStatus = TypedDict("MachineResourceStatus", {"phase": str, "observedGeneration": int, "reason": str, "message": str, "notice": str, "nextRetryAt": str, "dataOn": str, "usage": AgentResourceStatusUsage, "kubernetes": KubernetesPlace, "conditions": list[Condition], "driver": str, "restarts": int, "pid": int, "lastLoss": AgentResourceStatusLastFault, "addresses": list[str], "accelerator": Literal["kvm", "emulation"], "booted": MachineSize, "saved": MachineResourceStatusSaved, "process": MachineResourceStatusProcess, "ports": list[PortClaim]}, total=False)
+MachineSnapshotResourceStatusClones = TypedDict("MachineSnapshotResourceStatusClones", {"memory": Required[str], "cpus": Required[int], "booted": Required[MachineSize], "process": dict[str, Any], "mounts": list[dict[str, Any]]}, total=False)
+MachineSnapshotResourceStatus = TypedDict("MachineSnapshotResourceStatus", {"phase": str, "observedGeneration": int, "reason": str, "message": str, "notice": str, "nextRetryAt": str, "dataOn": str, "usage": AgentResourceStatusUsage, "kubernetes": KubernetesPlace, "conditions": list[Condition], "version": int, "driver": str, "bytes": int, "memory": int, "cpus": int, "clones": MachineSnapshotResourceStatusClones}, total=False)
 Roles: TypeAlias = list[str]
 Team: TypeAlias = str
 NewUser = TypedDict("NewUser", {"name": Required[str], "roles": Roles, "team": Team}, total=False)
@@ -278,7 +282,7 @@ AccessRules: TypeAlias = list[AccessRule]
 UserAccess = TypedDict("UserAccess", {"access": Required[AccessRules]}, total=False)
 Caller = TypedDict("Caller", {"name": Required[str], "owner": Required[str], "team": Team, "roles": Required[list[str]], "access": Required[AccessRules]}, total=False)
 Rights: TypeAlias = dict[str, list[Literal["get", "apply", "delete", "logs", "exec", "control", "send"]]]
-AuditPageItemsItem = TypedDict("AuditPageItemsItem", {"time": Required[str], "user": str | None, "owner": str, "requestId": str, "remote": str, "method": str, "path": str, "status": int, "micros": int, "refusal": str, "event": str, "detail": str, "lost": int}, total=False)
+AuditPageItemsItem = TypedDict("AuditPageItemsItem", {"time": Required[str], "user": str | None, "owner": str, "requestId": str, "remote": str, "method": str, "path": str, "status": int, "micros": int, "refusal": str, "app": str, "event": str, "detail": str, "lost": int}, total=False)
 AuditPage = TypedDict("AuditPage", {"items": Required[list[AuditPageItemsItem]], "continue": str}, total=False)
 QuotaChanges: TypeAlias = dict[str, Any]
 UserRoles = TypedDict("UserRoles", {"roles": Roles}, total=False)
@@ -305,7 +309,7 @@ ApplyResultsResultsItem = TypedDict("ApplyResultsResultsItem", {"action": Requir
 ApplyResultsPrunedItem = TypedDict("ApplyResultsPrunedItem", {"kind": Required[str], "name": Required[str], "uid": str, "action": Required[Literal["pruned", "kept"]], "notice": str, "error": dict[str, Any]}, total=False)
 ApplyResults = TypedDict("ApplyResults", {"results": Required[list[ApplyResultsResultsItem]], "pruned": list[ApplyResultsPrunedItem]}, total=False)
 WatchEvent = TypedDict("WatchEvent", {"type": Required[Literal["created", "updated", "deleted", "synced", "error"]], "revision": int, "resource": Resource, "error": dict[str, Any]}, total=False)
-KindList: TypeAlias = AppCrashList
+KindList: TypeAlias = AppAuditList
 StatsListItemsItem = TypedDict("StatsListItemsItem", {"kind": Required[str], "name": Required[str], "cpuMillicores": int, "cpuNanoseconds": int, "memoryBytes": int, "memoryLimitBytes": int, "processes": int}, total=False)
 StatsList = TypedDict("StatsList", {"items": Required[list[StatsListItemsItem]]}, total=False)
 Quota = TypedDict("Quota", {"used": int, "limit": int}, total=False)
@@ -315,11 +319,13 @@ OpenConnections = TypedDict("OpenConnections", {"items": Required[list[OpenConne
 EventListItemsItem = TypedDict("EventListItemsItem", {"time": Required[str], "warning": Required[bool], "reason": Required[str], "message": Required[str]}, total=False)
 EventList = TypedDict("EventList", {"items": Required[list[EventListItemsItem]]}, total=False)
 LogEntry = TypedDict("LogEntry", {"time": Required[str], "stream": Required[Literal["stdout", "stderr"]], "line": Required[str]}, total=False)
-Version = TypedDict("Version", {"version": Required[str], "features": Required[list[dict[str, Any]]]}, total=False)
+VersionFeaturesItem = TypedDict("VersionFeaturesItem", {"name": Required[str], "available": Required[bool], "reason": str | None}, total=False)
+Version = TypedDict("Version", {"version": Required[str], "features": Required[list[VersionFeaturesItem]]}, total=False)
 TokenRequest = TypedDict("TokenRequest", {"user": Required[str], "roles": list[Literal["admin"]] | None, "lifetimeSeconds": int | None}, total=False)
 Token = TypedDict("Token", {"token": Required[str], "expiresAt": Required[str]}, total=False)
 ErrorError = TypedDict("ErrorError", {"code": Required[str], "message": Required[str], "field": str, "accepted": str, "retryAfterSeconds": int, "requestId": str}, total=False)
 Error = TypedDict("Error", {"error": Required[ErrorError]}, total=False)
+ResourceStatus = TypedDict("ResourceStatus", {"phase": str, "observedGeneration": int, "reason": str, "message": str, "notice": str, "nextRetryAt": str, "dataOn": str, "usage": AgentResourceStatusUsage, "kubernetes": KubernetesPlace, "conditions": list[Condition]}, total=False)
 Placement = TypedDict("Placement", {"device": Required[str], "phase": Required[Literal["Pending", "Waiting", "Running", "Paused", "Stopped", "Failed", "Refused", "Offline"]], "updated": Required[bool], "state": str, "message": str, "kind": Literal["Automaton", "App"], "name": str, "generation": int, "execution": str, "inputs": dict[str, Any], "outputs": dict[str, Any], "variables": dict[str, Any], "version": str}, total=False)
 PlacementList = TypedDict("PlacementList", {"items": Required[list[Placement]]}, total=False)
 DeviceRewindRequest = TypedDict("DeviceRewindRequest", {"to": Required[str], "automata": list[str] | None, "network": bool | None, "dryRun": bool | None}, total=False)
@@ -330,12 +336,19 @@ ConnectionEnd = TypedDict("ConnectionEnd", {"automaton": Required[str], "output"
 DeviceConnectionLatencyMilliseconds = TypedDict("DeviceConnectionLatencyMilliseconds", {"last": Required[float], "average": Required[float], "max": Required[float]}, total=False)
 DeviceConnection = TypedDict("DeviceConnection", {"from": Required[ConnectionEnd], "to": Required[ConnectionEnd], "delivered": Required[int], "failed": Required[int], "dropped": Required[int], "lastError": str, "value": Any, "valueAt": str, "latencyMilliseconds": DeviceConnectionLatencyMilliseconds}, total=False)
 DeviceConnectionList = TypedDict("DeviceConnectionList", {"items": Required[list[DeviceConnection]]}, total=False)
-NetworkEvent = TypedDict("NetworkEvent", {"cursor": Required[int], "at": Required[str], "device": Required[str], "source": Required[str], "type": str, "from": str, "to": str, "transition": str, "name": str, "value": Any, "message": str, "cause": dict[str, Any]}, total=False)
+NetworkEventCause = TypedDict("NetworkEventCause", {"automaton": Required[str], "output": Required[str], "device": str, "cursor": int}, total=False)
+NetworkEvent = TypedDict("NetworkEvent", {"cursor": Required[int], "at": Required[str], "device": Required[str], "source": Required[str], "type": str, "from": str, "to": str, "transition": str, "name": str, "value": Any, "message": str, "cause": NetworkEventCause}, total=False)
 NetworkDelivery = TypedDict("NetworkDelivery", {"from": Required[NetworkEvent], "to": Required[NetworkEvent], "name": Required[str], "value": Required[Any]}, total=False)
 NetworkTimeline = TypedDict("NetworkTimeline", {"devices": Required[list[str]], "items": Required[list[NetworkEvent]], "deliveries": Required[list[NetworkDelivery]]}, total=False)
 RolloutDevice = TypedDict("RolloutDevice", {"name": Required[str], "state": Required[Literal["Waiting", "Sending", "Installing", "Soaking", "Updated", "Current", "Skipped", "Reverting", "Reverted", "Stranded"]], "failed": Required[bool], "message": Required[str], "since": Required[str], "stage": int, "from": str, "sent": int, "size": int}, total=False)
 RolloutDeviceList = TypedDict("RolloutDeviceList", {"items": Required[list[RolloutDevice]], "total": Required[int]}, total=False)
 FirmwareToken = TypedDict("FirmwareToken", {"id": Required[str], "createdAt": Required[str], "device": str, "labels": Labels, "token": str, "url": str}, total=False)
+FirmwareResourceStatus = TypedDict("FirmwareResourceStatus", {"phase": str, "observedGeneration": int, "reason": str, "message": str, "notice": str, "nextRetryAt": str, "dataOn": str, "usage": AgentResourceStatusUsage, "kubernetes": KubernetesPlace, "conditions": list[Condition], "version": str, "format": str, "sha256": str, "securityCounter": int, "size": int, "sha1": str, "md5": str}, total=False)
+RolloutResourceStatusStagesItem = TypedDict("RolloutResourceStatusStagesItem", {"size": Required[int], "updating": Required[int], "updated": Required[int], "failed": Required[int], "reverted": Required[int]}, total=False)
+RolloutResourceStatus = TypedDict("RolloutResourceStatus", {"phase": str, "observedGeneration": int, "reason": str, "message": str, "notice": str, "nextRetryAt": str, "dataOn": str, "usage": AgentResourceStatusUsage, "kubernetes": KubernetesPlace, "conditions": list[Condition], "version": str, "stage": int, "progress": str, "devices": dict[str, int], "stages": list[RolloutResourceStatusStagesItem], "startedAt": str, "finishedAt": str}, total=False)
+RouteResourceStatusPathsItem = TypedDict("RouteResourceStatusPathsItem", {"path": Required[str], "target": Required[str], "replicas": Required[int]}, total=False)
+RouteResourceStatusCertificate = TypedDict("RouteResourceStatusCertificate", {"source": Required[str], "state": Required[Literal["Pending", "Valid", "Expired", "Failed"]], "issuer": str, "notAfter": str, "renewAt": str, "failures": int, "retryAt": str, "message": str, "authority": str}, total=False)
+RouteResourceStatus = TypedDict("RouteResourceStatus", {"phase": str, "observedGeneration": int, "reason": str, "message": str, "notice": str, "nextRetryAt": str, "dataOn": str, "usage": AgentResourceStatusUsage, "kubernetes": KubernetesPlace, "conditions": list[Condition], "url": str, "ready": str, "paths": list[RouteResourceStatusPathsItem], "certificate": RouteResourceStatusCertificate}, total=False)
 SecretRotation = TypedDict("SecretRotation", {"sealed": Required[int], "unreadable": Required[int]}, total=False)
 SwarmState = TypedDict("SwarmState", {"name": Required[str], "id": Required[str], "fingerprint": Required[str], "epoch": Required[int], "view": Required[int], "primary": Required[str], "height": Required[int], "logHash": Required[str], "quorum": Required[bool], "members": Required[list[dict[str, Any]]], "voters": Required[list[dict[str, Any]]], "validators": Required[list[dict[str, Any]]], "evidence": Required[list[dict[str, Any]]], "problems": list[str]}, total=False)
 SwarmList = TypedDict("SwarmList", {"items": Required[list[dict[str, Any]]], "height": Required[int]}, total=False)
@@ -344,7 +357,56 @@ Initiative = TypedDict("Initiative", {"id": Required[int], "title": Required[str
 Receipt = TypedDict("Receipt", {"format": Required[str], "fingerprint": Required[str], "initiative": Required[dict[str, Any]], "proposal": Required[str], "certificate": Required[str]}, total=False)
 TrashItemsItem = TypedDict("TrashItemsItem", {"id": Required[str], "kind": Required[str], "name": Required[str], "owner": Required[str], "node": str, "bytes": Required[int], "deletedAt": Required[str], "expiresAt": Required[str]}, total=False)
 Trash = TypedDict("Trash", {"items": Required[list[TrashItemsItem]], "unreachable": Required[list[str]]}, total=False)
+VolumeResourceStatus = TypedDict("VolumeResourceStatus", {"phase": str, "observedGeneration": int, "reason": str, "message": str, "notice": str, "nextRetryAt": str, "dataOn": str, "usage": AgentResourceStatusUsage, "kubernetes": KubernetesPlace, "conditions": list[Condition], "size": int, "sharedByDefault": bool, "used": int, "free": int, "diskPressure": str, "users": list[str]}, total=False)
 WireValue = TypedDict("WireValue", {"value": Required[Any]}, total=False)
+WireResourceStatus = TypedDict("WireResourceStatus", {"phase": str, "observedGeneration": int, "reason": str, "message": str, "notice": str, "nextRetryAt": str, "dataOn": str, "usage": AgentResourceStatusUsage, "kubernetes": KubernetesPlace, "conditions": list[Condition], "from": str, "to": str, "values": int, "refused": int, "failures": int, "value": Any, "valueAt": str, "lastRefusal": str, "lastRefusalAt": str}, total=False)
+Agent: TypeAlias = ResourceWith[AgentSpec, AgentResourceStatus]
+AgentManifest = TypedDict("AgentManifest", {"apiVersion": str, "kind": Required[Literal["Agent"]], "metadata": Required[DeclaredMetadata], "spec": AgentSpec}, total=False)
+Alert: TypeAlias = ResourceWith[AlertSpec, AlertResourceStatus]
+AlertManifest = TypedDict("AlertManifest", {"apiVersion": str, "kind": Required[Literal["Alert"]], "metadata": Required[DeclaredMetadata], "spec": AlertSpec}, total=False)
+App: TypeAlias = ResourceWith[AppSpec, AppResourceStatus]
+AppManifest = TypedDict("AppManifest", {"apiVersion": str, "kind": Required[Literal["App"]], "metadata": Required[DeclaredMetadata], "spec": AppSpec}, total=False)
+Automaton: TypeAlias = ResourceWith[AutomatonSpec, AutomatonResourceStatus]
+AutomatonManifest = TypedDict("AutomatonManifest", {"apiVersion": str, "kind": Required[Literal["Automaton"]], "metadata": Required[DeclaredMetadata], "spec": AutomatonSpec}, total=False)
+Backup: TypeAlias = ResourceWith[BackupSpec, BackupResourceStatus]
+BackupManifest = TypedDict("BackupManifest", {"apiVersion": str, "kind": Required[Literal["Backup"]], "metadata": Required[DeclaredMetadata], "spec": BackupSpec}, total=False)
+Cell: TypeAlias = ResourceWith[CellSpec, CellResourceStatus]
+CellManifest = TypedDict("CellManifest", {"apiVersion": str, "kind": Required[Literal["Cell"]], "metadata": Required[DeclaredMetadata], "spec": CellSpec}, total=False)
+Config: TypeAlias = ResourceWith[ConfigSpec, ResourceStatus]
+ConfigManifest = TypedDict("ConfigManifest", {"apiVersion": str, "kind": Required[Literal["Config"]], "metadata": Required[DeclaredMetadata], "spec": ConfigSpec}, total=False)
+Deployment: TypeAlias = ResourceWith[DeploymentSpec, DeploymentResourceStatus]
+DeploymentManifest = TypedDict("DeploymentManifest", {"apiVersion": str, "kind": Required[Literal["Deployment"]], "metadata": Required[DeclaredMetadata], "spec": DeploymentSpec}, total=False)
+Device: TypeAlias = ResourceWith[DeviceSpec, DeviceResourceStatus]
+DeviceManifest = TypedDict("DeviceManifest", {"apiVersion": str, "kind": Required[Literal["Device"]], "metadata": Required[DeclaredMetadata], "spec": DeviceSpec}, total=False)
+Firmware: TypeAlias = ResourceWith[FirmwareSpec, FirmwareResourceStatus]
+FirmwareManifest = TypedDict("FirmwareManifest", {"apiVersion": str, "kind": Required[Literal["Firmware"]], "metadata": Required[DeclaredMetadata], "spec": FirmwareSpec}, total=False)
+Job: TypeAlias = ResourceWith[JobSpec, JobResourceStatus]
+JobManifest = TypedDict("JobManifest", {"apiVersion": str, "kind": Required[Literal["Job"]], "metadata": Required[DeclaredMetadata], "spec": JobSpec}, total=False)
+MachineSnapshot: TypeAlias = ResourceWith[MachineSnapshotSpec, MachineSnapshotResourceStatus]
+MachineSnapshotManifest = TypedDict("MachineSnapshotManifest", {"apiVersion": str, "kind": Required[Literal["MachineSnapshot"]], "metadata": Required[DeclaredMetadata], "spec": MachineSnapshotSpec}, total=False)
+Machine: TypeAlias = ResourceWith[MachineSpec, MachineResourceStatus]
+MachineManifest = TypedDict("MachineManifest", {"apiVersion": str, "kind": Required[Literal["Machine"]], "metadata": Required[DeclaredMetadata], "spec": MachineSpec}, total=False)
+Network: TypeAlias = ResourceWith[NetworkSpec, NetworkResourceStatus]
+NetworkManifest = TypedDict("NetworkManifest", {"apiVersion": str, "kind": Required[Literal["Network"]], "metadata": Required[DeclaredMetadata], "spec": NetworkSpec}, total=False)
+Node: TypeAlias = ResourceWith[NodeSpec, NodeResourceStatus]
+NodeManifest = TypedDict("NodeManifest", {"apiVersion": str, "kind": Required[Literal["Node"]], "metadata": Required[DeclaredMetadata], "spec": NodeSpec}, total=False)
+Pod: TypeAlias = ResourceWith[PodSpec, PodResourceStatus]
+PodManifest = TypedDict("PodManifest", {"apiVersion": str, "kind": Required[Literal["Pod"]], "metadata": Required[DeclaredMetadata], "spec": PodSpec}, total=False)
+Process: TypeAlias = ResourceWith[ProcessSpec, ProcessResourceStatus]
+ProcessManifest = TypedDict("ProcessManifest", {"apiVersion": str, "kind": Required[Literal["Process"]], "metadata": Required[DeclaredMetadata], "spec": ProcessSpec}, total=False)
+Rollout: TypeAlias = ResourceWith[RolloutSpec, RolloutResourceStatus]
+RolloutManifest = TypedDict("RolloutManifest", {"apiVersion": str, "kind": Required[Literal["Rollout"]], "metadata": Required[DeclaredMetadata], "spec": RolloutSpec}, total=False)
+Route: TypeAlias = ResourceWith[RouteSpec, RouteResourceStatus]
+RouteManifest = TypedDict("RouteManifest", {"apiVersion": str, "kind": Required[Literal["Route"]], "metadata": Required[DeclaredMetadata], "spec": RouteSpec}, total=False)
+Secret: TypeAlias = ResourceWith[SecretSpec, ResourceStatus]
+SecretManifest = TypedDict("SecretManifest", {"apiVersion": str, "kind": Required[Literal["Secret"]], "metadata": Required[DeclaredMetadata], "spec": SecretSpec}, total=False)
+Swarm: TypeAlias = ResourceWith[SwarmSpec, ResourceStatus]
+SwarmManifest = TypedDict("SwarmManifest", {"apiVersion": str, "kind": Required[Literal["Swarm"]], "metadata": Required[DeclaredMetadata], "spec": SwarmSpec}, total=False)
+Volume: TypeAlias = ResourceWith[VolumeSpec, VolumeResourceStatus]
+VolumeManifest = TypedDict("VolumeManifest", {"apiVersion": str, "kind": Required[Literal["Volume"]], "metadata": Required[DeclaredMetadata], "spec": VolumeSpec}, total=False)
+Wire: TypeAlias = ResourceWith[WireSpec, WireResourceStatus]
+WireManifest = TypedDict("WireManifest", {"apiVersion": str, "kind": Required[Literal["Wire"]], "metadata": Required[DeclaredMetadata], "spec": WireSpec}, total=False)
+Manifest: TypeAlias = AgentManifest | AlertManifest | AppManifest | AutomatonManifest | BackupManifest | CellManifest | ConfigManifest | DeploymentManifest | DeviceManifest | FirmwareManifest | JobManifest | MachineSnapshotManifest | MachineManifest | NetworkManifest | NodeManifest | PodManifest | ProcessManifest | RolloutManifest | RouteManifest | SecretManifest | SwarmManifest | VolumeManifest | WireManifest
 ListAgentsAnswer = TypedDict("ListAgentsAnswer", {"agents": Required[list[AgentView]]}, total=False)
 CreateAgentJson = TypedDict("CreateAgentJson", {"name": Required[str], "spec": AgentSize}, total=False)
 DeleteAgentQuery = TypedDict("DeleteAgentQuery", {"force": bool}, total=False)

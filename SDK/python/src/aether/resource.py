@@ -7,6 +7,7 @@ from .connection import Connection, path, segment
 from .errors import invalid
 
 Spec = TypeVar("Spec")
+Status = TypeVar("Status")
 
 
 class DeclaredMetadata(TypedDict, total=False):
@@ -26,16 +27,16 @@ class Metadata(DeclaredMetadata):
     finalizers: NotRequired[list[str]]
 
 
-class ResourceOf(TypedDict, Generic[Spec]):
+class ResourceWith(TypedDict, Generic[Spec, Status]):
     apiVersion: str
     kind: str
     metadata: Metadata
     spec: Spec
-    # phase, reason, message, observedGeneration, conditions, and what the kind adds.
-    status: dict[str, Any]
+    status: Status
 
 
-Resource: TypeAlias = ResourceOf[Any]
+ResourceOf: TypeAlias = ResourceWith[Spec, Any]
+Resource: TypeAlias = ResourceWith[Any, Any]
 
 
 class Untyped(Connection):

@@ -6,6 +6,7 @@ import HTTP
 import HTTPServer
 import JSON
 import Model
+import SwarmSchema
 import SwarmService
 import WebSocket
 
@@ -134,7 +135,7 @@ private actor SwarmFollower {
 
   private var swarms: [LocalSwarm] {
     routes.swarms.all(of: caller.user)
-      .filter { !$0.isSuspended && routes.gateway.allows(.logs, kind: SwarmKind.name, name: $0.key.name, by: caller) }
+      .filter { !$0.isSuspended && routes.gateway.allows(.logs, kind: V1.Swarm.kind, name: $0.key.name, by: caller) }
       .sorted { $0.key.name < $1.key.name }
   }
 

@@ -7,6 +7,7 @@ import HTTPServer
 import JSON
 import Model
 import SwarmFormats
+import SwarmSchema
 import SwarmService
 
 /// The routes of Aether Swarm's dashboard (docs/reference/aether-swarm.md).
@@ -15,8 +16,8 @@ extension SwarmRoutes {
 
   /// - Parameter name: `nil`: the caller's only swarm, or the only one with sources.
   func swarm(_ name: JSON?, to action: AccessAction, by caller: Caller) async throws -> LocalSwarm {
-    var all = try await gateway.store.list(kind: SwarmKind.name, owner: caller.user).items
-    all.removeAll { !gateway.allows(.get, kind: SwarmKind.name, name: $0.metadata.name, by: caller) }
+    var all = try await gateway.store.list(kind: V1.Swarm.kind, owner: caller.user).items
+    all.removeAll { !gateway.allows(.get, kind: V1.Swarm.kind, name: $0.metadata.name, by: caller) }
     let names = all.map(\.metadata.name).joined(separator: ", ")
     guard !all.isEmpty else { throw APIError(.notFound, "there is no swarm; aether swarm init founds one") }
     if let name, !name.isNull {
@@ -27,7 +28,7 @@ extension SwarmRoutes {
     }
     if all.count > 1 { all.removeAll { Source.all(of: $0).isEmpty } }
     guard all.count == 1 else { throw APIError.invalid("swarm_id", "is missing", accepted: names) }
-    try gateway.authorize(action, kind: SwarmKind.name, name: all[0].metadata.name, by: caller)
+    try gateway.authorize(action, kind: V1.Swarm.kind, name: all[0].metadata.name, by: caller)
     return try await swarms.running(all[0])
   }
 

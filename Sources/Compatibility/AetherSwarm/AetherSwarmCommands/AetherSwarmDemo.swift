@@ -1,4 +1,5 @@
 import Arguments
+import AutomataSchema
 import Client
 import Governance
 import JSON
@@ -55,7 +56,8 @@ struct Demo {
     try await Founding.found(resource, with: [resource], arguments)
 
     let work: JSON = [
-      "kind": "Automaton", "metadata": ["name": .string(swarm.name)], "spec": ["source": .string(Self.automaton)],
+      "kind": .string(V1.Automaton.kind), "metadata": ["name": .string(swarm.name)],
+      "spec": ["source": .string(Self.automaton)],
     ]
     let proposal = JSON.fields([
       "title": isFull ? "Start an automaton" : "Try out a vote",

@@ -1,3 +1,4 @@
+import AutomataSchema
 import Bytes
 import Control
 import Crypto
@@ -19,7 +20,7 @@ struct Definition: Sendable {
   var id: String { resource.metadata.annotations[Self.idAnnotation] ?? name }
   /// `nil` if it is placed in another way.
   var label: String? {
-    resource.spec["device"]?["label"].text == Self.labelPrefix + name ? Self.labelPrefix + name : nil
+    resource.automatonSpec.device?.label == Self.labelPrefix + name ? Self.labelPrefix + name : nil
   }
 
   /// The IDE's ids need not be valid names.
@@ -36,7 +37,8 @@ struct Definition: Sendable {
     let name = name(of: id)
     // Deploying starts anew, and what the IDE shows follows Aetherium's rules.
     let spec: JSON = ["device": ["label": .string(labelPrefix + name)], "semantics": "compat", "onChange": "reset"]
-    var resource = previous ?? Resource(kind: "Automaton", metadata: Metadata(name: name, owner: owner), spec: spec)
+    var resource =
+      previous ?? Resource(kind: V1.Automaton.kind, metadata: Metadata(name: name, owner: owner), spec: spec)
     if name != id { resource.metadata.annotations[idAnnotation] = id }
     let project: JSON = ["schemaVersion": "1.0.0", "automata": .object(JSONObject([(id, document(given, id: id))]))]
     resource.spec = resource.spec.with(["source": .string(project.text(.pretty))])

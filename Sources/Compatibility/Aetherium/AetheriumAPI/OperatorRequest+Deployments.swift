@@ -1,4 +1,6 @@
+import AutomataSchema
 import DeviceModel
+import DevicesSchema
 import Gateway
 import JSON
 import Model
@@ -21,8 +23,8 @@ extension OperatorRequest {
   /// As for the routes of an automaton.
   private func authorize(_ action: AccessAction, _ deployment: Deployment, needsApproval: Bool) async throws {
     let name = Definition.name(of: deployment.automaton)
-    try gateway.authorize(action, kind: "Automaton", name: name, by: caller)
-    if needsApproval { try await gateway.requireApproval(toAccess: key("Automaton", name), by: caller) }
+    try gateway.authorize(action, kind: V1.Automaton.kind, name: name, by: caller)
+    if needsApproval { try await gateway.requireApproval(toAccess: key(V1.Automaton.kind, name), by: caller) }
   }
 
   private func start(
@@ -140,7 +142,7 @@ extension OperatorRequest {
     guard server != Deployment.ownServer || own != nil else {
       return .nak("device_not_found", payload.members("device_id"))
     }
-    try gateway.authorize(.exec, kind: "Device", name: device, by: caller)
+    try gateway.authorize(.exec, kind: V1.Device.kind, name: device, by: caller)
     if let automaton = payload["automata"], automaton.objectValue != nil {
       do { _ = try await declare(automaton, id: id) } catch let error as APIError where error.code == .invalid {
         let diagnostics: JSON = [
@@ -270,7 +272,7 @@ extension OperatorRequest {
     let (limit, after) = (Self.limit(query, default: 500, most: 5000), query["after_ts"]?.looseInteger ?? 0)
     let through = query["before_ts"]?.looseInteger.map { Timestamp(milliseconds: max(0, min($0, 1 << 48))) }
     let records = try await parts.history.records(
-      of: key("Device", deployment.device), [.events, .snapshots], from: nil, through: through, limit: 20_000
+      of: key(V1.Device.kind, deployment.device), [.events, .snapshots], from: nil, through: through, limit: 20_000
     ).filter { $0.source == definition.name }
     var (events, snapshots): ([JSON], [JSON]) = ([], [])
     var present: (state: String, variables: JSONObject)?

@@ -1,3 +1,5 @@
+import AutomataSchema
+import DevicesSchema
 import Gateway
 import JSON
 import Model
@@ -97,7 +99,7 @@ struct OperatorRequest: Sendable {
     let others = await workspace.transitions.filter { $0["device_id"].text == device }.map { $0.with(["told": nil]) }
     guard others.isEmpty, try await ownDevice(device) != nil else { return others }
     let records = try await parts.history.records(
-      of: key("Device", device), [.events], from: nil, through: nil, limit: 5000)
+      of: key(V1.Device.kind, device), [.events], from: nil, through: nil, limit: 5000)
     return records.filter { $0.fields["type"] == "transition" }.compactMap { record in
       catalog.definitions[record.source].map {
         $0.transition(record).with(["automata_id": .string($0.id), "device_id": .string(device)])
@@ -106,7 +108,7 @@ struct OperatorRequest: Sendable {
   }
 
   func ownDevice(_ name: String) async throws -> Resource? {
-    ResourceName.isValid(name, allowsUnderscores: true) ? try await gateway.present(key("Device", name)) : nil
+    ResourceName.isValid(name, allowsUnderscores: true) ? try await gateway.present(key(V1.Device.kind, name)) : nil
   }
 
   func contract(of deployment: Deployment, _ catalog: Catalog) -> JSON {
@@ -170,7 +172,7 @@ struct OperatorRequest: Sendable {
 
   func declare(_ automaton: JSON, id: String) async throws -> Resource {
     guard id.utf8.count <= 200 else { throw Outcome.invalid("the id has more than 200 bytes") }
-    let key = key("Automaton", Definition.name(of: id))
+    let key = key(V1.Automaton.kind, Definition.name(of: id))
     guard try await gateway.present(key) == nil else {
       return try await change(key) { $0 = Definition.resource(automaton, id: id, owner: key.owner, over: $0) }
     }
@@ -194,11 +196,11 @@ struct OperatorRequest: Sendable {
 
   /// With its labels, or one that is made with this id later would be deployed at once.
   private func delete(_ definition: Definition) async throws {
-    try gateway.authorize(.delete, kind: "Automaton", name: definition.name, by: caller)
+    try gateway.authorize(.delete, kind: V1.Automaton.kind, name: definition.name, by: caller)
     let devices = await workspace.deployments().filter { $0.isOwn && $0.automaton == definition.id }.map(\.device)
     try await gateway.delete(definition.resource.key, by: caller)
     guard let label = definition.label else { return }
-    for device in devices { _ = try? await change(key("Device", device)) { $0.metadata.labels[label] = nil } }
+    for device in devices { _ = try? await change(key(V1.Device.kind, device)) { $0.metadata.labels[label] = nil } }
   }
 
   private func connect(_ payload: JSON, _ catalog: Catalog) async throws -> Outcome {

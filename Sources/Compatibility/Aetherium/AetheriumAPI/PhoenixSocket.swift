@@ -1,3 +1,5 @@
+import AutomataSchema
+import DevicesSchema
 import Gateway
 import HTTP
 import HTTPServer
@@ -226,8 +228,8 @@ actor PhoenixSocket {
       // Both see all devices and automata of the owner, and a server feeds their connections.
       let needs: [(AccessAction, String)] =
         topic == .server
-        ? [(.apply, "Device"), (.get, "Automaton"), (.send, "Automaton")]
-        : [(.get, "Device"), (.logs, "Device"), (.get, "Automaton")]
+        ? [(.apply, V1.Device.kind), (.get, V1.Automaton.kind), (.send, V1.Automaton.kind)]
+        : [(.get, V1.Device.kind), (.logs, V1.Device.kind), (.get, V1.Automaton.kind)]
       for (action, kind) in needs { try gateway.authorize(action, kind: kind, name: nil, by: caller) }
     }
     do {

@@ -1,4 +1,6 @@
+import AutomataSchema
 import DeviceModel
+import DevicesSchema
 import JSON
 import Model
 import Store
@@ -17,9 +19,9 @@ extension Workspace {
   @discardableResult
   func readCatalog() async throws -> Catalog {
     var definitions: [String: Definition] = [:]
-    for resource in try await parts.store.all(kind: "Automaton", owner: owner) where !resource.isDeleting {
+    for resource in try await parts.store.all(kind: V1.Automaton.kind, owner: owner) where !resource.isDeleting {
       let known = catalog.definitions[resource.metadata.name]
-      let isSame = known?.resource.spec["source"] == resource.spec["source"]
+      let isSame = known?.resource.automatonSpec.source == resource.automatonSpec.source
       guard let document = isSame ? known?.document : try? parts.automata.editorDocument(of: resource) else { continue }
       definitions[resource.metadata.name] = Definition(resource: resource, document: document)
     }
@@ -38,7 +40,8 @@ extension Workspace {
 
   func devices() async throws -> [JSON] {
     let assigned = Dictionary(grouping: ownDeployments.values, by: \.device).mapValues { $0.min { $0.id < $1.id } }
-    let own = try await parts.store.all(kind: "Device", owner: owner).filter { !$0.isDeleting }.map { device -> JSON in
+    let own = try await parts.store.all(kind: V1.Device.kind, owner: owner).filter { !$0.isDeleting }.map {
+      device -> JSON in
       let (name, status, labels) = (device.metadata.name, device.status, device.metadata.labels)
       let transport = status["transport"] ?? .null
       return [

@@ -1,4 +1,6 @@
+import AutomataSchema
 import DeviceModel
+import DevicesSchema
 import JSON
 import Logging
 import Model
@@ -154,7 +156,7 @@ actor Workspace {
     await parts.store.follow(ChangeFilter(owner: owner), logger: Logger("aetherium")) {
       refreshSoon()
     } take: { changes in
-      if changes.contains(where: { ["Device", "Automaton"].contains($0.resource.kind) }) { refreshSoon() }
+      if changes.contains(where: { [V1.Device.kind, V1.Automaton.kind].contains($0.resource.kind) }) { refreshSoon() }
     }
   }
 

@@ -1,3 +1,5 @@
+import CommonSchema
+import ContainersSchema
 import GRPC
 import Gateway
 import JSON
@@ -20,12 +22,12 @@ struct AuraeCells: AuraeCellsV0.CellServiceService {
     let resources = try NodeResources.ofCall()
     let cell = try checked(request.cell)
     let spec = try CellTranslation.spec(cell, isPrivileged: resources.isPrivileged)
-    try resources.authorize(.apply, "Cell", cell.name)
+    try resources.authorize(.apply, V1.Cell.kind, cell.name)
     if let parent = ResourceName.parent(cell.name), try await resources.cell(parent).phase == "Paused" {
       throw GRPCError(.failedPrecondition, "cell '\(parent)' is paused")
     }
     _ = try await resources.create(
-      "Cell", cell.name, spec, annotations: [CellTranslation.requestAnnotation: cell.jsonText()])
+      V1.Cell.kind, cell.name, spec, annotations: [CellTranslation.requestAnnotation: cell.jsonText()])
     var response = AuraeCellsV0.CellServiceAllocateResponse()
     response.cellName = cell.name
     response.cgroupV2 = true
@@ -50,7 +52,7 @@ struct AuraeCells: AuraeCellsV0.CellServiceService {
   ) async throws -> AuraeCellsV0.CellServiceUpdateResponse {
     let resources = try NodeResources.ofCall()
     let cell = try checked(request.cell)
-    try resources.authorize(.apply, "Cell", cell.name)
+    try resources.authorize(.apply, V1.Cell.kind, cell.name)
     let (before, now) = try await change(cell.name, resources) { spec in
       spec["limits"] = try CellTranslation.limits(cell, replacing: spec["limits"])
       if let frozen = request.frozen { spec["paused"] = .bool(frozen) }
@@ -59,7 +61,7 @@ struct AuraeCells: AuraeCellsV0.CellServiceService {
     _ = try await change(cell.name, resources) {
       ($0["limits"], $0["paused"]) = (before.spec["limits"], before.spec["paused"])
     }
-    throw GRPCError(.internal, now.status["message"]?.stringValue ?? "")
+    throw GRPCError(.internal, now.commonStatus.message ?? "")
   }
 
   /// Returns when the node has applied the change, or has failed to.
@@ -86,7 +88,7 @@ struct AuraeCells: AuraeCellsV0.CellServiceService {
   ) async throws -> AuraeCellsV0.CellServiceFreeResponse {
     let resources = try NodeResources.ofCall()
     let name = try FieldCheck.cellName(request.cellName, "cell_name")
-    try resources.authorize(.delete, "Cell", name)
+    try resources.authorize(.delete, V1.Cell.kind, name)
     try await resources.delete(try await resources.cell(name))
     return .init()
   }
@@ -95,9 +97,9 @@ struct AuraeCells: AuraeCellsV0.CellServiceService {
     _ request: AuraeCellsV0.CellServiceListRequest, _ context: GRPCContext
   ) async throws -> AuraeCellsV0.CellServiceListResponse {
     let resources = try NodeResources.ofCall()
-    let cells = try await resources.gateway.store.all(kind: "Cell", owner: resources.caller.user).filter { cell in
-      !cell.isDeleting && cell.status["readyAt"] != nil && cell.metadata.name != CellTranslation.nodeCell
-        && resources.allows(.get, "Cell", cell.metadata.name)
+    let cells = try await resources.gateway.store.all(kind: V1.Cell.kind, owner: resources.caller.user).filter { cell in
+      !cell.isDeleting && cell.cellStatus.readyAt != nil && cell.metadata.name != CellTranslation.nodeCell
+        && resources.allows(.get, V1.Cell.kind, cell.metadata.name)
     }
     let names = Set(cells.map(\.metadata.name))
     let inside = Dictionary(grouping: cells) { cell in
@@ -131,11 +133,11 @@ struct AuraeCells: AuraeCellsV0.CellServiceService {
     let executable = try FieldCheck.required(request.executable, "executable")
     let name = CellTranslation.processName(try FieldCheck.text(executable.name, "executable.name"), in: cellName)
     let command = try FieldCheck.text(executable.command, "executable.command")
-    try resources.authorize(.apply, "Process", name)
+    try resources.authorize(.apply, V1.Process.kind, name)
     if request.cellName == nil {
       do {
         _ = try await resources.create(
-          "Cell", cellName, CellTranslation.spec(.init(), isPrivileged: resources.isPrivileged))
+          V1.Cell.kind, cellName, CellTranslation.spec(.init(), isPrivileged: resources.isPrivileged))
       } catch StoreError.alreadyExists {}
     }
     let cell = try await resources.cell(cellName)
@@ -145,8 +147,9 @@ struct AuraeCells: AuraeCellsV0.CellServiceService {
     if !executable.description.isEmpty { annotations[CellTranslation.descriptionAnnotation] = executable.description }
     let spec = CellTranslation.process(
       command, user: response.uid, group: response.gid,
-      isPrivileged: resources.isPrivileged && cell.spec["namespaces"]?["user"] == false)
-    let status = await status(of: try await resources.create("Process", name, spec, annotations: annotations), in: cell)
+      isPrivileged: resources.isPrivileged && !cell.cellSpec.namespaces.user)
+    let status = await status(
+      of: try await resources.create(V1.Process.kind, name, spec, annotations: annotations), in: cell)
     (response.pid, response.nodePid) = (status.pid, status.nodePid)
     return response
   }
@@ -157,9 +160,9 @@ struct AuraeCells: AuraeCellsV0.CellServiceService {
     let resources = try NodeResources.ofCall()
     let cellName = try cellName(request.cellName)
     let name = CellTranslation.processName(try FieldCheck.text(request.executableName, "executable_name"), in: cellName)
-    try resources.authorize(.delete, "Process", name)
-    let cell = try await request.cellName == nil ? resources.find("Cell", cellName) : resources.cell(cellName)
-    guard let cell, let process = try await resources.find("Process", name) else {
+    try resources.authorize(.delete, V1.Process.kind, name)
+    let cell = try await request.cellName == nil ? resources.find(V1.Cell.kind, cellName) : resources.cell(cellName)
+    guard let cell, let process = try await resources.find(V1.Process.kind, name) else {
       throw GRPCError(.notFound, "executable '\(request.executableName)' not found")
     }
     // Fails for a process that the node does not have, which is deleted all the same.
@@ -177,12 +180,13 @@ struct AuraeCells: AuraeCellsV0.CellServiceService {
   ) async throws -> AuraeCellsV0.CellServiceInspectResponse {
     let resources = try NodeResources.ofCall()
     let name = try cellName(request.cellName)
-    try resources.authorize(.get, "Cell", name)
+    try resources.authorize(.get, V1.Cell.kind, name)
     var response = AuraeCellsV0.CellServiceInspectResponse()
-    guard let cell = try await request.cellName == nil ? resources.find("Cell", name) : resources.cell(name) else {
+    guard let cell = try await request.cellName == nil ? resources.find(V1.Cell.kind, name) : resources.cell(name)
+    else {
       return response
     }
-    for key in try await resources.gateway.store.keys(of: "Process", inside: cell.key)
+    for key in try await resources.gateway.store.keys(of: V1.Process.kind, inside: cell.key)
     where ResourceName.parent(key.name) == name && resources.allows(.get, key.kind, key.name) {
       guard let process = try await resources.find(key.kind, key.name) else { continue }
       response.executables.append(await status(of: process, in: cell))
@@ -199,12 +203,12 @@ struct AuraeCells: AuraeCellsV0.CellServiceService {
     {
       (status.pid, status.nodePid) = (found.innerPid, found.pid)
       status.exit = found.state.exitReason.map(CellTranslation.exit)
-    } else if let last = process.status["lastExit"] {
+    } else if let last = process.processStatus.lastExit {
       // It ended before the cell was created again, as after a reboot.
       status.exit = AuraeCellsV0.ExitStatus()
-      status.exit?.reason = last["reason"]?.stringValue ?? ""
-      status.exit?.message = last["message"]?.stringValue ?? ""
-      status.exit?.code = last["exitCode"]?.integerValue.map { Int32(clamping: $0) }
+      status.exit?.reason = last.reason.rawValue
+      status.exit?.message = last.message
+      status.exit?.code = last.exitCode.map { Int32(clamping: $0) }
     }
     return status
   }

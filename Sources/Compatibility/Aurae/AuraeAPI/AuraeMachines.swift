@@ -1,6 +1,8 @@
+import CommonSchema
 import GRPC
 import Gateway
 import JSON
+import MachinesSchema
 import Model
 import Store
 
@@ -15,7 +17,8 @@ struct AuraeMachines: AuraeVmsV0.VmServiceService {
     let resources = try NodeResources.ofCall()
     let machine = try FieldCheck.required(request.machine, "machine")
     let (spec, annotations) = try MachineTranslation.resource(machine)
-    _ = try await resources.create("Machine", CellTranslation.name(for: machine.id), spec, annotations: annotations)
+    _ = try await resources.create(
+      V1.Machine.kind, CellTranslation.name(for: machine.id), spec, annotations: annotations)
     return .init(vmId: machine.id)
   }
 
@@ -32,7 +35,7 @@ struct AuraeMachines: AuraeVmsV0.VmServiceService {
     // In a task of its own, so that a failed boot is not retried for a client that has left.
     try await Task {
       let machine = try await set(request.vmId, "running")
-      guard machine.status["booted"] != nil else {
+      guard machine.machineStatus.booted != nil else {
         _ = try await set(request.vmId, "stopped")
         throw failure(machine)
       }
@@ -53,10 +56,10 @@ struct AuraeMachines: AuraeVmsV0.VmServiceService {
   ) async throws -> AuraeVmsV0.VmServiceListResponse {
     let resources = try NodeResources.ofCall()
     var response = AuraeVmsV0.VmServiceListResponse()
-    for machine in try await resources.gateway.store.all(kind: "Machine", owner: resources.caller.user)
-    where !machine.isDeleting && resources.allows(.get, "Machine", machine.metadata.name) {
+    for machine in try await resources.gateway.store.all(kind: V1.Machine.kind, owner: resources.caller.user)
+    where !machine.isDeleting && resources.allows(.get, V1.Machine.kind, machine.metadata.name) {
       var summary = MachineTranslation.summary(of: machine)
-      if machine.status["booted"] != nil { summary.auraedAddress = try await listeners?.address(of: machine) ?? "" }
+      if machine.machineStatus.booted != nil { summary.auraedAddress = try await listeners?.address(of: machine) ?? "" }
       response.machines.append(summary)
     }
     return response
@@ -65,8 +68,8 @@ struct AuraeMachines: AuraeVmsV0.VmServiceService {
   private func find(_ id: String, to action: AccessAction) async throws -> Resource {
     let resources = try NodeResources.ofCall()
     let name = CellTranslation.name(for: try FieldCheck.text(id, "vm_id"))
-    try resources.authorize(action, "Machine", name)
-    guard let machine = try await resources.find("Machine", name) else {
+    try resources.authorize(action, V1.Machine.kind, name)
+    guard let machine = try await resources.find(V1.Machine.kind, name) else {
       throw GRPCError(.notFound, "vm '\(id)' not found")
     }
     return machine
@@ -95,6 +98,6 @@ struct AuraeMachines: AuraeVmsV0.VmServiceService {
   }
 
   private func failure(_ machine: Resource) -> GRPCError {
-    GRPCError(.internal, "'\(machine.metadata.name)': \(machine.status["message"]?.stringValue ?? "")")
+    GRPCError(.internal, "'\(machine.metadata.name)': \(machine.commonStatus.message ?? "")")
   }
 }

@@ -1,7 +1,8 @@
 import CellService
-import KernelEvents
+import ContainersSchema
 import GRPC
 import Gateway
+import KernelEvents
 import Logging
 import Model
 import Node
@@ -106,12 +107,13 @@ struct AuraeObserve: AuraeObserveV0.ObserveServiceService {
     case .unrecognized(let number): throw GRPCError(.invalidArgument, "workload_type \(number) is not known")
     case .cell:
       var name = try FieldCheck.cellName(workload.id, "workload.id")
-      if try await resources.find("Cell", name) == nil {
+      if try await resources.find(V1.Cell.kind, name) == nil {
         // Aurae ignores the case here.
-        let all = try await resources.gateway.store.all(kind: "Cell", owner: resources.caller.user).map(\.metadata.name)
-        name = all.first { $0.lowercased() == name.lowercased() && resources.allows(.get, "Cell", $0) } ?? name
+        let all = try await resources.gateway.store.all(kind: V1.Cell.kind, owner: resources.caller.user).map(
+          \.metadata.name)
+        name = all.first { $0.lowercased() == name.lowercased() && resources.allows(.get, V1.Cell.kind, $0) } ?? name
       }
-      try resources.authorize(.get, "Cell", name)
+      try resources.authorize(.get, V1.Cell.kind, name)
       return name
     }
   }
@@ -133,7 +135,9 @@ struct AuraeObserve: AuraeObserveV0.ObserveServiceService {
       if let wanted, wanted != cell.configuration.name { continue }
       for status in cell.processes where pid > 0 && (status.pid == pid || status.innerPid == pid) {
         let name = status.configuration.name
-        guard resources.allows(.logs, "Process", name), let process = try await resources.find("Process", name) else {
+        guard resources.allows(.logs, V1.Process.kind, name),
+          let process = try await resources.find(V1.Process.kind, name)
+        else {
           continue
         }
         found.append((cell.configuration.id, process))

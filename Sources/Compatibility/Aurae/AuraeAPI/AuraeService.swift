@@ -5,6 +5,7 @@ import Glibc
 import HTTPServer
 import Identity
 import Logging
+import MachinesSchema
 import Model
 import Net
 import Node
@@ -41,7 +42,7 @@ public struct AuraeService: Service, GuestCallProvider {
     let health = GRPCHealth()
     let tls = try await tls(gateway.access)
     let listeners = guests.map { GuestListeners(gateway, self, $0, tls: tls, group: group) }
-    for machine in try await gateway.store.all(kind: "Machine") where gateway.membership.hosts(machine) {
+    for machine in try await gateway.store.all(kind: V1.Machine.kind) where gateway.membership.hosts(machine) {
       try await listeners?.address(of: machine)
     }
     var services = services(health, listeners)

@@ -1,9 +1,10 @@
+import ContainersSchema
 import Control
 import GRPC
-import Node
 import JSON
 import Linux
 import Model
+import Node
 import Protobuf
 
 /// Cells of Aurae as resources, and the other way round.
@@ -100,8 +101,8 @@ enum CellTranslation {
     {
       (cell.cpu, cell.cpuset, cell.memory) = (asked.cpu, asked.cpuset, asked.memory)
     }
-    cell.isolateProcess = resource.spec["namespaces"]?["pid"]?.boolValue ?? true
-    cell.isolateNetwork = resource.spec["namespaces"]?["network"]?.boolValue ?? true
+    cell.isolateProcess = resource.cellSpec.namespaces.pid
+    cell.isolateNetwork = resource.cellSpec.namespaces.network
     return cell
   }
 

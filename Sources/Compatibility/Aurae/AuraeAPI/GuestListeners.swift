@@ -1,6 +1,7 @@
 import GRPC
 import Gateway
 import JSON
+import MachinesSchema
 import Model
 import Net
 import Node
@@ -57,7 +58,7 @@ actor GuestListeners {
   private func listen(_ port: UInt16, _ machine: Resource, _ jail: String) throws -> (
     String, @Sendable () async -> Void
   ) {
-    if machine.spec["kernel"] != nil {
+    if machine.machineSpec.kernel != nil {
       let proxy = try GuestPort(port, to: 8080, jail: jail, node: aurae.node, loop: group.next())
       return ("127.0.0.1:\(proxy.hostPort)", { proxy.close() })
     }
@@ -65,7 +66,7 @@ actor GuestListeners {
       $0.forwarded { [gateway, guests, metadata = machine.metadata, key = machine.key] in
         var caller = try NodeResources.ofCall().caller
         if !caller.user.isExactly(metadata.owner) { caller = try gateway.caller(caller, actingFor: metadata.owner) }
-        try gateway.authorize(.exec, kind: "Machine", name: metadata.name, by: caller)
+        try gateway.authorize(.exec, kind: V1.Machine.kind, name: metadata.name, by: caller)
         try await gateway.requireApproval(toAccess: key, by: caller)
         do { return try await guests.client(ofMachine: metadata.uid) } catch {
           throw GRPCError(.unavailable, "\(error)")

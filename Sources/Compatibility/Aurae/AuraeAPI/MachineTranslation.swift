@@ -1,5 +1,6 @@
 import GRPC
 import JSON
+import MachinesSchema
 import Model
 import System
 
@@ -79,15 +80,15 @@ enum MachineTranslation {
     let root = spec["disks"]?.arrayValue?.first { spec["kernel"] != nil || $0["target"] == "/" }
     return .init(
       id: annotations[idAnnotation].flatMap { CellTranslation.name(for: $0) == name ? $0 : nil } ?? name,
-      status: status(of: machine), memSizeMb: UInt32(clamping: (spec.quantity("memory", .bytes) ?? 512 << 20) >> 20),
-      vcpuCount: UInt32(clamping: spec["cpus"]?.integerValue ?? 1),
-      kernelImgPath: spec["kernel"]?["path"]?.stringValue ?? annotations[kernelAnnotation] ?? "",
+      status: status(of: machine), memSizeMb: UInt32(clamping: (machine.machineSpec.memory ?? 512 << 20) >> 20),
+      vcpuCount: UInt32(clamping: machine.machineSpec.cpus ?? 1),
+      kernelImgPath: machine.machineSpec.kernel?.path ?? annotations[kernelAnnotation] ?? "",
       rootDirPath: root?["source"]?.stringValue ?? annotations[rootAnnotation] ?? "")
   }
 
   private static func status(of machine: Resource) -> String {
     if machine.phase == "Paused" || machine.phase == "Hibernated" { return "Paused" }
-    if machine.status["booted"] != nil { return "Running" }
-    return machine.metadata.generation == 1 && machine.status["lastLoss"] == nil ? "Created" : "Shutdown"
+    if machine.machineStatus.booted != nil { return "Running" }
+    return machine.metadata.generation == 1 && machine.machineStatus.lastLoss == nil ? "Created" : "Shutdown"
   }
 }

@@ -1,5 +1,7 @@
-import GRPC
 import ClusterAPI
+import CommonSchema
+import ContainersSchema
+import GRPC
 import Gateway
 import Glibc
 import JSON
@@ -38,7 +40,7 @@ struct NodeResources: Sendable {
 
   /// - Throws: `notFound` with the outermost cell that is missing.
   func cell(_ name: String) async throws -> Resource {
-    if let found = try await find("Cell", name) { return found }
+    if let found = try await find(V1.Cell.kind, name) { return found }
     if let parent = ResourceName.parent(name) { _ = try await cell(parent) }
     throw GRPCError(.notFound, "cell '\(name)' not found")
   }
@@ -66,14 +68,14 @@ struct NodeResources: Sendable {
     let name = created.metadata.name
     let now = try await gateway.store.wait(for: created) { now in
       let isWaiting =
-        now.status["reason"] == "CellNotReady" && now.status["message"]?.stringValue?.contains(":") == false
+        now.commonStatus.reason == "CellNotReady" && now.commonStatus.message?.contains(":") == false
       return !now.isDeleting && now.isDecided && !isWaiting && ![nil, "Creating", "Starting"].contains(now.phase)
     }
     guard let now else { throw GRPCError(.notFound, "'\(name)' was removed while it started") }
-    guard now.status["readyAt"] == nil, now.status["startedAt"] == nil, now.phase != "Stopped" else { return now }
+    guard now.cellStatus.readyAt == nil, now.processStatus.startedAt == nil, now.phase != "Stopped" else { return now }
     try await delete(now)
     throw GRPCError(
-      now.phase == "Pending" ? .failedPrecondition : .internal, "'\(name)': \(now.status["message"]?.stringValue ?? "")"
+      now.phase == "Pending" ? .failedPrecondition : .internal, "'\(name)': \(now.commonStatus.message ?? "")"
     )
   }
 

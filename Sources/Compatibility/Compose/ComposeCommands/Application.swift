@@ -1,6 +1,7 @@
 import Arguments
 import Client
 import ComposeTranslation
+import ContainersSchema
 import HTTPClient
 import JSON
 import Model
@@ -18,7 +19,7 @@ struct Application: Sendable {
   }
 
   static func path(_ kind: String, _ name: String) -> String {
-    "/v1/\(kind == "Process" ? "processes" : kind.lowercased() + "s")/\(APIClient.segment(name))"
+    "/v1/\(kind == V1.Process.kind ? "processes" : kind.lowercased() + "s")/\(APIClient.segment(name))"
   }
 
   /// `nil` if there is none.
@@ -32,6 +33,7 @@ struct Application: Sendable {
 
   func list(_ kind: String) async throws -> [JSON] {
     try await client.list(KindDescription.find(kind, among: kinds), selector: "\(Names.projectLabel)=\(name)").items
+      .map(\.json)
   }
 
   /// Its pods with their processes, each after those that it depends on.
@@ -39,8 +41,8 @@ struct Application: Sendable {
   /// - Parameter services: only the pods of these; empty: all.
   func pods(of services: [String] = []) async throws -> [Pod] {
     // The pods are read first: once their status is new, that of their processes is no older.
-    let resources = try await list("Pod")
-    let processes = Dictionary(grouping: try await list("Process")) { $0.label("aether/pod") }
+    let resources = try await list(V1.Pod.kind)
+    let processes = Dictionary(grouping: try await list(V1.Process.kind)) { $0.label("aether/pod") }
     var open = resources.map { Pod(resource: $0, processes: processes[$0.name] ?? []) }
     var ordered: [Pod] = []
     while !open.isEmpty {
@@ -83,12 +85,12 @@ struct Application: Sendable {
   func control(_ action: String, _ processes: [JSON], of pod: Pod) async throws {
     for process in processes {
       _ = try await client.call(
-        "POST", Self.path("Process", process.name) + "/control", body: ["action": .string(action)])
+        "POST", Self.path(V1.Process.kind, process.name) + "/control", body: ["action": .string(action)])
     }
     func run(_ process: JSON) -> [JSON?] { [process["status"]?["startedAt"], process["status"]?["finishedAt"]] }
     for process in processes {
       try await Waiting.poll(pod.deadline) {
-        guard let now = try await get("Process", process.name) else { return (true, "") }
+        guard let now = try await get(V1.Process.kind, process.name) else { return (true, "") }
         let isDone = action == "stop" ? now.phase == "Stopped" : run(now) != run(process) && now.phase != "Stopped"
         return (
           now.isObserved && isDone, "process \(process.name) is \(now.phase): \((now["status"]?["message"]).text)"
@@ -100,7 +102,7 @@ struct Application: Sendable {
   /// The end of the output of a process, indented; empty if it cannot be read.
   func lastLines(of process: String) async -> String {
     let response = try? await client.open(
-      "GET", Self.path("Process", process) + "/logs?tail=10", headers: ["accept": "text/plain"])
+      "GET", Self.path(V1.Process.kind, process) + "/logs?tail=10", headers: ["accept": "text/plain"])
     let text = String(decoding: (try? await response?.body.collect(sizeMax: 1 << 20)) ?? [], as: UTF8.self)
     return text.split(whereSeparator: \.isNewline).map { "\n  | " + Readable.plain(String($0.prefix(400))) }.joined()
   }

@@ -2,8 +2,10 @@ import Arguments
 import Client
 import ComposeFormat
 import ComposeTranslation
+import ContainersSchema
 import JSON
 import Model
+import OperationsSchema
 
 /// `aether compose down`
 enum DownCommand {
@@ -31,7 +33,8 @@ enum DownCommand {
     }
     for wave in pods.waves { try await application.delete(wave.map(\.resource)) }
     var declared: [JSON] = []
-    for kind in ["Secret", "Config", "Network"] + (arguments.flag("volumes") ? ["Volume"] : []) {
+    for kind in [V1.Secret.kind, V1.Config.kind, V1.Network.kind] + (arguments.flag("volumes") ? [V1.Volume.kind] : [])
+    {
       declared += try await application.list(kind)
     }
     // With names, only what those services had.
@@ -40,15 +43,15 @@ enum DownCommand {
       declared.removeAll { !own.contains($0.identity) }
     }
     if let file {
-      let foreign = declared.filter { $0["kind"] == "Volume" && !file.declares(volume: $0.name) }
+      let foreign = declared.filter { $0["kind"].text == V1.Volume.kind && !file.declares(volume: $0.name) }
       for volume in foreign { Progress.print("\(volume.identity) is kept: no active service of the file uses it") }
       declared.removeAll(where: foreign.contains)
     }
     var users: [String: String] = [:]
-    for kind in ["Cell", "Pod"] {
+    for kind in [V1.Cell.kind, V1.Pod.kind] {
       for other in try await application.client.list(
         KindDescription.find(kind, among: application.kinds), selector: nil
-      ).items {
+      ).items.map(\.json) {
         for identity in uses(of: other["spec"]) { users[identity] = other.identity }
       }
     }

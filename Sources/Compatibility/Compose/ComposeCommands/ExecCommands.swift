@@ -2,6 +2,7 @@ import Arguments
 import Client
 import ComposeFormat
 import ComposeTranslation
+import ContainersSchema
 import Glibc
 import JSON
 import Model
@@ -36,7 +37,7 @@ enum ExecCommands {
     }
     let process = running[index - 1].name
     return try await Attachment(
-      Application.path("Cell", ResourceName.parent(process) ?? "") + "/exec",
+      Application.path(V1.Cell.kind, ResourceName.parent(process) ?? "") + "/exec",
       query: try Attachment.query(ofCommand: arguments),
       hasInput: true, wantsTerminal: wantsTerminal(arguments), arguments, application.client
     ).run()

@@ -2,8 +2,10 @@ import Arguments
 import Client
 import ComposeFormat
 import ComposeTranslation
+import ContainersSchema
 import JSON
 import Model
+import OperationsSchema
 import System
 
 /// All that comes before the first service starts: checks, images, folders, networks and volumes.
@@ -70,8 +72,8 @@ struct Preparation {
 
   private static func advice(_ resource: JSON) -> String {
     switch resource["kind"].text {
-    case "Secret": "create it: aether secret create \(resource.name) value=@FILE"
-    case "Config": "declare a Config with that name, and the content in data.value"
+    case V1.Secret.kind: "create it: aether secret create \(resource.name) value=@FILE"
+    case V1.Config.kind: "declare a Config with that name, and the content in data.value"
     case let kind: "create it: echo '{kind: \(kind), metadata: {name: \(resource.name)}, spec: {}}' | aether apply -f -"
     }
   }
@@ -99,7 +101,7 @@ struct Preparation {
       $0["resource"]
     }
     for resource in created { Progress.print("\(resource.identity) created") }
-    if created.contains(where: { $0["kind"] == "Network" && $0["spec"]?["internal"] != true }) {
+    if created.contains(where: { $0["kind"].text == V1.Network.kind && $0["spec"]?["internal"] != true }) {
       Progress.print(
         "note: services reach each other and public addresses; this machine and private networks stay closed (x-aether opens those)"
       )
@@ -111,9 +113,10 @@ extension Surroundings {
   mutating func learn(from application: Application) async throws {
     let context = application.client.context
     isAdministrator = context.isLocalAdministrator || context.isDevelopmentAdministrator
-    for pod in try await application.client.list(KindDescription.find("Pod", among: application.kinds), selector: nil)
-      .items
-    {
+    for pod in try await application.client.list(
+      KindDescription.find(V1.Pod.kind, among: application.kinds), selector: nil
+    )
+    .items.map(\.json) {
       ports[pod.name] = Set((pod["spec"]?["ports"]).items.map { $0["hostPort"].whole })
     }
   }

@@ -1,5 +1,7 @@
 import ComposeTranslation
+import ContainersSchema
 import JSON
+import Model
 import NodeClient
 
 /// The anonymous volumes of one `compose run`. They are its own, since the service may be using the service's.
@@ -22,7 +24,8 @@ struct RunVolumes {
       let labels = JSON.object([Names.projectLabel: .string(application.name)])
       mounts.append(mount.with(["volume": name]))
       volumes.append([
-        "kind": "Volume", "metadata": ["name": name, "labels": labels, "annotations": ["aether/purge": "true"]],
+        "kind": .string(V1.Volume.kind),
+        "metadata": ["name": name, "labels": labels, "annotations": ["aether/purge": "true"]],
       ])
     }
   }

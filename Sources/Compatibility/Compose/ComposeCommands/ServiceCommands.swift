@@ -2,6 +2,7 @@ import Arguments
 import Client
 import ComposeFormat
 import ComposeTranslation
+import ContainersSchema
 import JSON
 import Model
 
@@ -113,7 +114,7 @@ enum ServiceCommands {
         return Startup.Step(pod: pod.name, services: services, dependencies: pod.dependencies) { _ in
           if pod.resource["spec"]?["stopped"] == true {
             _ = try await application.client.call(
-              "POST", Application.path("Pod", pod.name) + "/control", body: ["action": "start"])
+              "POST", Application.path(V1.Pod.kind, pod.name) + "/control", body: ["action": "start"])
             return true
           }
           let processes = pod.processes(of: services).filter {

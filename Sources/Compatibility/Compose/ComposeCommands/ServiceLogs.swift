@@ -1,6 +1,7 @@
 import Arguments
 import Client
 import ComposeFormat
+import ContainersSchema
 import JSON
 import Model
 import NodeClient
@@ -42,7 +43,7 @@ struct ServiceLogs: Sendable {
   /// - Returns: false if it has no log, or no longer.
   @discardableResult
   private func print(_ process: JSON, of pod: Pod, follows: Bool, since: Timestamp?) async throws -> Bool {
-    let route = Application.path("Process", process.name) + "/logs?"
+    let route = Application.path(V1.Process.kind, process.name) + "/logs?"
     do {
       _ = try await LogOutput.run(arguments, of: pod.title(of: process), follows: follows, since: since) { _ in route }
       return true

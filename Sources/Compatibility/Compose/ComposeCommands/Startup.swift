@@ -1,5 +1,6 @@
 import Client
 import ComposeTranslation
+import ContainersSchema
 import JSON
 import Model
 
@@ -104,7 +105,7 @@ struct Startup: Sendable {
 
   /// Why a cell of the latest revision cannot be created.
   private func problem(of pod: Pod) async throws -> String? {
-    try await application.list("Cell").first {
+    try await application.list(V1.Cell.kind).first {
       $0.name.hasPrefix("\(pod.name)/v\(pod.revision)-") && $0.phase == "Failed"
     }
     .map { ($0["status"]?["message"]).text }

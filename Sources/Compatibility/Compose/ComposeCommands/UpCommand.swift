@@ -2,10 +2,12 @@ import Arguments
 import Client
 import ComposeFormat
 import ComposeTranslation
+import ContainersSchema
 import Dispatch
 import Glibc
 import JSON
 import Model
+import OperationsSchema
 
 /// `aether compose up`
 enum UpCommand {
@@ -73,9 +75,9 @@ enum UpCommand {
         // Replicas and rollout are no part of a revision.
         guard let before, before.resource.annotation(Names.imagesAnnotation) != images || recreates else { return true }
         try await Waiting.poll(.now + .seconds(120)) {
-          (try await application.get("Pod", name)?.isObserved != false, name)
+          (try await application.get(V1.Pod.kind, name)?.isObserved != false, name)
         }
-        if try await application.get("Pod", name)?["status"]?["revision"] == .integer(before.revision) {
+        if try await application.get(V1.Pod.kind, name)?["status"]?["revision"] == .integer(before.revision) {
           try await replace(before, application)
         }
         return true
@@ -98,9 +100,9 @@ enum UpCommand {
   /// Begins a revision, whose cells get the images and values that there are now.
   private static func replace(_ pod: Pod, _ application: Application) async throws {
     _ = try await application.client.call(
-      "POST", Application.path("Pod", pod.name) + "/control", body: ["action": "restart"])
+      "POST", Application.path(V1.Pod.kind, pod.name) + "/control", body: ["action": "restart"])
     try await Waiting.poll(.now + .seconds(120)) {
-      let count = try await application.get("Pod", pod.name)?["status"]?["restartCount"]
+      let count = try await application.get(V1.Pod.kind, pod.name)?["status"]?["restartCount"]
       return (count != pod.resource["status"]?["restartCount"], "pod \(pod.name) is not being replaced")
     }
   }
@@ -113,11 +115,13 @@ enum UpCommand {
       let service = resource.label(Names.serviceLabel)
       return !service.isEmpty && project.service(service) == nil
     }
-    let pods = try await application.list("Pod")
+    let pods = try await application.list(V1.Pod.kind)
     try await application.delete(
       pods.filter { moved.contains($0.label(Names.serviceLabel)) || removes && isOrphan($0) })
     if removes {
-      for kind in ["Secret", "Config"] { try await application.delete(application.list(kind).filter(isOrphan)) }
+      for kind in [V1.Secret.kind, V1.Config.kind] {
+        try await application.delete(application.list(kind).filter(isOrphan))
+      }
     } else if pods.contains(where: isOrphan) {
       let names = pods.filter(isOrphan).map { $0.label(Names.serviceLabel) }.joined(separator: ", ")
       Progress.print("warning: the file no longer has \(names); --remove-orphans deletes them")

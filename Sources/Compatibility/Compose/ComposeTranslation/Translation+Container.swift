@@ -1,6 +1,7 @@
 import ComposeFormat
 import JSON
 import Model
+import OperationsSchema
 
 /// A service as a container: its program, and what that may do.
 extension Translation {
@@ -80,7 +81,8 @@ extension Translation {
     }
     if !confidential.isEmpty, let place = service["environment"] {
       let spec: JSON = ["data": .object(confidential)]
-      values.append(resource("Secret", secret, spec, for: "the environment of \(name)", of: place.bare, service: name))
+      values.append(
+        resource(V1.Secret.kind, secret, spec, for: "the environment of \(name)", of: place.bare, service: name))
     }
     return .object(all)
   }

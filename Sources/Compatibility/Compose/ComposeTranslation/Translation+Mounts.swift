@@ -1,6 +1,9 @@
 import Bytes
 import ComposeFormat
+import ContainersSchema
 import JSON
+import Model
+import OperationsSchema
 
 /// Volumes, folders, tmpfs, secrets and configs.
 extension Translation {
@@ -25,7 +28,7 @@ extension Translation {
       }
     }
     // As with Docker, all services and `compose run` may write to it.
-    share("Volume", .some(of: ["size": size, "shared": true]), volume)
+    share(V1.Volume.kind, .some(of: ["size": size, "shared": true]), volume)
   }
 
   /// The folder that a volume stands for with `o: bind`.
@@ -64,7 +67,7 @@ extension Translation {
   /// Its name follows from service and target, so that the next `up` finds it.
   private mutating func anonymous(_ target: String, of name: String, _ service: Value) -> JSON {
     let volume = Names.anonymousVolume(of: project.pod(of: name), target)
-    share("Volume", ["shared": true], service.bare, name: volume)
+    share(V1.Volume.kind, ["shared": true], service.bare, name: volume)
     return .string(volume)
   }
 
@@ -138,7 +141,7 @@ extension Translation {
     guard let declaration = project.declarations[kind + "s"]?[key] else { return .none }
     Unsupported.report(declaration, Unsupported.ofValues, &findings)
     let (target, path) = (Paths.resolved(item["target"]?.text ?? key, in: directory), declaration["file"]?.text)
-    let (name, title) = (name(of: key, in: kind + "s"), kind == "secret" ? "Secret" : "Config")
+    let (name, title) = (name(of: key, in: kind + "s"), kind == "secret" ? V1.Secret.kind : V1.Config.kind)
     if declaration["external"]?.flag == true {
       share(title, [:], declaration)
     } else {
@@ -197,7 +200,7 @@ extension Translation {
     let config = Names.resource(project.pod(of: name) + "-resolver")
     values.append(
       resource(
-        "Config", config, Self.spec(Array(lines.joined().utf8)), for: "the DNS of \(name)", of: service.bare,
+        V1.Config.kind, config, Self.spec(Array(lines.joined().utf8)), for: "the DNS of \(name)", of: service.bare,
         service: name))
     return ["config": .string(config), "key": Self.valueKey, "target": "/etc/resolv.conf"]
   }

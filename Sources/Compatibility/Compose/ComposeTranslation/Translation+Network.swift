@@ -1,5 +1,7 @@
 import ComposeFormat
+import ContainersSchema
 import JSON
+import Model
 
 /// Networks, names and published ports.
 extension Translation {
@@ -39,7 +41,7 @@ extension Translation {
     }
     if hasIPv6 { spec["ipv6"] = true }
     if network["internal"]?.flag == true { spec["internal"] = true }
-    share("Network", .object(spec), network)
+    share(V1.Network.kind, .object(spec), network)
   }
 
   /// `spec.network` of a pod; `nil` with `network_mode` `host` or `none`.

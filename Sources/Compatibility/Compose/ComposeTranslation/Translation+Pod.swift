@@ -1,5 +1,7 @@
 import ComposeFormat
+import ContainersSchema
 import JSON
+import Model
 
 /// What the services of one pod have in common.
 extension Translation {
@@ -40,7 +42,7 @@ extension Translation {
       "containers": .array(members.map(\.container)),
     ])
     if let own = service["x-aether"] { spec = spec.overlaid(with: own.json) }
-    let pod = resource("Pod", project.pod(of: name), spec, for: "the service \(name)", of: service, service: name)
+    let pod = resource(V1.Pod.kind, project.pod(of: name), spec, for: "the service \(name)", of: service, service: name)
     var annotations = pod["metadata"]?["annotations"]?.objectValue ?? [:]
     annotations[Names.servicesAnnotation] = .string(members.map(\.name).joined(separator: " "))
     annotations[Dependency.annotation] = JSON.array(dependencies(members, hosts).map(\.json)).unlessEmpty.map {

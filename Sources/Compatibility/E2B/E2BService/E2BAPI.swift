@@ -1,4 +1,5 @@
 import AgentService
+import AgentsSchema
 import Bytes
 import Gateway
 import HTTP
@@ -52,9 +53,9 @@ struct E2BAPI: Sendable {
   func find(_ id: String, for action: AccessAction, by caller: Caller, needsNode: Bool) async throws -> (
     Agent, E2BSandbox
   ) {
-    try gateway.authorize(action, kind: AgentKind.name, name: id, by: caller)
+    try gateway.authorize(action, kind: V1.Agent.kind, name: id, by: caller)
     guard ResourceName.isValid(id),
-      let resource = try await gateway.present(ResourceKey(owner: caller.user, kind: AgentKind.name, name: id)),
+      let resource = try await gateway.present(ResourceKey(owner: caller.user, kind: V1.Agent.kind, name: id)),
       let sandbox = E2BSandbox(resource)
     else { throw E2BSandbox.missing(id) }
     return (try await agents.authorized(fleet.agent(resource), for: action, by: caller, needsNode: needsNode), sandbox)
@@ -62,8 +63,8 @@ struct E2BAPI: Sendable {
 
   /// The agents that the caller may see.
   func resources(of caller: Caller) async throws -> [Resource] {
-    try await gateway.store.all(kind: AgentKind.name, owner: caller.user).filter {
-      !$0.isDeleting && gateway.allows(.get, kind: AgentKind.name, name: $0.metadata.name, by: caller)
+    try await gateway.store.all(kind: V1.Agent.kind, owner: caller.user).filter {
+      !$0.isDeleting && gateway.allows(.get, kind: V1.Agent.kind, name: $0.metadata.name, by: caller)
     }
   }
 

@@ -45,7 +45,7 @@ extension E2BAPI {
   private func matching(_ request: HTTPRequest, _ context: HTTPContext) async throws -> [E2BSandbox] {
     let pairs = try Self.metadataFilter(request.query("metadata").first ?? "")
     return try await resources(of: context.caller()).compactMap(E2BSandbox.init).filter { sandbox in
-      pairs.allSatisfy { sandbox.json["metadata"]?[$0.key]?.stringValue == $0.value }
+      pairs.allSatisfy { sandbox.fields.metadata[$0.key] == $0.value }
     }
   }
 
@@ -62,7 +62,7 @@ extension E2BAPI {
     }
     let found = try await matching(request, context).filter {
       (states.isEmpty || states.contains($0.isRunning ? "running" : "paused")) && $0.startedAt >= after ?? $0.startedAt
-        && (template == nil || template == $0.json["template"].text)
+        && (template == nil || template == $0.fields.template)
     }
     return try Self.page(
       found.map { ($0.startedAt, $0.id, $0.listed) }, request,

@@ -1,4 +1,5 @@
 import AgentService
+import AgentsSchema
 import Bytes
 import Crypto
 import Gateway
@@ -57,9 +58,9 @@ extension E2BAPI {
     if let key {
       let mark = key + Hex.encode(Digest.sha256(body.bytes(.canonical)))
       if let earlier = try await resources(of: caller).compactMap(E2BSandbox.init).first(where: {
-        $0.json["request"].text.hasPrefix(key)
+        ($0.fields.request ?? "").hasPrefix(key)
       }) {
-        guard earlier.json["request"].text == mark else {
+        guard earlier.fields.request == mark else {
           throw APIError(.failedPrecondition, "the Idempotency-Key has been used for another request")
         }
         let (agent, _) = try await find(earlier.id, for: .exec, by: caller, needsNode: false)
@@ -78,7 +79,7 @@ extension E2BAPI {
     let caller = try context.caller()
     let id = E2BSandbox.id(owner: caller.user)
     // The answer has its token.
-    try gateway.authorize(.exec, kind: AgentKind.name, name: id, by: caller)
+    try gateway.authorize(.exec, kind: V1.Agent.kind, name: id, by: caller)
     let environment = (spec["environment"] ?? [:]).with([
       "E2B_SANDBOX": "true", "E2B_SANDBOX_ID": .string(id), "E2B_TEMPLATE_ID": spec["e2b"]?["template"],
     ])
@@ -100,7 +101,7 @@ extension E2BAPI {
     {
       return answer.with(["domain": domain(request)])
     }
-    let isSandbox = await agent.resource.spec["e2b"] != nil
+    let isSandbox = await agent.resource.agentSpec.e2b != nil
     if timeout != nil || !isSandbox { try await agent.untilReady() }
     if let timeout { try await agent.run(for: timeout, shortens: true) }
     return isSandbox ? try await handle(of: agent, request, context) : [:]
@@ -114,7 +115,7 @@ extension E2BAPI {
   }
 
   func declare(_ name: String, _ spec: JSON, by caller: Caller) async throws -> Agent {
-    let resource = Resource(kind: AgentKind.name, metadata: Metadata(name: name, owner: caller.user), spec: spec)
+    let resource = Resource(kind: V1.Agent.kind, metadata: Metadata(name: name, owner: caller.user), spec: spec)
     do { return try await fleet.agent(gateway.create(resource, by: caller)) } catch let error as StoreError {
       guard case .quotaExceeded = error else { throw error }
       // E2B's status for too many sandboxes.
@@ -223,7 +224,7 @@ extension E2BAPI {
     }
     let spec = sandbox.resource.spec.members("environment").with([
       "from": JSON.null.with(["agent": .string(sandbox.id), "checkpoint": checkpoint.map(JSON.string)]),
-      "e2b": sandbox.json.with(["timeout": .integer(seconds), "startedAt": .none, "request": .none]),
+      "e2b": sandbox.fields.json.with(["timeout": .integer(seconds), "startedAt": .none, "request": .none]),
     ])
     var results: [JSON] = []
     for _ in 0..<count where !Task.isCancelled {

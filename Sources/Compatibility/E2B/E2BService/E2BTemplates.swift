@@ -1,4 +1,5 @@
 import AgentService
+import AgentsSchema
 import Bytes
 import Crypto
 import Gateway
@@ -24,7 +25,7 @@ extension E2BAPI {
       Route(.get, "/e2b/templates", listTemplates), Route(.get, "/e2b/v2/templates", listTemplates),
       Route(.get, "/e2b/templates/aliases/{name}") { _, context in
         let (name, caller) = (context.parameter("name"), try context.caller())
-        try gateway.authorize(.get, kind: AgentKind.name, .some, by: caller)
+        try gateway.authorize(.get, kind: V1.Agent.kind, .some, by: caller)
         _ = try await origin(of: name, for: caller)
         return .json(["templateID": .string(name), "public": false])
       },
@@ -40,12 +41,12 @@ extension E2BAPI {
   /// E2B's names have this tag unless they have another.
   private static func plain(_ name: String) -> String { name.hasSuffix(":default") ? String(name.dropLast(8)) : name }
 
-  private static func name(of template: Resource) -> String { template.spec["e2bTemplate"]?["name"]?.stringValue ?? "" }
+  private static func name(of template: Resource) -> String { template.agentSpec.e2bTemplate?.name ?? "" }
 
   /// The oldest first.
   private func templates(named name: String? = nil, of caller: Caller) async throws -> [Resource] {
     try await resources(of: caller)
-      .filter { $0.spec["e2bTemplate"] != nil && (name.map(Self.plain) ?? Self.name(of: $0)) == Self.name(of: $0) }
+      .filter { $0.agentSpec.e2bTemplate != nil && (name.map(Self.plain) ?? Self.name(of: $0)) == Self.name(of: $0) }
       .sorted { $0.metadata.createdAt < $1.metadata.createdAt }
   }
 
@@ -53,7 +54,7 @@ extension E2BAPI {
   func origin(of template: String, for caller: Caller) async throws -> JSON {
     for resource in try await templates(named: template, of: caller).reversed() {
       let agent = try await fleet.agent(resource)
-      let isMade = await agent.isHere ? await agent.record.sandbox != nil : resource.status["sandbox"] != nil
+      let isMade = await agent.isHere ? await agent.record.sandbox != nil : resource.agentStatus.has(.sandbox)
       if isMade { return ["from": ["agent": .string(resource.metadata.name)]] }
     }
     let name = Self.plain(template)
@@ -92,7 +93,8 @@ extension E2BAPI {
     }
     let made = try await templates(of: context.caller()).map {
       item(
-        Self.name(of: $0), build: $0.metadata.name, $0.spec, $0.metadata.createdAt, isReady: $0.status["sandbox"] != nil
+        Self.name(of: $0), build: $0.metadata.name, $0.spec, $0.metadata.createdAt,
+        isReady: $0.agentStatus.has(.sandbox)
       )
     }
     return try Self.page(configured + made, request)
@@ -110,7 +112,7 @@ extension E2BAPI {
 
   private func delete(_ templates: some Collection<Resource>, by caller: Caller) async throws {
     for template in templates {
-      try gateway.authorize(.delete, kind: AgentKind.name, name: template.metadata.name, by: caller)
+      try gateway.authorize(.delete, kind: V1.Agent.kind, name: template.metadata.name, by: caller)
     }
     for template in templates { try await delete(fleet.agent(template), by: caller) }
   }
@@ -147,7 +149,7 @@ extension E2BAPI {
   @Sendable private func listSnapshots(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     try request.checkQuery(["sandboxID", "name", "limit", "nextToken"])
     let found = try await templates(named: request.query("name").first, of: context.caller()).filter {
-      guard let source = $0.spec["from"]?["agent"]?.stringValue else { return false }
+      guard let source = $0.agentSpec.from?.agent else { return false }
       return source == request.query("sandboxID").first ?? source
     }
     return try Self.page(
@@ -158,7 +160,7 @@ extension E2BAPI {
 
   /// Nothing is stored yet: the id of the build carries the size to the next request.
   @Sendable private func nameBuild(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
-    try gateway.authorize(.apply, kind: AgentKind.name, .some, by: context.caller())
+    try gateway.authorize(.apply, kind: V1.Agent.kind, .some, by: context.caller())
     var reader = try await Self.fields(of: request)
     let name = JSON.string(Self.plain(try reader.optionalString("alias") ?? reader.string("name")))
     let cores = try reader.integer("cpuCount", 1...AgentSpec.millicores.upperBound / 1000) ?? 0
@@ -204,7 +206,7 @@ extension E2BAPI {
     let (failure, isSettled) = try await progress(ofBuild: agent, context)
     var answer: JSON = ["templateID": .string(name), "buildID": .string(id), "logs": [], "logEntries": []]
     // Those who only look change nothing.
-    let tidies = gateway.allows(.delete, kind: AgentKind.name, name: resource.metadata.name, by: caller)
+    let tidies = gateway.allows(.delete, kind: V1.Agent.kind, name: resource.metadata.name, by: caller)
     if let failure {
       answer = answer.with(["status": "error", "reason": ["message": .string(failure)]])
       if tidies { try await delete(agent, by: caller) }

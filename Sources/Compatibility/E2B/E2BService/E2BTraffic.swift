@@ -81,7 +81,7 @@ struct E2BTraffic: HTTPContextKey, Sendable {
     guard let agent = fleet.index.withLock({ $0.byE2BID[id] }), let sandbox = await agent.sandbox else {
       return .refused(.badGateway, E2BSandbox.missing(id).message)
     }
-    if !isForRuntime, isPeerTrusted, sandbox.json["network"]?["allowPublicTraffic"] == true { return .admitted(agent) }
+    if !isForRuntime, isPeerTrusted, sandbox.fields.network?.allowPublicTraffic == true { return .admitted(agent) }
     guard let token = await agent.token(isForRuntime ? .envd : .traffic, tenure: tenure),
       constantTimeEqual(token.utf8, (request.headers[header] ?? "").utf8)
     else { return .refused(isForRuntime ? .unauthorized : .forbidden, "\(header) is missing or not the sandbox's") }
@@ -248,7 +248,7 @@ extension E2BAPI {
   private func toServer(_ request: HTTPRequest, at port: UInt16, _ sandbox: E2BSandbox, _ lease: Lease) async throws
     -> HTTPResponse
   {
-    let mask = sandbox.json["network"]?["maskRequestHost"]?.stringValue?.replacing("${PORT}", with: "\(port)")
+    let mask = sandbox.fields.network?.maskRequestHost?.replacing("${PORT}", with: "\(port)")
     var head = HTTPRequestHead(
       method: request.method, path: request.path, query: request.head.query, authority: mask ?? request.head.authority,
       headers: request.headers.endToEnd)

@@ -1,3 +1,4 @@
+import AgentsSchema
 import Gateway
 import HTTP
 import HTTPServer
@@ -61,7 +62,7 @@ struct Target: Sendable, CustomStringConvertible {
   var kind: KindDefinition
   var name: String
 
-  var isAgent: Bool { kind.kind == "Agent" }
+  var isAgent: Bool { kind.kind == V1.Agent.kind }
   var description: String { "\(kind.singular) \(name)" }
   /// The path of the resource itself.
   var resource: String { kind.collection + "/" + PercentCoding.encode(name) }

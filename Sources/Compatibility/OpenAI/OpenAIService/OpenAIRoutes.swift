@@ -81,7 +81,7 @@ extension AgentAPI {
 
 extension Agent {
   fileprivate func addressee() throws -> CompletionRequest.Addressee {
-    if spec.json["speaks"] != nil { return spec.servesItself ? .server : .program }
-    return .model(provider: try model(spec).json["provider"].text)
+    if spec.fields.speaks != nil { return spec.servesItself ? .server : .program }
+    return .model(provider: try model(spec).fields?.provider.rawValue ?? "")
   }
 }

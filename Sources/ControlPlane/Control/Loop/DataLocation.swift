@@ -1,10 +1,11 @@
+import CommonSchema
 import JSON
 import Model
 
 /// The node on which the data of a resource has been created. Its status remembers that, so that missing data is not
 /// replaced by empty data.
 public struct DataLocation: Sendable, Equatable {
-  public static let statusField = "dataOn"
+  public static let statusField = V1.ResourceStatus.Field.dataOn.rawValue
   public static let missingReason = "DataMissing"
   /// Stands for a daemon that is in no cluster.
   private static let single = "local"
@@ -16,7 +17,7 @@ public struct DataLocation: Sendable, Equatable {
 
   /// `nil`: no data has been created yet.
   init?(reportedBy resource: Resource) {
-    if let node = resource.status[Self.statusField]?.stringValue {
+    if let node = resource.commonStatus.dataOn {
       self.node = node
       return
     }
@@ -62,13 +63,14 @@ extension Entry {
     let message =
       "its data is missing or unreadable; put it back into the daemon's state and restart the daemon, or delete the "
       + "\(kind.definition.singular) and create it again to start empty"
-    var conditions = ConditionSet(status: writing ?? storedStatus)
+    var conditions = V1.ResourceStatus(writing ?? storedStatus).conditions
     conditions.set("Ready", false, reason: reason, message: message, at: view.now)
     var plan = Plan()
-    plan.status = [
-      "phase": "Failed", "observedGeneration": .integer(resource.metadata.generation), "reason": .string(reason),
-      "message": .string(message), "conditions": conditions.json,
-    ]
+    plan.status =
+      V1.ResourceStatus(
+        phase: "Failed", observedGeneration: resource.metadata.generation, reason: reason, message: message,
+        conditions: conditions
+      ).object
     return plan
   }
 }

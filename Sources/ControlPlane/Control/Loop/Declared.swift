@@ -1,3 +1,4 @@
+import CommonSchema
 import JSON
 import Model
 
@@ -38,13 +39,13 @@ public struct Declared<Spec: WorkloadSpec>: Sendable {
   public private(set) var spec: Spec?
   private var fault: APIError?
   private var generation: Int64
-  public var conditions: ConditionSet
+  public var conditions: [V1.Condition]
 
   public init(_ resource: Resource) {
     workload = resource.metadata.uid
     key = resource.key
     generation = resource.metadata.generation
-    conditions = ConditionSet(status: resource.status)
+    conditions = resource.commonStatus.conditions
     update(resource)
   }
 
@@ -83,14 +84,14 @@ public struct Declared<Spec: WorkloadSpec>: Sendable {
         "Updated", isUpdated, reason: isUpdated ? "UpToDate" : progress.reason,
         message: isUpdated ? "the specification is in effect" : progress.message, at: view.now)
     }
-    var status: JSONObject = ["phase": .string(progress.phase), "observedGeneration": .integer(generation)]
+    var status = V1.ResourceStatus(phase: progress.phase, observedGeneration: generation)
     if !isReady || !progress.isUpdated || !progress.message.isEmpty {
-      status["reason"] = .string(progress.reason)
-      status["message"] = .string(progress.message)
+      status.reason = progress.reason
+      status.message = progress.message
     }
-    for member in members.members { status[member.name] = member.value }
-    if let failure = view.failure { status["nextRetryAt"] = .string(failure.retryAt.description) }
-    status["conditions"] = conditions.json
-    return status
+    for member in members.members { status.object[member.name] = member.value }
+    if let failure = view.failure { status.nextRetryAt = failure.retryAt }
+    status.conditions = conditions
+    return status.object
   }
 }

@@ -1,4 +1,5 @@
 import Async
+import CommonSchema
 import JSON
 import Model
 
@@ -135,7 +136,7 @@ struct Entry: Sendable {
     publishAt = nil
     writing = status
     effects.append(.writeStatus(resource.key, uid: uid, status))
-    let phase = plan.status["phase"]?.stringValue ?? ""
+    let phase = V1.ResourceStatus(object: plan.status).phase ?? ""
     if phase != recordedPhase {
       effects.append(
         .record(EventRecord(resource, phase: phase, from: recordedPhase ?? resource.phase, plan.status, at: now)))

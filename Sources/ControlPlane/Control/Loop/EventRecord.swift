@@ -1,3 +1,4 @@
+import CommonSchema
 import JSON
 import Model
 
@@ -24,8 +25,9 @@ public struct EventRecord: Sendable, Equatable {
 extension EventRecord {
   /// The workload has reached a phase.
   init(_ resource: Resource, phase: String, from earlier: String?, _ status: JSONObject, at now: Timestamp) {
-    let reason = status["reason"]?.stringValue ?? phase
-    let detail = status["message"]?.stringValue ?? ""
+    let status = V1.ResourceStatus(object: status)
+    let reason = status.reason ?? phase
+    let detail = status.message ?? ""
     self.init(
       at: now, key: resource.key, workload: resource.metadata.uid,
       isWarning: ["Failed", "BackOff", "Degraded"].contains(phase), reason: reason,

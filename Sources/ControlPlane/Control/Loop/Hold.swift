@@ -1,3 +1,4 @@
+import CommonSchema
 import JSON
 import Model
 
@@ -15,9 +16,11 @@ public struct Hold: Sendable, Equatable {
   public init(removesWork: Bool, message: String) { (self.removesWork, self.message) = (removesWork, message) }
 
   /// Whether another node can continue from this status: it tells how the last run has ended.
-  public static func isFinal(_ status: JSON) -> Bool { status["reason"] == .string(reason) || hasEnded(status) }
+  public static func isFinal(_ status: JSON) -> Bool { V1.ResourceStatus(status).reason == reason || hasEnded(status) }
 
-  fileprivate static func hasEnded(_ status: JSON) -> Bool { ["Completed", "Failed"].contains(status["phase"].text) }
+  fileprivate static func hasEnded(_ status: JSON) -> Bool {
+    ["Completed", "Failed"].contains(V1.ResourceStatus(status).phase)
+  }
 }
 
 extension Entry {
@@ -41,11 +44,13 @@ extension Entry {
       status = storedStatus
     } else {
       let reason = isAtRest ? Hold.reason : "Halting"
-      var conditions = ConditionSet(status: storedStatus)
-      conditions.set("Ready", false, reason: reason, message: hold.message, at: view.now)
-      status = status.with([
-        "phase": "Pending", "reason": .string(reason), "message": .string(hold.message), "conditions": conditions.json,
-      ])
+      var held = V1.ResourceStatus(status)
+      held.phase = "Pending"
+      held.reason = reason
+      held.message = hold.message
+      held.conditions = V1.ResourceStatus(storedStatus).conditions
+      held.conditions.set("Ready", false, reason: reason, message: hold.message, at: view.now)
+      status = held.json
     }
     (plan.status, plan.isTransient) = (status.objectValue ?? [:], !isAtRest || !hold.removesWork)
     return plan

@@ -1,5 +1,4 @@
 import Async
-import JSON
 import Model
 
 /// When to restart a workload that has ended.
@@ -12,14 +11,11 @@ public struct RestartRule: Sendable, Equatable {
   /// Number of restarts without a run of `resetAfter` in between, after which it has failed permanently.
   public var limit: Int64?
 
-  /// - Parameter json: `spec.restart`, with or without defaults.
-  public init(_ json: JSON?, policy: Policy) {
-    self.policy = json?["policy"]?.stringValue.flatMap(Policy.init) ?? policy
-    backoff = Backoff(
-      first: .milliseconds(json?.quantity("backoffMin", .duration) ?? 100),
-      last: .milliseconds(json?.quantity("backoffMax", .duration) ?? 30_000))
-    resetAfter = .milliseconds(json?.quantity("resetAfter", .duration) ?? 60_000)
-    limit = json?["limit"]?.integerValue
+  public init(policy: Policy, backoff: Backoff, resetAfter: Duration, limit: Int64? = nil) {
+    self.policy = policy
+    self.backoff = backoff
+    self.resetAfter = resetAfter
+    self.limit = limit
   }
 
   /// Whether another start is allowed after that many short runs in a row.

@@ -161,32 +161,3 @@ public struct WorkloadSummary: Sendable, Equatable {
     self.problem = problem
   }
 }
-
-/// The conditions of a status. The time of a condition changes only with its value or its reason.
-public struct ConditionSet: Sendable {
-  private var conditions: [Condition] = []
-
-  public init(status: JSON) {
-    for json in status["conditions"]?.arrayValue ?? [] {
-      guard let type = json["type"]?.stringValue, let since = json["since"]?.stringValue.flatMap(Timestamp.init) else {
-        continue
-      }
-      conditions.append(
-        Condition(
-          type, json["status"] == "True", reason: json["reason"]?.stringValue ?? "",
-          message: json["message"]?.stringValue ?? "", since: since))
-    }
-  }
-
-  public mutating func set(_ type: String, _ isTrue: Bool, reason: String, message: String, at now: Timestamp) {
-    let new = Condition(type, isTrue, reason: reason, message: message, since: now)
-    guard let index = conditions.firstIndex(where: { $0.type == type }) else { return conditions.append(new) }
-    let old = conditions[index]
-    conditions[index] = new
-    if old.isTrue == isTrue, old.reason == reason { conditions[index].since = old.since }
-  }
-
-  public mutating func remove(_ type: String) { conditions.removeAll { $0.type == type } }
-
-  public var json: JSON { .array(conditions.map(\.json)) }
-}

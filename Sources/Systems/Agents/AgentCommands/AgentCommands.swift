@@ -1,5 +1,7 @@
+import AgentsSchema
 import Arguments
 import Client
+import CommonSchema
 import Glibc
 import JSON
 import Model
@@ -35,14 +37,14 @@ public enum AgentCommands {
   ///
   /// - Throws: why it is not.
   @discardableResult
-  package static func settle(_ name: String, _ client: APIClient) async throws -> JSON {
+  package static func settle(_ name: String, _ client: APIClient) async throws -> V1.AgentProgress {
     var shown = ""
     while true {
-      let state = try await client.call("GET", path(name) + "/state")
-      let message = state["message"].text
-      if state["phase"] == "Terminating" { throw APIError(.notFound, "agent \(name) is being deleted") }
-      if state["phase"] == "Error" { throw APIError(.failedPrecondition, "agent \(name): \(message)") }
-      if state["settled"] == true { return state }
+      let state = V1.AgentProgress(try await client.call("GET", path(name) + "/state"))
+      let message = state.message
+      if state.phase == "Terminating" { throw APIError(.notFound, "agent \(name) is being deleted") }
+      if state.phase == "Error" { throw APIError(.failedPrecondition, "agent \(name): \(message)") }
+      if state.settled { return state }
       if exchange(&shown, with: message) != message, isatty(STDERR_FILENO) == 1 { Output.error("\(name): \(message)") }
     }
   }
@@ -80,8 +82,8 @@ public enum AgentCommands {
       throw UsageError("--list takes neither NAME nor --rm", path: arguments.path)
     }
     var table = Table(["NAME", "TAKEN"])
-    for item in try await client.call("GET", list)["items"].items {
-      table.add([item["name"].text, item["takenAt"].text])
+    for item in V1.Checkpoints(try await client.call("GET", list)).items {
+      table.add([item.name ?? "", item.takenAt ?? ""])
     }
     try Output.write(table.text)
     return 0
@@ -96,7 +98,7 @@ public enum AgentCommands {
       "POST", path(name) + "/rollback",
       body: JSON.null.with(["checkpoint": arguments.operand("CHECKPOINT").map(JSON.string)]))
     try await settle(name, client)
-    try Output.write("agent \(name) is back at checkpoint \(answer["checkpoint"].text)\n")
+    try Output.write("agent \(name) is back at checkpoint \(V1.RollBackAgentAnswer(answer).checkpoint ?? "")\n")
     return 0
   }
 
@@ -107,7 +109,7 @@ public enum AgentCommands {
     for name in names.dropFirst() { _ = try await client.call("GET", resource(name)) }
     let kind = try await client.kind("agent")
     for name in names {
-      let uid = try await client.call("DELETE", resource(name))["metadata"]?["uid"]?.stringValue
+      let uid = V1.Resource(try await client.call("DELETE", resource(name))).metadata.uid
       try await Waiting.untilGone(kind, name, uid: uid, client, .now + .seconds(600))
       try Output.write("agent \(name) deleted; its memory, disk, checkpoints and logs are gone\n")
     }

@@ -1,3 +1,4 @@
+import AgentsSchema
 import Arguments
 import Client
 import Glibc
@@ -52,7 +53,8 @@ enum Creation {
     ] + ToolServerOptions.all, operands: [Operand("AGENT", "a name for it")]
   ) { arguments in
     var (spec, client) = (try spec(arguments), try APIClient(arguments))
-    for secret in ([spec["model"] ?? [:]] + spec["egress"].items).compactMap({ $0["secret"]?.stringValue }) {
+    let fields = V1.Agent.Spec(object: spec)
+    for secret in ([fields.model?.secret] + fields.egress.map(\.secret)).compactMap(\.self) {
       do { _ = try await client.call("GET", "/v1/secrets/" + APIClient.segment(secret)) } catch let error as APIError
         where [.notFound, .invalid].contains(error.code)
       {
@@ -98,7 +100,7 @@ enum Creation {
     }
     if names.isEmpty {
       let taken = Set(
-        try await client.list(client.kind("agent"), selector: nil).items.map { ($0["metadata"]?["name"]).text })
+        try await client.list(client.kind("agent"), selector: nil).items.map(\.metadata.name))
       names = Array(
         (1...count + taken.count).map { "\(source.prefix(56))-\($0)" }.filter { !taken.contains($0) }.prefix(count))
     }
@@ -117,7 +119,7 @@ enum Creation {
   }
 
   private static func resource(_ name: String, _ spec: JSON) -> JSON {
-    ["kind": "Agent", "metadata": ["name": .string(name)], "spec": spec]
+    ["kind": .string(V1.Agent.kind), "metadata": ["name": .string(name)], "spec": spec]
   }
 
   /// All of them, or none.
@@ -129,10 +131,10 @@ enum Creation {
         made.append(name)
       }
       for name in names {
-        let state = try await AgentCommands.settle(name, client)
+        let status = V1.Agent.Status(try await AgentCommands.settle(name, client).json)
         report +=
-          "agent \(name) runs in a \(state["isolation"].text)"
-          + (state["isolationReason"]?.stringValue.map { ", since " + $0 } ?? "") + "\n"
+          "agent \(name) runs in a \(status.isolation?.rawValue ?? "")"
+          + (status.isolationReason.map { ", since " + $0 } ?? "") + "\n"
       }
     } catch {
       // The first error is the one to tell.

@@ -1,3 +1,4 @@
+import AgentsSchema
 import Arguments
 import Client
 import Glibc
@@ -48,15 +49,16 @@ enum Inspection {
     while true {
       // This one has Aether's errors.
       _ = try await client.call("GET", AgentCommands.resource(arguments.operand("AGENT") ?? ""))
-      let entries = try await client.call(
-        "GET", "\(AgentCommands.path(arguments))/logs?tail=\(max(1, tail))&after=\(after)\(source)")["logs"].items
+      let answer = try await client.call(
+        "GET", "\(AgentCommands.path(arguments))/logs?tail=\(max(1, tail))&after=\(after)\(source)")
+      let entries = V1.AgentLogsAnswer(answer).logs
       for entry in entries.suffix(tail) {
-        let line = ["timestamp", "level", "source", "message"].map { Readable.whole(entry[$0].text) }.joined(
+        let line = [entry.timestamp, entry.level, entry.source, entry.message].map { Readable.whole($0 ?? "") }.joined(
           separator: " ")
-        try Output.write((arguments.value("output") == "json" ? entry.text() : line) + "\n")
+        try Output.write((arguments.value("output") == "json" ? entry.json.text() : line) + "\n")
       }
       guard arguments.flag("follow") else { return 0 }
-      (after, tail) = (entries.last?["seq"].whole ?? after, 10_000)
+      (after, tail) = (entries.last?.seq ?? after, 10_000)
       try await Task.sleep(for: .seconds(1))
     }
   }
@@ -65,11 +67,14 @@ enum Inspection {
     "usage", "Show its tokens, time awake and memory; it stays asleep", options: [AgentCommands.output],
     operands: [operand]
   ) { arguments in
-    let usage = try await APIClient(arguments).call("GET", AgentCommands.path(arguments) + "/usage")
-    let counts = ["turns", "toolCalls", "inputTokens", "outputTokens", "starts"].map { "\(usage[$0].whole)" }
+    let usage = V1.AgentUsageAnswer(
+      try await APIClient(arguments).call("GET", AgentCommands.path(arguments) + "/usage"))
+    let counts = [usage.turns, usage.toolCalls, usage.inputTokens, usage.outputTokens, usage.starts].map {
+      "\($0 ?? 0)"
+    }
     return try show(
-      usage, arguments, ["TURNS", "TOOL-CALLS", "TOKENS-IN", "TOKENS-OUT", "STARTS", "AWAKE", "MEMORY"],
-      [counts + [Readable.age(.seconds(usage["awakeSeconds"].whole)), Readable.bytes(usage["memoryBytes"].whole)]])
+      usage.json, arguments, ["TURNS", "TOOL-CALLS", "TOKENS-IN", "TOKENS-OUT", "STARTS", "AWAKE", "MEMORY"],
+      [counts + [Readable.age(.seconds(usage.awakeSeconds ?? 0)), Readable.bytes(usage.memoryBytes ?? 0)]])
   }
 
   private static let tools = Command(
@@ -77,18 +82,19 @@ enum Inspection {
     discussion: "It wakes the agent and starts its servers. The exit status is 1 if one of them has failed.",
     options: [AgentCommands.output], operands: [operand]
   ) { arguments in
-    let list = try await APIClient(arguments).call("GET", AgentCommands.path(arguments) + "/tools")
-    let rows = list["items"].items.map { tool in
-      let summary = tool["description"].text.split(whereSeparator: \.isNewline).first ?? ""
-      return [tool["name"].text, tool["server"].text, summary.count > 80 ? summary.prefix(79) + "…" : String(summary)]
+    let list = V1.ListAgentToolsAnswer(
+      try await APIClient(arguments).call("GET", AgentCommands.path(arguments) + "/tools"))
+    let rows = list.items.map { tool in
+      let summary = tool.description?.split(whereSeparator: \.isNewline).first ?? ""
+      return [tool.name ?? "", tool.server ?? "", summary.count > 80 ? summary.prefix(79) + "…" : String(summary)]
     }
-    _ = try show(list, arguments, ["NAME", "SERVER", "DESCRIPTION"], rows)
-    for server in list["servers"].items {
-      for text in server["warnings"].words + (server["error"]?.stringValue.map { ["has no tools: " + $0] } ?? []) {
-        Output.error(Readable.whole("server \(server["name"].text): \(text)"))
+    _ = try show(list.json, arguments, ["NAME", "SERVER", "DESCRIPTION"], rows)
+    for server in list.servers {
+      for text in server.warnings + (server.error.map { ["has no tools: " + $0] } ?? []) {
+        Output.error(Readable.whole("server \(server.name ?? ""): \(text)"))
       }
     }
-    return list["servers"].items.contains { $0["error"] != nil } ? 1 : 0
+    return list.servers.contains { $0.error != nil } ? 1 : 0
   }
 
   private static let record = Command(
@@ -132,11 +138,11 @@ enum Inspection {
       {
         return try await download(route("file"), client)
       }
-      let rows = list["items"].items.map { item in
-        let isFolder = item["type"] == "directory"
-        let time = Timestamp(milliseconds: Int64(UInt32(clamping: item["modified"].whole)) * 1000)
+      let rows = V1.ListAgentFilesAnswer(list).items.map { item in
+        let isFolder = item.type == "directory"
+        let time = Timestamp(milliseconds: Int64(UInt32(clamping: item.modified ?? 0)) * 1000)
         return [
-          item["name"].text + (isFolder ? "/" : ""), isFolder ? "" : Readable.bytes(max(0, item["size"].whole)),
+          (item.name ?? "") + (isFolder ? "/" : ""), isFolder ? "" : Readable.bytes(max(0, item.size ?? 0)),
           Readable.age(.now() - time),
         ]
       }

@@ -1,3 +1,4 @@
+import AgentsSchema
 import Bytes
 import Gateway
 import HTTPServer
@@ -20,10 +21,10 @@ package struct AgentAPI: Sendable {
       }
       return try await authorized(agent, for: action, by: caller)
     }
-    try gateway.authorize(action, kind: AgentKind.name, name: text, by: caller)
+    try gateway.authorize(action, kind: V1.Agent.kind, name: text, by: caller)
     let agent: Agent
     do {
-      agent = try await fleet.agent(gateway.find(gateway.key(kind: AgentKind.name, context)))
+      agent = try await fleet.agent(gateway.find(gateway.key(kind: V1.Agent.kind, context)))
     } catch  where expectsID {
       throw APIError(.invalid, "invalid agent ID: \(text.prefix(200))")
     }
@@ -50,7 +51,7 @@ package struct AgentAPI: Sendable {
     guard agent.key.owner.isExactly(caller.user) else {
       throw APIError(.forbidden, "the agent belongs to another user")
     }
-    try gateway.authorize(action, kind: AgentKind.name, name: agent.key.name, by: caller)
+    try gateway.authorize(action, kind: V1.Agent.kind, name: agent.key.name, by: caller)
     if action == .exec || action == .control { try await gateway.requireApproval(toAccess: agent.key, by: caller) }
     if needsNode, action != .apply, action != .delete, await !agent.isHere {
       throw Elsewhere(agent: await agent.resource)

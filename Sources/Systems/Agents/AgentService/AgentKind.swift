@@ -1,23 +1,26 @@
+import AgentsSchema
+import AppsSchema
+import AutomataSchema
 import Control
 import Gateway
 import Images
 import JSON
 import Model
+import OperationsSchema
 
 /// A long-lived program to talk to, in a sandbox of its own.
 package enum AgentKind {
-  package static let name = "Agent"
   /// What a fork takes from its source unless it says otherwise.
-  static let inherited = [
-    "image", "isolation", "disk", "memory", "cpu", "model", "tools", "egress", "speaks", "command", "environment",
-    "sleepAfter", "permissions", "permissionTimeout",
+  static let inherited: [V1.Agent.Spec.Field] = [
+    .image, .isolation, .disk, .memory, .cpu, .model, .tools, .egress, .speaks, .command, .environment, .sleepAfter,
+    .permissions, .permissionTimeout,
   ]
 
   static let definition: KindDefinition = {
     var definition = KindDefinition.embedded(
-      name, plural: "agents", singular: "agent", shortNames: [],
+      V1.Agent.kind, plural: "agents", singular: "agent", shortNames: [],
       summary: "A long-lived agent in a sandbox, asleep when it is idle.",
-      schema: PackageResources.agent_json,
+      schema: V1.Agent.schema,
       columns: [
         PrinterColumn("NAME", "metadata.name"), PrinterColumn("PHASE", "status.phase"),
         PrinterColumn("ISOLATION", "status.isolation"),
@@ -28,21 +31,22 @@ package enum AgentKind {
     (definition.lendsPath, definition.allowsUnderscores) = (true, true)
     definition.site = .node { resource in
       var needs = NodeNeeds()
-      let (spec, tools) = (resource.spec, resource.spec["tools"])
-      needs.tie(resource, to: name, spec["from"]?["agent"]?.stringValue)
-      for automaton in (tools?["automata"]).items { needs.tie(resource, to: "Automaton", automaton.stringValue) }
-      for app in (tools?["apps"]).items { needs.tie(resource, to: "App", app.stringValue) }
-      if spec["isolation"] == "machine" { needs.features = [NodeNeeds.machines] }
+      let spec = resource.agentSpec
+      needs.tie(resource, to: V1.Agent.kind, spec.from?.agent)
+      for automaton in spec.tools?.automata ?? [] { needs.tie(resource, to: V1.Automaton.kind, automaton) }
+      for app in spec.tools?.apps ?? [] { needs.tie(resource, to: V1.App.kind, app) }
+      if spec.isolation == .machine { needs.features = [NodeNeeds.machines] }
       needs.keepsData = true
       return needs
     }
-    definition.amounts = { spec in
+    definition.amounts = { json in
+      let spec = V1.Agent.Spec(json)
       var amounts = QuotaAmounts()
       amounts[.agents] = 1
-      guard spec["state"] ?? "running" == "running" else { return amounts }
-      amounts[.memory] = QuotaAmounts.bounded(spec.quantity("memory", .bytes) ?? 512 << 20)
-      amounts[.cpu] = QuotaAmounts.bounded(spec.quantity("cpu", .cpu) ?? 500)
-      for size in (spec["tools"]?["servers"]).items.map(ToolServerSpec.size) {
+      guard spec.state == .running else { return amounts }
+      amounts[.memory] = QuotaAmounts.bounded(spec.memory)
+      amounts[.cpu] = QuotaAmounts.bounded(spec.cpu)
+      for size in (spec.tools?.servers ?? []).map(ToolServerSpec.size) {
         amounts[.memory] += QuotaAmounts.bounded(size.memoryBytes)
         amounts[.cpu] += QuotaAmounts.bounded(size.millicores)
       }
@@ -56,60 +60,61 @@ package enum AgentKind {
     if resource.metadata.name.contains("/") {
       throw .invalid("metadata.name", "has a /", accepted: "1 to 63 of a-z, A-Z, 0-9, - and _")
     }
-    if resource.spec["from"] == nil { try check(resource.spec, against: previous?.spec) }
+    if resource.agentSpec.from == nil { try check(resource.spec, against: previous?.spec) }
   }
 
   /// - Parameter earlier: the specification for which its sandbox was made.
   static func check(_ declared: JSON, against earlier: JSON?) throws(APIError) {
     let spec = try AgentSpec(declared)
-    let json = spec.json
+    let fields = spec.fields
     let bounds: [(String, Int64?, ClosedRange<Int64>, String)] = [
       ("memory", spec.size.memoryBytes >> 20, AgentSpec.memoryMebibytes, "128Mi to 8Gi"),
       ("cpu", spec.size.millicores, AgentSpec.millicores, "100m to 4"),
       ("disk", spec.diskBytes >> 20, 256...100 << 10, "256Mi to 100Gi"),
-      ("sleepAfter", json.quantity("sleepAfter", .duration), 0...365 * 86_400_000, "up to 365d; 0s for never"),
-      ("tools.timeout", json["tools"]?.quantity("timeout", .duration), 1000...86_400_000, "1s to 24h"),
-      ("permissionTimeout", json.quantity("permissionTimeout", .duration), 1000...86_400_000, "1s to 24h"),
+      ("sleepAfter", fields.sleepAfter.inMilliseconds, 0...365 * 86_400_000, "up to 365d; 0s for never"),
+      ("tools.timeout", fields.tools?.timeout?.inMilliseconds, 1000...86_400_000, "1s to 24h"),
+      ("permissionTimeout", fields.permissionTimeout?.inMilliseconds, 1000...86_400_000, "1s to 24h"),
     ]
     for case (let field, let value?, let range, let accepted) in bounds where !range.contains(value) {
       throw .invalid("spec." + field, value < range.lowerBound ? "is too small" : "is too large", accepted: accepted)
     }
-    try check(image: json["image"], "spec.image")
-    if json["speaks"] == nil, json["command"] != nil {
+    try check(image: fields.image, "spec.image")
+    if fields.speaks == nil, fields.has(.command) {
       throw .invalid("spec.command", "needs spec.speaks", accepted: "text, json, acp, websocket")
     }
-    if json["permissions"] == "ask", json["speaks"] != "acp" {
+    if fields.permissions == .ask, fields.speaks != .acp {
       throw .invalid(
         "spec.permissions", "is ask, but only a program that speaks acp asks", accepted: "allow, or spec.speaks: acp")
     }
-    if json["speaks"] != nil, json["command"] == nil, json["image"] == nil {
+    if fields.speaks != nil, !fields.has(.command), fields.image == nil {
       throw .invalid("spec.speaks", "needs spec.command or spec.image")
     }
-    try check(variables: json["environment"], "spec.environment")
-    if let name = json["displayName"]?.stringValue, let problem = PlatformName.problem(name) {
+    try check(variables: fields.environment.object, "spec.environment")
+    if let name = fields.displayName, let problem = PlatformName.problem(name) {
       throw .invalid("spec.displayName", problem)
     }
     _ = try spec.egressRules(owner: "")
-    _ = try ToolServerSpec.all(of: json, owner: "")
-    if let model = json["model"] { _ = try ModelSpec(model, path: "spec.model", owner: "") }
+    _ = try ToolServerSpec.all(of: fields, owner: "")
+    if let model = fields.model { _ = try ModelSpec(model, path: "spec.model", owner: "") }
 
     guard let old = earlier.flatMap({ try? AgentSpec($0) }) else { return }
-    if let field = ["image", "isolation", "from", "displayName"].first(where: { json[$0] != old.json[$0] })
-      ?? (spec.diskBytes == old.diskBytes ? nil : "disk")
+    let fixed: [V1.Agent.Spec.Field] = [.image, .isolation, .from, .displayName]
+    if let field = fixed.first(where: { fields[$0] != old.fields[$0] })
+      ?? (spec.diskBytes == old.diskBytes ? nil : .disk)
     {
       throw .invalid(
-        "spec." + field, "cannot be changed", accepted: "\(old.json[field]?.text() ?? "no value"); or a new agent")
+        "spec.\(field)", "cannot be changed", accepted: "\(old.fields[field]?.text() ?? "no value"); or a new agent")
     }
   }
 
-  static func check(image: JSON?, _ path: String) throws(APIError) {
-    if let image = image?.stringValue, !image.trimmingPrefix("sha256:").allSatisfy(\.isHexDigit) {
+  static func check(image: String?, _ path: String) throws(APIError) {
+    if let image, !image.trimmingPrefix("sha256:").allSatisfy(\.isHexDigit) {
       do { _ = try ImageReference(image) } catch { throw .invalid(path, "cannot be used: \(error.message)") }
     }
   }
 
-  static func check(variables: JSON?, _ path: String) throws(APIError) {
-    for member in variables?.objectValue?.members ?? []
+  static func check(variables: JSONObject, _ path: String) throws(APIError) {
+    for member in variables.members
     where member.name.isEmpty || member.name.contains("=")
       || (member.name + Optional(member.value).text).utf8.contains(0)
     {
@@ -119,37 +124,37 @@ package enum AgentKind {
   }
 
   /// All that may name a secret or a private host, with its place in the specification.
-  private static func endpoints(_ spec: JSON) -> [(field: String, json: JSON)] {
-    func items(_ list: JSON?, _ path: String) -> [(field: String, json: JSON)] {
-      list.items.enumerated().map { ("\(path)[\($0)]", $1) }
+  private static func endpoints(_ spec: V1.Agent.Spec) -> [(field: String, endpoint: Endpoint)] {
+    func items(_ list: [Endpoint], _ path: String) -> [(field: String, endpoint: Endpoint)] {
+      list.enumerated().map { ("\(path)[\($0)]", $1) }
     }
-    var all = [("spec.model", spec["model"] ?? [:])] + items(spec["egress"], "spec.egress")
-    for (path, server) in items(spec["tools"]?["servers"], "spec.tools.servers") {
-      all += [(path, server)] + items(server["egress"], path + ".egress")
-      for member in server["secrets"]?.objectValue?.members ?? [] { all.append((path + ".secrets", member.value)) }
+    var all = [("spec.model", Endpoint(spec[.model]))] + items(spec.egress, "spec.egress")
+    for (index, server) in (spec.tools?.servers ?? []).enumerated() {
+      let path = "spec.tools.servers[\(index)]"
+      all += [(path, Endpoint(server.json))] + items(server.egress, path + ".egress")
+      for (_, secret) in server.secrets { all.append((path + ".secrets", Endpoint(secret.json))) }
     }
     return all
   }
 
   @Sendable private static func rights(_ resource: Resource) -> [NodeRight.Request] {
-    endpoints(resource.spec).filter { $1["private"] == true }.map {
+    endpoints(resource.agentSpec).filter { $1.private == true }.map {
       .init($0.field + ".private", .namespace("network"))
-    } + (writesOverNode(resource.spec) ? [.init("spec.e2b", .overlay)] : [])
+    } + (writesOverNode(resource.agentSpec) ? [.init("spec.e2b", .overlay)] : [])
   }
 
   /// Scripts for E2B install packages, and write anywhere.
-  static func writesOverNode(_ spec: JSON) -> Bool {
-    spec["e2b"] != nil && spec["isolation"] == "cell" && spec["image"] == nil && spec["from"] == nil
+  static func writesOverNode(_ spec: V1.Agent.Spec) -> Bool {
+    spec.e2b != nil && spec.isolation == .cell && spec.image == nil && spec.from == nil
   }
 
-  static func accesses(of spec: JSON, isNew: Bool) -> [ResourceAccess] {
-    var accesses: [ResourceAccess] = endpoints(spec).compactMap { $1["secret"]?.stringValue }.map {
-      (.get, "Secret", $0)
+  static func accesses(of json: JSON, isNew: Bool) -> [ResourceAccess] {
+    let spec = V1.Agent.Spec(json)
+    var accesses: [ResourceAccess] = endpoints(spec).compactMap(\.endpoint.secret).map { (.get, V1.Secret.kind, $0) }
+    for (names, kind) in [(spec.tools?.automata, V1.Automaton.kind), (spec.tools?.apps, V1.App.kind)] {
+      accesses += (names ?? []).flatMap { [(.send, kind, $0), (.get, kind, $0)] }
     }
-    for (plural, kind) in [("automata", "Automaton"), ("apps", "App")] {
-      accesses += (spec["tools"]?[plural]).words.flatMap { [(.send, kind, $0), (.get, kind, $0)] }
-    }
-    if isNew, let source = spec["from"]?["agent"]?.stringValue { accesses.append((.exec, name, source)) }
+    if isNew, let source = spec.from?.agent { accesses.append((.exec, V1.Agent.kind, source)) }
     return accesses
   }
 

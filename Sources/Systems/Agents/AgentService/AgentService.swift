@@ -1,3 +1,4 @@
+import AgentsSchema
 import Control
 import Gateway
 import Glibc
@@ -53,25 +54,27 @@ public struct AgentService: Service {
     }
     var resource = resource
     // A file without the field does not ask for another restart.
-    var spec = resource.spec.objectValue ?? [:]
-    if spec["restartedAt"] == nil { spec["restartedAt"] = previous?.spec["restartedAt"] }
-    if let from = spec["from"] {
-      let earlier =
-        if let previous { previous.spec } else {
-          try await fleet.origin(from, owner: resource.metadata.owner).spec.with([
-            "from": from, "displayName": spec["displayName"],
-          ])
+    var spec = resource.agentSpec
+    if spec.restartedAt == nil { spec.restartedAt = previous?.agentSpec.restartedAt }
+    if let from = spec.from {
+      var earlier =
+        if let previous { previous.agentSpec } else {
+          try await fleet.origin(from, owner: resource.metadata.owner).agentSpec
         }
-      for field in AgentKind.inherited where spec[field] == nil { spec[field] = earlier[field] }
-      try AgentKind.check(.object(spec), against: earlier)
+      if previous == nil {
+        earlier.from = from
+        earlier.displayName = spec.displayName
+      }
+      for field in AgentKind.inherited where !spec.has(field) { spec[field] = earlier[field] }
+      try AgentKind.check(spec.json, against: earlier.json)
     }
-    resource.spec = .object(spec)
+    resource.agentSpec = spec
     resource.spec = try E2BSandbox.admit(resource, previous: previous)
     return resource
   }
 
   public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] {
-    resource.kind == AgentKind.name ? AgentKind.accesses(of: resource.spec, isNew: previous == nil) : []
+    resource.kind == V1.Agent.kind ? AgentKind.accesses(of: resource.spec, isNew: previous == nil) : []
   }
 
   public func stop(endsWork: Bool) async { await fleet.shutDown() }

@@ -61,7 +61,7 @@ public struct AgentSettings: ServiceSettings {
     }
     if let json = try reader.optionalObject("model") {
       try AgentKind.definition.schema.validate(["model": json], path: Self.section)
-      model = try ModelSpec(json, path: reader.path("model"), owner: Access.ownAccount, isShared: true)
+      model = try ModelSpec(.init(json), path: reader.path("model"), owner: Access.ownAccount, isShared: true)
     }
     if let json = try reader.optionalObject("e2b") { e2b = try E2BSettings(json, path: reader.path("e2b")) }
     if let text = try reader.optionalString("listen") {

@@ -1,3 +1,4 @@
+import AgentsSchema
 import Control
 import Egress
 import HTTP
@@ -10,87 +11,88 @@ package struct AgentSpec: WorkloadSpec {
   package static let memoryMebibytes: ClosedRange<Int64> = 128...8192
   package static let millicores: ClosedRange<Int64> = 100...4000
 
-  package let json: JSON
+  package let fields: V1.Agent.Spec
   package let size: Sandbox.Size
   let diskBytes: Int64
   /// Without its generation.
   package let wish: Wish
 
   /// The image has a server of its own for the chat protocols.
-  package var servesItself: Bool { json["speaks"] == "websocket" }
+  package var servesItself: Bool { fields.speaks == .websocket }
 
   package init(_ declared: JSON) throws(APIError) {
-    try AgentKind.definition.schema.validate(declared, path: "spec")
-    json = AgentKind.definition.schema.fillingDefaults(declared)
-    size = Sandbox.Size(
-      memoryBytes: ((json.quantity("memory", .bytes) ?? 0) >> 20) << 20, millicores: json.quantity("cpu", .cpu) ?? 0)
-    diskBytes = ((json.quantity("disk", .bytes) ?? 0) >> 20) << 20
-    let program = json["speaks"] == "websocket" ? Fingerprint(json.members("command", "environment")).text : ""
+    fields = V1.Agent.schema.completed(try V1.Agent.schema.validated(declared, as: V1.Agent.Spec.self))
+    size = Sandbox.Size(memoryBytes: (fields.memory >> 20) << 20, millicores: fields.cpu)
+    diskBytes = (fields.disk >> 20) << 20
+    let program = fields.speaks == .websocket ? Fingerprint(fields.only(.command, .environment).json).text : ""
+    let configuration = fields.only(
+      .model, .tools, .egress, .speaks, .command, .environment, .permissions, .permissionTimeout)
     wish = Wish(
-      goal: Wish.Goal(rawValue: json["state"].text) ?? .running,
+      goal: Wish.Goal(rawValue: fields.state.rawValue) ?? .running,
       boot: "\(size.memoryBytes) \(size.millicores) \(program)",
-      configuration: Fingerprint(
-        json.members("model", "tools", "egress", "speaks", "command", "environment", "permissions", "permissionTimeout")
-      ).text,
-      restartedAt: json["restartedAt"].text,
-      sleepAfter: json.quantity("sleepAfter", .duration).flatMap { $0 == 0 ? nil : .milliseconds($0) },
-      isFork: json["from"] != nil)
+      configuration: Fingerprint(configuration.json).text, restartedAt: fields.restartedAt ?? "",
+      sleepAfter: fields.sleepAfter == .zero ? nil : fields.sleepAfter, isFork: fields.from != nil)
   }
 
   /// - Parameter owner: of the secrets.
   func egressRules(owner: String) throws(APIError) -> [EgressRule] {
-    try EgressRule.all(json["egress"], "spec.egress", owner: owner)
+    try EgressRule.all(fields.egress, "spec.egress", owner: owner)
   }
 }
+
+/// An item of `egress`. A model and a remote tool server have the same fields, but for `host`.
+package typealias Endpoint = V1.Agent.Spec.EgressItem
 
 /// `spec.model`, or `agents.model` of the daemon's configuration.
 package struct ModelSpec {
   private static let urls = ["openai": "https://api.openai.com/v1", "anthropic": "https://api.anthropic.com"]
 
   /// What the runtime is told.
-  package private(set) var json: JSON = [:]
+  package private(set) var fields: V1.Agent.Spec.Model?
   private(set) var rule: EgressRule?
 
   init() {}
 
   /// - Parameter isShared: among users, who must not get at the rest of the provider's API.
-  init(_ model: JSON, path: String, owner: String, isShared: Bool = false) throws(APIError) {
-    guard let standard = Self.urls[model["provider"].text] else {
-      if let other = model.objectValue?.names.first(where: { $0 != "provider" }) {
+  init(_ model: V1.Agent.Spec.Model, path: String, owner: String, isShared: Bool = false) throws(APIError) {
+    guard let standard = Self.urls[model.provider.rawValue] else {
+      if let other = model.without(.provider).object.names.first {
         throw .invalid(
           "\(path).\(other)", "has no effect with the provider scripted", accepted: "the provider openai or anthropic")
       }
       return
     }
-    guard model["name"] != nil else {
+    guard model.name != nil else {
       throw .invalid(path + ".name", "is missing", accepted: "the provider's name of a model")
     }
-    let context = model.quantity("context", .bytes) ?? 256 << 10
+    let context = model.context ?? 256 << 10
     guard (1024...8 << 20).contains(context) else {
       throw .invalid(path + ".context", "is \(context) bytes", accepted: "1Ki to 8Mi")
     }
-    var url = model["url"]?.stringValue ?? standard
+    var url = model.url ?? standard
     // Without what the provider's SDKs add themselves.
-    for ending in ["/"] + (model["provider"] == "anthropic" ? ["/messages", "/v1"] : ["/chat/completions"])
+    for ending in ["/"] + (model.provider == .anthropic ? ["/messages", "/v1"] : ["/chat/completions"])
     where url.hasSuffix(ending) {
       url.removeLast(ending.count)
     }
     var rule = try EgressRule.of(
-      url: url, model, path, header: model["provider"] == "anthropic" ? "x-api-key" : "authorization", owner: owner)
+      url: url, Endpoint(model.json), path, header: model.provider == .anthropic ? "x-api-key" : "authorization",
+      owner: owner)
     let base = url.prefix { $0 != "?" }.split(separator: "/").dropFirst(2).map { "/" + $0 }.joined()
     if isShared { rule.paths = ["/chat/completions", "/v1/messages"].map { base + $0 } }
     self.rule = rule
-    json = model.members("provider", "name", "instructions", "maxTokens", "options").with([
-      "url": .string(url), "context": .integer(context),
-    ])
+    var told = model.only(.provider, .name, .instructions, .maxTokens, .options)
+    told.url = url
+    told[.context] = context.json
+    fields = told
   }
 }
 
 extension EgressRule {
   /// Those of a list such as `spec.egress`.
-  package static func all(_ list: JSON?, _ path: String, owner: String) throws(APIError) -> [EgressRule] {
-    try list.items.enumerated().map { index, item throws(APIError) in
-      let (field, host) = ("\(path)[\(index)]", item["host"].text)
+  package static func all(_ list: [Endpoint], _ path: String, owner: String) throws(APIError) -> [EgressRule] {
+    try list.enumerated().map { index, item throws(APIError) in
+      let (field, host) = ("\(path)[\(index)]", item.host)
       guard var rule = EgressRule(host) else {
         throw .invalid(
           field + ".host", "is \"\(host.prefix(80))\"",
@@ -101,8 +103,7 @@ extension EgressRule {
     }
   }
 
-  /// For an endpoint that `json` describes.
-  static func of(url: String, _ json: JSON, _ path: String, header: String, owner: String) throws(APIError)
+  static func of(url: String, _ endpoint: Endpoint, _ path: String, header: String, owner: String) throws(APIError)
     -> EgressRule
   {
     let (isTLS, rest) = (url.hasPrefix("https://"), url.drop { $0 != "/" }.dropFirst(2).prefix { $0 != "?" })
@@ -113,7 +114,7 @@ extension EgressRule {
       throw .invalid(
         path + ".url", "is not such a URL", accepted: "http:// or https://, a host and a path, without a password")
     }
-    try rule.read(json, path, header: header, owner: owner)
+    try rule.read(endpoint, path, header: header, owner: owner)
     guard isTLS || rule.isPrivate || rule.credential == nil else {
       throw .invalid(path + ".url", "would send the secret without TLS", accepted: "https://, or private: true")
     }
@@ -121,31 +122,31 @@ extension EgressRule {
     return rule
   }
 
-  /// Takes the fields that `spec.model` and the items of `spec.egress` share.
-  private mutating func read(_ json: JSON, _ path: String, header standard: String, owner: String) throws(APIError) {
-    isPrivate = json["private"] == true
-    if isForAll, isPrivate || json["secret"] != nil {
+  private mutating func read(_ endpoint: Endpoint, _ path: String, header standard: String, owner: String)
+    throws(APIError)
+  {
+    isPrivate = endpoint.private == true
+    if isForAll, isPrivate || endpoint.secret != nil {
       throw .invalid(path + ".host", "is *, which is for public hosts and takes no secret", accepted: "NAME or *.NAME")
     }
     guard isPrivate || !destination.isAddress else {
       throw .invalid(path, "has an address instead of a name", accepted: "a name, or private: true")
     }
-    guard let secret = json["secret"]?.stringValue else {
-      if let field = ["key", "header", "prefix", "user"].first(where: { json[$0] != nil }) {
+    guard let secret = endpoint.secret else {
+      if let field = endpoint.only(.key, .header, .prefix, .user).object.names.first {
         throw .invalid("\(path).\(field)", "needs \(path).secret")
       }
       return
     }
-    let header = json["header"]?.stringValue?.lowercased() ?? standard
-    let prefix =
-      json["prefix"]?.stringValue ?? (json["user"] != nil ? "Basic " : header == "authorization" ? "Bearer " : "")
+    let header = endpoint.header?.lowercased() ?? standard
+    let prefix = endpoint.prefix ?? (endpoint.user != nil ? "Basic " : header == "authorization" ? "Bearer " : "")
     var headers = HTTPHeaders()
     guard headers.add(header, prefix + "x"), !headers.endToEnd.isEmpty else {
       throw .invalid(
         path + ".header", "cannot be sent with that prefix",
         accepted: "the name of an end-to-end header, and one line of text")
     }
-    credential = Credential(owner: owner, secret: secret, key: json["key"]?.stringValue, header: header, prefix: prefix)
-    credential?.user = json["user"]?.stringValue
+    credential = Credential(owner: owner, secret: secret, key: endpoint.key, header: header, prefix: prefix)
+    credential?.user = endpoint.user
   }
 }

@@ -134,8 +134,8 @@ extension AgentAPI {
 
 extension Agent {
   fileprivate var progress: JSON {
-    let pulling = facts.step == .create ? fleet.images.progress(of: spec.json["image"].text, owner: key.owner) : nil
-    let building = facts.step == .create && spec.json["isolation"] != "cell" ? fleet.machines.buildProgress : nil
+    let pulling = facts.step == .create ? fleet.images.progress(of: spec.fields.image ?? "", owner: key.owner) : nil
+    let building = facts.step == .create && spec.fields.isolation != .cell ? fleet.machines.buildProgress : nil
     return JSON.object(liveStatus).with([
       "phase": .string(isLeaving ? "Terminating" : life.state.phase), "settled": .bool(life.isSettled),
       "message": .string(building ?? pulling ?? remote?.progress(of: link.sandbox) ?? life.message(facts)),

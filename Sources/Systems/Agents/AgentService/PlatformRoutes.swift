@@ -1,3 +1,4 @@
+import AgentsSchema
 import Bytes
 import Crypto
 import Gateway
@@ -42,8 +43,8 @@ extension AgentAPI {
   @Sendable private func list(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     let caller = try context.caller()
     var views: [(id: String, json: JSON)] = []
-    for resource in try await gateway.store.all(kind: AgentKind.name, owner: caller.listedOwner)
-    where !resource.isDeleting && gateway.allows(.get, kind: AgentKind.name, name: resource.metadata.name, by: caller) {
+    for resource in try await gateway.store.all(kind: V1.Agent.kind, owner: caller.listedOwner)
+    where !resource.isDeleting && gateway.allows(.get, kind: V1.Agent.kind, name: resource.metadata.name, by: caller) {
       // One that cannot be read must not hide the others.
       if let agent = try? await fleet.agent(resource) {
         views.append((agent.id, PlatformBody.view(await agent.platformRecord)))
@@ -62,7 +63,7 @@ extension AgentAPI {
       (isValid ? name.prefix(50) : "agent") + "-" + Hex.encode(SecureRandom.bytes(6))
     ] {
       let wanted = Resource(
-        kind: AgentKind.name, metadata: Metadata(name: candidate, owner: caller.user),
+        kind: V1.Agent.kind, metadata: Metadata(name: candidate, owner: caller.user),
         spec: candidate == name ? spec : spec.with(["displayName": .string(name)]))
       do {
         let record = try await fleet.agent(gateway.create(wanted, by: caller)).platformRecord

@@ -1,3 +1,4 @@
+import AgentsSchema
 import Gateway
 import HTTP
 import HTTPServer
@@ -95,7 +96,7 @@ extension AgentAPI {
       guard Operation.session.result(in: state) != nil else {
         throw APIError(.conflict, "agent \(agent.id) is not in a runnable state")
       }
-      if state == .stopped { try gateway.authorize(.control, kind: AgentKind.name, name: agent.key.name, by: caller) }
+      if state == .stopped { try gateway.authorize(.control, kind: V1.Agent.kind, name: agent.key.name, by: caller) }
       return true
     }
     let session = try await agent.createSession()

@@ -1,5 +1,6 @@
-import Client
+import AppsSchema
 import Arguments
+import Client
 import JSON
 import Model
 import WebSocket
@@ -8,7 +9,7 @@ extension AppOnlineCommands {
   static let list = Command("list", "List all apps", options: [OutputForm.option]) { arguments in
     let client = try APIClient(arguments)
     let kind = try await client.kind("app")
-    try Output.resources(try await client.list(kind, selector: nil).items, kind, OutputForm(arguments))
+    try Output.resources(try await client.list(kind, selector: nil).items.map(\.json), kind, OutputForm(arguments))
     return 0
   }
 
@@ -20,26 +21,26 @@ extension AppOnlineCommands {
     return 0
   }
 
-  private static func text(of state: JSON) -> String {
+  private static func text(of json: JSON) -> String {
+    let state = V1.AppState(json)
     func word(_ value: JSON?) -> String {
       guard let value, !value.isNull else { return "-" }
       return Readable.line(value.stringValue ?? value.text())
     }
-    var restart = word(state["restart"]?["policy"])
-    if restart == "onFailure" { restart += ", up to \(word(state["restart"]?["maxRetries"])) times" }
+    var restart = word(state.restart?[.policy])
+    if restart == "onFailure" { restart += ", up to \(word(state.restart?[.maxRetries])) times" }
     var lines: [(String, String)] = [
-      ("Name", word(state["name"])), ("Version", word(state["version"])), ("State", word(state["state"])),
-      ("Signed", state["signed"] == true ? "yes" : "no"), ("SHA-256", word(state["sha256"])),
-      ("Size", state["size"]?.integerValue.map(Readable.bytes) ?? "-"), ("Starts", word(state["starts"])),
-      ("Crashes", word(state["crashes"])), ("Granted", list(state["capabilities"]?["granted"])),
-      ("Denied", list(state["capabilities"]?["denied"])),
-      ("Restart", restart),
-      ("Autostart", state["autostart"] == true ? "yes" : "no"),
+      ("Name", word(state[.name])), ("Version", word(state[.version])), ("State", word(state[.state])),
+      ("Signed", state.signed == true ? "yes" : "no"), ("SHA-256", word(state[.sha256])),
+      ("Size", state.size.map(Readable.bytes) ?? "-"), ("Starts", word(state[.starts])),
+      ("Crashes", word(state[.crashes])), ("Granted", list(state.capabilities.granted)),
+      ("Denied", list(state.capabilities.denied)), ("Restart", restart),
+      ("Autostart", state.autostart == true ? "yes" : "no"),
     ]
-    if let device = state["device"] { lines.append(("Device", word(device))) }
-    if let message = state["message"] { lines.append(("Message", word(message))) }
-    if let previous = state["previousVersion"] { lines.append(("Previous", word(previous))) }
-    for command in state["commands"]?.arrayValue ?? [] { lines.append(("Command", word(command))) }
+    if let device = state[.device] { lines.append(("Device", word(device))) }
+    if let message = state[.message] { lines.append(("Message", word(message))) }
+    if let previous = state[.previousVersion] { lines.append(("Previous", word(previous))) }
+    for command in state.commands { lines.append(("Command", word(command))) }
     return lines.map { "\($0.0):" + String(repeating: " ", count: 11 - $0.0.count) + "\($0.1)\n" }.joined()
   }
 
@@ -80,20 +81,20 @@ extension AppOnlineCommands {
       try Output.write(stats.text(.pretty) + "\n")
       return 0
     }
-    func number(_ name: String) -> Int64 { stats[name]?.integerValue ?? 0 }
+    let all = V1.AppStatistics(stats)
     var table = Table(["WHAT", "AMOUNT"])
-    table.add(["processor", "\(number("executionMicroseconds") / 1000) ms"])
-    table.add(["load", "\(number("loadMicroseconds")) us"])
-    table.add(["calls", "\(number("calls"))"])
-    table.add(["memory", Readable.bytes(number("memoryBytes"))])
-    table.add(["memory peak", Readable.bytes(number("memoryPeakBytes"))])
-    table.add(["storage", Readable.bytes(number("storageBytes"))])
-    table.add(["handles", "\(number("handles"))"])
-    table.add(["denied", "\(number("denied"))"])
-    table.add(["rate limited", "\(number("rateLimited"))"])
-    table.add(["log lines", "\(number("logLines")), \(number("droppedLogLines")) dropped"])
-    table.add(["messages dropped", "\(number("droppedMessages"))"])
-    if let fuel = stats["fuelUsed"]?.integerValue { table.add(["fuel", "\(fuel) used"]) }
+    table.add(["processor", "\(all.executionMicroseconds / 1000) ms"])
+    table.add(["load", "\(all.loadMicroseconds) us"])
+    table.add(["calls", "\(all.calls)"])
+    table.add(["memory", Readable.bytes(all.memoryBytes)])
+    table.add(["memory peak", Readable.bytes(all.memoryPeakBytes)])
+    table.add(["storage", Readable.bytes(all.storageBytes)])
+    table.add(["handles", "\(all.handles)"])
+    table.add(["denied", "\(all.denied)"])
+    table.add(["rate limited", "\(all.rateLimited)"])
+    table.add(["log lines", "\(all.logLines), \(all.droppedLogLines) dropped"])
+    table.add(["messages dropped", "\(all.droppedMessages)"])
+    if let fuel = all.fuelUsed { table.add(["fuel", "\(fuel) used"]) }
     try Output.write(table.text)
     return 0
   }
@@ -107,12 +108,12 @@ extension AppOnlineCommands {
       try Output.write(answer.text(.pretty) + "\n")
       return 0
     }
-    for crash in answer["items"]?.arrayValue ?? [] {
-      func word(_ name: String) -> String { Readable.line(crash[name]?.stringValue ?? "-") }
-      let seconds = Double(crash["uptimeMilliseconds"]?.integerValue ?? 0) / 1000
-      let version = word("version").isEmpty ? "" : "version \(word("version")), "
-      var text = "\(word("at"))  \(word("kind")): \(word("reason")) (\(version)after \(seconds) s)\n"
-      for frame in crash["backTrace"]?.arrayValue ?? [] { text += "    \(Readable.line(frame.stringValue ?? ""))\n" }
+    for crash in V1.AppCrashList(answer).items {
+      let seconds = Double(crash.uptimeMilliseconds) / 1000
+      let version = crash.version.isEmpty ? "" : "version \(Readable.line(crash.version)), "
+      var text =
+        "\(crash.at)  \(Readable.line(crash.kind)): \(Readable.line(crash.reason)) (\(version)after \(seconds) s)\n"
+      for frame in crash.backTrace { text += "    \(Readable.line(frame))\n" }
       try Output.write(text)
     }
     return 0

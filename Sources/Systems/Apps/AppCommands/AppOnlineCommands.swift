@@ -1,7 +1,9 @@
-import Client
 import AppFormat
 import AppProjects
+import AppsSchema
 import Arguments
+import Client
+import CommonSchema
 import Glibc
 import JSON
 import Model
@@ -50,13 +52,13 @@ enum AppOnlineCommands {
     let upload = try await AppUpload.send(bytes, of: file, client)
     let answer = try await client.call(
       "POST", "/v1/app-uploads/\(upload)/commit?install=\(APIClient.segment(called))")
-    let name = answer["resource"]?["metadata"]?["name"]?.stringValue ?? ""
-    let generation = answer["resource"]?["metadata"]?["generation"]?.integerValue ?? 0
+    let declared = V1.ApplyResults.Result(answer).resource
+    let name = declared.metadata.name
     let resource =
       arguments.flag("no-wait")
-      ? answer["resource"] ?? .null : try await steady(name, generation: generation, client, deadline)
+      ? declared : try await steady(name, generation: declared.metadata.generation, client, deadline)
     if arguments.value("output") == "json" {
-      try Output.write(resource.text(.pretty) + "\n")
+      try Output.write(resource.json.text(.pretty) + "\n")
     } else {
       try Output.write("app \(name) \(describe(resource))\n" + withheld(resource, from: name))
     }
@@ -64,19 +66,19 @@ enum AppOnlineCommands {
   }
 
   /// Exit status: 1 if the app does not run although it should, 3 if the node refuses it.
-  private static func exitStatus(of app: JSON) -> Int32 {
-    let reason = app["status"]?["reason"]?.stringValue ?? ""
+  private static func exitStatus(of app: V1.Resource) -> Int32 {
+    let reason = app.appStatus.reason
     if reason == "InvalidApp" || reason == "Untrusted" { return 3 }
-    let hasFailed = ["Failed", "BackOff"].contains(app["status"]?["phase"]?.stringValue ?? "")
+    let hasFailed = ["Failed", "BackOff"].contains(app.appStatus.phase)
     return hasFailed || reason == "RolledBack" ? 1 : 0
   }
 
   /// The app's state after it has run for a moment, since many failures happen immediately.
   private static func steady(
     _ name: String, generation: Int64, _ client: APIClient, _ deadline: ContinuousClock.Instant
-  ) async throws -> JSON {
+  ) async throws -> V1.Resource {
     var app = try await settled(name, generation: generation, client, deadline)
-    for _ in 0..<steadyLooks where app["status"]?["phase"]?.stringValue == "Running" {
+    for _ in 0..<steadyLooks where app.appStatus.phase == "Running" {
       try await Task.sleep(for: steadyPause)
       app = try await settled(name, generation: generation, client, deadline)
     }
@@ -98,33 +100,32 @@ enum AppOnlineCommands {
   }
 
   /// The requested capabilities that were not granted, and how to grant them.
-  private static func withheld(_ resource: JSON, from name: String) -> String {
-    let denied = resource["status"]?["capabilities"]?["denied"]
-    guard denied?.arrayValue?.isEmpty == false else { return "" }
+  private static func withheld(_ resource: V1.Resource, from name: String) -> String {
+    guard let denied = resource.appStatus.capabilities?.denied.nonEmpty else { return "" }
     return "withheld: \(list(denied)); \"aether app grant \(Readable.line(name)) CAPABILITY\" grants it\n"
   }
 
   /// Waits until the node has applied a specification, or has reported why not.
   static func settled(
     _ name: String, generation: Int64, _ client: APIClient, _ deadline: ContinuousClock.Instant
-  ) async throws -> JSON {
-    var resource = JSON.null
+  ) async throws -> V1.Resource {
+    var resource = V1.Resource.empty
     try await Waiting.poll(deadline) {
-      resource = try await client.call("GET", "/v1/apps/\(APIClient.segment(name))")
-      let status = resource["status"]
-      let phase = status?["phase"]?.stringValue ?? "Pending"
-      let isSeen = (status?["observedGeneration"]?.integerValue ?? 0) >= generation
-      let isUnderWay = ["Pending", "Starting"].contains(phase) || status?["reason"]?.stringValue == "Installing"
+      resource = try await client.resource("/v1/apps/\(APIClient.segment(name))")
+      let status = resource.appStatus
+      let phase = status.phase ?? "Pending"
+      let isSeen = status.observedGeneration ?? 0 >= generation
+      let isUnderWay = ["Pending", "Starting"].contains(phase) || status.reason == "Installing"
       return (isSeen && !isUnderWay, "app \(name) is \(phase)")
     }
     return resource
   }
 
   /// `1.0 Running`, with the reason if there is one.
-  private static func describe(_ resource: JSON) -> String {
-    let status = resource["status"]
-    let words = [status?["version"]?.stringValue, status?["phase"]?.stringValue ?? "Pending"].compactMap { $0 }
-    let message = status?["message"]?.stringValue ?? ""
+  private static func describe(_ resource: V1.Resource) -> String {
+    let status = resource.appStatus
+    let words = [status.version, status.phase ?? "Pending"].compactMap { $0 }
+    let message = status.message ?? ""
     return Readable.line(words.joined(separator: " ") + (message.isEmpty ? "" : ": \(message)"))
   }
 
@@ -138,7 +139,7 @@ enum AppOnlineCommands {
     let name = arguments.operand("NAME") ?? ""
     let answer = try await client.call("DELETE", kind.path(name))
     if !arguments.flag("no-wait") {
-      try await Waiting.untilGone(kind, name, uid: answer["metadata"]?["uid"]?.stringValue ?? "", client, deadline)
+      try await Waiting.untilGone(kind, name, uid: V1.Resource(answer).metadata.uid, client, deadline)
     }
     try Output.write("app \(name) \(arguments.flag("no-wait") ? "is being uninstalled" : "uninstalled")\n")
     return 0
@@ -150,20 +151,21 @@ enum AppOnlineCommands {
     Command(action, summary, discussion: discussion, options: [deviceOption, outputOption], operands: [nameOperand]) {
       arguments in
       let client = try APIClient(arguments)
-      var state = try await client.call("POST", path(arguments, "control"), body: ["action": .string(action)])
-      for _ in 0..<steadyLooks where state["state"]?.stringValue == "running" {
+      var state = V1.AppState(
+        try await client.call("POST", path(arguments, "control"), body: ["action": .string(action)]))
+      for _ in 0..<steadyLooks where state.state == "running" {
         try await Task.sleep(for: steadyPause)
-        state = try await client.call("GET", path(arguments, "state"))
+        state = V1.AppState(try await client.call("GET", path(arguments, "state")))
       }
       if arguments.value("output") == "json" {
-        try Output.write(state.text(.pretty) + "\n")
+        try Output.write(state.json.text(.pretty) + "\n")
       } else {
-        let words = [state["version"]?.stringValue ?? "", state["state"]?.stringValue ?? ""].filter { !$0.isEmpty }
+        let words = [state.version ?? "", state.state].filter { !$0.isEmpty }
         try Output.write(Readable.line("app \(arguments.operand("NAME") ?? "") \(words.joined(separator: " "))") + "\n")
       }
-      let hasFailed = ["error", "failed"].contains(state["state"]?.stringValue ?? "")
+      let hasFailed = ["error", "failed"].contains(state.state)
       let hint = "\"aether app crashes \(arguments.operand("NAME") ?? "")\" shows why"
-      if hasFailed { Output.error(state["message"]?.stringValue.map(Readable.line) ?? hint) }
+      if hasFailed { Output.error(state.message.map(Readable.line) ?? hint) }
       return hasFailed ? 1 : 0
     }
   }
@@ -191,12 +193,11 @@ enum AppOnlineCommands {
     guard let seconds = Int64(arguments.value("timeout") ?? "") else {
       throw UsageError("--timeout is \"\(arguments.value("timeout") ?? "")\"; accepted: 1 to 60", path: arguments.path)
     }
-    var body: JSONObject = [
-      "command": .string(arguments.operand("COMMAND") ?? ""), "timeoutSeconds": .integer(seconds),
-    ]
-    if let text = arguments.operand("ARGUMENTS") { body["arguments"] = .string(text) }
-    let reply = try await APIClient(arguments).call("POST", path(arguments, "commands"), body: .object(body))
-    let answer = reply["answer"] ?? reply["answerBase64"] ?? .null
+    let body = V1.AppCommand(
+      command: arguments.operand("COMMAND") ?? "", arguments: arguments.operand("ARGUMENTS")?.json,
+      timeoutSeconds: seconds)
+    let reply = V1.AppAnswer(try await APIClient(arguments).call("POST", path(arguments, "commands"), body: body.json))
+    let answer = reply.answer ?? reply[.answerBase64] ?? .null
     try Output.write(Readable.whole(answer.stringValue ?? answer.text()) + "\n")
     return 0
   }
@@ -229,23 +230,22 @@ enum AppOnlineCommands {
       let declared = try await client.call(
         "POST", path(arguments, "capabilities"), body: .object(JSONObject([(word, .array(names))])))
       let resource = try await settled(
-        arguments.operand("NAME") ?? "", generation: declared["metadata"]?["generation"]?.integerValue ?? 0, client,
-        deadline)
-      let capabilities = resource["status"]?["capabilities"] ?? [:]
+        arguments.operand("NAME") ?? "", generation: V1.Resource(declared).metadata.generation, client, deadline)
+      let capabilities = resource.appStatus.capabilities ?? .empty
       if arguments.value("output") == "json" {
-        try Output.write(capabilities.text(.pretty) + "\n")
+        try Output.write(capabilities.json.text(.pretty) + "\n")
       } else {
-        try Output.write("granted: \(list(capabilities["granted"]))\ndenied:  \(list(capabilities["denied"]))\n")
+        try Output.write("granted: \(list(capabilities.granted))\ndenied:  \(list(capabilities.denied))\n")
       }
-      if word == "grant" { noteUnasked(arguments, capabilities["granted"]) }
+      if word == "grant" { noteUnasked(arguments, capabilities.granted) }
       return 0
     }
   }
 
   /// Names the capabilities that had no effect.
-  private static func noteUnasked(_ arguments: ParsedArguments, _ granted: JSON?) {
+  private static func noteUnasked(_ arguments: ParsedArguments, _ granted: [String]) {
     let registry = CapabilityRegistry()
-    let has = registry.capabilities(named: (granted?.arrayValue ?? []).compactMap(\.stringValue))
+    let has = registry.capabilities(named: granted)
     let rest = arguments.allOperands("CAPABILITY").filter { !registry.capabilities(named: [$0]).containsAny(of: has) }
     guard !rest.isEmpty else { return }
     Output.error(
@@ -258,8 +258,7 @@ enum AppOnlineCommands {
   static let revoke = rights(
     "revoke", "Revoke capabilities of an app", "Takes effect immediately, also for a running app.")
 
-  static func list(_ names: JSON?) -> String {
-    let words = (names?.arrayValue ?? []).compactMap(\.stringValue)
-    return words.isEmpty ? "-" : Readable.whole(words.joined(separator: " "))
+  static func list(_ names: [String]) -> String {
+    names.isEmpty ? "-" : Readable.whole(names.joined(separator: " "))
   }
 }

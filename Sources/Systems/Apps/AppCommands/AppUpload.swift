@@ -1,5 +1,6 @@
-import Client
 import AppFormat
+import AppsSchema
+import Client
 import Glibc
 import HTTPClient
 import JSON
@@ -30,7 +31,7 @@ enum AppUpload {
   /// - Returns: the identifier of the complete upload, ready to be committed.
   static func send(_ bytes: [UInt8], of file: String, _ client: APIClient) async throws -> String {
     let begun = try await client.call("POST", "/v1/app-uploads", body: ["size": .integer(Int64(bytes.count))])
-    let id = begun["id"]?.stringValue ?? ""
+    let id = V1.AppUpload(begun).id
     let showsProgress = isatty(STDERR_FILENO) == 1 && bytes.count > pieceBytes
     var (received, attempts) = (0, 0)
     while received < bytes.count {
@@ -38,13 +39,13 @@ enum AppUpload {
       do {
         let answer = try await client.call(
           "PUT", "/v1/app-uploads/\(id)?offset=\(received)", bytes: Array(bytes[received..<end]))
-        received = Int(answer["received"]?.integerValue ?? 0)
+        received = Int(V1.AppUpload(answer).received)
         attempts = 0
       } catch let error as APIError where error.code == .unavailable && attempts < attemptsMax {
         attempts += 1
         try await Task.sleep(for: .milliseconds(200 << attempts))
         let status = try? await client.call("GET", "/v1/app-uploads/\(id)")
-        received = status?["received"]?.integerValue.map { Int($0) } ?? received
+        received = status.map { Int(V1.AppUpload($0).received) } ?? received
       }
       if showsProgress {
         let line = "\r\(file): \(received * 100 / bytes.count) %" + (received == bytes.count ? "\n" : "")
@@ -57,7 +58,6 @@ enum AppUpload {
   /// Uploads an app and returns the value for a resource's `source`.
   static func artifact(_ bytes: [UInt8], of file: String, _ client: APIClient) async throws -> String {
     let id = try await send(bytes, of: file, client)
-    let artifact = try await client.call("POST", "/v1/app-uploads/\(id)/commit")
-    return artifact["artifact"]?.stringValue ?? ""
+    return V1.AppArtifact(try await client.call("POST", "/v1/app-uploads/\(id)/commit")).artifact
   }
 }

@@ -1,6 +1,7 @@
-import Compression
 import AppFormat
+import AppsSchema
 import Artifacts
+import Compression
 import Gateway
 import HTTP
 import HTTPServer
@@ -57,7 +58,7 @@ extension AppRoutes {
     guard ResourceName.isValid(name, allowsUnderscores: true) else {
       throw APIError.invalid("name", "is \"\(name.prefix(80))\"", accepted: ResourceName.accepted)
     }
-    return ResourceKey(owner: try context.caller().user, kind: "App", name: name)
+    return ResourceKey(owner: try context.caller().user, kind: V1.App.kind, name: name)
   }
 
   private var missingName: HTTPResponse { .json(["error": "missing ?name"], status: .badRequest) }
@@ -88,7 +89,7 @@ extension AppRoutes {
   }
 
   @Sendable private func deviceLogs(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
-    let page = try await gateway.store.list(kind: "App", owner: try context.caller().user, limit: 100)
+    let page = try await gateway.store.list(kind: V1.App.kind, owner: try context.caller().user, limit: 100)
     var wanted = AppLogRequest()
     wanted.tail = AppRoutes.logLinesMax
     var lines: [(time: Timestamp, text: String)] = []

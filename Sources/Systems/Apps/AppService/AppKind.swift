@@ -1,6 +1,7 @@
-import Control
 import AppFormat
 import AppManager
+import AppsSchema
+import Control
 import JSON
 import Model
 import Wiring
@@ -15,10 +16,10 @@ enum AppKind {
   }()
 
   private static let embedded = KindDefinition.embedded(
-    "App", plural: "apps", singular: "app", shortNames: ["wasm"],
+    V1.App.kind, plural: "apps", singular: "app", shortNames: ["wasm"],
     summary:
       "A WebAssembly app that runs on a node or on devices, in a sandbox with the capabilities that it was granted.",
-    schema: PackageResources.app_json,
+    schema: V1.App.schema,
     columns: [
       PrinterColumn("NAME", "metadata.name"),
       PrinterColumn("PHASE", "status.phase"),
@@ -35,7 +36,7 @@ enum AppKind {
   ).at(
     .node { resource in
       var needs = NodeNeeds()
-      needs.needsLeader = resource.spec["device"] != nil
+      needs.needsLeader = resource.isPlaced
       needs.keepsData = !needs.needsLeader
       return needs
     })

@@ -1,5 +1,6 @@
 import AppDevices
 import AppFormat
+import AppsSchema
 import Artifacts
 import Bytes
 import Gateway
@@ -41,7 +42,7 @@ struct AppRoutes: Sendable {
   static let commandBytesMax = 4096
 
   private func app(_ context: HTTPContext) async throws -> Resource {
-    try await gateway.find(try gateway.key(kind: "App", context))
+    try await gateway.find(try gateway.key(kind: V1.App.kind, context))
   }
 
   // MARK: Reading
@@ -130,7 +131,7 @@ struct AppRoutes: Sendable {
 
   @Sendable private func controlApp(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     try plain(request, query: ["device"])
-    let key = try gateway.key(kind: "App", context)
+    let key = try gateway.key(kind: V1.App.kind, context)
     var reader = try FieldReader(try await request.document(), path: "")
     let word = try reader.string("action")
     try reader.refuseUnknown()
@@ -156,7 +157,7 @@ struct AppRoutes: Sendable {
   /// Returns the app's answer.
   @Sendable private func commandApp(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     try plain(request, query: ["device"])
-    let key = try gateway.key(kind: "App", context)
+    let key = try gateway.key(kind: V1.App.kind, context)
     let document = try await request.document()
     var reader = try FieldReader(document, path: "")
     let name = try reader.string("command")
@@ -217,7 +218,7 @@ struct AppRoutes: Sendable {
     _ request: HTTPRequest, _ context: HTTPContext
   ) async throws -> HTTPResponse {
     try plain(request)
-    let key = try gateway.key(kind: "App", context)
+    let key = try gateway.key(kind: V1.App.kind, context)
     var reader = try FieldReader(try await request.document(), path: "")
     let granted = try known(try reader.stringArray("grant"), "grant")
     let revoked = try known(try reader.stringArray("revoke"), "revoke")
@@ -228,11 +229,8 @@ struct AppRoutes: Sendable {
     for _ in 0..<5 {
       var app = try await gateway.find(key)
       try authorizeDevices(of: app, by: try context.caller())
-      var spec = app.spec.objectValue ?? [:]
-      spec["capabilities"] = .array(
-        capabilityList(spec["capabilities"] ?? app.status["capabilities"]?["granted"], grant: granted, revoke: revoked)
-          .map { .string($0) })
-      app.spec = .object(spec)
+      let present = app.appSpec[.capabilities] ?? app.appStatus.capabilities?[.granted]
+      app.appSpec.capabilities = capabilityList(present, grant: granted, revoke: revoked)
       do {
         return .resource(try await gateway.declare(app, expected: app.metadata.revision))
       } catch StoreError.conflict {

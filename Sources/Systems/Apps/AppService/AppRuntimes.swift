@@ -2,6 +2,7 @@ import AppFormat
 import AppManager
 import AppSigning
 import Apps
+import AppsSchema
 import Async
 import Confinement
 import Control
@@ -78,7 +79,7 @@ final class AppRuntimes: Sendable {
     await gateway.wait(atMost: .seconds(5)) { $0 != nil }
     var apps = Caller(user: owner, expiresAt: .now())
     apps.account = "apps:" + owner
-    let key = ResourceKey(owner: owner, kind: "App", name: name)
+    let key = ResourceKey(owner: owner, kind: V1.App.kind, name: name)
     return (try? await gateway.value?.requireApproval(toAccess: key, by: apps)) != nil
   }
 }

@@ -2,6 +2,7 @@ import AppFormat
 import AppManager
 import AppSigning
 import Apps
+import AppsSchema
 import Arguments
 import Artifacts
 import Control
@@ -52,7 +53,7 @@ public struct AppService: Service, ArtifactKeeper {
   }
 
   public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] {
-    resource.kind == "App" ? DeviceTarget.accesses(of: resource) : []
+    resource.kind == V1.App.kind ? DeviceTarget.accesses(of: resource) : []
   }
 
   public var driver: (any Driver)? { AppDriver(apps) }

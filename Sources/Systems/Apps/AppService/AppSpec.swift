@@ -1,7 +1,8 @@
-import Control
 import AppFormat
 import AppManager
+import AppsSchema
 import Bytes
+import Control
 import Crypto
 import JSON
 import Model
@@ -60,38 +61,32 @@ public struct AppSpec: WorkloadSpec, Equatable {
   /// - Parameter json: `spec` of a resource, with or without defaults.
   /// - Throws: for the first invalid field.
   public init(_ json: JSON) throws(APIError) {
-    let schema = AppKind.definition.schema
-    try schema.validate(json, path: "spec")
-    let spec = schema.fillingDefaults(json)
-    source = try Self.source(spec["source"] ?? .null)
-    if let manifest = spec["manifest"] { self.manifest = try Self.manifest(manifest) }
-    if let names = spec["capabilities"]?.arrayValue?.compactMap(\.stringValue) {
-      try Self.check(capabilities: names)
-      capabilities = names
+    let spec = V1.App.schema.completed(try V1.App.schema.validated(json, as: V1.App.Spec.self))
+    source = try Self.source(spec.source)
+    if let manifest = spec.manifest { self.manifest = try Self.manifest(manifest) }
+    if spec.has(.capabilities) {
+      try Self.check(capabilities: spec.capabilities)
+      capabilities = spec.capabilities
     }
-    quotas = try spec["quotas"].map { quotas throws(APIError) in try Self.quotas(quotas) }
-    restart = try spec["restart"].map { restart throws(APIError) in try Self.restart(restart) }
-    isAutostarted = spec.flag("autostart") ?? true
-    priority = spec["priority"]?.integerValue.map { Int($0) }
-    arguments = (spec["arguments"]?.arrayValue ?? []).compactMap(\.stringValue)
-    environment = [:]
-    for member in spec["environment"]?.objectValue?.members ?? [] {
-      guard !member.name.isEmpty, !member.name.contains("=") else {
-        throw .invalid(
-          "spec.environment", "has the name \"\(member.name.prefix(80))\"", accepted: "a name without =")
-      }
-      environment[member.name] = member.value.stringValue ?? ""
+    quotas = try spec.quotas.map(Self.quotas)
+    restart = try spec.restart.map(Self.restart)
+    isAutostarted = spec.autostart
+    priority = spec.priority.map { Int($0) }
+    arguments = spec.arguments
+    for (name, _) in spec.environment where name.isEmpty || name.contains("=") {
+      throw .invalid("spec.environment", "has the name \"\(name.prefix(80))\"", accepted: "a name without =")
     }
-    allowsLocalAddresses = spec["network"]?.flag("allowLocal") ?? false
-    allowsUnsigned = spec["trust"]?["unsigned"]?.stringValue != "refuse"
+    environment = spec.environment.dictionary
+    allowsLocalAddresses = spec.network.allowLocal
+    allowsUnsigned = spec.trust.unsigned == .allow
     // The bytes are identified by their digest.
-    var identity = spec.objectValue ?? [:]
-    identity["source"] = .string(source.digest)
-    fingerprint = Fingerprint(.object(identity))
+    var identity = spec
+    identity[.source] = .string(source.digest)
+    fingerprint = Fingerprint(identity.json)
   }
 
-  private static func source(_ json: JSON) throws(APIError) -> Source {
-    switch (json["artifact"]?.stringValue, json["data"]?.stringValue) {
+  private static func source(_ spec: V1.App.Spec.Source) throws(APIError) -> Source {
+    switch (spec.artifact, spec.data) {
     case (let text?, nil):
       let digits = (text.hasPrefix("sha256:") ? String(text.dropFirst(7)) : text).lowercased()
       guard let bytes = try? Hex.decode(digits), bytes.count == 32 else {
@@ -112,7 +107,7 @@ public struct AppSpec: WorkloadSpec, Equatable {
       return .data(bytes)
     case (_?, _?): throw .invalid("spec.source", "has both artifact and data", accepted: "only one of them")
     case (nil, nil):
-      guard json["file"] != nil else {
+      guard spec.file != nil else {
         throw .invalid("spec.source", "is empty", accepted: "artifact, data, or file with \"aether apply -f\"")
       }
       throw .invalid(
@@ -143,42 +138,35 @@ public struct AppSpec: WorkloadSpec, Equatable {
     }
   }
 
-  private static func quotas(_ json: JSON) throws(APIError) -> AppQuotas {
+  private static func quotas(_ spec: V1.App.Spec.Quotas) throws(APIError) -> AppQuotas {
+    let bounds: [(V1.App.Spec.Quotas.Field, Int64?, ClosedRange<Int64>, String)] = [
+      (.memory, spec.memory, memoryRange, "64Ki to 4Gi"), (.storage, spec.storage, 0...storageBytesMax, "0 to 64Gi"),
+      (.cpu, spec.cpu, cpuRange, "10m to 1"),
+      (.executionTimeout, spec.executionTimeout?.inMilliseconds, executionRange, "10ms to 10m"),
+      (.network, spec.network, 1...1 << 40, "1 to 1Ti"),
+    ]
+    for case (let field, let value?, let range, let accepted) in bounds where !range.contains(value) {
+      throw .invalid("spec.quotas.\(field)", "is \(spec[field]?.text() ?? "")", accepted: accepted)
+    }
     var quotas = AppQuotas()
-    func within(_ name: String, _ unit: Quantity.Unit, _ range: ClosedRange<Int64>, _ words: String) throws(APIError)
-      -> Int64?
-    {
-      guard let value = json.quantity(name, unit) else { return nil }
-      guard range.contains(value) else {
-        throw .invalid("spec.quotas.\(name)", "is \(json[name]?.text() ?? "")", accepted: words)
-      }
-      return value
-    }
-    if let bytes = try within("memory", .bytes, memoryRange, "64Ki to 4Gi") { quotas.memoryBytesMax = Int(bytes) }
-    if let bytes = try within("storage", .bytes, 0...storageBytesMax, "0 to 64Gi") {
-      quotas.storageBytesMax = Int(bytes)
-    }
-    if let millicores = try within("cpu", .cpu, cpuRange, "10m to 1") { quotas.cpuPercentMax = Int(millicores / 10) }
-    if let count = json["handles"]?.integerValue { quotas.handlesMax = Int(count) }
-    if let time = try within("executionTimeout", .duration, executionRange, "10ms to 10m") {
-      quotas.executionTimeout = .milliseconds(time)
-    }
-    if let count = json["logLines"]?.integerValue { quotas.logLinesPerSecondMax = Int(count) }
-    if let bytes = try within("network", .bytes, 1...1 << 40, "1 to 1Ti") {
-      quotas.networkBytesPerSecondMax = Int(bytes)
-    }
-    if let fuel = json["fuel"]?.integerValue { quotas.fuelMax = UInt64(clamping: fuel) }
+    if let bytes = spec.memory { quotas.memoryBytesMax = Int(bytes) }
+    if let bytes = spec.storage { quotas.storageBytesMax = Int(bytes) }
+    if let millicores = spec.cpu { quotas.cpuPercentMax = Int(millicores / 10) }
+    if let count = spec.handles { quotas.handlesMax = Int(count) }
+    if let time = spec.executionTimeout { quotas.executionTimeout = time }
+    if let count = spec.logLines { quotas.logLinesPerSecondMax = Int(count) }
+    if let bytes = spec.network { quotas.networkBytesPerSecondMax = Int(bytes) }
+    if let fuel = spec.fuel { quotas.fuelMax = UInt64(clamping: fuel) }
     return quotas
   }
 
-  private static func restart(_ json: JSON) throws(APIError) -> Restart {
-    let delay = json.quantity("delay", .duration) ?? 1000
-    guard delayRange.contains(delay) else {
-      throw .invalid("spec.restart.delay", "is \(json["delay"]?.text() ?? "")", accepted: "0s to 24h")
+  private static func restart(_ spec: V1.App.Spec.Restart) throws(APIError) -> Restart {
+    guard delayRange.contains(spec.delay.inMilliseconds) else {
+      throw .invalid("spec.restart.delay", "is \(spec[.delay]?.text() ?? "")", accepted: "0s to 24h")
     }
     return Restart(
-      isEnabled: json["policy"]?.stringValue != "never", retriesMax: Int(json["maxRetries"]?.integerValue ?? 3),
-      delayMilliseconds: Int(delay))
+      isEnabled: spec.policy != .never, retriesMax: Int(spec.maxRetries),
+      delayMilliseconds: Int(spec.delay.inMilliseconds))
   }
 }
 

@@ -1,5 +1,6 @@
 import AppFormat
 import AppManager
+import AppsSchema
 import Artifacts
 import Bytes
 import Control
@@ -36,19 +37,16 @@ struct DeviceAppCompiler: AppCompiler {
     let asked =
       image.manifest == AppManifest() ? registry.capabilities(named: spec.capabilities ?? []) : image.requested
     let granted = asked.intersection(spec.ceiling(registry))
-    func names(_ mask: UInt64) -> JSON { .array(registry.names(of: CapabilitySet(mask: mask)).map { .string($0) }) }
-    var details: JSONObject = [
-      "sha256": .string(Hex.encode(image.moduleSHA256)), "signed": .bool(!image.signers.isEmpty),
-      "capabilities": [
-        "requested": names(image.requested.mask), "granted": names(granted.mask),
-        "denied": names(image.requested.mask & ~granted.mask),
-      ],
-    ]
-    if !image.manifest.version.isEmpty { details["version"] = .string(image.manifest.version) }
-    let quotas = app.spec["quotas"]
+    func names(_ mask: UInt64) -> [String] { registry.names(of: CapabilitySet(mask: mask)) }
+    let details = V1.App.Status(
+      version: image.manifest.version.nonEmpty, sha256: Hex.encode(image.moduleSHA256), signed: !image.signers.isEmpty,
+      capabilities: .init(
+        requested: names(image.requested.mask), granted: names(granted.mask),
+        denied: names(image.requested.mask & ~granted.mask)))
+    let quotas = app.appSpec.quotas
     var placed = PlacedApp(
-      module: image.module, capabilities: granted.mask, memory: quotas?.quantity("memory", .bytes).map { Int($0) },
-      storage: quotas?.quantity("storage", .bytes).map { Int($0) }, starts: spec.isAutostarted, details: details)
+      module: image.module, capabilities: granted.mask, memory: quotas?.memory.map { Int($0) },
+      storage: quotas?.storage.map { Int($0) }, starts: spec.isAutostarted, details: details.object)
     placed.environment = spec.environment
     return placed
   }

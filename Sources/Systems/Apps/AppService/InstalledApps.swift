@@ -2,6 +2,7 @@ import AppDevices
 import AppFormat
 import AppManager
 import Apps
+import AppsSchema
 import Bytes
 import Control
 import JSON
@@ -38,28 +39,21 @@ struct InstalledApps: Sendable {
   }
 
   private func json(_ info: AppInfo, _ statistics: AppStatistics?) -> JSON {
-    func names(_ set: CapabilitySet) -> JSON { .array(capabilities.names(of: set).map { .string($0) }) }
-    var json: JSONObject = [
-      "name": .string(info.name.text), "version": .string(info.version), "state": .string(info.state.word),
-      "sha256": .string(Hex.encode(info.sha256)), "size": .integer(Int64(info.moduleBytes)),
-      "signed": .bool(info.isAttested), "source": .string(info.source.word), "autostart": .bool(info.isAutostarted),
-      "priority": .integer(Int64(info.priority)), "starts": .integer(Int64(clamping: info.startCount)),
-      "crashes": .integer(Int64(clamping: info.crashTotal)), "crashesInARow": .integer(Int64(info.crashCount)),
-      "capabilities": [
-        "requested": names(info.requested), "granted": names(info.capabilities),
-        "denied": names(CapabilitySet(mask: info.requested.mask & ~info.capabilities.mask)),
-      ],
-      "restart": [
-        "policy": info.restart.isEnabled ? "onFailure" : "never",
-        "maxRetries": .integer(Int64(info.restart.retriesMax)),
-        "delayMilliseconds": .integer(Int64(info.restart.delayMilliseconds)),
-      ],
-      "commands": .array(info.commands),
-    ]
-    if let previous = info.previousVersion { json["previousVersion"] = .string(previous) }
-    if info.isOnTrial { json["onTrial"] = true }
-    if let statistics { json["statistics"] = statistics.json }
-    return .object(json)
+    return V1.AppState(
+      name: info.name.text, version: info.version, state: info.state.word, sha256: Hex.encode(info.sha256),
+      size: Int64(info.moduleBytes), signed: info.isAttested, source: info.source.word, autostart: info.isAutostarted,
+      priority: Int64(info.priority), starts: Int64(clamping: info.startCount),
+      crashes: Int64(clamping: info.crashTotal),
+      crashesInARow: Int64(info.crashCount),
+      capabilities: .init(
+        requested: capabilities.names(of: info.requested), granted: capabilities.names(of: info.capabilities),
+        denied: capabilities.names(of: CapabilitySet(mask: info.requested.mask & ~info.capabilities.mask))),
+      restart: .init(
+        policy: info.restart.isEnabled ? "onFailure" : "never", maxRetries: Int64(info.restart.retriesMax),
+        delayMilliseconds: Int64(info.restart.delayMilliseconds)),
+      commands: info.commands, previousVersion: info.previousVersion, onTrial: info.isOnTrial ? true : nil,
+      statistics: statistics.map { .init($0.json) }
+    ).json
   }
 
   func statistics(of app: Resource) async throws(APIError) -> JSON {

@@ -1,15 +1,16 @@
-import Records
-import System
-import Control
 import AppFormat
 import AppManager
+import AppsSchema
 import Artifacts
 import Bytes
+import Control
 import Crypto
 import JSON
 import Logging
 import Model
+import Records
 import Synchronization
+import System
 
 /// The runner for the apps of one owner.
 public protocol NodeAppRunner: AppRunner {
@@ -304,22 +305,16 @@ public actor NodeApps {
     guard let (tenant, name) = await find(id), let info = try? await tenant.manager.info(name) else { return nil }
     let crash = (try? await tenant.manager.crashes(name))?.last
     guard let record = records[id] else { return nil }
-    var details: JSONObject = [:]
-    if !info.version.isEmpty { details["version"] = .string(info.version) }
-    details["sha256"] = .string(Hex.encode(info.sha256))
-    details["signed"] = .bool(info.isAttested)
     let registry = options.manager.rules.capabilities
-    func names(_ set: CapabilitySet) -> JSON { .array(registry.names(of: set).map { .string($0) }) }
-    details["capabilities"] = [
-      "granted": names(info.capabilities),
-      "denied": names(CapabilitySet(mask: info.requested.mask & ~info.capabilities.mask)),
-    ]
-    details["restarts"] = .integer(Int64(clamping: info.startCount > 0 ? info.startCount - 1 : 0))
-    details["crashes"] = .integer(Int64(clamping: info.crashTotal))
-    if let crash { details["lastCrash"] = crash.report }
-    if case .running = info.state, let startedAt = record.startedAt {
-      details["startedAt"] = .string(startedAt.description)
-    }
+    var details = V1.App.Status(
+      version: info.version.nonEmpty, sha256: Hex.encode(info.sha256), signed: info.isAttested,
+      capabilities: .init(
+        granted: registry.names(of: info.capabilities),
+        denied: registry.names(of: CapabilitySet(mask: info.requested.mask & ~info.capabilities.mask))),
+      restarts: Int64(clamping: info.startCount > 0 ? info.startCount - 1 : 0),
+      crashes: Int64(clamping: info.crashTotal),
+      lastCrash: crash.map { .init($0.report) })
+    if case .running = info.state { details.startedAt = record.startedAt }
     let isReplaced = record.version != info.versionID.hex && !record.fingerprint.isEmpty
     var observation = AppObservation(
       workload: id, fingerprint: Fingerprint(text: record.fingerprint), number: number,
@@ -327,7 +322,7 @@ public actor NodeApps {
       rollback: isReplaced
         ? (record.rollback.isEmpty ? "the previous version runs" : "the previous version runs: \(record.rollback)")
         : nil,
-      details: details)
+      details: details.object)
     observation.isSetAside = record.isSetAside
     return observation
   }
@@ -360,13 +355,10 @@ extension AppState {
 extension AppCrash {
   /// The JSON representation of a failure.
   public var report: JSON {
-    var json: JSONObject = [
-      "at": .string(Timestamp(milliseconds: at).description), "kind": .string(failure.kind.rawValue),
-      "reason": .string(failure.reason), "version": .string(version),
-      "uptimeMilliseconds": .integer(uptimeMilliseconds),
-    ]
-    if failure.kind == .exit { json["exitCode"] = .integer(Int64(failure.code)) }
-    if !failure.backTrace.isEmpty { json["backTrace"] = .array(failure.backTrace.map { .string($0) }) }
-    return .object(json)
+    V1.AppCrash(
+      at: Timestamp(milliseconds: at), kind: failure.kind.rawValue, reason: failure.reason, version: version,
+      uptimeMilliseconds: uptimeMilliseconds, exitCode: failure.kind == .exit ? Int64(failure.code) : nil,
+      backTrace: failure.backTrace.nonEmpty
+    ).json
   }
 }

@@ -1,3 +1,4 @@
+import AppsSchema
 import Artifacts
 import Bytes
 import Gateway
@@ -126,24 +127,23 @@ extension AppRoutes {
       name = try await AppNaming.name(of: bytes)
       // The first release replaced `_` in names; an app installed under such a name is updated, not duplicated.
       let older = AppNaming.plain(name, allowsUnderscores: false)
-      if older != name, try await gateway.present(ResourceKey(owner: caller.user, kind: "App", name: name)) == nil,
-        let app = try await gateway.present(ResourceKey(owner: caller.user, kind: "App", name: older)),
-        let digest = app.spec["source"]?["artifact"]?.stringValue?.split(separator: ":").last,
+      if older != name,
+        try await gateway.present(ResourceKey(owner: caller.user, kind: V1.App.kind, name: name)) == nil,
+        let app = try await gateway.present(ResourceKey(owner: caller.user, kind: V1.App.kind, name: older)),
+        let digest = app.appSpec.source.artifact?.split(separator: ":").last,
         let installed = try? await artifacts.bytes(of: String(digest), owner: caller.user),
         try await AppNaming.name(of: installed) == name
       {
         name = older
       }
     }
-    let key = ResourceKey(owner: caller.user, kind: "App", name: name)
+    let key = ResourceKey(owner: caller.user, kind: V1.App.kind, name: name)
     let kind = try gateway.kinds.require(key.kind)
     var app =
       try await gateway.present(key)
       ?? Resource(
         kind: key.kind, metadata: Metadata(name: name, owner: caller.user, finalizers: kind.finalizers), spec: [:])
-    var spec = app.spec.objectValue ?? [:]
-    spec["source"] = ["artifact": .string("sha256:\(artifact.digest)")]
-    app.spec = .object(spec)
+    app.appSpec.source = .init(artifact: "sha256:\(artifact.digest)")
     try authorizeDevices(of: app, by: caller)
     return try await gateway.declare(app)
   }
@@ -182,9 +182,6 @@ extension AppRoutes {
 
 extension ArtifactUpload {
   fileprivate var json: JSON {
-    var json: JSONObject = ["id": .string(id), "received": .integer(Int64(received))]
-    if let size { json["size"] = .integer(Int64(size)) }
-    if let digest { json["sha256"] = .string(digest) }
-    return .object(json)
+    V1.AppUpload(id: id, received: Int64(received), size: size.map { Int64($0) }, sha256: digest).json
   }
 }

@@ -1,5 +1,7 @@
-import Client
 import Arguments
+import AutomataSchema
+import Client
+import DevicesSchema
 import Glibc
 import JSON
 import Model
@@ -92,7 +94,7 @@ enum AutomatonLiveCommands {
     let answer = try await APIClient(arguments).call("POST", path(arguments, "control"), body: .object(body))
     try show(answer, arguments)
     // An automaton that a script error stops immediately counts as not started.
-    return ["start", "reset"].contains(action) && answer["execution"]?.stringValue == "error" ? 1 : 0
+    return ["start", "reset"].contains(action) && V1.AutomatonState(answer).execution == "error" ? 1 : 0
   }
 
   static let trace = Command(
@@ -137,11 +139,10 @@ enum AutomatonLiveCommands {
   private static func runs(_ arguments: ParsedArguments) async throws -> String {
     let answer = try await APIClient(arguments).call("GET", path(arguments, "traces"))
     var table = Table(["RUN", "SIZE", "FILES", "BEGINS", "LAST LINE", "STATE"])
-    for run in answer["items"]?.arrayValue ?? [] {
+    for run in V1.TraceRunList(answer).items {
       table.add([
-        "\(run["run"]?.integerValue ?? 0)", Readable.bytes(run["bytes"]?.integerValue ?? 0),
-        "\(run["files"]?.integerValue ?? 0)", run["whole"]?.boolValue == true ? "at its start" : "at a snapshot",
-        run["writtenAt"]?.stringValue ?? "", run["current"]?.boolValue == true ? "current" : "ended",
+        "\(run.run)", Readable.bytes(run.bytes), "\(run.files)", run.whole ? "at its start" : "at a snapshot",
+        "\(run.writtenAt)", run.current ? "current" : "ended",
       ])
     }
     return table.text
@@ -163,20 +164,21 @@ enum AutomatonLiveCommands {
     try Output.write(arguments.value("output") == "json" ? state.text(.pretty) + "\n" : text(state))
   }
 
-  private static func text(_ state: JSON) -> String {
+  private static func text(_ json: JSON) -> String {
+    let state = V1.AutomatonState(json)
     func word(_ value: JSON?) -> String { value.map { Readable.line($0.stringValue ?? $0.text()) } ?? "-" }
-    var text = "State:        \(word(state["state"]))\nExecution:    \(word(state["execution"]))\n"
-    if let device = state["device"] { text += "Device:       \(word(device)) (\(word(state["phase"])))\n" }
-    if let message = state["message"] { text += "Message:      \(word(message))\n" }
-    for (title, name) in [("Ticks", "ticks"), ("Transitions", "transitions"), ("Errors", "errors")] {
-      text += "\(title):" + String(repeating: " ", count: 13 - title.count) + word(state[name]) + "\n"
+    var text = "State:        \(word(state[.state]))\nExecution:    \(word(state[.execution]))\n"
+    if let device = state[.device] { text += "Device:       \(word(device)) (\(word(V1.Placement(json)[.phase])))\n" }
+    if let message = V1.Placement(json)[.message] { text += "Message:      \(word(message))\n" }
+    for (title, count) in [("Ticks", state[.ticks]), ("Transitions", state[.transitions]), ("Errors", state[.errors])] {
+      text += "\(title):" + String(repeating: " ", count: 13 - title.count) + word(count) + "\n"
     }
-    if let reason = state["safe"] { text += "Safe outputs: \(word(reason))\n" }
-    for input in state["silent"]?.arrayValue ?? [] { text += "Silent:       \(word(input))\n" }
-    if let error = state["lastError"] { text += "Last error:   \(word(error))\n" }
-    for problem in state["connectionProblems"]?.arrayValue ?? [] { text += "Connection:   \(word(problem))\n" }
-    for (title, name) in [("Inputs", "inputs"), ("Outputs", "outputs"), ("Variables", "variables")] {
-      guard let members = state[name]?.objectValue?.members, !members.isEmpty else { continue }
+    if let reason = state[.safe] { text += "Safe outputs: \(word(reason))\n" }
+    for input in state.silent { text += "Silent:       \(Readable.line(input))\n" }
+    if let error = state[.lastError] { text += "Last error:   \(word(error))\n" }
+    for problem in state.connectionProblems { text += "Connection:   \(Readable.line(problem))\n" }
+    for (title, values) in [("Inputs", state.inputs), ("Outputs", state.outputs), ("Variables", state.variables)] {
+      guard let members = values.objectValue?.members, !members.isEmpty else { continue }
       text += "\(title):\n" + members.map { "  \(Readable.line($0.name)): \(word($0.value))\n" }.joined()
     }
     return text

@@ -1,7 +1,8 @@
 import Automata
-import AutomatonTools
+import AutomataSchema
 import AutomatonFiles
 import AutomatonRuns
+import AutomatonTools
 import Bytes
 import Client
 import JSON
@@ -41,7 +42,7 @@ struct AutomatonManifests: ManifestReader {
         (String(decoding: instance.automaton.variables[$0.variable].name, as: UTF8.self), $0.value.json)
       }
       manifest.json = [
-        "apiVersion": .string(Resource.apiVersion), "kind": "Automaton",
+        "apiVersion": .string(Resource.apiVersion), "kind": .string(V1.Automaton.kind),
         "metadata": ["name": .string(names[index]), "labels": ["system": .string(title)]],
         "spec": [
           "source": source.json, "connections": .array(AutomatonManifests.connections(to: index, system, names)),
@@ -68,7 +69,7 @@ struct AutomatonManifests: ManifestReader {
       let bytes = isWhole ? Array(text.utf8) : Self.bytes(of: manifest.document, text, manifest.file)
       return manifest.setAutomaton(try AutomatonSourceFile(bytes, manifest.file))
     }
-    guard let path = try manifest.sourcePath(of: "Automaton") else { return }
+    guard let path = try manifest.sourcePath(of: V1.Automaton.kind) else { return }
     let bytes: [UInt8]
     do { bytes = try File.read(path) ?? [] } catch {
       throw manifest.sourceFault("cannot be read: \(error.message)")
@@ -84,7 +85,7 @@ struct AutomatonManifests: ManifestReader {
     else { return }
     let given = value["config"]?["name"]?.stringValue ?? ResourceNames.baseName(manifest.file)
     manifest.json = [
-      "apiVersion": .string(Resource.apiVersion), "kind": "Automaton",
+      "apiVersion": .string(Resource.apiVersion), "kind": .string(V1.Automaton.kind),
       "metadata": ["name": .string(ResourceNames.resourceName(given))],
       "spec": ["source": .string(text)],
     ]
@@ -93,7 +94,7 @@ struct AutomatonManifests: ManifestReader {
 
   /// The warnings of `aether automaton validate` about the automaton in a manifest.
   func warnings(of manifest: Manifest) -> [String] {
-    guard manifest.kind == "Automaton", let given = manifest.json["spec"]?["source"] else { return [] }
+    guard manifest.kind == V1.Automaton.kind, let given = manifest.json["spec"]?["source"] else { return [] }
     let report: AutomatonReport
     if let path = readPath(manifest), path != "-", let bytes = try? File.read(path) {
       report = AutomatonReport(bytes, path, options: LoadOptions(), lints: true)

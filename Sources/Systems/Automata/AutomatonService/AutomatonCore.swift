@@ -1,5 +1,6 @@
-import Control
 import AutomataHost
+import AutomataSchema
+import Control
 import JSON
 import Model
 
@@ -124,18 +125,13 @@ struct AutomatonCore: WorkloadCore {
     _ progress: Progress, _ automaton: AutomatonObservation?, _ view: WorkloadView
   ) -> JSONObject {
     noteConnections(automaton, at: view.now)
-    var members: JSONObject = [:]
-    if let automaton {
-      members["startedAt"] = .string(automaton.startedAt.description)
-      for member in automaton.live.members { members[member.name] = member.value }
-    }
-    if history.restarts > 0 { members["restarts"] = .integer(history.restarts) }
-    if progress.phase == "BackOff", let next = history.nextRestartAt {
-      members["nextRestartAt"] = .string(next.description)
-    }
-    if hasState { members[DataLocation.statusField] = DataLocation(placing: view.resource.metadata).json }
-    members["history"] = history.json
-    return declared.status(progress, isReady: progress.phase == "Running", view, members: members)
+    var status = V1.Automaton.Status(object: automaton?.live ?? [:])
+    status.startedAt = automaton?.startedAt
+    if history.restarts > 0 { status.restarts = history.restarts }
+    if progress.phase == "BackOff" { status.nextRestartAt = history.nextRestartAt }
+    if hasState { status[.dataOn] = DataLocation(placing: view.resource.metadata).json }
+    status.history = history.saved
+    return declared.status(progress, isReady: progress.phase == "Running", view, members: status.object)
   }
 
   /// Updates the condition about its connections; automata without connections have none.
@@ -148,7 +144,7 @@ struct AutomatonCore: WorkloadCore {
     } else if declared.spec?.links.isEmpty == false {
       declared.conditions.set("Connected", true, reason: "Connected", message: "", at: now)
     } else {
-      declared.conditions.remove("Connected")
+      declared.conditions.remove(type: "Connected")
     }
   }
 }

@@ -1,4 +1,5 @@
 import AutomataHost
+import AutomataSchema
 import Control
 import JSON
 import Model
@@ -55,7 +56,7 @@ public struct AutomatonDriver: Driver {
     case .removeAutomaton(let id), .suspendAutomaton(let id):
       do {
         if let spec = await host.spec(of: id) {
-          await placements?.connect(ResourceKey(owner: spec.owner, kind: "Automaton", name: spec.name), [])
+          await placements?.connect(ResourceKey(owner: spec.owner, kind: V1.Automaton.kind, name: spec.name), [])
         }
         if command.isRemoval { try await host.remove(id) } else { try await host.suspend([id]) }
         return .success(nil)

@@ -1,3 +1,4 @@
+import AutomataSchema
 import Control
 import JSON
 import Model
@@ -20,22 +21,18 @@ struct AutomatonHistory: Sendable, Equatable {
     case failed(isLimit: Bool)
   }
 
-  init(status: JSON) {
-    restarts = status["restarts"]?.integerValue ?? 0
-    let history = status["history"]
-    quickEnds = history?["quickEnds"]?.integerValue ?? 0
-    failedAt = history?["failedAt"]?.stringValue.flatMap(Timestamp.init)
-    fingerprint = history?["fingerprint"]?.stringValue.map(Fingerprint.init(text:))
-    nextRestartAt = status["nextRestartAt"]?.stringValue.flatMap(Timestamp.init)
+  init(status json: JSON) {
+    let status = V1.Automaton.Status(json)
+    restarts = status.restarts
+    quickEnds = status.history?.quickEnds ?? 0
+    failedAt = status.history?.failedAt
+    fingerprint = status.history?.fingerprint.map(Fingerprint.init(text:))
+    nextRestartAt = status.nextRestartAt
   }
 
-  /// The value of `status.history`, from which a restarted daemon continues; `nil` if there is no history.
-  var json: JSON? {
-    guard quickEnds > 0 else { return nil }
-    var json: JSONObject = ["quickEnds": .integer(quickEnds)]
-    if let failedAt { json["failedAt"] = .string(failedAt.description) }
-    if let fingerprint { json["fingerprint"] = .string(fingerprint.text) }
-    return .object(json)
+  /// What a restarted daemon continues from; `nil` if there is no history.
+  var saved: V1.Automaton.Status.History? {
+    quickEnds > 0 ? .init(quickEnds: quickEnds, failedAt: failedAt, fingerprint: fingerprint?.text) : nil
   }
 
   mutating func absorb(_ automaton: AutomatonObservation, _ spec: AutomatonSpec) {

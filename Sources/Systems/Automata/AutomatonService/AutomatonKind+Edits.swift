@@ -1,5 +1,6 @@
 import Automata
 import AutomataHost
+import AutomataSchema
 import AutomatonRuns
 import JSON
 import Model
@@ -13,11 +14,9 @@ extension AutomatonKind {
       spec.fingerprint != before.fingerprint, let new = try? spec.automaton(), let old = try? before.automaton(),
       spec.behaviour(of: new) != before.behaviour(of: old)
     else { return nil }
-    let status = previous.status
-    let states = status["states"]?.arrayValue ?? [status["state"] ?? .null]
-    let leaves = states.compactMap(\.stringValue).filter { !$0.isEmpty }
-    let hasEnded =
-      ["Failed", "BackOff"].contains(status["phase"].text) || (status["phase"] == "Stopped" && !leaves.isEmpty)
+    let status = previous.automatonStatus
+    let leaves = (status.states.nonEmpty ?? [status.state ?? ""]).filter { !$0.isEmpty }
+    let hasEnded = ["Failed", "BackOff"].contains(status.phase) || (status.phase == "Stopped" && !leaves.isEmpty)
     let edit = EditNotice(old: old, new: new, leaves: leaves, hasEnded: hasEnded)
     return edit.parts(onChange: spec.onChange.rawValue).joined(separator: "; ")
   }

@@ -1,6 +1,7 @@
-import Control
 import Automata
 import AutomataHost
+import AutomataSchema
+import Control
 import JSON
 import Model
 import Wiring
@@ -8,9 +9,9 @@ import Wiring
 /// A state machine that runs on a node.
 enum AutomatonKind {
   static let definition = KindDefinition.embedded(
-    "Automaton", plural: "automata", singular: "automaton", shortNames: ["a", "fsm"],
+    V1.Automaton.kind, plural: "automata", singular: "automaton", shortNames: ["a", "fsm"],
     summary: "A state machine that runs on a node or on devices.",
-    schema: PackageResources.automaton_json,
+    schema: V1.Automaton.schema,
     columns: [
       PrinterColumn("NAME", "metadata.name"),
       PrinterColumn("PHASE", "status.phase"),
@@ -24,18 +25,15 @@ enum AutomatonKind {
     ],
     validate: validate,
     peers: KindDefinition.PeerRule(
-      references: { resource in
-        (resource.spec["connections"]?.arrayValue ?? []).compactMap { connection in
-          connection["from"]?.stringValue.flatMap { ResourceName.parent($0) }
-        }
-      }, check: checkPeers), consequence: consequence
+      references: { $0.automatonSpec.connections.compactMap { ResourceName.parent($0.from) } }, check: checkPeers),
+    consequence: consequence
   ).at(
     .node { resource in
       var needs = NodeNeeds()
-      for connection in resource.spec["connections"].items {
-        needs.tie(resource, to: resource.kind, ResourceName.parent(connection["from"].text))
+      for connection in resource.automatonSpec.connections {
+        needs.tie(resource, to: resource.kind, ResourceName.parent(connection.from))
       }
-      needs.needsLeader = resource.spec["device"] != nil
+      needs.needsLeader = resource.automatonSpec.device != nil
       needs.keepsData = !needs.needsLeader
       return needs
     })

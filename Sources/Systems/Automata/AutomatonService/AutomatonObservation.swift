@@ -1,7 +1,8 @@
-import Control
 import Automata
 import AutomataHost
+import AutomataSchema
 import AutomatonRuns
+import Control
 import JSON
 import Model
 
@@ -102,13 +103,11 @@ extension AutomatonObservation {
 extension AutomatonStatus {
   /// The members of a resource's status that change while the automaton runs.
   public var live: JSONObject {
-    var live: JSONObject = ["state": .string(states.joined(separator: ","))]
-    if states.count > 1 { live["states"] = .array(states.map { .string($0) }) }
-    live["outputs"] = .object(JSONObject(outputs.map { ($0.name, $0.value.json) }))
-    live["ticks"] = .integer(Int64(clamping: counters.ticks))
-    live["transitions"] = .integer(Int64(clamping: counters.transitions))
-    live["errors"] = .integer(Int64(clamping: counters.errors))
-    if let lastError { live["lastError"] = .string(lastError.text) }
-    return live
+    V1.Automaton.Status(
+      state: states.joined(separator: ","), states: states.count > 1 ? states : nil,
+      outputs: .object(JSONObject(outputs.map { ($0.name, $0.value.json) })), ticks: Int64(clamping: counters.ticks),
+      transitions: Int64(clamping: counters.transitions), errors: Int64(clamping: counters.errors),
+      lastError: lastError?.text
+    ).object
   }
 }

@@ -1,5 +1,6 @@
 import Automata
 import AutomataHost
+import AutomataSchema
 import Control
 import Gateway
 import HTTP
@@ -34,7 +35,7 @@ struct AutomatonRoutes: Sendable {
 
   /// One that runs on the node.
   private func automaton(_ context: HTTPContext) async throws -> Resource {
-    let automaton = try await gateway.find(try gateway.key(kind: "Automaton", context))
+    let automaton = try await gateway.find(try gateway.key(kind: V1.Automaton.kind, context))
     try automaton.requireOnNode()
     return automaton
   }
@@ -42,7 +43,7 @@ struct AutomatonRoutes: Sendable {
   @Sendable private func automatonState(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     try request.checkQuery(["device"])
     try request.requireAccept("application/json")
-    let automaton = try await gateway.find(try gateway.key(kind: "Automaton", context))
+    let automaton = try await gateway.find(try gateway.key(kind: V1.Automaton.kind, context))
     let device = try automaton.device(named: request.query("device"))
     if let placements, automaton.isPlaced { return .json(try await placements.state(of: automaton, on: device)) }
     return .json(try await state(of: automaton))
@@ -84,7 +85,7 @@ struct AutomatonRoutes: Sendable {
   /// the resource, as for every kind.
   @Sendable private func automatonEvents(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     guard request.headers.contains("upgrade", token: "websocket") else {
-      return try await gateway.events(of: try gateway.key(kind: "Automaton", context), request)
+      return try await gateway.events(of: try gateway.key(kind: V1.Automaton.kind, context), request)
     }
     let caller = try context.caller()
     try request.checkQuery(["kinds"])
@@ -138,7 +139,7 @@ struct AutomatonRoutes: Sendable {
   private func set(areInputs: Bool, _ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     try request.checkQuery(["device"])
     try request.requireAccept("application/json")
-    let key = try gateway.key(kind: "Automaton", context)
+    let key = try gateway.key(kind: V1.Automaton.kind, context)
     let document = try await request.document()
     guard let values = document.objectValue else {
       throw APIError.invalid("body", "is \(document.typeName)", accepted: "object of names and values")
@@ -158,7 +159,7 @@ struct AutomatonRoutes: Sendable {
   @Sendable private func controlAutomaton(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     try request.checkQuery(["device"])
     try request.requireAccept("application/json")
-    let key = try gateway.key(kind: "Automaton", context)
+    let key = try gateway.key(kind: V1.Automaton.kind, context)
     let document = try await request.document()
     let automaton = try await gateway.find(key)
     let device = try automaton.device(named: request.query("device"))

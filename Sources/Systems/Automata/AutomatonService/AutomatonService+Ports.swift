@@ -1,5 +1,6 @@
 import Automata
 import AutomataHost
+import AutomataSchema
 import AutomatonRuns
 import JSON
 import Model
@@ -59,7 +60,7 @@ extension AutomatonService: AutomatonPorts {
   private func find(_ address: PortAddress) async throws(APIError) -> (spec: HostedSpec, variable: Int) {
     guard
       let resource = try? await store.get(
-        ResourceKey(owner: address.owner, kind: "Automaton", name: address.automaton)),
+        ResourceKey(owner: address.owner, kind: V1.Automaton.kind, name: address.automaton)),
       let spec = await host.spec(of: resource.metadata.uid)
     else { throw Self.absent(address) }
     let (model, direction) = (spec.automaton.model, address.isInput ? Variable.Direction.input : .output)

@@ -1,4 +1,5 @@
 import AutomataHost
+import AutomataSchema
 import Control
 import Gateway
 import HTTPServer
@@ -49,7 +50,7 @@ public struct AutomatonService: Service {
   }
 
   public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] {
-    resource.kind == "Automaton" ? DeviceTarget.accesses(of: resource) : []
+    resource.kind == V1.Automaton.kind ? DeviceTarget.accesses(of: resource) : []
   }
 
   public var driver: (any Driver)? { AutomatonDriver(host, placements: placements) }

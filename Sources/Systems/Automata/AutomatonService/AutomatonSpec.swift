@@ -1,8 +1,10 @@
-import Control
+import Async
 import Automata
 import AutomataHost
+import AutomataSchema
 import AutomatonFiles
 import Bytes
+import Control
 import JSON
 import Model
 import YAML
@@ -51,53 +53,53 @@ public struct AutomatonSpec: WorkloadSpec, Equatable {
   /// - Parameter json: `spec` of a resource, with or without defaults.
   /// - Throws: the first invalid field; the source is not checked.
   public init(_ json: JSON) throws(APIError) {
-    let schema = AutomatonKind.definition.schema
-    try schema.validate(json, path: "spec")
-    let spec = schema.fillingDefaults(json)
-    (source, sourceFile) = try AutomatonSpec.source(spec["source"] ?? .null)
-    inputs = spec["inputs"]?.objectValue ?? [:]
-    semantics = spec["semantics"].map { $0 == "compat" ? .compat : .strict }
-    tick = spec.quantity("tick", .duration) ?? 100
+    let spec = V1.Automaton.schema.completed(try V1.Automaton.schema.validated(json, as: V1.Automaton.Spec.self))
+    (source, sourceFile) = try AutomatonSpec.source(spec.source)
+    inputs = spec.inputs.object
+    semantics = spec.semantics.map { $0 == .compat ? .compat : .strict }
+    tick = spec.tick.inMilliseconds
     guard AutomatonSpec.tickRange.contains(tick) else {
-      throw .invalid("spec.tick", "is \(spec["tick"]?.text() ?? "")", accepted: "1ms to 1h")
+      throw .invalid("spec.tick", "is \(spec[.tick]?.text() ?? "")", accepted: "1ms to 1h")
     }
-    seed = UInt64(bitPattern: spec["seed"]?.integerValue ?? 0)
-    onChange = ChangeRule(rawValue: spec["onChange"].text) ?? .keep
-    isInLockstep = spec.flag("lockstep") ?? false
-    isSuspended = spec.flag("suspended") ?? false
-    instructions = spec["budget"]?["instructions"]?.integerValue ?? 100_000
-    memoryBytes = spec["budget"]?.quantity("memory", .bytes) ?? 256 << 10
+    seed = UInt64(bitPattern: spec.seed)
+    onChange = ChangeRule(rawValue: spec.onChange.rawValue) ?? .keep
+    isInLockstep = spec.lockstep == true
+    isSuspended = spec.suspended
+    instructions = spec.budget.instructions
+    memoryBytes = spec.budget.memory
     guard (16 << 10...64 << 20).contains(memoryBytes) else {
       throw .invalid("spec.budget.memory", "is \(memoryBytes)", accepted: "16Ki to 64Mi")
     }
-    switch spec["errorPolicy"]?["action"]?.stringValue {
-    case "continue": errorAction = .continue
-    case "stop": errorAction = .stop
-    case "faultState":
-      guard let state = spec["errorPolicy"]?["state"]?.stringValue else {
+    switch spec.errorPolicy?.action {
+    case .continue: errorAction = .continue
+    case .stop: errorAction = .stop
+    case .faultState:
+      guard let state = spec.errorPolicy?.state else {
         throw .invalid("spec.errorPolicy.state", "is missing", accepted: "the name of a state")
       }
       errorAction = .faultState(state)
-    default: break
+    case nil: break
     }
     links = []
-    for (index, connection) in (spec["connections"]?.arrayValue ?? []).enumerated() {
+    for (index, connection) in spec.connections.enumerated() {
       links.append(try AutomatonSpec.link(connection, "spec.connections[\(index)]"))
     }
-    restart = RestartRule(spec["restart"], policy: .never)
+    restart = RestartRule(
+      policy: spec.restart.policy == .never ? .never : .onFailure,
+      backoff: Backoff(first: spec.restart.backoffMin, last: spec.restart.backoffMax),
+      resetAfter: spec.restart.resetAfter, limit: spec.restart.limit)
     trace = nil
-    if spec["trace"]?.flag("enabled") ?? true {
-      let size = spec["trace"]?.quantity("maxSize", .bytes) ?? 1 << 20
-      guard AutomatonSpec.traceSizeRange.contains(size) else {
-        throw .invalid("spec.trace.maxSize", "is \(size)", accepted: "16Ki to 1Gi")
+    if spec.trace.enabled {
+      guard AutomatonSpec.traceSizeRange.contains(spec.trace.maxSize) else {
+        throw .invalid("spec.trace.maxSize", "is \(spec.trace.maxSize)", accepted: "16Ki to 1Gi")
       }
-      trace = TraceKeeping(fileSize: Int(size), filesMax: Int(spec["trace"]?["maxFiles"]?.integerValue ?? 4))
+      trace = TraceKeeping(fileSize: Int(spec.trace.maxSize), filesMax: Int(spec.trace.maxFiles))
     }
-    var identity = spec.members("semantics", "tick", "seed", "budget", "errorPolicy").objectValue ?? [:]
-    identity["source"] = .string(
+    var identity = spec.only(.semantics, .tick, .seed, .budget, .errorPolicy)
+    identity.source = .string(
       AutomatonForm(of: source) == .yaml ? String(decoding: source, as: UTF8.self) : Base64.encode(source))
-    fingerprint = Fingerprint(.object(identity))
-    liveFingerprint = Fingerprint(spec.members("inputs", "suspended", "connections", "trace", "lockstep"))
+    fingerprint = Fingerprint(identity.json)
+    liveFingerprint = Fingerprint(spec.only(.inputs, .suspended, .connections, .trace, .lockstep).json)
   }
 
   /// The document and its file name.
@@ -130,29 +132,27 @@ public struct AutomatonSpec: WorkloadSpec, Equatable {
     }
   }
 
-  private static func link(_ json: JSON, _ path: String) throws(APIError) -> Link {
-    let from = json["from"]?.stringValue ?? ""
+  private static func link(_ spec: V1.Automaton.Spec.Connection, _ path: String) throws(APIError) -> Link {
+    let from = spec.from
     guard let slash = from.lastIndex(of: "/"), slash != from.startIndex, from.index(after: slash) != from.endIndex,
       ResourceName.isValid(String(from[..<slash]))
     else {
       throw .invalid("\(path).from", "is \"\(from.prefix(80))\"", accepted: "AUTOMATON/OUTPUT")
     }
-    let amount = json["amount"]?.doubleValue
     let transform: LinkTransform
-    switch json["transform"]?.stringValue {
-    case "negate": transform = .convert(.negate)
-    case "invert": transform = .convert(.invert)
-    case "double": transform = .convert(.double)
-    case "half": transform = .convert(.half)
-    case "to_string": transform = .convert(.text)
-    case "scale", "offset":
-      guard let amount else { throw .invalid("\(path).amount", "is missing", accepted: "a number") }
-      transform = json["transform"] == "scale" ? .scale(amount) : .offset(amount)
-    default: transform = .convert(.none)
+    switch spec.transform {
+    case .negate: transform = .convert(.negate)
+    case .invert: transform = .convert(.invert)
+    case .double: transform = .convert(.double)
+    case .half: transform = .convert(.half)
+    case .toString: transform = .convert(.text)
+    case .scale, .offset:
+      guard let amount = spec.amount else { throw .invalid("\(path).amount", "is missing", accepted: "a number") }
+      transform = spec.transform == .scale ? .scale(amount) : .offset(amount)
+    case .none: transform = .convert(.none)
     }
     return Link(
       source: String(from[..<slash]), output: Array(from[from.index(after: slash)...].utf8),
-      input: Array((json["to"]?.stringValue ?? "").utf8), transform: transform,
-      isDelayed: json.flag("delayed") ?? false)
+      input: Array(spec.to.utf8), transform: transform, isDelayed: spec.delayed)
   }
 }

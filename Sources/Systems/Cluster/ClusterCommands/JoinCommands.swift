@@ -1,5 +1,7 @@
 import Arguments
 import Client
+import ClusterSchema
+import CommonSchema
 import JSON
 import Model
 
@@ -36,17 +38,16 @@ enum JoinCommands {
       "controlPlane": .bool(arguments.flag("control-plane")),
     ]
     let answer = try await APIClient(arguments).call("POST", "/v1/cluster/tokens", body: body)
-    try Output.write(answer["token"].text + "\n")
+    try Output.write((V1.JoinToken(answer).token ?? "") + "\n")
     return 0
   }
 
   private static let tokens = Command("tokens", "List the join tokens that can still be used") { arguments in
     var table = Table(["ID", "FOR", "USES LEFT", "EXPIRES", "CREATED BY", "LABELS"])
-    for token in try await APIClient(arguments).call("GET", "/v1/cluster/tokens")["items"].items {
-      let labels = (token["labels"]?.objectValue?.members ?? []).map { "\($0.name)=\($0.value.stringValue ?? "")" }
+    for token in V1.ListJoinTokensAnswer(try await APIClient(arguments).call("GET", "/v1/cluster/tokens")).items {
       table.add([
-        token["id"].text, token["controlPlane"] == true ? "control plane" : "worker", "\(token["uses"].whole)",
-        token["expiresAt"].text, Readable.whole(token["createdBy"].text), labels.joined(separator: ","),
+        token.id, token.controlPlane ? "control plane" : "worker", "\(token.uses)", "\(token.expiresAt)",
+        Readable.whole(token.createdBy), token.labels.map { "\($0)=\($1)" }.joined(separator: ","),
       ])
     }
     try Output.write(table.text)
@@ -82,21 +83,20 @@ enum JoinCommands {
     let (client, deadline) = (try APIClient(arguments), try Waiting.deadline(arguments))
     var token = arguments.operand("TOKEN") ?? ""
     if token == "-" { token = String(decoding: try File.read("-") ?? [], as: UTF8.self) }
-    let body = JSON.object([:]).with([
-      "token": .string(token), "name": arguments.value("name").map(JSON.string), "labels": try labels(arguments),
-      "through": .array(arguments.all("through").map(JSON.string)),
-      "listen": arguments.value("listen").map(JSON.string),
-    ])
-    let name = try await client.call("POST", "/v1/cluster/join", body: body)["node"].text
-    try await waitForRestart(client, deadline) { $0["connected"] == true }
+    let body = V1.ClusterJoin(
+      token: token, name: arguments.value("name"), labels: Members(try labels(arguments)),
+      through: arguments.all("through"),
+      listen: arguments.value("listen"))
+    let name = V1.ClusterChange(try await client.call("POST", "/v1/cluster/join", body: body.json)).node
+    try await waitForRestart(client, deadline) { $0.connected == true }
     try Output.write("node \(name) joined\n")
     return 0
   }
 
   private static let status = Command("status", "Show this machine's place in its cluster") { arguments in
-    let state = try await APIClient(arguments).call("GET", "/v1/cluster")
+    let state = V1.ClusterPlace(try await APIClient(arguments).call("GET", "/v1/cluster"))
     try Output.write(sentence(state) + "\n")
-    return state["connected"] == false ? 1 : 0
+    return state.connected == false ? 1 : 0
   }
 
   private static let leave = Command(
@@ -105,11 +105,12 @@ enum JoinCommands {
     options: [.flag("force", nil, "End the work that is still on it, and delete its data"), timeout]
   ) { arguments in
     let (client, deadline) = (try APIClient(arguments), try Waiting.deadline(arguments))
-    let answer = try await client.call("POST", "/v1/cluster/leave", body: ["force": .bool(arguments.flag("force"))])
-    try await waitForRestart(client, deadline) { $0["clustered"] == false }
-    let name = answer["node"].text
+    let answer = V1.ClusterChange(
+      try await client.call("POST", "/v1/cluster/leave", body: ["force": .bool(arguments.flag("force"))]))
+    try await waitForRestart(client, deadline) { !$0.clustered }
+    let name = answer.node
     try Output.write("node \(name) left\n")
-    if answer["removed"] != true {
+    if answer.removed != true {
       Output.error(
         "the cluster still lists it; unless another machine is \(name), run `aether node remove \(name)` there")
     }
@@ -124,11 +125,11 @@ enum JoinCommands {
     let (client, deadline) = (try APIClient(arguments), try Waiting.deadline(arguments))
     let name = arguments.operand("NAME") ?? ""
     let path = "/v1/nodes/" + APIClient.segment(name)
-    let uid = try await client.call("DELETE", path)["metadata"]?["uid"]
+    let uid = V1.Resource(try await client.call("DELETE", path)).metadata.uid
     try await Waiting.poll(deadline) {
       do {
-        let node = try await client.call("GET", path)
-        return (node["metadata"]?["uid"] != uid, "node \(name) is revoked; \((node["status"]?["message"]).text)")
+        let node = try await client.resource(path)
+        return (node.metadata.uid != uid, "node \(name) is revoked; \(node.commonStatus.message ?? "")")
       } catch let error as APIError where error.code == .notFound { return (true, "") }
     }
     try Output.write("node \(name) removed\n")
@@ -152,34 +153,34 @@ enum JoinCommands {
       "discard": .bool(arguments.flag("discard")), "dryRun": .bool(isDryRun),
       "prefer": .array(arguments.all("prefer").map(JSON.string)),
     ]
-    let answer = try await APIClient(arguments).call("POST", "/v1/cluster/recover", body: body)
-    let (nodes, items) = (answer["nodes"].words.joined(separator: ", "), answer["items"].items)
+    let answer = V1.ClusterRecovery(try await APIClient(arguments).call("POST", "/v1/cluster/recover", body: body))
+    let (nodes, items) = (answer.nodes.joined(separator: ", "), answer.items)
     var table = Table(["OWNER", "KIND", "NAME", "NODE", "CHANGE", "KEPT", "ALSO ON"])
     for item in items {
       table.add(
-        ["owner", "kind", "name", "node", "change"].map { Readable.whole(item[$0].text) }
-          + [item["kept"] == true ? "yes" : "no", item["rivals"].words.joined(separator: ",")])
+        [item.owner, item.kind, item.name, item.node, item.change].map(Readable.whole)
+          + [item.kept ? "yes" : "no", item.rivals.joined(separator: ",")])
     }
-    let counts = "\(items.count { $0["kept"] == true }) of \(items.count) \(isDryRun ? "would be " : "")kept"
+    let counts = "\(items.count(where: \.kept)) of \(items.count) \(isDryRun ? "would be " : "")kept"
     let summary = nodes.isEmpty ? "no connected worker waits for recovery" : "\(nodes): \(counts)"
     try Output.write((items.isEmpty ? "" : table.text) + summary + "\n")
     return 0
   }
 
-  private static func sentence(_ state: JSON) -> String {
-    guard state["clustered"] == true else { return "a single machine" }
-    let start = "node \(state["node"].text), \(state["role"].text)"
-    guard state["role"] != "leader" else { return start }
-    return state["connected"] == true
-      ? "\(start), connected to \(Readable.whole(state["leader"].text))"
-      : "\(start), not connected: \(Readable.whole(state["problem"]?.stringValue ?? "it is dialling"))"
+  private static func sentence(_ state: V1.ClusterPlace) -> String {
+    guard state.clustered else { return "a single machine" }
+    let start = "node \(state.node ?? ""), \(state.role)"
+    guard state.role != "leader" else { return start }
+    return state.connected == true
+      ? "\(start), connected to \(Readable.whole(state.leader ?? ""))"
+      : "\(start), not connected: \(Readable.whole(state.problem ?? "it is dialling"))"
   }
 
   private static func waitForRestart(
-    _ client: APIClient, _ deadline: ContinuousClock.Instant, until isDone: (JSON) -> Bool
+    _ client: APIClient, _ deadline: ContinuousClock.Instant, until isDone: (V1.ClusterPlace) -> Bool
   ) async throws {
     try await Waiting.poll(deadline) {
-      guard let state = try? await client.call("GET", "/v1/cluster") else {
+      guard let state = try? V1.ClusterPlace(await client.call("GET", "/v1/cluster")) else {
         return (false, "the daemon does not answer since its restart; see its log")
       }
       return (isDone(state), sentence(state))

@@ -1,5 +1,7 @@
 import Arguments
 import Client
+import ClusterSchema
+import CommonSchema
 import JSON
 import Model
 
@@ -10,14 +12,17 @@ enum PlacementCommands {
   private static let name = Operand("NAME", "a node of aether get nodes")
 
   private static let cordon = Command("cordon", "Place nothing new on a node", operands: [name]) { arguments in
-    try await change(arguments, "cordoned") { _, spec in spec["cordoned"] = true }
+    try await change(arguments, "cordoned") { $0.nodeSpec.cordoned = true }
   }
 
   private static let uncordon = Command(
     "uncordon", "Place work on a node again, after cordon or drain",
     discussion: "What has moved away stays where it is.", operands: [name]
   ) { arguments in
-    try await change(arguments, "uncordoned") { _, spec in (spec["cordoned"], spec["drain"]) = (false, false) }
+    try await change(arguments, "uncordoned") { node in
+      node.nodeSpec.cordoned = false
+      node.nodeSpec.drain = false
+    }
   }
 
   private static let drain = Command(
@@ -29,22 +34,22 @@ enum PlacementCommands {
     ], operands: [name]
   ) { arguments in
     let (client, deadline) = (try APIClient(arguments), try Waiting.deadline(arguments))
-    _ = try await change(arguments, "is draining") { _, spec in spec["drain"] = true }
+    _ = try await change(arguments, "is draining") { $0.nodeSpec.drain = true }
     guard !arguments.flag("no-wait") else { return 0 }
     var (said, saidAt) = ("", ContinuousClock.now)
     try await Waiting.poll(deadline) {
-      let node = try await client.call("GET", path(arguments))
-      guard node["spec"]?["drain"] == true else { throw APIError(.conflict, "the drain was called off") }
-      let (status, left) = (node["status"] ?? [:], (node["status"]?["allocated"]?["workloads"]).whole)
-      let isObserved = status["observedGeneration"] == node["metadata"]?["generation"]
-      let isAway = status["phase"] == "Unreachable"
-      let why = status["message"]?.stringValue ?? (isAway ? "the node is unreachable" : nil)
+      let node = try await client.resource(path(arguments))
+      guard node.nodeSpec.drain else { throw APIError(.conflict, "the drain was called off") }
+      let status = node.nodeStatus
+      let left = status.allocated?.workloads ?? 0
+      let isAway = status.phase == "Unreachable"
+      let why = status.message ?? (isAway ? "the node is unreachable" : nil)
       let state = "\(left) left" + (why.map { "; \(Readable.whole($0))" } ?? "")
       if state != said, saidAt + .seconds(1) < .now {
         Output.error(state)
         (said, saidAt) = (state, .now)
       }
-      return (isObserved && (status["phase"] == "Drained" || isAway && left == 0), state)
+      return (node.isObserved && (status.phase == "Drained" || isAway && left == 0), state)
     }
     try Output.write("node \(arguments.operand("NAME") ?? "") drained\n")
     return 0
@@ -54,13 +59,13 @@ enum PlacementCommands {
     "label", "Set or remove labels, by which work selects nodes",
     operands: [name, Operand("LABEL", "KEY=VALUE, or KEY- to remove it", .atLeastOne)]
   ) { arguments in
-    try await change(arguments, "labelled") { labels, _ in
+    try await change(arguments, "labelled") { node in
       for word in arguments.allOperands("LABEL") {
         let parts = word.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
         if parts.count == 2 {
-          labels[parts[0]] = .string(parts[1])
+          node.metadata.labels[parts[0]] = parts[1]
         } else if word.hasSuffix("-") {
-          guard labels[String(word.dropLast())].take() != nil else {
+          guard node.metadata.labels[String(word.dropLast())].take() != nil else {
             throw APIError(.notFound, "the node has no declared label \(word.dropLast())")
           }
         } else {
@@ -75,25 +80,24 @@ enum PlacementCommands {
     discussion: "EFFECT is noSchedule (the default), preferNoSchedule, or noExecute, which also moves what is there.",
     operands: [name, Operand("TAINT", "KEY[=VALUE][:EFFECT], or KEY- to remove it", .atLeastOne)]
   ) { arguments in
-    try await change(arguments, "tainted") { _, spec in
-      var taints = spec["taints"].items
+    try await change(arguments, "tainted") { node in
+      var taints = node.nodeSpec.taints
       for word in arguments.allOperands("TAINT") {
         let isRemoval = word.hasSuffix("-")
         let parts = word.dropLast(isRemoval ? 1 : 0).split(
           separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
         let pair = parts[0].split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
-        guard !isRemoval || taints.contains(where: { $0["key"].text == pair[0] }) else {
+        guard !isRemoval || taints.contains(where: { $0.key == pair[0] }) else {
           throw APIError(.notFound, "the node has no taint \(pair[0])")
         }
-        taints.removeAll { $0["key"].text == pair[0] }
+        taints.removeAll { $0.key == pair[0] }
         guard !isRemoval else { continue }
-        var taint: JSONObject = ["key": .string(pair[0])]
-        if pair.count == 2 { taint["value"] = .string(pair[1]) }
+        var taint = V1.Node.Spec.Taint(key: pair[0], value: pair.count == 2 ? pair[1] : nil)
         // Kubernetes spells them with a capital.
-        if parts.count == 2 { taint["effect"] = .string(parts[1].prefix(1).lowercased() + parts[1].dropFirst()) }
-        taints.append(.object(taint))
+        if parts.count == 2 { taint[.effect] = .string(parts[1].prefix(1).lowercased() + parts[1].dropFirst()) }
+        taints.append(taint)
       }
-      spec["taints"] = .array(taints)
+      node.nodeSpec.taints = taints
     }
   }
 
@@ -103,19 +107,15 @@ enum PlacementCommands {
 
   /// Reads the node, changes it, and writes it back unless somebody else has written in between.
   private static func change(
-    _ arguments: ParsedArguments, _ result: String,
-    _ edit: (_ labels: inout JSONObject, _ spec: inout JSONObject) throws -> Void
+    _ arguments: ParsedArguments, _ result: String, _ edit: (inout V1.Resource) throws -> Void
   ) async throws -> Int32 {
     let client = try APIClient(arguments)
     try await Waiting.poll(.now + .seconds(30)) {
-      let node = try await client.call("GET", path(arguments))
-      let metadata = node["metadata"] ?? [:]
-      var (labels, spec) = (metadata["labels"]?.objectValue ?? [:], node["spec"]?.objectValue ?? [:])
-      try edit(&labels, &spec)
-      let changed = node.with(["metadata": metadata.with(["labels": .object(labels)]), "spec": .object(spec)])
+      var node = try await client.resource(path(arguments))
+      try edit(&node)
       do {
         _ = try await client.call(
-          "PUT", path(arguments), body: changed, headers: ["if-match": "\"\(metadata["revision"].whole)\""])
+          "PUT", path(arguments), body: node.json, headers: ["if-match": "\"\(node.metadata.revision)\""])
         return (true, "")
       } catch let error as APIError where error.code == .conflict { return (false, error.message) }
     }

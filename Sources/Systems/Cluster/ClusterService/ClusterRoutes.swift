@@ -1,4 +1,5 @@
 import ClusterAPI
+import ClusterSchema
 import Gateway
 import HTTP
 import HTTPServer
@@ -40,7 +41,7 @@ struct ClusterRoutes: Sendable {
       }
       if request.head.method == .delete, context.parameter("kinds") == NodeKind.definition.plural,
         try context.caller().isAdministrator,
-        try await gateway.present(NodeRecord.key(context.parameter("name")))?.status["role"] == "leader"
+        try await gateway.present(NodeRecord.key(context.parameter("name")))?.nodeStatus.role == .leader
       {
         throw APIError(
           .failedPrecondition, "node \(context.parameter("name")) leads the cluster, and cannot be removed")
@@ -90,7 +91,7 @@ struct ClusterRoutes: Sendable {
       throw APIError(.failedPrecondition, "several control planes need `store.etcd`; see aetherd migrate")
     }
     let nodes = try await gateway.store.all(kind: NodeRecord.kind, owner: NodeRecord.owner).filter { !$0.isDeleting }
-    let addresses = (nodes.filter { $0.status["role"] == "leader" } + nodes).flatMap { $0.status["addresses"].words }
+    let addresses = (nodes.filter { $0.nodeStatus.role == .leader } + nodes).flatMap { $0.nodeStatus.addresses }
     let token = JoinToken(
       addresses: Array(addresses.distinct.prefix(NodeNames.addressesMax)),
       authority: try authority.certificate.publicKey.fingerprint(), isForControlPlane: isForControlPlane)

@@ -1,4 +1,5 @@
 import ClusterAPI
+import ClusterSchema
 import Control
 import JSON
 import Model
@@ -8,7 +9,7 @@ enum NodeKind {
   static let definition: KindDefinition = {
     var definition = KindDefinition.embedded(
       NodeRecord.kind, plural: "nodes", singular: "node", shortNames: ["no"],
-      summary: "A machine of the cluster, on which work is placed.", schema: PackageResources.node_json,
+      summary: "A machine of the cluster, on which work is placed.", schema: V1.Node.schema,
       columns: [
         PrinterColumn("NAME", "metadata.name"), PrinterColumn("PHASE", "status.phase"),
         PrinterColumn("ROLE", "status.role"), PrinterColumn("WORKLOADS", "status.allocated.workloads", .integer),
@@ -25,9 +26,9 @@ enum NodeKind {
     guard ResourceName.parent(resource.metadata.name) == nil else {
       throw .invalid("metadata.name", "has a /", accepted: "the name of a node")
     }
-    for (index, taint) in resource.spec["taints"].items.enumerated() {
-      for field in ["key", "value"] {
-        guard let text = taint[field]?.stringValue, !Labels.isValid(text, min: 1) else { continue }
+    for (index, taint) in resource.nodeSpec.taints.enumerated() {
+      for (field, text) in [("key", taint.key), ("value", taint.value)] {
+        guard let text, !Labels.isValid(text, min: 1) else { continue }
         throw .invalid("spec.taints[\(index)].\(field)", "is \"\(text)\"", accepted: "A-Z, a-z, 0-9, -, _, ., /")
       }
     }

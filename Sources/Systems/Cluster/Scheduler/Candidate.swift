@@ -1,4 +1,5 @@
 import ClusterAPI
+import ClusterSchema
 import JSON
 import Model
 
@@ -23,7 +24,7 @@ struct Candidate: Sendable {
 
     init(_ node: NodeRecord) {
       (labels, taints, kinds, capacity) = (node.labels, node.taints, Set(node.kinds), node.capacity)
-      limitsProcessorTime = node.resource.spec["capacity"]?["cpu"] != nil
+      limitsProcessorTime = node.resource.nodeSpec.capacity?.cpu != nil
       (runsOnlyReplicas, isCordoned, isDraining) = (node.runsOnlyReplicas, node.isCordoned, node.isDraining)
       awaitsRecovery = node.awaitsRecovery
       diskPressure = node.diskPressure

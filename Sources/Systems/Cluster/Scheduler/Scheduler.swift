@@ -1,5 +1,7 @@
 import Async
 import ClusterAPI
+import ClusterSchema
+import CommonSchema
 import Control
 import JSON
 import Logging
@@ -234,9 +236,9 @@ public actor Scheduler {
           if node.isDeleting {
             try await store.removeFinalizer(node.key, KindDefinition.nodeFinalizer, uid: node.metadata.uid)
           } else if core.inventory.nodes[name]?.offer == Candidate.Offer(NodeRecord(node)) {
-            fields["observedGeneration"] = .integer(node.metadata.generation)
-            if let refusal = node.status["refusal"] { fields["message"] = refusal }
-            if fields.members.contains(where: { node.status[$0.name] ?? .null != $0.value }) {
+            fields.observedGeneration = node.metadata.generation
+            if let refusal = node.nodeStatus.refusal { fields.message = refusal }
+            if fields.changes(node) {
               try await store.report(fields, ofNode: name)
             }
           }
@@ -253,11 +255,12 @@ extension SchedulerCore.Step.Action {
   func write(_ resource: Resource, at now: Timestamp) -> Write {
     let (key, uid, revision) = (resource.key, resource.metadata.uid, resource.metadata.revision)
     func unready(_ phase: String, _ reason: String, _ message: String) -> JSON {
-      var conditions = ConditionSet(status: resource.status)
-      conditions.set("Ready", false, reason: reason, message: message, at: now)
-      return resource.status.with([
-        "phase": .string(phase), "reason": .string(reason), "message": .string(message), "conditions": conditions.json,
-      ])
+      var status = resource.commonStatus
+      status.phase = phase
+      status.reason = reason
+      status.message = message
+      status.conditions.set("Ready", false, reason: reason, message: message, at: now)
+      return status.json
     }
     switch self {
     case .place(let node):
@@ -271,10 +274,9 @@ extension SchedulerCore.Step.Action {
     case .release: return .discard(key, uid: uid)
     case .delete: return .delete(key, uid: uid)
     case .markUnschedulable(let message):
-      let status: JSON = [
-        "phase": "Pending", "reason": "Unschedulable", "message": .string(message),
-        "observedGeneration": .integer(resource.metadata.generation),
-      ]
+      let status = V1.ResourceStatus(
+        phase: "Pending", observedGeneration: resource.metadata.generation, reason: "Unschedulable", message: message
+      ).json
       return .updateStatus(key, uid: uid, expected: revision, status: status)
     case .markUnknown(let node):
       guard !resource.hasEnded else { return .require(key, revision: revision) }

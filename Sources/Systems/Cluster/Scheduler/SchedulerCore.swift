@@ -1,4 +1,6 @@
 import ClusterAPI
+import ClusterSchema
+import CommonSchema
 import JSON
 import Model
 import Store
@@ -80,7 +82,8 @@ struct SchedulerCore: Sendable {
     guard resource.metadata.revision > old?.revision ?? 0 else { return }
     let mark: Mark? =
       resource.phase == "Unknown" || resource.hasEnded
-      ? .unknown : resource.status["reason"] == "Unschedulable" ? .unschedulable(resource.status["message"].text) : nil
+      ? .unknown
+      : resource.commonStatus.reason == "Unschedulable" ? .unschedulable(resource.commonStatus.message ?? "") : nil
     stored[key] = isRemoved ? nil : (workload, resource.metadata.revision, mark, resource.isSettled)
     if old?.mark != mark { dirty.insert(key) }
     guard isRemoved || old?.workload != workload else { return }
@@ -283,7 +286,7 @@ struct SchedulerCore: Sendable {
   // MARK: Nodes
 
   /// The fields of each node's status that are the scheduler's.
-  var reports: [String: JSONObject] {
+  var reports: [String: V1.Node.Status] {
     var stuck: [String: (count: Int, key: ResourceKey, why: String)] = [:]
     for (key, why) in blocked {
       guard let node = stored[key]?.workload.node else { continue }
@@ -303,7 +306,9 @@ struct SchedulerCore: Sendable {
         stuck[node.name].map { count, key, why in
           "\(key.kind.lowercased()) \(key.name) of \(key.owner)\(count > 1 ? " and \(count - 1) more" : "") cannot leave: \(why)"
         } ?? offer.diskPressure.map { "low on disk space: \($0)" }
-      return ["phase": .string(phase), "allocated": node.allocated.json, "message": message.map(JSON.string) ?? .null]
+      var status = V1.Node.Status(phase: phase, allocated: node.allocated.status)
+      status[.message] = .some(message?.json ?? .null)
+      return status
     }
   }
 }

@@ -1,3 +1,5 @@
+import CommonSchema
+import ContainersSchema
 import Gateway
 import JSON
 import Model
@@ -46,12 +48,12 @@ struct Workload: Sendable, Equatable {
 
 extension Resource {
   /// Its work is over, and must not be done again on another node.
-  var hasEnded: Bool { kind == "Process" && (phase == "Completed" || phase == "Failed") }
+  var hasEnded: Bool { kind == V1.Process.kind && (phase == "Completed" || phase == "Failed") }
 
   /// It has come as far as it will on its node.
   var isSettled: Bool {
     guard observedGeneration > 0, !["Pending", "Creating", "Starting", "Unknown"].contains(phase) else { return false }
     return phase != "Running" && phase != "Unready" && phase != "BackOff"
-      || !status["conditions"].items.contains { $0["type"] == "Ready" && $0["status"] == "False" }
+      || commonStatus.conditions[type: "Ready"]?.isTrue != false
   }
 }

@@ -1,4 +1,5 @@
 import Client
+import DevicesSchema
 import Glibc
 import JSON
 import Model
@@ -50,7 +51,7 @@ struct FirmwareUpload: ManifestOrigin {
 /// Uploads the file that a manifest of a firmware refers to, since the daemon reads no local files.
 struct FirmwareManifests: ManifestReader {
   func read(_ manifest: inout Manifest, _ text: String, isWhole: Bool, readsSources: Bool) throws {
-    guard readsSources, let path = try manifest.sourcePath(of: "Firmware") else { return }
+    guard readsSources, let path = try manifest.sourcePath(of: V1.Firmware.kind) else { return }
     do { manifest.origin = try FirmwareUpload(path) } catch {
       throw manifest.sourceFault("cannot be used: \(error.message)")
     }

@@ -1,5 +1,7 @@
+import AppsSchema
 import Arguments
 import Client
+import DevicesSchema
 import JSON
 import Model
 
@@ -27,11 +29,10 @@ enum PlacementCommands {
     try show(
       answer, arguments, [work == nil ? "WORK" : "DEVICE", "PHASE", "STATE", "UPDATED", "MESSAGE"],
       none: work == nil ? "nothing is placed on \(what)" : "\(what) is placed on no device"
-    ) { item in
+    ) { (item: V1.Placement) in
       [
-        work == nil ? "\(item["kind"].text.lowercased())/\(item["name"].text)" : item["device"].text,
-        item["phase"].text,
-        item["kind"] == "App" ? "" : item["state"].text, item["updated"] == true ? "yes" : "no", item["message"].text,
+        work == nil ? "\(item.kind?.lowercased() ?? "")/\(item.name ?? "")" : item.device, item.phase,
+        item.kind == V1.App.kind ? "" : item.state ?? "", item.updated ? "yes" : "no", item.message ?? "",
       ]
     }
     return 0
@@ -40,19 +41,20 @@ enum PlacementCommands {
   private static let connections = Command(
     "connections", "List the connections between automata that have an end on a device", options: [output]
   ) { arguments in
-    func end(_ end: JSON?, _ port: String) -> String {
-      let (count, first) = ((end?["deviceCount"]).whole, (end?["devices"]).words.first ?? "")
-      let place = end?["onNode"] == true ? "node" : count == 1 ? first : "\(count) devices"
-      return "\((end?["automaton"]).text)/\((end?[port]).text) (\(place))"
+    func text(_ end: V1.ConnectionEnd) -> String {
+      let place = end.onNode ? "node" : end.deviceCount == 1 ? end.devices.first ?? "" : "\(end.deviceCount) devices"
+      return "\(end.automaton)/\(end.output ?? end.input ?? "") (\(place))"
     }
     let answer = try await APIClient(arguments).call("GET", "/v1/device-connections")
     try show(
       answer, arguments, ["FROM", "TO", "VALUE", "DELIVERED", "FAILED", "DROPPED", "LATENCY"],
       none: "no connection has an end on a device"
-    ) { item in
-      [end(item["from"], "output"), end(item["to"], "input"), item["value"]?.text() ?? ""]
-        + ["delivered", "failed", "dropped"].map { "\(item[$0].whole)" }
-        + [item["latencyMilliseconds"]?["average"].map { "\($0.text())ms" } ?? ""]
+    ) { (item: V1.DeviceConnection) in
+      [
+        text(item.from), text(item.to), item.value?.text() ?? "", "\(item.delivered)", "\(item.failed)",
+        "\(item.dropped)",
+        item.latencyMilliseconds?[.average].map { "\($0.text())ms" } ?? "",
+      ]
     }
     return 0
   }
@@ -70,14 +72,13 @@ enum PlacementCommands {
     let names = arguments.allOperands("NAME")
     if !names.isEmpty { query.append("devices=" + APIClient.segment(names.joined(separator: ","))) }
     let answer = try await APIClient(arguments).call("GET", "/v1/device-timeline?" + query.joined(separator: "&"))
-    try show(answer, arguments, ["TIME", "DEVICE", "SOURCE", "EVENT", "WHAT"], none: "there are no events") { item in
-      let cause = item["cause"].map {
-        " from \($0["automaton"].text)/\($0["output"].text) (\($0["device"]?.stringValue ?? "node"))"
-      }
+    try show(answer, arguments, ["TIME", "DEVICE", "SOURCE", "EVENT", "WHAT"], none: "there are no events") {
+      (item: V1.NetworkEvent) in
+      let cause = item.cause.map { " from \($0.automaton)/\($0.output) (\($0.device ?? "node"))" }
       let what =
-        item["message"]?.stringValue ?? item["value"].map { "\(item["name"].text) = \($0.text())\(cause ?? "")" }
-        ?? item["to"].map { "\(item["from"].text) -> \($0.stringValue ?? "")" }
-      return ["at", "device", "source", "type"].map { item[$0].text } + [what ?? ""]
+        item.message ?? item.value.map { "\(item.name ?? "") = \($0.text())\(cause ?? "")" }
+        ?? item.to.map { "\(item.from ?? "") -> \($0)" }
+      return ["\(item.at)", item.device, item.source, item.type ?? "", what ?? ""]
     }
     return 0
   }
@@ -108,12 +109,13 @@ enum PlacementCommands {
     var path = "/v1/devices/\(APIClient.segment(names.first ?? ""))/rewind"
     if names.count > 1 { (path, body["devices"]) = ("/v1/device-rewinds", .array(names.map { .string($0) })) }
     let answer = try await client.call("POST", path, body: .object(body))
-    try show(answer, arguments, ["DEVICE", "AUTOMATON", "STATE", "AS OF", "IN FLIGHT"], none: "") { item in
-      ["device", "automaton", "state", "at"].map { item[$0].text } + ["\(item["inFlight"].items.count)"]
+    try show(answer, arguments, ["DEVICE", "AUTOMATON", "STATE", "AS OF", "IN FLIGHT"], none: "") {
+      (item: V1.RewoundAutomaton) in
+      [item.device, item.automaton, item.state, "\(item.at)", "\(item.inFlight.count)"]
     }
     if arguments.value("output") == nil {
       let verb = arguments.flag("dry-run") ? "would rewind" : "rewound"
-      try Output.write("\(verb) to \(answer["to"].text), fingerprint \(answer["fingerprint"].text)\n")
+      try Output.write("\(verb) to \(V1.Rewind(answer).to), fingerprint \(V1.Rewind(answer).fingerprint)\n")
     }
     return 0
   }
@@ -128,11 +130,12 @@ enum PlacementCommands {
     return time
   }
 
-  private static func show(
-    _ answer: JSON, _ arguments: ParsedArguments, _ titles: [String], none: String, _ row: (JSON) -> [String]
+  private static func show<Item: Document>(
+    _ answer: JSON, _ arguments: ParsedArguments, _ titles: [String], none: String, _ row: (Item) -> [String]
   ) throws {
     if arguments.value("output") != nil { return try Output.write(answer.text(.pretty) + "\n") }
-    guard !answer["items"].items.isEmpty else { return Output.error(none) }
-    try Output.write(answer["items"].items.reduce(into: Table(titles)) { $0.add(row($1).map(Readable.whole)) }.text)
+    let items = answer["items"].items.map { Item($0) }
+    guard !items.isEmpty else { return Output.error(none) }
+    try Output.write(items.reduce(into: Table(titles)) { $0.add(row($1).map(Readable.whole)) }.text)
   }
 }

@@ -1,5 +1,6 @@
 import Arguments
 import Client
+import DevicesSchema
 import Glibc
 import JSON
 import Model
@@ -55,20 +56,18 @@ enum RegistryCommands {
     if arguments.flag("list") {
       let answer = try await client.call("GET", "/v1/device-tokens")
       return try show(answer, arguments) {
-        table(answer["items"].items, ["ID", "NAME", "USED", "EXPIRES"]) { token in
-          [
-            token["id"].text, token["name"]?.stringValue ?? token["prefix"].text + "*",
-            "\(token["used"].whole)/\(token["uses"].whole)", token["expiresAt"].text,
-          ]
+        table(V1.DeviceTokenList(answer).items, ["ID", "NAME", "USED", "EXPIRES"]) { token in
+          [token.id, token.name ?? (token.prefix ?? "") + "*", "\(token.used)/\(token.uses)", "\(token.expiresAt)"]
         }
       }
     }
     let answer = try await client.call("POST", "/v1/device-tokens", body: try tokenRequest(arguments))
     return try show(answer, arguments) {
-      let (token, server) = (answer["token"].text, (answer["servers"]?["udp"]).text)
+      let issued = V1.IssuedDeviceToken(answer)
+      let (token, server) = (issued.token, issued.servers["udp"] ?? "")
       try? Output.write(
         """
-        Valid until \(answer["expiresAt"].text). On a computer, run:
+        Valid until \(issued.expiresAt). On a computer, run:
           aether device enrol --server \(server) --token \(token)
         In the shell of a board:
           settings set server \(server)
@@ -100,15 +99,12 @@ enum RegistryCommands {
   ) { arguments in
     let answer = try await APIClient(arguments).call("GET", "/v1/device-discoveries")
     return try show(answer, arguments) {
-      let strangers = table(answer["items"].items, ["TRANSPORT", "ADDRESS", "NAME", "TIMES", "SEEN", "REASON"]) {
-        [
-          $0["transport"].text, $0["address"].text, $0["name"].text, "\($0["count"].whole)", age($0["lastSeen"]),
-          $0["reason"].text,
-        ]
+      let found = V1.DeviceDiscoveries(answer)
+      let strangers = table(found.items, ["TRANSPORT", "ADDRESS", "NAME", "TIMES", "SEEN", "REASON"]) {
+        [$0.transport, $0.address, $0.name, "\($0.count)", age($0.lastSeen), $0.reason]
       }
-      guard !answer["ports"].items.isEmpty else { return strangers }
-      return strangers + "\n"
-        + table(answer["ports"].items, ["PORT", "STATE"]) { [$0["path"].text, $0["state"].text] }
+      guard !found.ports.isEmpty else { return strangers }
+      return strangers + "\n" + table(found.ports, ["PORT", "STATE"]) { [$0.path, $0.state] }
     }
   }
 
@@ -121,20 +117,20 @@ enum RegistryCommands {
     let client = try APIClient(arguments)
     var attempts = 0
     while true {
-      let device = try await client.call("GET", path(arguments))
-      var settings = device["spec"]?["settings"]?.objectValue ?? [:]
+      var device = try await client.resource(path(arguments))
+      var settings = device.deviceSpec.settings
       for word in arguments.allOperands("KEY=VALUE") {
         if word.hasSuffix("-"), !word.contains("=") {
           settings[String(word.dropLast())] = nil
         } else {
           let (name, value) = try assignment(word, arguments)
-          settings[name] = .string(value)
+          settings[name] = value
         }
       }
-      let changed = device.with(["spec": (device["spec"] ?? [:]).with(["settings": .object(settings)])])
-      let revision = (device["metadata"]?["revision"]).whole
+      device.deviceSpec.settings = settings
       do {
-        _ = try await client.call("PUT", path(arguments), body: changed, headers: ["if-match": "\"\(revision)\""])
+        _ = try await client.call(
+          "PUT", path(arguments), body: device.json, headers: ["if-match": "\"\(device.metadata.revision)\""])
         try Output.write("device \(arguments.operand("NAME") ?? "") configured\n")
         return 0
       } catch let error as APIError where error.code == .conflict && attempts < 10 {
@@ -159,10 +155,11 @@ enum RegistryCommands {
     }
     let client = try APIClient(arguments)
     func run(_ line: String) async throws -> Int32 {
-      let result = try await client.call("POST", path(arguments, "/shell"), body: ["line": .string(line)])
-      let output = result["output"].text
+      let result = V1.DeviceShellResult(
+        try await client.call("POST", path(arguments, "/shell"), body: ["line": .string(line)]))
+      let output = result.output
       try Output.write(output.isEmpty || output.utf8.last == 0x0A ? output : output + "\n")
-      return (0...255).contains(result["status"].whole) ? Int32(result["status"].whole) : 1
+      return (0...255).contains(result.status) ? Int32(result.status) : 1
     }
     guard line.isEmpty else { return try await run(line) }
     _ = try await client.call("GET", path(arguments, "/state"))
@@ -195,10 +192,10 @@ enum RegistryCommands {
   ) { arguments in
     let answer = try await APIClient(arguments).call("GET", path(arguments, "/commands"))
     return try show(answer, arguments) {
-      table(answer["items"].items, ["ID", "COMMAND", "STATE", "AGE", "RESULT"]) {
+      table(V1.DeviceCommandList(answer).items, ["ID", "COMMAND", "STATE", "AGE", "RESULT"]) {
         [
-          "\($0["id"].whole)", ($0["line"] ?? $0["action"]).text, $0["state"].text, age($0["createdAt"]),
-          ($0["message"] ?? $0["output"]).text.split(separator: "\n").joined(separator: " "),
+          "\($0.id)", $0.line ?? $0.action, $0.state, age($0.createdAt),
+          ($0.message ?? $0.output ?? "").split(separator: "\n").joined(separator: " "),
         ]
       }
     }
@@ -241,8 +238,9 @@ enum RegistryCommands {
     let body = body.with([
       "for": arguments.value("for").map(JSON.string), "key": arguments.value("key").map(JSON.string),
     ])
-    let command = try await APIClient(arguments).call("POST", path(arguments, "/commands"), body: body)
-    try Output.write("command \(command["id"].whole) \(command["state"].text.lowercased())\n")
+    let command = V1.DeviceCommand(
+      try await APIClient(arguments).call("POST", path(arguments, "/commands"), body: body))
+    try Output.write("command \(command.id) \(command.state.lowercased())\n")
     return 0
   }
 
@@ -263,11 +261,11 @@ enum RegistryCommands {
     return 0
   }
 
-  private static func table(_ items: [JSON], _ titles: [String], _ cells: (JSON) -> [String]) -> String {
+  private static func table<Item>(_ items: [Item], _ titles: [String], _ cells: (Item) -> [String]) -> String {
     var table = Table(titles)
     for item in items { table.add(cells(item).map(Readable.line)) }
     return table.text
   }
 
-  private static func age(_ time: JSON?) -> String { Timestamp(time.text).map { Readable.age(.now() - $0) } ?? "" }
+  private static func age(_ time: Timestamp) -> String { Readable.age(.now() - time) }
 }

@@ -1,4 +1,6 @@
 import Client
+import CommonSchema
+import DevicesSchema
 import Glibc
 import JSON
 import Model
@@ -21,19 +23,17 @@ struct RolloutProgress {
   ///
   /// - Parameter toEnd: `false`: only until its status is about its specification.
   /// - Returns: the resource.
-  func follow(until deadline: ContinuousClock.Instant, toEnd: Bool) async throws -> JSON {
-    var rollout = try await client.call("GET", path)
+  func follow(until deadline: ContinuousClock.Instant, toEnd: Bool) async throws -> V1.Resource {
+    var rollout = try await client.resource(path)
     var shown = ""
     try await Waiting.poll(deadline) {
       do {
-        rollout = try await client.call("GET", path)
-        let status = rollout["status"] ?? [:]
-        let isObserved =
-          status["observedGeneration"].whole >= (rollout["metadata"]?["generation"]).whole
-          && status["reason"] != "Reading"
-        let hasEnded = ["Completed", "Withdrawn", "Failed", "Paused"].contains(status["phase"].text)
+        rollout = try await client.resource(path)
+        let status = rollout.rolloutStatus
+        let isObserved = rollout.isObserved && status.reason != "Reading"
+        let hasEnded = ["Completed", "Withdrawn", "Failed", "Paused"].contains(status.phase)
         if isObserved, hasEnded || !toEnd { return (true, "") }
-        let line = isOfOneDevice && status["phase"] == "Running" ? try await deviceLine() : Self.line(rollout)
+        let line = isOfOneDevice && status.phase == "Running" ? try await deviceLine() : Self.line(rollout)
         if isObserved, line != shown {
           try Output.write(line + "\n", to: STDERR_FILENO)
           shown = line
@@ -47,65 +47,64 @@ struct RolloutProgress {
   }
 
   private func deviceLine() async throws -> String {
-    let device = try await devices().first ?? [:]
+    let device = try await devices().first ?? .empty
     let state =
-      device["state"] == "Waiting" ? "waiting until it is online and in its maintenance window" : Self.state(device)
-    return "device \(device["name"].text): \(state.prefix(1).lowercased())\(state.dropFirst())"
+      device.state == "Waiting" ? "waiting until it is online and in its maintenance window" : Self.state(device)
+    return "device \(device.name): \(state.prefix(1).lowercased())\(state.dropFirst())"
   }
 
-  private static func state(_ device: JSON) -> String {
-    guard device["state"] == "Sending", device["size"].whole > 0 else { return device["state"].text }
-    return "Sending \(Readable.bytes(device["size"].whole)), \(device["sent"].whole * 100 / device["size"].whole)%"
+  private static func state(_ device: V1.RolloutDevice) -> String {
+    guard device.state == "Sending", let size = device.size, size > 0 else { return device.state }
+    return "Sending \(Readable.bytes(size)), \((device.sent ?? 0) * 100 / size)%"
   }
 
   /// - Parameter onlyTroubled: the first few that have failed or are still to be brought back.
-  func devices(onlyTroubled: Bool = false) async throws -> [JSON] {
-    var all: [JSON] = []
+  func devices(onlyTroubled: Bool = false) async throws -> [V1.RolloutDevice] {
+    var all: [V1.RolloutDevice] = []
     if onlyTroubled {
       for state in ["Stranded", "Reverting", "Failed"] {
-        let items = try await client.call("GET", "\(path)/devices?state=\(state)&limit=\(Self.troubledMax)")["items"]
-          .items
-        all += items.filter { item in !all.contains { $0["name"] == item["name"] } }
+        let page = try await client.call("GET", "\(path)/devices?state=\(state)&limit=\(Self.troubledMax)")
+        all += V1.RolloutDeviceList(page).items.filter { item in !all.contains { $0.name == item.name } }
       }
       return Array(all.prefix(Self.troubledMax))
     }
     while true {
-      let page = try await client.call("GET", "\(path)/devices?limit=10000&offset=\(all.count)")
-      all += page["items"].items
-      if page["items"].items.isEmpty || all.count >= page["total"].whole { return all }
+      let page = V1.RolloutDeviceList(try await client.call("GET", "\(path)/devices?limit=10000&offset=\(all.count)"))
+      all += page.items
+      if page.items.isEmpty || all.count >= page.total { return all }
     }
   }
 
-  private static func line(_ rollout: JSON) -> String {
-    let status = rollout["status"] ?? [:]
-    let phase = status["phase"] == "Failed" ? "has failed" : "is " + status["phase"].text.lowercased()
-    return "rollout \((rollout["metadata"]?["name"]).text) \(phase): "
-      + Readable.whole(status["message"].text)
+  private static func line(_ rollout: V1.Resource) -> String {
+    let status = rollout.rolloutStatus
+    let phase = status.phase == "Failed" ? "has failed" : "is " + (status.phase ?? "").lowercased()
+    return "rollout \(rollout.metadata.name) \(phase): " + Readable.whole(status.message ?? "")
   }
 
-  static func stages(_ rollout: JSON) -> String {
-    let stages = (rollout["status"]?["stages"]).items
+  static func stages(_ rollout: V1.Resource) -> String {
+    let stages = rollout.rolloutStatus.stages
     var table = Table(["STAGE", "SIZE", "UPDATING", "UPDATED", "FAILED", "REVERTED"])
     for (index, stage) in stages.enumerated() {
-      table.add(["\(index + 1)"] + ["size", "updating", "updated", "failed", "reverted"].map { "\(stage[$0].whole)" })
+      table.add(
+        [Int64(index + 1), stage.size, stage.updating, stage.updated, stage.failed, stage.reverted].map { "\($0)" })
     }
     return stages.isEmpty ? "" : table.text
   }
 
-  static func table(_ devices: [JSON]) -> String {
+  static func table(_ devices: [V1.RolloutDevice]) -> String {
     var table = Table(["DEVICE", "STAGE", "STATE", "FROM", "MESSAGE"])
     for device in devices {
       table.add([
-        device["name"].text, device["stage"]?.integerValue.map { "\($0)" } ?? "", state(device),
-        Readable.whole(device["from"].text), Readable.whole(device["message"].text),
+        device.name, device.stage.map { "\($0)" } ?? "", state(device), Readable.whole(device.from ?? ""),
+        Readable.whole(device.message),
       ])
     }
     return devices.isEmpty ? "" : "\n" + table.text
   }
 
   /// Prints its phase and message: as an error if it has failed or is withdrawn.
-  static func conclude(_ rollout: JSON, mayBeWithdrawn: Bool = false) throws -> Int32 {
-    if !mayBeWithdrawn, ["Failed", "Withdrawing", "Withdrawn"].contains((rollout["status"]?["phase"]).text) {
+  static func conclude(_ rollout: V1.Resource, mayBeWithdrawn: Bool = false) throws -> Int32 {
+    if !mayBeWithdrawn, ["Failed", "Withdrawing", "Withdrawn"].contains(rollout.rolloutStatus.phase) {
       throw APIError(.internal, line(rollout))
     }
     try Output.write(line(rollout) + "\n")

@@ -3,6 +3,7 @@ import Client
 import DeviceAgent
 import DeviceProtocol
 import DeviceRuntime
+import DevicesSchema
 import Dispatch
 import FirmwareFiles
 import Glibc
@@ -126,8 +127,7 @@ enum RunCommands {
       return (given, nil)
     }
     if !arguments.isGiven("search") {
-      do { if let server = try await servers(APIClient(arguments))["udp"]?.stringValue { return (server, nil) } } catch
-      {
+      do { if let server = try await servers(APIClient(arguments))["udp"] { return (server, nil) } } catch {
         if given != nil || arguments.isGiven("context") { throw error }
       }
     }
@@ -142,8 +142,8 @@ enum RunCommands {
   }
 
   /// Where the daemon listens for devices, by transport.
-  static func servers(_ client: APIClient) async throws -> JSON {
-    try await client.call("GET", "/v1/device-discoveries")["servers"] ?? [:]
+  static func servers(_ client: APIClient) async throws -> Members<String> {
+    V1.DeviceDiscoveries(try await client.call("GET", "/v1/device-discoveries")).servers
   }
 
   static func token(_ arguments: ParsedArguments) throws -> String? {

@@ -1,6 +1,7 @@
 import Arguments
 import Client
 import DeviceAgent
+import DevicesSchema
 import JSON
 import Model
 
@@ -45,17 +46,17 @@ enum SimulateCommand {
       ]
       tokens[misbehaviour] =
         if let token = plan.token { token } else {
-          try await client.call("POST", "/v1/device-tokens", body: request)["token"].text
+          V1.IssuedDeviceToken(try await client.call("POST", "/v1/device-tokens", body: request)).token
         }
     }
     let members = (0..<plan.count).map { number in
       let (transport, misbehaviour) = (plan.transports[number % plan.transports.count], plan.misbehaviour(of: number))
       var settings = plan.settings
-      settings["server"] = transport == "serial" ? "serial" : servers[transport].text
+      settings["server"] = transport == "serial" ? "serial" : servers[transport] ?? ""
       (settings["name"], settings["token"]) = ("\(plan.prefix)-\(number)", tokens[misbehaviour])
       return SimulatedFleet.Member(settings: settings, misbehaviour: misbehaviour)
     }
-    let serialPath = servers["serial"]?.stringValue.map { String($0.trimmingPrefix("unix:")) }
+    let serialPath = servers["serial"].map { String($0.trimmingPrefix("unix:")) }
     return try await RunCommands.untilSignal {
       let fleet = try SimulatedFleet(members, serialPath: serialPath, firmwareKeys: keys)
       do {

@@ -1,5 +1,6 @@
 import Arguments
 import Client
+import DevicesSchema
 import JSON
 import Model
 
@@ -36,21 +37,23 @@ enum TelemetryCommands {
     let answer = try await APIClient(arguments).call("GET", try path(arguments, "metrics", []))
     if arguments.value("output") != nil {
       try Output.write(answer.text(.pretty) + "\n")
-    } else if answer["items"].items.isEmpty {
+    } else if V1.DeviceSeriesList(answer).items.isEmpty {
       Output.error(
         "\(arguments.operand("NAME") ?? "") has reported nothing \(arguments.isGiven("since") ? "since then" : "yet")")
     } else {
       try Output.write(
-        answer["items"].items.reduce(into: Table(["NAME", "VALUE", "MIN", "MAX", "AGE"])) { $0.add(row($1)) }.text)
+        V1.DeviceSeriesList(answer).items.reduce(into: Table(["NAME", "VALUE", "MIN", "MAX", "AGE"])) {
+          $0.add(row($1))
+        }.text)
     }
     return 0
   }
 
-  private static func row(_ series: JSON) -> [String] {
-    let points = series["points"].items.compactMap(\.arrayValue)
-    let values = points.compactMap { $0.last?.doubleValue }
-    let name = [series["automaton"], series["name"]].compactMap { $0?.stringValue }.joined(separator: "/")
-    let age = Timestamp.now() - Timestamp(milliseconds: points.last?.first?.integerValue ?? 0)
+  private static func row(_ series: V1.DeviceSeriesList.Item) -> [String] {
+    let points = series.points
+    let values = points.compactMap(\.last)
+    let name = [series.automaton, series.name].compactMap(\.self).joined(separator: "/")
+    let age = Timestamp.now() - Timestamp(milliseconds: points.last?.first.flatMap { Int64(exactly: $0) } ?? 0)
     return [Readable.whole(name)] + [values.last, values.min(), values.max()].map { $0.map(text) ?? "" } + [
       Readable.age(age)
     ]

@@ -1,5 +1,7 @@
 import Arguments
 import Client
+import CommonSchema
+import DevicesSchema
 import Glibc
 import JSON
 import Model
@@ -46,7 +48,7 @@ enum UpdateCommands {
     ])
     if !arguments.isGiven("label") {
       let devices = try await client.list(try await client.kind("devices"), selector: nil).items
-      let boards = Set(devices.compactMap { $0["status"]?["board"]?.stringValue }).sorted()
+      let boards = Set(devices.compactMap(\.deviceStatus.board)).sorted()
       if boards.count > 1 {
         Output.error(
           "without --label it is for all devices, of these boards: "
@@ -78,14 +80,14 @@ enum UpdateCommands {
     let name = try await declare(["device": ["name": .string(device)]], named: nil, for: device, arguments, client)
     let progress = RolloutProgress(name, client, isOfOneDevice: true)
     let rollout = try await progress.follow(until: deadline, toEnd: !arguments.flag("no-wait"))
-    guard rollout["status"]?["phase"] == "Completed", let member = try await progress.devices().first else {
+    guard rollout.rolloutStatus.phase == "Completed", let member = try await progress.devices().first else {
       return try RolloutProgress.conclude(rollout)
     }
-    guard member["state"] != "Skipped" else {
-      throw APIError(.failedPrecondition, "device \(device) is skipped: \(Readable.whole(member["message"].text))")
+    guard member.state != "Skipped" else {
+      throw APIError(.failedPrecondition, "device \(device) is skipped: \(Readable.whole(member.message))")
     }
-    let verb = member["state"] == "Current" ? "already runs" : "runs"
-    try Output.write("device \(device) \(verb) \((rollout["status"]?["version"]).text)\n")
+    let verb = member.state == "Current" ? "already runs" : "runs"
+    try Output.write("device \(device) \(verb) \(rollout.rolloutStatus.version ?? "")\n")
     return 0
   }
 
@@ -105,9 +107,12 @@ enum UpdateCommands {
       let kind = try await client.kind("rollouts")
       let items = try await client.list(kind, selector: nil).items
       var table = Table(["NAME", "PHASE", "VERSION", "UPDATED", "MESSAGE"])
-      for item in items.sorted(by: { ($0["metadata"]?["createdAt"]).text < ($1["metadata"]?["createdAt"]).text }) {
-        let fields = ["phase", "version", "progress", "message"].map { Readable.whole((item["status"]?[$0]).text) }
-        table.add([(item["metadata"]?["name"]).text] + fields)
+      for item in items.sorted(by: { $0.metadata.createdAt < $1.metadata.createdAt }) {
+        let status = item.rolloutStatus
+        table.add(
+          [item.metadata.name, status.phase, status.version, status.progress, status.message].map {
+            Readable.whole($0 ?? "")
+          })
       }
       try Output.write(table.text)
       return 0
@@ -173,7 +178,7 @@ enum UpdateCommands {
       guard let found = try await find("firmwares", firmware) else {
         throw APIError(.notFound, "\(path) is neither a file nor the name of a firmware")
       }
-      artifact = (found["spec"]?["source"]?["artifact"]).text
+      artifact = V1.Resource(found).firmwareSpec.source.artifact ?? ""
     } else {
       let upload = try FirmwareUpload(path)
       artifact = try await upload.send(client)
@@ -181,10 +186,12 @@ enum UpdateCommands {
         .with(["version": arguments.value("version").map(JSON.string)])
       let stem = upload.fileName.replacing(/\.[A-Za-z]+$/, with: "")
       let (name, found) = try await choose("firmwares", resourceName(stem)) {
-        $0["spec"] == wanted && $0["metadata"]?["deletedAt"] == nil
+        V1.Resource($0).spec == wanted && V1.Resource($0).metadata.deletedAt == nil
       }
       firmware = name
-      if found == nil { documents.append(["kind": "Firmware", "metadata": ["name": .string(name)], "spec": wanted]) }
+      if found == nil {
+        documents.append(["kind": .string(V1.Firmware.kind), "metadata": ["name": .string(name)], "spec": wanted])
+      }
     }
     if let given, try await find("rollouts", given) != nil {
       throw APIError(.alreadyExists, "rollout \(given) exists already")
@@ -192,7 +199,7 @@ enum UpdateCommands {
     let stem = resourceName((device.map { "\($0)-" } ?? "") + firmware)
     let name = if let given { given } else { try await choose("rollouts", stem).0 }
     documents.append([
-      "kind": "Rollout",
+      "kind": .string(V1.Rollout.kind),
       "metadata": JSON.object(["name": .string(name)]).with(["approval": arguments.value("approval").map(JSON.string)]),
       "spec": spec.with([
         "firmware": .string(firmware), "artifact": .string(artifact), "soak": arguments.value("soak").map(JSON.string),
@@ -240,11 +247,11 @@ enum UpdateCommands {
       }
       let body = JSON.object(["gateway": .bool(arguments.flag("gateway")), "labels": .object(labels)])
         .with(["device": arguments.operand("NAME").map(JSON.string)])
-      try Output.write(try await client.call("POST", path, body: body)["token"].text + "\n")
+      try Output.write((V1.FirmwareToken(try await client.call("POST", path, body: body)).token ?? "") + "\n")
     } else {
       var table = Table(["ID", "DEVICE", "CREATED"])
-      for item in try await client.call("GET", path)["items"].items {
-        table.add([item["id"].text, item["device"]?.stringValue ?? "(gateway)", item["createdAt"].text])
+      for item in V1.ListFirmwareTokensAnswer(try await client.call("GET", path)).items {
+        table.add([item.id, item.device ?? "(gateway)", item.createdAt])
       }
       try Output.write(table.text)
     }

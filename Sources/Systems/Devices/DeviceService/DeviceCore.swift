@@ -1,5 +1,6 @@
 import Control
 import DeviceModel
+import DevicesSchema
 import JSON
 import Model
 
@@ -47,8 +48,8 @@ struct DeviceObservation: WorkloadObservation {
 /// Phases: `Pending` (it has never connected), `Online`, `Offline`, `Terminating`.
 struct DeviceCore: WorkloadCore {
   /// What stays true of a device that is away, also across restarts of the daemon.
-  private static let remembered = [
-    "transport", "address", "protocol", "profile", "board", "firmware", "attributes", "lastSeen",
+  private static let remembered: [V1.Device.Status.Field] = [
+    .transport, .address, .protocol, .profile, .board, .firmware, .attributes, .lastSeen,
   ]
   private static let describedBytesMax = 4096
 
@@ -64,8 +65,8 @@ struct DeviceCore: WorkloadCore {
   mutating func plan(_ view: WorkloadView) -> Plan {
     var plan = Plan()
     let device = view.observation as? DeviceObservation
-    let members = members(device, stored: view.resource.status)
-    var progress = progress(device, wasSeen: members["lastSeen"] != nil)
+    let status = status(device, stored: view.resource.deviceStatus)
+    var progress = progress(device, wasSeen: status.lastSeen != nil)
     if declared.isDeleting {
       progress = plan.delete(view)
     } else if declared.spec == nil {
@@ -75,7 +76,7 @@ struct DeviceCore: WorkloadCore {
       plan.isTransient = true
       progress.isUpdated = false
     }
-    plan.status = declared.status(progress, isReady: members["healthy"] == true, view, members: members)
+    plan.status = declared.status(progress, isReady: status.healthy, view, members: status.object)
     return plan
   }
 
@@ -103,32 +104,26 @@ struct DeviceCore: WorkloadCore {
     return Progress(phase: wasSeen ? "Offline" : "Pending", reason: reason, message: message, isUpdated: isUpdated)
   }
 
-  private func members(_ device: DeviceObservation?, stored: JSON) -> JSONObject {
-    var members: JSONObject = [:]
+  private func status(_ device: DeviceObservation?, stored: V1.Device.Status) -> V1.Device.Status {
+    var status = stored.only(Self.remembered)
     if let device, let connection = device.connection {
-      members["transport"] = .string(connection.transport.rawValue)
-      members["address"] = .string(connection.address)
-      members["protocol"] = .integer(Int64(connection.version))
-      members["profile"] = .string(connection.profile)
-      members["board"] = connection.description["board"].string.map { .string(String($0.prefix(64))) }
-      for (name, item) in [
-        ("firmware", connection.description["firmware"]), ("attributes", connection.description["attributes"]),
-      ] {
-        if item.members != nil, item.json.bytes().count <= Self.describedBytesMax { members[name] = item.json }
+      func described(_ name: StaticString) -> JSON? {
+        let item = connection.description[name]
+        return item.members != nil && item.json.bytes().count <= Self.describedBytesMax ? .some(item.json) : .none
       }
-      members["lastSeen"] = device.seenAt.map { .string($0.description) }
-      if device.isOnline {
-        members["instance"] = .string(String(connection.instance, radix: 16))
-        members["healthy"] = .bool(connection.problems.isEmpty)
-        members["problems"] = .array(connection.problems.map(JSON.string))
-      }
-    } else {
-      for name in Self.remembered { members[name] = stored[name] }
+      status = .init(
+        transport: .init(rawValue: connection.transport.rawValue), address: connection.address,
+        protocol: Int64(connection.version), attributes: described("attributes"),
+        instance: device.isOnline ? String(connection.instance, radix: 16) : nil, profile: connection.profile,
+        board: connection.description["board"].string.map { String($0.prefix(64)) }, firmware: described("firmware"),
+        lastSeen: device.seenAt)
     }
-    if let profile = declared.spec?.profile { members["profile"] = .string(profile) }
-    if members["healthy"] == nil { (members["healthy"], members["problems"]) = (false, []) }
-    members["enrolled"] = .bool(device?.keyIssuedAt != nil)
-    members["keyIssuedAt"] = device?.keyIssuedAt.map { .string($0.description) }
-    return members
+    if let profile = declared.spec?.profile { status.profile = profile }
+    let problems = device?.isOnline == true ? device?.connection?.problems : nil
+    status.healthy = problems == []
+    status.problems = problems ?? []
+    status.enrolled = device?.keyIssuedAt != nil
+    status.keyIssuedAt = device?.keyIssuedAt
+    return status
   }
 }

@@ -1,15 +1,15 @@
 import Control
+import DevicesSchema
 import JSON
 import Model
 
 enum DeviceKind {
-  static let name = "Device"
 
   static let definition: KindDefinition = {
     var definition = KindDefinition.embedded(
-      name, plural: "devices", singular: "device", shortNames: [],
+      V1.Device.kind, plural: "devices", singular: "device", shortNames: [],
       summary: "A microcontroller or small computer that connects to this node.",
-      schema: PackageResources.device_json,
+      schema: V1.Device.schema,
       columns: [
         PrinterColumn("NAME", "metadata.name"),
         PrinterColumn("PHASE", "status.phase"),
@@ -34,7 +34,7 @@ enum DeviceKind {
   }()
 
   static func key(_ device: String, of owner: String) -> ResourceKey {
-    ResourceKey(owner: owner, kind: name, name: device)
+    ResourceKey(owner: owner, kind: V1.Device.kind, name: device)
   }
 
   static func isName(_ text: String) -> Bool {
@@ -66,16 +66,16 @@ struct DeviceSpec: WorkloadSpec, Equatable {
   var keyLifetime: Int64
   var isDisabled: Bool
 
-  init(_ spec: JSON) throws(APIError) {
-    profile = spec["profile"]?.stringValue
-    keyLifetime = spec.quantity("keyLifetime", .duration) ?? 90 * 86_400_000
-    isDisabled = spec.flag("disabled") ?? false
-    if let windows = spec["maintenance"] { maintenance = try Maintenance(windows) }
+  init(_ json: JSON) throws(APIError) {
+    let spec = V1.Device.Spec(json)
+    profile = spec[.profile]?.stringValue
+    keyLifetime = spec.keyLifetime.inMilliseconds
+    isDisabled = spec.disabled
+    maintenance = try spec.maintenance.map(Maintenance.init)
     guard keyLifetime == 0 || keyLifetime >= 1000 else {
       throw .invalid("spec.keyLifetime", "is \(keyLifetime) ms", accepted: "0, or 1s and more")
     }
-    for member in spec["settings"]?.objectValue?.members ?? [] {
-      let (name, value) = (member.name, member.value.stringValue ?? "")
+    for (name, value) in spec.settings {
       let field = "spec.settings.\(name.prefix(80))"
       guard (1...32).contains(name.utf8.count),
         name.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || "._-".contains($0)) })

@@ -1,5 +1,6 @@
 import DataItems
 import DeviceModel
+import DevicesSchema
 import Gateway
 import HTTP
 import HTTPServer
@@ -33,7 +34,7 @@ struct DeviceRoutes: Sendable {
   }
 
   private func device(_ context: HTTPContext) async throws -> Resource {
-    try await gateway.find(try gateway.key(kind: DeviceKind.name, context))
+    try await gateway.find(try gateway.key(kind: V1.Device.kind, context))
   }
 
   // MARK: Enrolment

@@ -3,6 +3,7 @@ import Crypto
 import DataItems
 import DeviceModel
 import DeviceProtocol
+import DevicesSchema
 import Gateway
 import HTTPServer
 import Model
@@ -83,7 +84,7 @@ extension DeviceService: DeviceLinks, PolledDevices {
   }
 
   public func maintenance(of device: Resource, from now: Timestamp) -> Timestamp {
-    device.spec["maintenance"].flatMap { try? Maintenance($0) }?.next(from: now) ?? now
+    device.deviceSpec.maintenance.flatMap { try? Maintenance($0) }?.next(from: now) ?? now
   }
 
   public func note(_ connection: DeviceConnection, isOnline: Bool, of device: ResourceKey) async {

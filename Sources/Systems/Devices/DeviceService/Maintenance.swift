@@ -1,4 +1,5 @@
 import Calendar
+import DevicesSchema
 import JSON
 import Model
 import TimeZones
@@ -18,21 +19,20 @@ struct Maintenance: Sendable, Equatable {
   private let zone: ZoneRule
   private var windows: [Window] = []
 
-  /// - Parameter json: `spec.maintenance`, which fits its schema.
-  init(_ json: JSON) throws(APIError) {
-    do { zone = try TimeZones.rule(named: json["timeZone"]?.stringValue ?? "UTC") } catch {
+  init(_ spec: V1.Device.Spec.Maintenance) throws(APIError) {
+    do { zone = try TimeZones.rule(named: spec.timeZone) } catch {
       throw .invalid("spec.maintenance.timeZone", "is an \(error)")
     }
-    for (index, window) in (json["windows"]?.arrayValue ?? []).enumerated() {
-      let (path, start) = ("spec.maintenance.windows[\(index)]", window["start"]?.stringValue ?? "")
+    for (index, window) in spec.windows.enumerated() {
+      let (path, start) = ("spec.maintenance.windows[\(index)]", window.start)
       let parts = start.split(separator: ":", omittingEmptySubsequences: false)
       guard parts.count == 2, parts[1].count == 2, parts.joined().allSatisfy(\.isNumber), let hour = Int(parts[0]),
         let minute = Int(parts[1]), hour < 24, minute < 60
       else { throw .invalid("\(path).start", "is \"\(start)\"", accepted: "a time of day from 00:00 to 23:59") }
-      guard let length = window.quantity("duration", .duration), (1000...7 * 86_400_000).contains(length) else {
+      guard case let length = window.duration.inMilliseconds, (1000...7 * 86_400_000).contains(length) else {
         throw .invalid("\(path).duration", "is out of range", accepted: "1s to 7d")
       }
-      let days = window["days"]?.arrayValue?.compactMap(\.stringValue) ?? Self.dayNames
+      let days = window.has(.days) ? window.days.map(\.rawValue) : Self.dayNames
       let weekdays = (1...7).filter { days.contains(Self.dayNames[$0 - 1]) }
       windows.append(Window(weekdays: weekdays, hour: hour, minute: minute, milliseconds: length))
     }

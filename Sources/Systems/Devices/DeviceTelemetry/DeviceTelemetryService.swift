@@ -1,5 +1,6 @@
 import ClusterAPI
 import DeviceModel
+import DevicesSchema
 import Gateway
 import HTTPServer
 import JSON
@@ -91,9 +92,9 @@ public struct DeviceTelemetryService: Service, DeviceHistory {
   private static func followDeletions(_ store: ResourceStore, of series: SeriesStore, _ forget: (ResourceKey) -> Void)
     async
   {
-    await store.follow(ChangeFilter(kind: "Device"), logger: Logger("devices")) {
+    await store.follow(ChangeFilter(kind: V1.Device.kind), logger: Logger("devices")) {
       let known = await series.devices
-      if !known.isEmpty { known.subtracting(try await store.all(kind: "Device").map(\.key)).forEach(forget) }
+      if !known.isEmpty { known.subtracting(try await store.all(kind: V1.Device.kind).map(\.key)).forEach(forget) }
     } take: { changes in
       for change in changes where change.type == .deleted { forget(change.resource.key) }
     }

@@ -1,5 +1,6 @@
 import Bytes
 import DeviceModel
+import DevicesSchema
 import JSON
 import Model
 import RocksDB
@@ -86,7 +87,7 @@ actor SeriesStore {
     Set(
       sizes.keys.compactMap { key in
         let parts = key.split(separator: 0).map { String(decoding: $0, as: UTF8.self) }
-        return parts.count == 3 ? ResourceKey(owner: parts[0], kind: "Device", name: parts[1]) : nil
+        return parts.count == 3 ? ResourceKey(owner: parts[0], kind: V1.Device.kind, name: parts[1]) : nil
       })
   }
 

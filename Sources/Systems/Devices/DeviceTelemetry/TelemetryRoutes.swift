@@ -1,4 +1,5 @@
 import DeviceModel
+import DevicesSchema
 import Gateway
 import HTTP
 import HTTPServer
@@ -21,7 +22,7 @@ struct TelemetryRoutes: Sendable {
   }
 
   private func device(_ context: HTTPContext) async throws -> ResourceKey {
-    try await gateway.find(try gateway.key(kind: "Device", context)).key
+    try await gateway.find(try gateway.key(kind: V1.Device.kind, context)).key
   }
 
   @Sendable private func logs(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {

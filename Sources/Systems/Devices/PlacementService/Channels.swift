@@ -1,4 +1,5 @@
 import Automata
+import DevicesSchema
 import JSON
 import Model
 import Wiring
@@ -80,17 +81,15 @@ final class Channel {
     latency = (milliseconds, latency.sum + milliseconds, max(latency.most, milliseconds))
   }
 
-  var figures: JSONObject {
-    var json: JSONObject = ["delivered": .integer(delivered), "failed": .integer(failed), "dropped": .integer(dropped)]
-    json["lastError"] = lastError.map { .string($0) }
-    guard let last else { return json }
-    func rounded(_ value: Double) -> JSON { .number((value * 10).rounded() / 10) }
-    json["value"] = last.value.shown
-    json["valueAt"] = .string(last.at.description)
-    json["latencyMilliseconds"] = [
-      "last": rounded(latency.last), "average": rounded(latency.sum / Double(delivered)), "max": rounded(latency.most),
-    ]
-    return json
+  var figures: V1.DeviceConnection {
+    func rounded(_ value: Double) -> Double { (value * 10).rounded() / 10 }
+    return .init(
+      from: .empty, to: .empty, delivered: delivered, failed: failed, dropped: dropped, lastError: lastError,
+      value: last?.value.shown, valueAt: last?.at,
+      latencyMilliseconds: last.map { _ in
+        .init(
+          last: rounded(latency.last), average: rounded(latency.sum / Double(delivered)), max: rounded(latency.most))
+      })
   }
 }
 

@@ -1,6 +1,7 @@
 import Bytes
 import Crypto
 import DeviceModel
+import DevicesSchema
 import JSON
 import Model
 
@@ -15,12 +16,13 @@ struct RunLog {
   /// - Returns: `nil` without a snapshot.
   func replayed() -> (state: String, variables: JSONObject, events: Int)? {
     guard let base = records.lastIndex(where: { $0.series == .snapshots }) else { return nil }
-    var state = records[base].fields["state"].text
-    var variables = records[base].fields["variables"]?.objectValue ?? [:]
-    for event in records[(base + 1)...].map(\.fields) {
-      switch event["type"].text {
-      case "transition": state = event["to"].text
-      case "input", "output", "variable": variables[event["name"].text] = event["value"]
+    let snapshot = V1.RewoundAutomaton(object: records[base].fields)
+    var state = snapshot.state
+    var variables = snapshot.variables.objectValue ?? [:]
+    for event in records[(base + 1)...].map(\.event) {
+      switch event.type {
+      case "transition": state = event.to ?? ""
+      case "input", "output", "variable": variables[event.name ?? ""] = event.value
       default: break
       }
     }
@@ -29,10 +31,12 @@ struct RunLog {
 }
 
 extension DeviceRecord {
+  fileprivate var event: V1.NetworkEvent { .init(object: fields) }
+
   /// For a value that came over a connection from a device: the record of the output there.
   var cause: (device: String, automaton: String, cursor: Int64)? {
-    guard let cause = fields["cause"], let device = cause["device"]?.stringValue else { return nil }
-    return (device, cause["automaton"].text, cause["cursor"].whole)
+    guard let cause = event.cause, let device = cause.device else { return nil }
+    return (device, cause.automaton, cause.cursor ?? 0)
   }
 }
 
@@ -63,9 +67,9 @@ enum Cut {
   /// The values of an output that were sent within a cut, but not received. If the target has no record of the
   /// connection, that is the last one.
   static func inFlight(from source: RunLog, output: String, to target: RunLog, input: String) -> [DeviceRecord] {
-    let sent = source.records.filter { $0.fields["type"] == "output" && $0.fields["name"].text == output }
+    let sent = source.records.filter { $0.event.type == "output" && $0.event.name == output }
     let received = target.records.last {
-      $0.fields["name"].text == input && $0.cause?.device == source.device && $0.cause?.automaton == source.automaton
+      $0.event.name == input && $0.cause?.device == source.device && $0.cause?.automaton == source.automaton
     }
     guard let cursor = received?.cause?.cursor else { return sent.suffix(1) }
     return sent.filter { $0.cursor > cursor }

@@ -1,4 +1,7 @@
+import AppsSchema
+import AutomataSchema
 import DeviceModel
+import DevicesSchema
 import Gateway
 import HTTP
 import HTTPServer
@@ -15,8 +18,8 @@ struct PlacementRoutes: Sendable {
 
   var all: [Route] {
     [
-      Route(.get, "/v1/automata/{name}/devices") { [self] in try await devices(of: "Automaton", $0, $1) },
-      Route(.get, "/v1/apps/{name}/devices") { [self] in try await devices(of: "App", $0, $1) },
+      Route(.get, "/v1/automata/{name}/devices") { [self] in try await devices(of: V1.Automaton.kind, $0, $1) },
+      Route(.get, "/v1/apps/{name}/devices") { [self] in try await devices(of: V1.App.kind, $0, $1) },
       Route(.get, "/v1/devices/{name}/placements", placements),
       Route(.post, "/v1/devices/{name}/rewind", rewindDevice),
       Route(.post, "/v1/device-rewinds", rewindDevices),
@@ -38,10 +41,15 @@ struct PlacementRoutes: Sendable {
 
   @Sendable private func placements(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     try check(request)
-    let (key, caller) = (try await gateway.find(try gateway.key(kind: "Device", context)).key, try context.caller())
+    let (key, caller) = (
+      try await gateway.find(try gateway.key(kind: V1.Device.kind, context)).key, try context.caller()
+    )
     let items = await placers[key.owner].placements(on: key.name)
     return .json([
-      "items": .array(items.filter { gateway.allows(.get, kind: $0["kind"].text, name: $0["name"].text, by: caller) })
+      "items": .array(
+        items.filter {
+          gateway.allows(.get, kind: V1.Placement($0).kind ?? "", name: V1.Placement($0).name ?? "", by: caller)
+        })
     ])
   }
 
@@ -49,8 +57,8 @@ struct PlacementRoutes: Sendable {
     try check(request)
     let caller = try context.caller()
     let items = await placers.existing(caller.user)?.connections().filter { item in
-      ["from", "to"].allSatisfy {
-        gateway.allows(.get, kind: "Automaton", name: (item[$0]?["automaton"]).text, by: caller)
+      [V1.DeviceConnection(item).from, V1.DeviceConnection(item).to].allSatisfy {
+        gateway.allows(.get, kind: V1.Automaton.kind, name: $0.automaton, by: caller)
       }
     }
     return .json(["items": .array(items ?? [])])
@@ -60,7 +68,7 @@ struct PlacementRoutes: Sendable {
 
   @Sendable private func rewindDevice(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     try check(request)
-    let name = try gateway.key(kind: "Device", context).name
+    let name = try gateway.key(kind: V1.Device.kind, context).name
     var reader = try FieldReader(try await request.document(), path: "")
     return try await rewind([name], &reader, by: try context.caller())
   }
@@ -97,11 +105,11 @@ struct PlacementRoutes: Sendable {
     var devices = await placers.existing(owner)?.devicesWithAutomata(Self.timelineDevicesMax) ?? []
     if let given = request.query("devices").first {
       devices = try Self.names(given.split(separator: ",").map(String.init), most: Self.timelineDevicesMax)
-      for name in devices { _ = try await gateway.find(ResourceKey(owner: owner, kind: "Device", name: name)) }
+      for name in devices { _ = try await gateway.find(ResourceKey(owner: owner, kind: V1.Device.kind, name: name)) }
     }
     var events: [(device: String, record: DeviceRecord)] = []
     for name in devices {
-      let key = ResourceKey(owner: owner, kind: "Device", name: name)
+      let key = ResourceKey(owner: owner, kind: V1.Device.kind, name: name)
       let records = try await placers.surroundings.history.records(
         of: key, [.events], from: from, through: through, limit: limit)
       events = (events + records.map { (name, $0) }).sorted { $0.1.cursor < $1.1.cursor }.suffix(limit)
@@ -163,10 +171,10 @@ extension Placers {
       throw APIError.invalid("to", "is in the future", accepted: "a time that is past")
     }
     func key(_ kind: String, _ name: String) -> ResourceKey { ResourceKey(owner: caller.user, kind: kind, name: name) }
-    for name in request.devices { _ = try await gateway.find(key("Device", name)) }
+    for name in request.devices { _ = try await gateway.find(key(V1.Device.kind, name)) }
     let placer = self[caller.user]
     let members = try await placer.members(of: request)
-    let keys = Set(members.flatMap { [key("Device", $0.device), key("Automaton", $0.automaton)] }).sorted()
+    let keys = Set(members.flatMap { [key(V1.Device.kind, $0.device), key(V1.Automaton.kind, $0.automaton)] }).sorted()
     for key in keys { try gateway.authorize(.control, kind: key.kind, name: key.name, by: caller) }
     for key in keys where !request.isDryRun { try await gateway.requireApproval(toAccess: key, by: caller) }
     return { try await placer.rewind(request, allowed: members) }

@@ -1,5 +1,6 @@
 import Automata
 import DeviceProtocol
+import DevicesSchema
 import JSON
 import Model
 import Wiring
@@ -208,11 +209,11 @@ extension Placer {
   func recordDelivery(to target: Instance) {
     guard let delivery = target.delivery.take() else { return }
     let connection = delivery.channel.connection
-    var from: JSONObject = ["automaton": .string(connection.source), "output": .string(connection.output)]
-    from["device"] = delivery.sample.device.map { .string($0) }
-    from["cursor"] = delivery.sample.cursor.map { .integer($0) }
+    let cause = V1.NetworkEvent.Cause(
+      automaton: connection.source, output: connection.output, device: delivery.sample.device,
+      cursor: delivery.sample.cursor)
     record(
-      ["type": "input", "name": .string(connection.input), "value": delivery.value.shown, "cause": .object(from)],
+      ["type": "input", "name": .string(connection.input), "value": delivery.value.shown, "cause": cause.json],
       target, at: .now())
     target.values[connection.input] = delivery.value
   }
@@ -232,10 +233,10 @@ extension Placer {
     }
     return wiring.byTarget.sorted { $0.key < $1.key }.flatMap(\.value).compactMap { channel in
       guard automata[channel.target] != nil || automata[channel.source.automaton] != nil else { return nil }
-      var json = channel.figures
-      json["from"] = end(channel.source.automaton, "output", channel.source.name)
-      json["to"] = end(channel.target, "input", channel.connection.input)
-      return .object(json)
+      var item = channel.figures
+      item[.from] = end(channel.source.automaton, "output", channel.source.name)
+      item[.to] = end(channel.target, "input", channel.connection.input)
+      return item.json
     }
   }
 }

@@ -1,7 +1,9 @@
 import Automata
+import AutomataSchema
 import DataItems
 import DeviceModel
 import DeviceProtocol
+import DevicesSchema
 import JSON
 import Model
 import Wiring
@@ -17,7 +19,9 @@ extension Placer {
   }
 
   func placedAutomata(on device: String?) -> [JSON] {
-    (device.map { [$0] } ?? sites.keys.sorted()).flatMap { placements(on: $0) }.filter { $0["kind"] == "Automaton" }
+    (device.map { [$0] } ?? sites.keys.sorted()).flatMap { placements(on: $0) }.filter {
+      V1.Placement($0).kind == V1.Automaton.kind
+    }
   }
 
   func devicesWithAutomata(_ count: Int) -> [String] {

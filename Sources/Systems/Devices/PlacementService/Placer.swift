@@ -1,5 +1,6 @@
 import Control
 import DeviceModel
+import DevicesSchema
 import JSON
 import Logging
 import Model
@@ -123,7 +124,7 @@ actor Placer {
 
   private func site(_ name: String) -> Site {
     if let site = sites[name] { return site }
-    let site = Site(ResourceKey(owner: owner, kind: "Device", name: name))
+    let site = Site(ResourceKey(owner: owner, kind: V1.Device.kind, name: name))
     sites[name] = site
     return site
   }

@@ -1,5 +1,8 @@
+import AppsSchema
+import AutomataSchema
 import Control
 import DeviceModel
+import DevicesSchema
 import Logging
 import Model
 import Store
@@ -55,7 +58,7 @@ final class Placers: Driver {
   func open() async throws(StoreError) {
     let revision = try await listDevices()
     state.withLock { $0.revision = revision }
-    for kind in ["Automaton", "App"] {
+    for kind in [V1.Automaton.kind, V1.App.kind] {
       for work in try await store.all(kind: kind) where work.isPlaced {
         guard let target = try? DeviceTarget(work.spec) else { continue }
         owners.withLock { $0[work.metadata.uid] = work.metadata.owner }
@@ -73,7 +76,7 @@ final class Placers: Driver {
     }
     await withTaskGroup(of: Void.self) { group in
       for placer in all { group.addTask { await placer.begin() } }
-      await store.follow(ChangeFilter(kind: "Device"), listedAt: revision, logger: Logger("placements")) {
+      await store.follow(ChangeFilter(kind: V1.Device.kind), listedAt: revision, logger: Logger("placements")) {
         _ = try await listDevices()
       } take: { changes in
         for change in changes {
@@ -87,7 +90,7 @@ final class Placers: Driver {
 
   private func listDevices() async throws(StoreError) -> Int64 {
     let revision = store.revision
-    let devices = Dictionary(grouping: try await store.all(kind: "Device").filter { !$0.isDeleting }) {
+    let devices = Dictionary(grouping: try await store.all(kind: V1.Device.kind).filter { !$0.isDeleting }) {
       ExactString($0.metadata.owner)
     }
     for owner in Set(devices.keys).union(all.map { ExactString($0.owner) }) {
@@ -116,7 +119,9 @@ final class Placers: Driver {
   }
 
   private func compile(_ work: Resource) async throws -> Work.Content {
-    if work.kind == "App", let apps = surroundings.apps.withLock({ $0 }) { return .app(try await apps.compile(work)) }
+    if work.kind == V1.App.kind, let apps = surroundings.apps.withLock({ $0 }) {
+      return .app(try await apps.compile(work))
+    }
     if let automata = surroundings.automata.withLock({ $0 }) { return .automaton(try automata.compile(work)) }
     throw NodeFailure(.node, code: "Unavailable", message: "the daemon is stopping")
   }

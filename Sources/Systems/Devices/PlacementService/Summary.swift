@@ -1,4 +1,7 @@
+import AppsSchema
 import Automata
+import AutomataSchema
+import DevicesSchema
 import JSON
 import Model
 import Wiring
@@ -61,39 +64,38 @@ extension Instance {
 
   /// A line of a list.
   var row: JSONObject {
-    var row: JSONObject = [
-      "device": .string(site.name), "phase": .string(phase.rawValue), "updated": .bool(isUpdated),
-    ]
-    if !state.isEmpty { row["state"] = .string(state) }
-    if !message.isEmpty { row["message"] = .string(message) }
-    return row
+    V1.Placement(
+      device: site.name, phase: phase.rawValue, updated: isUpdated, state: state.nonEmpty, message: message.nonEmpty
+    ).object
   }
 
   /// With the members that the state of such work has on the node.
   var fullState: JSON {
-    var json = row
-    json["kind"] = .string(work.key.kind)
-    json["name"] = .string(work.name)
-    json["generation"] = .integer(work.generation)
+    var placement = V1.Placement(object: row)
+    placement.kind = work.key.kind
+    placement.name = work.name
+    placement.generation = work.generation
     if work.isApp {
-      for member in work.app?.details.members ?? [] { json[member.name] = member.value }
-      json["state"] = .string(phase.rawValue.lowercased())
-      json["crashes"] = site.apps[work.name].map { .integer($0.restarts) }
-      json["size"] = work.app.map { .integer(Int64($0.module.count)) }
-      json["autostart"] = work.app.map { .bool($0.starts) }
-      return .object(json)
+      var app = V1.AppState(placement.json)
+      for member in work.app?.details.members ?? [] { app.object[member.name] = member.value }
+      app.state = phase.rawValue.lowercased()
+      app.crashes = site.apps[work.name]?.restarts
+      app.size = work.app.map { Int64($0.module.count) }
+      app.autostart = work.app?.starts
+      return app.json
     }
-    json["execution"] = .string((execution ?? .unloaded).word)
-    json["state"] = .string(state)
-    json["states"] = state.isEmpty ? [] : [.string(state)]
-    json["inputs"] = self.json { $0 == .input }
-    json["outputs"] = self.json { $0 == .output }
-    json["variables"] = self.json { $0 == .internal }
-    json["ticks"] = .integer(ticks)
-    json["transitions"] = .integer(transitions)
-    json["errors"] = .integer(errors)
-    json["lastError"] = lastError.map { .string($0) }
-    return .object(json)
+    var automaton = V1.AutomatonState(placement.json)
+    automaton.execution = (execution ?? .unloaded).word
+    automaton.state = state
+    automaton.states = state.isEmpty ? [] : [state]
+    automaton.inputs = json { $0 == .input }
+    automaton.outputs = json { $0 == .output }
+    automaton.variables = json { $0 == .internal }
+    automaton.ticks = ticks
+    automaton.transitions = transitions
+    automaton.errors = errors
+    automaton.lastError = lastError
+    return automaton.json
   }
 }
 
@@ -122,20 +124,20 @@ extension Work {
     var observation = PlacementObservation(workload: id, revision: revision, number: number)
     observation.isUpdated = behind == 0 && instances.count > byPhase[.offline]?.count ?? 0
     (observation.phase, observation.reason, observation.message) = progress(byPhase, listed, isBehind: behind > 0)
-    observation.members = app?.details ?? [:]
-    observation.members["devices"] = .object(counts)
-    observation.members["placements"] = .array(listed.map { .object($0.row) })
-    guard !isApp else { return observation }
-    let common = states.sorted { ($1.value, $0.key) < ($0.value, $1.key) }.prefix(4)
-    observation.members["state"] = .string(
-      common.map { states.count == 1 ? $0.key : "\($0.key)=\($0.value)" }.joined(separator: ","))
-    // The numbers are the devices' own.
-    func sum(_ count: (Instance) -> Int64) -> JSON {
-      .integer(instances.values.reduce(0) { $0 + min(count($1), 1 << 40) })
+    // Apps have the first two fields, too.
+    var status = V1.Automaton.Status(object: app?.details ?? [:])
+    status.devices = Members(object: counts)
+    status.placements = listed.map { .init(object: $0.row) }
+    if !isApp {
+      let common = states.sorted { ($1.value, $0.key) < ($0.value, $1.key) }.prefix(4)
+      status.state = common.map { states.count == 1 ? $0.key : "\($0.key)=\($0.value)" }.joined(separator: ",")
+      // The numbers are the devices' own.
+      func sum(_ count: (Instance) -> Int64) -> Int64 { instances.values.reduce(0) { $0 + min(count($1), 1 << 40) } }
+      status.transitions = sum { max(0, $0.transitions) }
+      status.errors = sum(\.errors)
+      if instances.count == 1 { status.outputs = listed.first?.json { $0 == .output } }
     }
-    observation.members["transitions"] = sum { max(0, $0.transitions) }
-    observation.members["errors"] = sum(\.errors)
-    if instances.count == 1 { observation.members["outputs"] = listed.first?.json { $0 == .output } }
+    observation.members = status.object
     return observation
   }
 

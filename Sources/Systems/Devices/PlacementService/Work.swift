@@ -1,3 +1,4 @@
+import AppsSchema
 import Automata
 import Control
 import Crypto
@@ -39,7 +40,7 @@ final class Work {
   }
 
   var name: String { key.name }
-  var isApp: Bool { key.kind == "App" }
+  var isApp: Bool { key.kind == V1.App.kind }
   var title: String { "\(key.kind.lowercased()) \(name)" }
   var automaton: PlacedAutomaton? { if case .automaton(let automaton) = content { automaton } else { nil } }
   var app: PlacedApp? { if case .app(let app) = content { app } else { nil } }

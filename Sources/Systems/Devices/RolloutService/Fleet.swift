@@ -1,6 +1,7 @@
 import Bytes
 import DataItems
 import DeviceModel
+import DevicesSchema
 import JSON
 import Model
 
@@ -27,8 +28,8 @@ struct Holdings: Sendable {
       return true
     }
     switch resource.kind {
-    case FirmwareKind.name: return update(&firmwares)
-    case RolloutKind.name: return update(&rollouts)
+    case V1.Firmware.kind: return update(&firmwares)
+    case V1.Rollout.kind: return update(&rollouts)
     default:
       (resource.status, resource.metadata.revision) = (.null, 0)
       return update(&devices)
@@ -41,7 +42,7 @@ struct Holdings: Sendable {
   }
 
   func firmware(of release: Release) -> Resource? {
-    firmwares.values.filter { FirmwareKind.digest(of: $0) == release.artifact && $0.status["sha256"] != nil }
+    firmwares.values.filter { FirmwareKind.digest(of: $0) == release.artifact && $0.firmwareStatus.sha256 != nil }
       .min { $0.key < $1.key }
   }
 }

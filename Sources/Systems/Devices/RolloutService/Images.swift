@@ -1,6 +1,7 @@
 import Artifacts
 import Bytes
 import Checksums
+import DevicesSchema
 import FirmwareFiles
 import JSON
 import Model
@@ -81,7 +82,7 @@ actor Images {
     let digest = FirmwareKind.digest(of: firmware)
     var release = Release(
       artifact: digest, identity: digest,
-      version: firmware.spec["version"]?.stringValue ?? ResourceName.leaf(firmware.metadata.name), isImage: false)
+      version: firmware.firmwareSpec.version ?? ResourceName.leaf(firmware.metadata.name), isImage: false)
     if start == DeltaHeader.magic {
       throw FirmwareFileError("it is a delta; the server makes those itself, from the whole images")
     }
@@ -91,7 +92,7 @@ actor Images {
         throw FirmwareFileError("an image has at most \(FirmwareFile.bytesMax) bytes")
       }
       let file = try FirmwareFile(Files.read(path, limit: FirmwareFile.bytesMax))
-      if let stated = firmware.spec["version"]?.stringValue, stated != file.version.description {
+      if let stated = firmware.firmwareSpec.version, stated != file.version.description {
         throw FirmwareFileError("its version is \(file.version), not \(stated)")
       }
       release = Release(

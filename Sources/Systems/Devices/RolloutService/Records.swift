@@ -1,3 +1,4 @@
+import DevicesSchema
 import JSON
 import Model
 import Store
@@ -98,7 +99,7 @@ extension Release {
 
   /// - Returns: `nil` until its file has been read.
   init?(firmware: Resource) {
-    guard firmware.status["sha256"] != nil else { return nil }
+    guard firmware.firmwareStatus.sha256 != nil else { return nil }
     self.init(firmware.status.with(["artifact": .string(FirmwareKind.digest(of: firmware))]))
   }
 }

@@ -1,4 +1,5 @@
 import Artifacts
+import DevicesSchema
 import Gateway
 import HTTP
 import HTTPServer
@@ -35,7 +36,7 @@ struct RolloutRoutes: Sendable {
   }
 
   @Sendable private func devices(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
-    let key = try gateway.key(kind: RolloutKind.name, context)
+    let key = try gateway.key(kind: V1.Rollout.kind, context)
     try request.checkQuery(["state", "offset", "limit"])
     try request.requireAccept("application/json")
     let wanted = request.query("state").first
@@ -62,7 +63,7 @@ struct RolloutRoutes: Sendable {
   }
 
   @Sendable private func control(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
-    let key = try gateway.key(kind: RolloutKind.name, context)
+    let key = try gateway.key(kind: V1.Rollout.kind, context)
     try request.checkQuery([])
     try request.requireAccept("application/json")
     var reader = try FieldReader(try await request.document(), path: "")
@@ -74,12 +75,10 @@ struct RolloutRoutes: Sendable {
     // Its status may change between reading and writing.
     for _ in 0..<20 {
       var rollout = try await gateway.find(key)
-      if action != "abort", rollout.spec["aborted"] == true || rollout.phase?.hasPrefix("Withdraw") == true {
+      if action != "abort", rollout.rolloutSpec.aborted || rollout.phase?.hasPrefix("Withdraw") == true {
         throw APIError(.failedPrecondition, "rollout \(key.name) is withdrawn; start another one")
       }
-      rollout.spec =
-        action == "abort"
-        ? rollout.spec.with(["aborted": true]) : rollout.spec.with(["paused": action == "pause" ? true : .none])
+      rollout.rolloutSpec[action == "abort" ? .aborted : .paused] = action == "resume" ? .none : true
       do {
         return .resource(try await gateway.declare(rollout, expected: rollout.metadata.revision, isControl: true))
       } catch StoreError.conflict { continue }

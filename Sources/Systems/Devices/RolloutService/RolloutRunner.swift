@@ -1,6 +1,8 @@
 import Artifacts
+import CommonSchema
 import Control
 import DeviceModel
+import DevicesSchema
 import JSON
 import Logging
 import Model
@@ -103,7 +105,7 @@ actor RolloutRunner {
   private func list() async throws(StoreError) {
     revision = store.revision
     var all: [Resource] = []
-    for kind in ["Device", FirmwareKind.name, RolloutKind.name] { all += try await store.all(kind: kind) }
+    for kind in [V1.Device.kind, V1.Firmware.kind, V1.Rollout.kind] { all += try await store.all(kind: kind) }
     let present = Set(all.map(\.key))
     for resource in owners.values.flatMap(\.all) where !present.contains(resource.key) { note(resource, isGone: true) }
     for resource in all { note(resource, isGone: false) }
@@ -115,18 +117,18 @@ actor RolloutRunner {
     } take: { changes in
       for change in changes {
         note(change.resource, isGone: change.type == .deleted)
-        if change.type == .deleted, change.resource.kind == "Device" { await targets.forget(change.resource) }
+        if change.type == .deleted, change.resource.kind == V1.Device.kind { await targets.forget(change.resource) }
       }
     }
   }
 
   private func note(_ resource: Resource, isGone: Bool) {
-    guard ["Device", FirmwareKind.name, RolloutKind.name].contains(resource.kind) else { return }
+    guard [V1.Device.kind, V1.Firmware.kind, V1.Rollout.kind].contains(resource.kind) else { return }
     let owner = ExactString(resource.metadata.owner)
     guard owners[owner, default: Holdings(owner: resource.metadata.owner)].note(resource, isGone: isGone) else {
       return
     }
-    if resource.kind == "Device" { return inbox.touch(resource.key) }
+    if resource.kind == V1.Device.kind { return inbox.touch(resource.key) }
     changed.insert(owner)
     inbox.rounds.wake()
   }
@@ -217,17 +219,19 @@ actor RolloutRunner {
   )
     -> (String, String, String)?
   {
-    if rollout.phase == "Failed" { return ("Failed", rollout.status["reason"].text, rollout.status["message"].text) }
-    if rollout.status["startedAt"] != nil { return ("Failed", "RecordsLost", "its records cannot be read") }
+    if rollout.phase == "Failed" {
+      return ("Failed", rollout.commonStatus.reason ?? "", rollout.commonStatus.message ?? "")
+    }
+    if rollout.rolloutStatus.startedAt != nil { return ("Failed", "RecordsLost", "its records cannot be read") }
     if spec.isAborted { return ("Withdrawn", "Aborted", "it was aborted before it started") }
     if spec.isPaused { return ("Paused", "Paused", "it has not started") }
     guard let firmware = fleet.holdings.firmwares[spec.firmware], !firmware.isDeleting else {
       return ("Pending", "NoFirmware", "firmware \(spec.firmware) does not exist")
     }
-    if let artifact = spec.artifact, firmware.spec["source"]?["artifact"]?.stringValue != artifact {
+    if let artifact = spec.artifact, firmware.firmwareSpec.source.artifact != artifact {
       return ("Failed", "OtherFirmware", "firmware \(spec.firmware) is not \(artifact)")
     }
-    if firmware.phase == "Failed" { return ("Failed", "BadFirmware", firmware.status["message"].text) }
+    if firmware.phase == "Failed" { return ("Failed", "BadFirmware", firmware.commonStatus.message ?? "") }
     guard let release = Release(firmware: firmware) else { return ("Pending", "Reading", "its firmware is being read") }
     guard artifacts.path(of: release.artifact, owner: rollout.metadata.owner) != nil else {
       return ("Failed", "BadFirmware", ArtifactError.noArtifact(release.artifact).description)

@@ -1,6 +1,7 @@
 import Artifacts
 import Control
 import DeviceModel
+import DevicesSchema
 import Gateway
 import HTTPServer
 import JSON
@@ -80,17 +81,17 @@ public struct RolloutService: Service, ArtifactKeeper {
   public var adapter: HTTPMiddleware? { DDIRoutes.admit }
 
   public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] {
-    guard resource.kind == RolloutKind.name else { return [] }
+    guard resource.kind == V1.Rollout.kind else { return [] }
     // Only a pattern that covers every name matches the star.
     return [
-      (.get, FirmwareKind.name, resource.spec["firmware"].text),
-      (.control, "Device", resource.spec["device"]?["name"]?.stringValue ?? "*"),
+      (.get, V1.Firmware.kind, resource.rolloutSpec.firmware),
+      (.control, V1.Device.kind, resource.rolloutSpec.device?.name ?? "*"),
     ]
   }
 
   public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource {
     let owner = resource.metadata.owner
-    if resource.kind == FirmwareKind.name {
+    if resource.kind == V1.Firmware.kind {
       let digest = FirmwareKind.digest(of: resource)
       guard artifacts.path(of: digest, owner: owner) != nil else {
         throw APIError(.failedPrecondition, ArtifactError.noArtifact(digest).description, field: "spec.source.artifact")
@@ -99,11 +100,11 @@ public struct RolloutService: Service, ArtifactKeeper {
     }
     var rollout = resource
     if let previous {
-      rollout.spec = rollout.spec.with(["artifact": previous.spec["artifact"]])
-      if previous.spec["aborted"] == true { rollout.spec = rollout.spec.with(["aborted": true]) }
-    } else if rollout.spec["artifact"] == nil {
-      let key = ResourceKey(owner: owner, kind: FirmwareKind.name, name: rollout.spec["firmware"].text)
-      rollout.spec = rollout.spec.with(["artifact": (try? await store.find(key))?.spec["source"]?["artifact"]])
+      rollout.rolloutSpec.artifact = previous.rolloutSpec.artifact
+      if previous.rolloutSpec.aborted { rollout.rolloutSpec.aborted = true }
+    } else if rollout.rolloutSpec.artifact == nil {
+      let key = ResourceKey(owner: owner, kind: V1.Firmware.kind, name: rollout.rolloutSpec.firmware)
+      rollout.rolloutSpec.artifact = (try? await store.find(key))?.firmwareSpec.source.artifact
     }
     return rollout
   }

@@ -1,4 +1,6 @@
+import CommonSchema
 import Control
+import DevicesSchema
 import JSON
 import Model
 
@@ -8,39 +10,36 @@ extension Resource {
     _ phase: String, _ reason: String, _ message: String, isReady: Bool = false, isRolledBack: Bool = false,
     _ members: JSON = [:], at now: Timestamp
   ) -> JSON {
-    var conditions = ConditionSet(status: status)
-    conditions.set("Ready", isReady, reason: reason, message: message, at: now)
-    if isRolledBack { conditions.set("Updated", false, reason: "RolledBack", message: message, at: now) }
-    return members.with([
-      "phase": .string(phase), "reason": .string(reason), "message": .string(message),
-      "observedGeneration": .integer(metadata.generation), "conditions": conditions.json,
-    ])
+    var status = V1.ResourceStatus(members)
+    status.phase = phase
+    status.reason = reason
+    status.message = message
+    status.observedGeneration = metadata.generation
+    status.conditions = commonStatus.conditions
+    status.conditions.set("Ready", isReady, reason: reason, message: message, at: now)
+    if isRolledBack { status.conditions.set("Updated", false, reason: "RolledBack", message: message, at: now) }
+    return status.json
   }
 }
 
 extension RolloutCore {
   /// Its size does not depend on the number of devices.
   func status(of rollout: Resource, at now: Timestamp) -> JSON {
-    func number(_ value: Int) -> JSON { .integer(Int64(value)) }
-    var devices: JSONObject = ["total": number(members.count), "failed": number(tally.failed)]
-    for state in Member.State.allCases { devices[state.rawValue.lowercased()] = number(tally[state]) }
-    let stages = tally.stages.enumerated().map { index, stage -> JSON in
-      [
-        "size": number(head.targets[index] - (index > 0 ? head.targets[index - 1] : 0)),
-        "updating": number(stage.updating), "updated": number(stage.updated), "failed": number(stage.failed),
-        "reverted": number(stage.reverted),
-      ]
+    var devices: Members<Int64> = ["total": Int64(members.count), "failed": Int64(tally.failed)]
+    for state in Member.State.allCases { devices[state.rawValue.lowercased()] = Int64(tally[state]) }
+    let stages = tally.stages.enumerated().map { index, stage in
+      V1.Rollout.Status.Stage(
+        size: Int64(head.targets[index] - (index > 0 ? head.targets[index - 1] : 0)), updating: Int64(stage.updating),
+        updated: Int64(stage.updated), failed: Int64(stage.failed), reverted: Int64(stage.reverted))
     }
-    var fields: JSONObject = [
-      "version": .string(head.release.version), "stage": number(head.stage + 1),
-      "progress": .string("\(tally[.updated])/\(head.targets.last ?? 0)"), "devices": .object(devices),
-      "stages": .array(stages), "startedAt": .string(head.startedAt.description),
-    ]
-    fields["finishedAt"] = head.finishedAt.map { .string($0.description) }
+    let fields = V1.Rollout.Status(
+      version: head.release.version, stage: Int64(head.stage + 1),
+      progress: "\(tally[.updated])/\(head.targets.last ?? 0)",
+      devices: devices, stages: stages, startedAt: head.startedAt, finishedAt: head.finishedAt)
     let isPaused = head.phase == .running && spec.isPaused
     return rollout.status(
       isPaused ? "Paused" : head.phase.rawValue, isWithdrawn ? head.reason : isPaused ? "Paused" : head.phase.rawValue,
-      message, isReady: head.phase == .completed, isRolledBack: isWithdrawn, .object(fields), at: now)
+      message, isReady: head.phase == .completed, isRolledBack: isWithdrawn, fields.json, at: now)
   }
 
   private var message: String {

@@ -1,5 +1,6 @@
 import Bytes
 import Crypto
+import DevicesSchema
 import Gateway
 import HTTP
 import HTTPServer
@@ -25,7 +26,7 @@ struct TokenRoutes: Sendable {
     try request.checkQuery([])
     try request.requireAccept("application/json")
     let caller = try context.caller()
-    try gateway.authorize(.apply, kind: "Device", name: nil, by: caller)
+    try gateway.authorize(.apply, kind: V1.Device.kind, name: nil, by: caller)
     return caller
   }
 
@@ -44,8 +45,9 @@ struct TokenRoutes: Sendable {
       throw APIError.invalid(
         "device", isGateway ? "is given with gateway" : "is missing", accepted: "device or gateway")
     }
-    let wanted = Resource(kind: "Device", metadata: Metadata(name: name ?? "any", owner: caller.user, labels: labels))
-    try gateway.kinds.require("Device").check(wanted, previous: nil)
+    let wanted = Resource(
+      kind: V1.Device.kind, metadata: Metadata(name: name ?? "any", owner: caller.user, labels: labels))
+    try gateway.kinds.require(V1.Device.kind).check(wanted, previous: nil)
     let token = Hex.encode(SecureRandom.bytes(16))
     var grant = Grant(digest: Grant.digest(of: token), owner: caller.user)
     if let name {

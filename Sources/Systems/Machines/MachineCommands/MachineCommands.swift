@@ -1,7 +1,9 @@
 import Arguments
 import Client
+import CommonSchema
 import Glibc
 import JSON
+import MachinesSchema
 import Model
 import NodeClient
 
@@ -29,18 +31,13 @@ public enum MachineCommands {
   static func settle(_ path: String, _ client: APIClient) async throws {
     var shown = ""
     while true {
-      let resource = try await client.call("GET", path + "/state")
-      guard let status = resource["status"], status["observedGeneration"] == resource["metadata"]?["generation"] else {
-        continue
-      }
-      let message = status["message"]?.stringValue ?? ""
-      if status["phase"] == "Terminating" { throw APIError(.notFound, "it is being deleted") }
-      if status["conditions"]?.arrayValue?.contains(where: { $0["type"] == "Updated" && $0["status"] == "True" })
-        == true
-      {
-        return
-      }
-      if ["Failed", "Degraded", "BackOff"].contains(status["phase"]) { throw APIError(.failedPrecondition, message) }
+      let resource = try await client.resource(path + "/state")
+      guard resource.isObserved else { continue }
+      let status = resource.commonStatus
+      let message = status.message ?? ""
+      if status.phase == "Terminating" { throw APIError(.notFound, "it is being deleted") }
+      if status.conditions[type: "Updated"]?.isTrue == true { return }
+      if ["Failed", "Degraded", "BackOff"].contains(status.phase) { throw APIError(.failedPrecondition, message) }
       if message != shown, isatty(STDERR_FILENO) == 1 { Output.error(message) }
       shown = message
     }
@@ -71,7 +68,7 @@ public enum MachineCommands {
   private static func showBuild(of path: String, _ client: APIClient) async throws {
     var shown = ""
     try await Waiting.poll(.now + .seconds(3600)) {
-      let message = (try await client.call("GET", path)["status"]?["message"]).text
+      let message = try await client.resource(path).commonStatus.message ?? ""
       guard message.hasPrefix("building the guest image") else { return (true, message) }
       if exchange(&shown, with: message) != message { Output.error(message) }
       return (false, message)
@@ -116,7 +113,8 @@ public enum MachineCommands {
   ) { arguments in
     let client = try APIClient(arguments)
     try await create(
-      "MachineSnapshot", arguments.operand("SNAPSHOT") ?? "", ["machine": .string(arguments.operand("MACHINE") ?? "")],
+      V1.MachineSnapshot.kind, arguments.operand("SNAPSHOT") ?? "",
+      ["machine": .string(arguments.operand("MACHINE") ?? "")],
       client
     ) { try await settle($0, client) }
     return 0
@@ -128,21 +126,21 @@ public enum MachineCommands {
     operands: [operand]
   ) { arguments in
     let (client, size) = (try APIClient(arguments), try MachineRun.size(arguments))
-    guard !size.isEmpty else { throw UsageError("--memory or --cpus is needed", path: arguments.path) }
-    var machine = try await client.call("GET", path(arguments)).objectValue ?? [:]
-    var spec = machine["spec"]?.objectValue ?? [:]
-    for member in size.members {
-      if !arguments.flag("reboot"),
-        member.value.integerValue ?? 0 > machine["status"]?["booted"]?[member.name]?.integerValue ?? .max
-      {
+    guard size != .empty else { throw UsageError("--memory or --cpus is needed", path: arguments.path) }
+    var machine = try await client.resource(path(arguments))
+    let booted = machine.machineStatus.booted
+    for (field, wanted, most) in [
+      (V1.Machine.Spec.Field.memory, size.memory, booted?.memory), (.cpus, size.cpus, booted?.cpus),
+    ]
+    where size.has(field) {
+      if !arguments.flag("reboot"), wanted ?? 0 > most ?? .max {
         throw APIError(
           .failedPrecondition,
-          "--\(member.name) is more than the machine booted with; add --reboot, which loses what it has in memory")
+          "--\(field) is more than the machine booted with; add --reboot, which loses what it has in memory")
       }
-      spec[member.name] = member.value
+      machine.machineSpec[field] = size[field]
     }
-    machine["spec"] = .object(spec)
-    _ = try await client.call("PUT", path(arguments), body: .object(machine))
+    _ = try await client.call("PUT", path(arguments), body: machine.json)
     try await settle(path(arguments), client)
     return 0
   }
@@ -168,8 +166,6 @@ public enum MachineCommands {
   ) { arguments in
     let name = arguments.operand("MACHINE")
     if name != nil { _ = try await APIClient(arguments).call("GET", path(arguments)) }
-    return try await TopCommand.run(arguments) {
-      $0["kind"] == "Machine" && (name == nil || $0["name"]?.stringValue == name)
-    }
+    return try await TopCommand.run(arguments) { $0.kind == V1.Machine.kind && (name == nil || $0.name == name) }
   }
 }

@@ -2,6 +2,7 @@ import Arguments
 import Client
 import Glibc
 import JSON
+import MachinesSchema
 import Model
 import NodeClient
 
@@ -45,7 +46,7 @@ enum MachineRun {
     if arguments.isGiven("image") { try await options.fetchImage(client, isWaitedFor: true) }
     let spec = try spec(arguments, options, hasProcess: hasCommand && arguments.flag("detach"))
     if arguments.flag("detach") || !hasCommand {
-      try await MachineCommands.create("Machine", options.name, spec, client) { path in
+      try await MachineCommands.create(V1.Machine.kind, options.name, spec, client) { path in
         // With --rm a short command may be over already.
         do { try await MachineCommands.settle(path, client) } catch let error as APIError
           where error.code == .notFound && arguments.flag("rm")
@@ -59,7 +60,9 @@ enum MachineRun {
       try Attachment.query(ofCommand: arguments) + [
         "entrypoint=\(!arguments.isGiven("entrypoint"))", "remove=\(arguments.flag("rm"))",
       ]
-    return try await MachineCommands.create("Machine", options.name, spec, client, skipsTrash: arguments.flag("rm")) {
+    return try await MachineCommands.create(
+      V1.Machine.kind, options.name, spec, client, skipsTrash: arguments.flag("rm")
+    ) {
       path in
       let attachment = try await Attachment(
         path + "/exec", query: query, hasInput: options.hasInput || isInteractive, wantsTerminal: isInteractive,
@@ -86,27 +89,33 @@ enum MachineRun {
 
   private static func spec(_ arguments: ParsedArguments, _ options: RunOptions, hasProcess: Bool) throws -> JSON {
     var spec = try size(arguments)
-    for field in ["ports", "network", "mounts"] { spec[field] = options.cell[field] }
-    for field in ["image", "pull"] where arguments.isGiven("image") { spec[field] = options.cell["root"]?[field] }
-    for field in ["from", "driver"] { spec[field] = arguments.value(field).map(JSON.string) }
-    if hasProcess {
-      spec["process"] = JSON.object(options.process).members(
-        "command", "args", "environment", "directory", "user", "tty")
-      spec["autoRemove"] = options.cell["autoRemove"]
+    let cell = options.cell
+    spec[.ports] = cell[.ports]
+    spec[.network] = cell[.network]
+    spec[.mounts] = cell[.mounts]
+    if arguments.isGiven("image") {
+      spec.image = cell.root.image
+      spec[.pull] = cell.root[.pull]
     }
-    return .object(spec)
+    spec.from = arguments.value("from")
+    spec[.driver] = arguments.value("driver")?.json
+    if hasProcess {
+      spec[.process] = options.process.only(.command, .args, .environment, .directory, .user, .tty).json
+      spec.autoRemove = cell.autoRemove
+    }
+    return spec.json
   }
 
-  static func size(_ arguments: ParsedArguments) throws -> JSONObject {
-    var spec: JSONObject = [:]
-    for field in ["memory", "disk"] {
-      spec[field] = try arguments.value(field).map { try RunOptions.size($0, option: field, arguments) }
+  static func size(_ arguments: ParsedArguments) throws -> V1.Machine.Spec {
+    var spec = V1.Machine.Spec()
+    for field in [V1.Machine.Spec.Field.memory, .disk] {
+      spec[field] = try arguments.value("\(field)").map { try RunOptions.size($0, option: "\(field)", arguments) }
     }
     if let text = arguments.value("cpus") {
       guard let count = Int64(text) else {
         throw UsageError("--cpus is \"\(text)\"; accepted: a whole number", path: arguments.path)
       }
-      spec["cpus"] = .integer(count)
+      spec.cpus = count
     }
     return spec
   }

@@ -1,8 +1,10 @@
 import Async
+import ContainersSchema
 import Control
 import GuestProtocol
 import JSON
 import MachineRuntime
+import MachinesSchema
 import Model
 import Node
 import NodeAPI
@@ -67,9 +69,9 @@ struct MachineCore: WorkloadCore {
     let machine = view.observation as? MachineObservation
     var plan = Plan()
     let progress = decide(machine, view, &plan)
-    var members = machine.map(MachineCore.members) ?? [:]
-    if !ports.claims.isEmpty { members["ports"] = ports.json }
-    plan.status = declared.status(progress, isReady: progress.phase == "Running", view, members: members)
+    var status = machine.map(MachineCore.status) ?? .empty
+    status[.ports] = ports.status?.json
+    plan.status = declared.status(progress, isReady: progress.phase == "Running", view, members: status.object)
     return plan
   }
 
@@ -107,34 +109,28 @@ struct MachineCore: WorkloadCore {
     return Progress(phase: phase, reason: phase)
   }
 
-  private static func members(_ machine: MachineObservation) -> JSONObject {
+  private static func status(_ machine: MachineObservation) -> V1.Machine.Status {
     let record = machine.record
-    func time(_ wall: WallTime) -> JSON { .string(Timestamp(wall: wall).description) }
-    var members: JSONObject = ["driver": .string(record.driver), "restarts": .integer(Int64(record.restarts))]
-    members["pid"] = machine.pid.map { .integer(Int64($0)) }
-    members["lastLoss"] = record.loss.map { ["at": time($0.time), "message": .string($0.reason)] }
-    if !machine.addresses.isEmpty { members["addresses"] = .array(machine.addresses.map(JSON.string)) }
+    var status = V1.Machine.Status(
+      driver: record.driver, restarts: Int64(record.restarts), pid: machine.pid.map { Int64($0) },
+      lastLoss: record.loss.map { .init(at: Timestamp(wall: $0.time), message: $0.reason) },
+      addresses: machine.addresses.nonEmpty)
     if record.state != .stopped, let boot = record.boot {
-      members["accelerator"] = boot.usesKvm ? "kvm" : "emulation"
-      members["booted"] = [
-        "at": time(record.bootedAt), "memory": .integer(boot.memoryBytes), "cpus": .integer(Int64(boot.cpuCount)),
-      ]
+      status.accelerator = boot.usesKvm ? .kvm : .emulation
+      status.booted = .init(at: Timestamp(wall: record.bootedAt), memory: boot.memoryBytes, cpus: Int64(boot.cpuCount))
     }
     if record.state == .hibernated {
-      members["saved"] = [
-        "bytes": .integer(record.savedBytes), "microseconds": .integer(record.savingMicroseconds),
-        "onDisk": .bool(record.unsyncedIn.isEmpty),
-      ]
+      status.saved = .init(
+        bytes: record.savedBytes, microseconds: record.savingMicroseconds, onDisk: record.unsyncedIn.isEmpty)
     }
     if let process = record.processes[MachineSpec.processID], process.report != nil {
-      var run: JSONObject = ["startedAt": time(process.startedAt)]
-      if let exit = process.state.exitReason {
-        (run["finishedAt"], run["message"]) = (time(process.endedAt), .string(exit.description))
-        if case .code(let code) = exit { run["exitCode"] = .integer(Int64(code)) }
-      }
-      members["process"] = .object(run)
+      let exit = process.state.exitReason
+      status.process = .init(
+        startedAt: Timestamp(wall: process.startedAt), finishedAt: exit == nil ? nil : Timestamp(wall: process.endedAt),
+        message: exit?.description)
+      if case .code(let code) = exit { status.process?.exitCode = Int64(code) }
     }
-    return members
+    return status
   }
 }
 

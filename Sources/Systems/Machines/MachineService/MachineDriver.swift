@@ -1,3 +1,4 @@
+import CommonSchema
 import Control
 import GuestProtocol
 import Hypervisors
@@ -5,6 +6,7 @@ import Images
 import JSON
 import Linux
 import MachineRuntime
+import MachinesSchema
 import Model
 import Node
 import NodeAPI
@@ -75,9 +77,9 @@ struct MachineDriver: Driver {
   }
 
   /// What clones inherit from a snapshot, on whichever node that is.
-  func legacy(ofSnapshot name: String, owner: String) async throws(APIError) -> JSON {
+  func legacy(ofSnapshot name: String, owner: String) async throws(APIError) -> V1.MachineSnapshot.Status.Clones {
     let resource = try await find(ResourceKey(owner: owner, kind: SnapshotCore.definition.kind, name: name))
-    if let reported = resource.status["clones"] { return reported }
+    if let reported = resource.machineSnapshotStatus.clones { return reported }
     return try await snapshot(name, owner: owner).legacy
   }
 
@@ -86,7 +88,7 @@ struct MachineDriver: Driver {
     let resource = try await find(ResourceKey(owner: owner, kind: SnapshotCore.definition.kind, name: name))
     guard let record = await fleet.snapshots.record(resource.metadata.uid) else {
       throw APIError(
-        .failedPrecondition, "spec.from: snapshot \(name) is not ready: \(resource.status["message"].text)",
+        .failedPrecondition, "spec.from: snapshot \(name) is not ready: \(resource.commonStatus.message ?? "")",
         field: "spec.from")
     }
     return record

@@ -3,6 +3,7 @@ import Glibc
 import GuestProtocol
 import Images
 import JSON
+import MachinesSchema
 import Model
 import Node
 import NodeAPI
@@ -11,8 +12,8 @@ import NodeAPI
 enum MachineKind {
   static let definition: KindDefinition = {
     var definition = KindDefinition.embedded(
-      "Machine", plural: "machines", singular: "machine", shortNames: ["vm"],
-      summary: "A microVM: a kernel of its own around an image.", schema: PackageResources.machine_json,
+      V1.Machine.kind, plural: "machines", singular: "machine", shortNames: ["vm"],
+      summary: "A microVM: a kernel of its own around an image.", schema: V1.Machine.schema,
       columns: [
         PrinterColumn("NAME", "metadata.name"), PrinterColumn("PHASE", "status.phase"),
         PrinterColumn("CPU", "status.usage.cpu", .cpu), PrinterColumn("MEMORY", "status.usage.memory", .bytes),
@@ -23,33 +24,34 @@ enum MachineKind {
       ], validate: validate, rights: rights, consequence: consequence)
     definition.site = .node { resource in
       var needs = NodeNeeds(cellOrMachine: resource)
-      needs.tie(resource, to: SnapshotCore.definition.kind, resource.spec["from"]?.stringValue)
+      needs.tie(resource, to: SnapshotCore.definition.kind, resource.machineSpec.from)
       needs.keepsData = true
       return needs
     }
     definition.amounts = { spec in
       var amounts = QuotaAmounts()
-      amounts[.memory] = QuotaAmounts.bounded(spec.quantity("memory", .bytes) ?? MachineSpec.defaultMemory)
-      amounts[.cpu] = QuotaAmounts.bounded(spec["cpus"]?.integerValue ?? 1) * 1000
+      amounts[.memory] = QuotaAmounts.bounded(V1.Machine.Spec(spec).memory ?? MachineSpec.defaultMemory)
+      amounts[.cpu] = QuotaAmounts.bounded(V1.Machine.Spec(spec).cpus ?? 1) * 1000
       return amounts
     }
     return definition
   }()
 
   /// Fields that rule out others.
-  private static let exclusions = [
-    ("from", ["image", "kernel", "disk", "driver"]), ("kernel", ["image", "disk", "process", "mounts", "ports"]),
+  private static let exclusions: [(V1.Machine.Spec.Field, [V1.Machine.Spec.Field])] = [
+    (.from, [.image, .kernel, .disk, .driver]), (.kernel, [.image, .disk, .process, .mounts, .ports]),
   ]
 
   @Sendable static func validate(_ resource: Resource, _ previous: Resource?) throws(APIError) {
-    let (json, spec) = (resource.spec, try MachineSpec(resource.spec))
-    for (field, others) in exclusions where json[field] != nil {
-      if let other = others.first(where: { json[$0] ?? [] != [] }) {
+    let declared = resource.machineSpec
+    let spec = try MachineSpec(resource.spec)
+    for (field, others) in exclusions where declared.has(field) {
+      if let other = others.first(where: { declared[$0] ?? [] != [] }) {
         throw .invalid("spec.\(other)", "cannot be combined with spec.\(field)", accepted: "one of them")
       }
     }
-    if json["pull"] != nil, json["image"] == nil { throw .invalid("spec.pull", "needs spec.image") }
-    if spec.removesItself, spec.process == nil, json["from"] == nil {
+    if declared.pull != nil, declared.image == nil { throw .invalid("spec.pull", "needs spec.image") }
+    if spec.removesItself, spec.process == nil, declared.from == nil {
       throw .invalid("spec.autoRemove", "needs spec.process")
     }
     if spec.origin == .guest, spec.process?.arguments == [] {
@@ -66,7 +68,7 @@ enum MachineKind {
     try PublishedPort.check(spec.ports)
     guard let previous, let old = try? MachineSpec(previous.spec) else { return }
     let changes =
-      ["image", "from", "driver"].map { ($0, json[$0] != previous.spec[$0]) } + [
+      [V1.Machine.Spec.Field.image, .from, .driver].map { ($0.rawValue, declared[$0] != previous.machineSpec[$0]) } + [
         ("kernel", (spec.origin == .kernel) != (old.origin == .kernel)), ("disk", spec.diskBytes != old.diskBytes),
       ]
     if let (field, _) = changes.first(where: \.1) {
@@ -114,20 +116,19 @@ enum MachineKind {
   }
 
   @Sendable static func rights(_ resource: Resource) -> [NodeRight.Request] {
-    let spec = resource.spec
+    let spec = resource.machineSpec
     let files =
-      ["path", "initrd"].map { ("kernel.\($0)", spec["kernel"]?[$0]) }
-      + spec["disks"].items.enumerated().map { ("disks[\($0)].source", $1["source"]) }
-    return NodeRight.requests(ofMountsAndPorts: spec)
-      + files.filter { $1 != nil }.map { .init("spec." + $0, .path($1.text, isModest: false)) }
+      [("kernel.path", spec.kernel?.path), ("kernel.initrd", spec.kernel?.initrd)]
+      + spec.disks.enumerated().map { ("disks[\($0)].source", $1.source) }
+    return NodeRight.requests(ofMountsAndPorts: spec.json)
+      + files.compactMap { field, path in path.map { .init("spec." + field, .path($0, isModest: false)) } }
   }
 
   @Sendable static func consequence(_ resource: Resource, _ previous: Resource) -> String? {
     guard let new = try? MachineSpec(resource.spec), let old = try? MachineSpec(previous.spec),
-      let booted = previous.status["booted"],
+      let booted = previous.machineStatus.booted,
       new.labels[MachineSpec.Label.devices] != old.labels[MachineSpec.Label.devices]
-        || new.boot.memoryBytes > booted["memory"]?.integerValue ?? 0
-        || new.boot.cpuCount > booted["cpus"]?.integerValue ?? 0
+        || new.boot.memoryBytes > booted.memory || new.boot.cpuCount > booted.cpus
     else { return nil }
     return "the machine is rebooted: it keeps its disk, and loses what it has in memory"
   }

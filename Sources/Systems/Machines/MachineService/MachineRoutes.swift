@@ -1,10 +1,12 @@
 import Async
+import CommonSchema
 import Gateway
 import GuestProtocol
 import HTTP
 import HTTPServer
 import JSON
 import MachineRuntime
+import MachinesSchema
 import Model
 import Node
 import NodeAPI
@@ -25,8 +27,8 @@ struct MachineRoutes: Sendable {
   var all: [Route] {
     [
       Route(.post, "/v1/machines/{name}/control", control),
-      Route(.get, "/v1/machines/{name}/state") { try await state(of: "Machine", $0, $1) },
-      Route(.get, "/v1/machinesnapshots/{name}/state") { try await state(of: "MachineSnapshot", $0, $1) },
+      Route(.get, "/v1/machines/{name}/state") { try await state(of: V1.Machine.kind, $0, $1) },
+      Route(.get, "/v1/machinesnapshots/{name}/state") { try await state(of: V1.MachineSnapshot.kind, $0, $1) },
       Route(.get, "/v1/machines/{name}/logs", logs),
       Route(.get, "/v1/machines/{name}/exec", exec), Route(.post, "/v1/machines/{name}/exec", exec),
       Route(.get, "/v1/machines/{name}/console") { try await attach($0, $1) { try await $0.attachConsole() } },
@@ -35,7 +37,7 @@ struct MachineRoutes: Sendable {
   }
 
   private func find(_ context: HTTPContext) async throws -> Resource {
-    try await gateway.find(gateway.key(kind: "Machine", context))
+    try await gateway.find(gateway.key(kind: V1.Machine.kind, context))
   }
 
   private func use<Value>(_ resource: Resource, _ body: (Machine) async throws -> Value) async throws -> Value {
@@ -59,13 +61,11 @@ struct MachineRoutes: Sendable {
     var attempts = 10
     while true {
       var machine = try await find(context)
-      var spec = machine.spec.objectValue ?? [:]
-      if spec["state"] == "stopped", !["start", "stop"].contains(action) {
+      if machine.machineSpec.state == .stopped, !["start", "stop"].contains(action) {
         throw APIError(
           .failedPrecondition, "machine \(machine.metadata.name) is stopped; aether machine start boots it")
       }
-      spec["state"] = .string(state)
-      machine.spec = .object(spec)
+      machine.machineSpec[.state] = .string(state)
       attempts -= 1
       do {
         return .resource(try await gateway.declare(machine, expected: machine.metadata.revision, isControl: true))
@@ -88,12 +88,12 @@ struct MachineRoutes: Sendable {
   @Sendable private func logs(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     let (log, wantsConsole) = (try LogRequest(request, further: ["console"]), try request.queryFlag("console"))
     let resource = try await find(context)
-    let isConsole = wantsConsole || resource.spec["process"] == nil
+    let isConsole = wantsConsole || resource.machineSpec.process == nil
     let lines = try await use(resource) {
       isConsole ? try await $0.readConsole(log.query) : try await $0.readLog(process: MachineSpec.processID, log.query)
     }
     return log.response(lines) {
-      try await gateway.store.wait(for: resource) { !isConsole && $0.status["process"]?["finishedAt"] != nil }
+      try await gateway.store.wait(for: resource) { !isConsole && $0.machineStatus.process?.finishedAt != nil }
     }
   }
 
@@ -148,14 +148,14 @@ struct MachineRoutes: Sendable {
     var (now, shown) = (try await settling(resource), "")
     while !now.isSettled {
       try await client.requirePresence()
-      if showsProgress, now.status["message"].text != shown {
-        shown = now.status["message"].text
+      if showsProgress, now.commonStatus.message ?? "" != shown {
+        shown = now.commonStatus.message ?? ""
         try await client.send(.stderr, Array("aether: \(shown)\n".utf8))
       }
       now = try await settling(now)
     }
     if now.phase == "Failed" || now.phase == "BackOff" {
-      throw APIError(.failedPrecondition, now.status["message"].text)
+      throw APIError(.failedPrecondition, now.commonStatus.message ?? "")
     }
   }
 }

@@ -1,19 +1,21 @@
 import ClusterAPI
 import JSON
 import MachineRuntime
+import MachinesSchema
 import Model
 
 extension MachineService: DataKeeper {
   public func checkArrival(of resource: Resource) throws {
-    let (spec, options) = (resource.spec, machines.fleet.options)
+    let spec = resource.machineSpec
+    let options = machines.fleet.options
     let uses = [
-      ("kernel", spec["kernel"] != nil), ("disks", !spec["disks"].items.isEmpty),
-      ("mounts", spec["mounts"].items.contains { $0["source"] != nil }),
+      ("kernel", spec.kernel != nil), ("disks", !spec.disks.isEmpty),
+      ("mounts", spec.mounts.contains { $0.source != nil }),
     ]
     if let (field, _) = uses.first(where: \.1) {
       throw APIError(.failedPrecondition, "spec.\(field) names files of its node; copy them, and declare it anew")
     }
-    try options.check(driver: resource.status["driver"]?.stringValue ?? options.driver)
+    try options.check(driver: resource.machineStatus.driver ?? options.driver)
   }
 
   public func halt(_ resources: [Resource]) async throws -> [String: [String: String]] {

@@ -7,6 +7,7 @@ import Hypervisors
 import Images
 import JSON
 import MachineRuntime
+import MachinesSchema
 import Model
 import Node
 import NodeAPI
@@ -84,30 +85,32 @@ public struct MachineService: Service {
 
   /// A clone's specification gets what it inherits, so that quotas count it and it outlasts the snapshot.
   public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource {
-    guard var spec = resource.spec.objectValue, let name = spec["from"]?.stringValue else { return resource }
-    var inherited = previous?.spec.objectValue ?? [:]
+    var spec = resource.machineSpec
+    guard let name = spec.from else { return resource }
+    var inherited = previous?.machineSpec ?? .empty
     if previous == nil {
       let legacy = try await machines.legacy(ofSnapshot: name, owner: resource.metadata.owner)
-      let (wanted, booted) = (try MachineSpec(resource.spec), legacy["booted"])
-      let rebooting = [
-        ("memory", wanted.boot.memoryBytes > (booted?["memory"]).whole),
-        ("cpus", wanted.boot.cpuCount > (booted?["cpus"]).whole),
-        ("disks", !wanted.boot.volumes.isEmpty),
-        ("mounts", wanted.labels[MachineSpec.Label.devices] != booted?["devices"]?.stringValue),
+      let wanted = try MachineSpec(resource.spec)
+      let rebooting: [(V1.Machine.Spec.Field, Bool)] = [
+        (.memory, wanted.boot.memoryBytes > legacy.booted.memory), (.cpus, wanted.boot.cpuCount > legacy.booted.cpus),
+        (.disks, !wanted.boot.volumes.isEmpty),
+        (.mounts, wanted.labels[MachineSpec.Label.devices] != legacy.booted.devices),
       ]
-      if let (field, _) = rebooting.first(where: { $1 && spec[$0] != nil }) {
+      if let (field, _) = rebooting.first(where: { $1 && spec.has($0) }) {
         throw .invalid(
           "spec.\(field)", "needs a reboot, which would lose the memory of the snapshot",
           accepted: "what its machine booted with; change the clone afterwards")
       }
-      inherited = legacy.objectValue ?? [:]
+      inherited = .init(legacy.json)
     }
-    for field in ["memory", "cpus", "process"] where spec[field] == nil { spec[field] = inherited[field] }
+    for field in [V1.Machine.Spec.Field.memory, .cpus, .process] where !spec.has(field) {
+      spec[field] = inherited[field]
+    }
     // Only those in memory: mounts of the node need rights.
-    let mounts = inherited["mounts"].items.filter { $0["tmpfs"] != nil }
-    if spec["mounts"] == nil, !mounts.isEmpty { spec["mounts"] = .array(mounts) }
+    let mounts = inherited.mounts.filter { $0.has(.tmpfs) }
+    if !spec.has(.mounts), !mounts.isEmpty { spec.mounts = mounts }
     var resource = resource
-    resource.spec = .object(spec)
+    resource.machineSpec = spec
     // Another node may have reported what it inherits.
     if previous == nil { _ = try MachineSpec(resource.spec) }
     return resource
@@ -115,12 +118,16 @@ public struct MachineService: Service {
 
   /// A snapshot has everything that can be seen in its machine.
   public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] {
-    let (machine, snapshot, spec) = (MachineKind.definition.kind, SnapshotCore.definition.kind, resource.spec)
-    if resource.kind == snapshot { return [(.exec, machine, spec["machine"].text)] }
-    guard resource.kind == machine else { return [] }
-    return (spec["from"] != nil && previous == nil ? [(.exec, snapshot, spec["from"].text)] : [])
-      + (spec["autoRemove"] == true && previous?.spec["autoRemove"] != true
-        ? [(.delete, machine, resource.metadata.name)] : [])
+    if resource.kind == V1.MachineSnapshot.kind {
+      return [(.exec, V1.Machine.kind, resource.machineSnapshotSpec.machine)]
+    }
+    guard resource.kind == V1.Machine.kind else { return [] }
+    var accesses: [ResourceAccess] = []
+    if previous == nil, let name = resource.machineSpec.from { accesses.append((.exec, V1.MachineSnapshot.kind, name)) }
+    if resource.machineSpec.autoRemove == true, previous?.machineSpec.autoRemove != true {
+      accesses.append((.delete, V1.Machine.kind, resource.metadata.name))
+    }
+    return accesses
   }
 
   public func stop(endsWork: Bool) async { await machines.fleet.shutDown(endsWork: endsWork) }

@@ -1,8 +1,10 @@
+import ContainersSchema
 import Control
 import GuestProtocol
 import Images
 import JSON
 import Linux
+import MachinesSchema
 import Model
 import Node
 import NodeAPI
@@ -43,58 +45,55 @@ struct MachineSpec: WorkloadSpec {
   var labels: [String: String]
 
   init(_ json: JSON) throws(APIError) {
-    let schema = MachineKind.definition.schema
-    try schema.validate(json, path: "spec")
-    let spec = schema.fillingDefaults(json)
-    let kernel = spec["kernel"]
+    let spec = V1.Machine.schema.completed(try V1.Machine.schema.validated(json, as: V1.Machine.Spec.self))
+    let kernel = spec.kernel
     origin =
-      spec["image"]?.stringValue.map { .image($0, PullPolicy(rawValue: spec["pull"].text) ?? .missing) }
-      ?? spec["from"]?.stringValue.map(Origin.snapshot) ?? (kernel == nil ? .guest : .kernel)
-    driver = spec["driver"]?.stringValue
-    diskBytes = kernel == nil ? ((spec.quantity("disk", .bytes) ?? 16 << 30) >> 20) << 20 : 0
+      spec.image.map { .image($0, PullPolicy(rawValue: spec.pull?.rawValue ?? "") ?? .missing) }
+      ?? spec.from.map(Origin.snapshot) ?? (kernel == nil ? .guest : .kernel)
+    driver = spec.driver?.rawValue
+    diskBytes = kernel == nil ? ((spec.disk ?? 16 << 30) >> 20) << 20 : 0
     boot = Wire.Boot(
-      memoryBytes: ((spec.quantity("memory", .bytes) ?? Self.defaultMemory) >> 20) << 20,
-      cpuCount: UInt32(spec["cpus"]?.integerValue ?? 1),
-      kernel: (kernel?["path"]).text, initrd: (kernel?["initrd"]).text, arguments: (kernel?["args"]).words,
-      volumes: spec["disks"].items.map {
+      memoryBytes: ((spec.memory ?? Self.defaultMemory) >> 20) << 20, cpuCount: UInt32(spec.cpus ?? 1),
+      kernel: kernel?.path ?? "", initrd: kernel?.initrd ?? "", arguments: kernel?.args ?? [],
+      volumes: spec.disks.map {
         .init(
-          source: $0["source"].text, target: $0["target"].text, format: $0["format"].text,
-          isReadOnly: $0["mode"] != "readWrite")
+          source: $0.source, target: $0.target ?? "", format: $0.format?.rawValue ?? "",
+          isReadOnly: $0.mode != .readWrite)
       })
-    boot.stopGraceMilliseconds = spec["stop"]?.quantity("gracePeriod", .duration)
-    mounts = spec["mounts"].items.map { mount in
-      mount.quantity("tmpfs", .bytes).map { .memory(target: mount["target"].text, bytes: UInt64($0)) }
+    boot.stopGraceMilliseconds = spec.stop?.gracePeriod?.inMilliseconds
+    mounts = spec.mounts.map { mount in
+      mount.tmpfs.map { .memory(target: mount.target, bytes: UInt64($0)) }
         ?? .bind(
-          source: mount["source"].text, target: mount["target"].text, readOnly: mount["mode"] != "readWrite",
-          keepsOwners: mount.flag("keepOwners"))
+          source: mount.source ?? "", target: mount.target, readOnly: mount.mode != .readWrite,
+          keepsOwners: mount.keepOwners)
     }
-    ports = spec["ports"].items.map(PublishedPort.init(spec:))
-    network = try spec["network"].map { json throws(APIError) in try CellNetworkSpec(json, path: "spec.network") }
-    state = ["paused": .paused, "hibernated": .hibernated, "stopped": .stopped][spec["state"].text] ?? .running
-    process = spec["process"].map(Self.process)
-    removesItself = spec.flag("autoRemove") ?? false
+    // Its ports and its network are those of a cell, with fewer fields.
+    let cell = V1.Cell.Spec(spec.json)
+    ports = cell.ports.map(PublishedPort.init(spec:))
+    network = try cell.network.map { network throws(APIError) in try CellNetworkSpec(network, path: "spec.network") }
+    state = [.paused: .paused, .hibernated: .hibernated, .stopped: .stopped][spec.state] ?? .running
+    process = spec.process.map(Self.process)
+    removesItself = spec.autoRemove == true
     labels = [
-      Label.devices: Fingerprint(spec.members("kernel", "disks", "mounts")).text,
-      Label.network: Fingerprint(spec.members("ports", "network")).text,
+      Label.devices: Fingerprint(spec.only(.kernel, .disks, .mounts).json).text,
+      Label.network: Fingerprint(spec.only(.ports, .network).json).text,
     ]
-    labels[Label.mounts] = spec["mounts"]?.text()
+    labels[Label.mounts] = spec[.mounts]?.text()
   }
 
-  private static func process(_ json: JSON) -> ProcessConfiguration {
-    var process = ProcessConfiguration(id: processID, arguments: json["command"].words + json["args"].words)
-    process.labels = [Label.process: json.text(.canonical)]
+  private static func process(_ spec: V1.Machine.Spec.Process) -> ProcessConfiguration {
+    var process = ProcessConfiguration(id: processID, arguments: spec.command + spec.args)
+    process.labels = [Label.process: spec.json.text(.canonical)]
     process.inherited = [.user, .stopSignal, .capabilities]
-    if json["command"] == nil { process.inherited.insert(.entryPoint) }
-    if let directory = json["directory"]?.stringValue {
+    if !spec.has(.command) { process.inherited.insert(.entryPoint) }
+    if let directory = spec.directory {
       process.directory = directory
     } else {
       process.inherited.insert(.directory)
     }
-    for member in json["environment"]?.objectValue?.members ?? [] {
-      process.environment[member.name] = member.value.stringValue
-    }
-    process.userName = json["user"].map { $0.stringValue ?? $0.text() }
-    process.terminal = json["tty"] == true ? .init() : nil
+    for (name, value) in spec.environment { process.environment[name] = value }
+    process.userName = spec.user.map { $0.text ?? $0.json.text() }
+    process.terminal = spec.tty == true ? .init() : nil
     process.stopGracePeriod = .seconds(10)
     return process.unconfined
   }

@@ -1,14 +1,18 @@
+import CommonSchema
+import ContainersSchema
 import Control
 import GuestProtocol
 import JSON
+import MachinesSchema
 import Model
 
 /// The kind MachineSnapshot: taken once, and kept until it is deleted.
 struct SnapshotCore: WorkloadCore {
   static let definition = KindDefinition.embedded(
-    "MachineSnapshot", plural: "machinesnapshots", singular: "machinesnapshot", shortNames: ["snapshot", "snapshots"],
+    V1.MachineSnapshot.kind, plural: "machinesnapshots", singular: "machinesnapshot",
+    shortNames: ["snapshot", "snapshots"],
     summary: "Memory and disk of a machine at one moment, from which clones start.",
-    schema: PackageResources.machine_snapshot_json,
+    schema: V1.MachineSnapshot.schema,
     columns: [
       PrinterColumn("NAME", "metadata.name"), PrinterColumn("PHASE", "status.phase"),
       PrinterColumn("MACHINE", "spec.machine"),
@@ -23,7 +27,7 @@ struct SnapshotCore: WorkloadCore {
   ).at(
     .node { resource in
       var needs = NodeNeeds()
-      needs.tie(resource, to: "Machine", resource.spec["machine"]?.stringValue)
+      needs.tie(resource, to: V1.Machine.kind, resource.machineSnapshotSpec.machine)
       (needs.keepsData, needs.features) = (true, [NodeNeeds.machines])
       return needs
     })
@@ -31,7 +35,7 @@ struct SnapshotCore: WorkloadCore {
   private struct Spec: WorkloadSpec {
     var machine: String
 
-    init(_ spec: JSON) { machine = spec["machine"].text }
+    init(_ spec: JSON) { machine = V1.MachineSnapshot.Spec(spec).machine }
   }
 
   private var declared: Declared<Spec>
@@ -39,7 +43,7 @@ struct SnapshotCore: WorkloadCore {
 
   init(resource: Resource) {
     declared = Declared(resource)
-    wasTaken = resource.phase == "Ready" || resource.status["reason"] == "Lost"
+    wasTaken = resource.phase == "Ready" || resource.commonStatus.reason == "Lost"
   }
 
   mutating func update(_ resource: Resource) { declared.update(resource) }
@@ -54,13 +58,13 @@ struct SnapshotCore: WorkloadCore {
       progress = plan.delete(view)
     } else if let record = (view.observation as? SnapshotObservation)?.record {
       wasTaken = true
-      members = [
-        "version": .integer(Int64(record.version)), "driver": .string(record.driver),
-        "bytes": .integer(record.savedBytes),
-        "memory": .integer(record.memoryBytes), "cpus": .integer(Int64(record.cpuCount)),
-      ]
-      // The gateway that admits a clone may be on another node.
-      if view.resource.metadata.node != nil { members["clones"] = record.legacy }
+      members =
+        V1.MachineSnapshot.Status(
+          version: Int64(record.version), driver: record.driver, bytes: record.savedBytes, memory: record.memoryBytes,
+          cpus: Int64(record.cpuCount),
+          // The gateway that admits a clone may be on another node.
+          clones: view.resource.metadata.node == nil ? nil : record.legacy
+        ).object
     } else if wasTaken {
       // A new one would be of another moment.
       progress = Progress(
@@ -69,7 +73,8 @@ struct SnapshotCore: WorkloadCore {
     } else {
       plan.command = MachineCommand(
         workload: declared.workload,
-        step: .snapshot(of: ResourceKey(owner: declared.key.owner, kind: "Machine", name: declared.spec?.machine ?? ""))
+        step: .snapshot(
+          of: ResourceKey(owner: declared.key.owner, kind: V1.Machine.kind, name: declared.spec?.machine ?? ""))
       )
       plan.isTransient = view.failure == nil
       progress =
@@ -83,15 +88,12 @@ struct SnapshotCore: WorkloadCore {
 
 extension Wire.Record {
   /// The fields that the clones of a snapshot inherit, and what its machine has booted with.
-  var legacy: JSON {
-    let booted = JSON.null.with([
-      "memory": .integer(boot?.memoryBytes ?? 0), "cpus": .integer(Int64(boot?.cpuCount ?? 0)),
-      "devices": labels[MachineSpec.Label.devices].map(JSON.string),
-    ])
-    return JSON.null.with([
-      "memory": .string("\(memoryBytes >> 20)Mi"), "cpus": .integer(Int64(cpuCount)), "booted": booted,
-      "process": processSpec.flatMap { try? JSON.parse($0) },
-      "mounts": labels[MachineSpec.Label.mounts].flatMap { try? JSON.parse($0) },
-    ])
+  var legacy: V1.MachineSnapshot.Status.Clones {
+    .init(
+      memory: "\(memoryBytes >> 20)Mi", cpus: Int64(cpuCount),
+      booted: .init(
+        memory: boot?.memoryBytes ?? 0, cpus: Int64(boot?.cpuCount ?? 0), devices: labels[MachineSpec.Label.devices]),
+      process: processSpec.flatMap { try? JSON.parse($0) },
+      mounts: labels[MachineSpec.Label.mounts].flatMap { try? JSON.parse($0).arrayValue })
   }
 }

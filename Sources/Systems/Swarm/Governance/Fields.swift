@@ -1,18 +1,12 @@
 import Consensus
 import JSON
 import Model
+import SwarmSchema
 
 /// The schemas of a swarm and of an initiative. Members validate with them, so they are part of the protocol.
-public enum SwarmSchemas {
-  public static let swarmText = PackageResources.swarm_json
-  static let swarm = load(swarmText)
-  static let initiative = load(PackageResources.initiative_json)
-
-  private static func load(_ text: [UInt8]) -> Schema {
-    do { return try Schema(json: JSON.parse(text)) } catch {
-      preconditionFailure("an embedded schema is wrong: \(error)")
-    }
-  }
+enum SwarmSchemas {
+  static let swarm = V1.Swarm.schema.rules
+  static let initiative = V1.Initiative.schema.rules
 }
 
 extension JSON {

@@ -1,3 +1,4 @@
+import ContainersSchema
 import JSON
 import Model
 
@@ -51,7 +52,7 @@ public struct SwarmTask: Sendable {
   var subject: String {
     let first = (spec["apply"].items + spec["delete"].items).first
     let name = (first?["metadata"]?["name"] ?? first?["name"]).text.utf8.prefix { $0 != UInt8(ascii: "/") }
-    let kind = first?["kind"] == "Process" ? "Cell" : (first?["kind"]).text
+    let kind = first?["kind"].text == V1.Process.kind ? V1.Cell.kind : (first?["kind"]).text
     return String(decoding: (Array("\(kind)/".utf8) + name).prefix(128).filter { $0 < 128 }, as: UTF8.self)
   }
 

@@ -1,7 +1,9 @@
 import Arguments
 import Client
+import CommonSchema
 import JSON
 import Model
+import SwarmSchema
 import System
 
 package enum Founding {
@@ -22,13 +24,13 @@ package enum Founding {
     ], operands: [Operand("SWARM", "its name, instead of that in the file", .optional)]
   ) { arguments in
     var manifests = try arguments.value("file").map { try Manifest.load([$0], [TemplateReader()]) } ?? []
-    let places = manifests.indices.filter { manifests[$0].kind == "Swarm" }
+    let places = manifests.indices.filter { manifests[$0].kind == V1.Swarm.kind }
     guard places.count == 1 || manifests.isEmpty && arguments.operand("SWARM") != nil else {
       throw manifests.isEmpty
         ? UsageError("-f FILE or a name is missing", path: arguments.path)
         : APIError(.invalid, "\(manifests[0].file): has \(places.count) documents of kind Swarm; accepted: one")
     }
-    let swarm = try completed(places.first.map { manifests[$0].json } ?? ["kind": "Swarm"], arguments)
+    let swarm = try completed(places.first.map { manifests[$0].json } ?? ["kind": .string(V1.Swarm.kind)], arguments)
     if let place = places.first { manifests[place].json = swarm }
     do {
       try await found(swarm, with: manifests.isEmpty ? [swarm] : manifests.map(\.json), arguments)
@@ -38,12 +40,9 @@ package enum Founding {
 
   /// - Parameter documents: the swarm and what comes with it.
   package static func found(_ swarm: JSON, with documents: [JSON], _ arguments: ParsedArguments) async throws {
-    let client = try SwarmClient(arguments, name: (swarm["metadata"]?["name"]).text)
-    let results = try await client.client.call("POST", "/v1/apply", body: .array(documents))["results"].items
-    for result in results {
-      let resource = result["resource"]
-      try Output.write(
-        "\((resource?["kind"]).text.lowercased()) \((resource?["metadata"]?["name"]).text) \(result["action"].text)\n")
+    let client = try SwarmClient(arguments, name: V1.Manifest(swarm).metadata.name)
+    for result in V1.ApplyResults(try await client.client.call("POST", "/v1/apply", body: .array(documents))).results {
+      try Output.write("\(result.resource.kind.lowercased()) \(result.resource.metadata.name) \(result.action)\n")
     }
     try await Waiting.poll(.now + .seconds(20)) {
       let state = try await client.call("GET", "state")

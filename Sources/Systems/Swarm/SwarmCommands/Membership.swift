@@ -1,9 +1,11 @@
 import Arguments
 import Client
+import CommonSchema
 import Governance
 import JSON
 import Model
 import Replication
+import SwarmSchema
 
 /// Adding, removing and recovering members.
 enum Membership {
@@ -37,14 +39,14 @@ enum Membership {
       token = String(decoding: (try File.read(token) ?? []).filter { (1..<128).contains($0) }, as: UTF8.self)
     }
     let swarm = try SwarmClient(arguments)
-    let spec = try await swarm.call(
-      "POST", "join", .fields(["token": .string(token), "listen": arguments.value("listen").map { .string($0) }]))[
-        "spec"]
-    let member = spec?["members"].items.first
+    let joined = try await swarm.call(
+      "POST", "join", .fields(["token": .string(token), "listen": arguments.value("listen").map { .string($0) }]))
+    let spec = V1.Resource(joined).swarmSpec
+    let member = spec.members.first
     try Output.write(
       """
-      member \((member?["name"]).text) listens on \((member?["listen"]).text), and joins once the voters have approved it
-      fingerprint \((spec?["joined"]).text)
+      member \(member?.name ?? "") listens on \(member?.listen ?? ""), and joins once the voters have approved it
+      fingerprint \(spec.joined ?? "")
 
       """)
     return 0

@@ -1,5 +1,6 @@
 import JSON
 import Model
+import SwarmSchema
 
 /// A configuration of Aether Swarm, and the Swarm that it describes.
 public struct SwarmTemplate: Sendable {
@@ -46,7 +47,10 @@ public struct SwarmTemplate: Sendable {
 
   /// It has no members yet, and its voters have no keys.
   public var swarm: JSON {
-    ["kind": "Swarm", "metadata": ["name": .string(name)], "spec": ["voters": .array(voters), "voting": voting]]
+    [
+      "kind": .string(V1.Swarm.kind), "metadata": ["name": .string(name)],
+      "spec": ["voters": .array(voters), "voting": voting],
+    ]
   }
 
   public static func recognizes(_ json: JSON) -> Bool {

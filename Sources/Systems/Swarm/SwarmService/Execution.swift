@@ -1,8 +1,12 @@
+import AppsSchema
+import CommonSchema
+import ContainersSchema
 import Gateway
 import Governance
 import JSON
 import Model
 import Store
+import SwarmSchema
 
 /// Carries out the tasks that are leased to this node's members.
 extension LocalSwarm {
@@ -37,7 +41,7 @@ extension LocalSwarm {
         }
         group.addTask {
           try await Task.sleep(for: .milliseconds(task.timeout))
-          return ["message": .string("not \(task.spec["until"].text) after \(task.timeout / 1000) s")]
+          return ["message": .string("not \(task.fields.until) after \(task.timeout / 1000) s")]
         }
         group.addTask {
           while true {
@@ -60,23 +64,27 @@ extension LocalSwarm {
   }
 }
 
+extension SwarmTask {
+  fileprivate var fields: V1.Initiative.Spec.Task { .init(spec) }
+}
+
 extension Gateway {
   func declarations(of task: JSON, by caller: Caller) async throws -> [Resource] {
-    let documents = task["apply"].items
-    for document in documents {
-      try authorize(.apply, kind: document["kind"].text, name: (document["metadata"]?["name"]).text, by: caller)
+    let documents = V1.Initiative.Spec.Task(task).apply
+    for document in documents.map({ V1.Manifest($0) }) {
+      try authorize(.apply, kind: document.kind, name: document.metadata.name, by: caller)
     }
     return documents.isEmpty ? [] : try await checked(documents, by: caller).resources
   }
 
   func deletions(of task: JSON, by caller: Caller) throws -> [ResourceKey] {
-    try task["delete"].items.enumerated().map { index, item in
-      guard let kind = kinds[item["kind"].text]?.kind else {
+    try V1.Initiative.Spec.Task(task).delete.enumerated().map { index, item in
+      guard let kind = kinds[item.kind]?.kind else {
         throw APIError.invalid(
           "delete[\(index)].kind", "is not known", accepted: kinds.kinds.map(\.kind).joined(separator: ", "))
       }
-      try authorize(.delete, kind: kind, name: item["name"].text, by: caller)
-      return ResourceKey(owner: caller.user, kind: kind, name: item["name"].text)
+      try authorize(.delete, kind: kind, name: item.name, by: caller)
+      return ResourceKey(owner: caller.user, kind: kind, name: item.name)
     }
   }
 
@@ -84,7 +92,7 @@ extension Gateway {
   ///
   /// - Returns: what became of the resources.
   fileprivate func perform(_ task: SwarmTask, by caller: Caller) async throws -> String {
-    let (until, resources) = (task.spec["until"].text, try await declarations(of: task.spec, by: caller))
+    let (until, resources) = (task.fields.until.rawValue, try await declarations(of: task.spec, by: caller))
     try await requireVersions(of: task, declaring: resources, owner: caller.user)
     var lines: [String] = []
     for key in try deletions(of: task.spec, by: caller) {
@@ -109,13 +117,13 @@ extension Gateway {
   }
 
   private func requireVersions(of task: SwarmTask, declaring resources: [Resource], owner: String) async throws {
-    for expected in task.spec["expect"]?.objectValue?.members ?? [] {
+    for expected in task.fields.expect {
       let kind = String(expected.name.prefix { $0 != "/" })
       let key = ResourceKey(owner: owner, kind: kind, name: String(expected.name.dropFirst(kind.count + 1)))
       let (now, wanted) = (try await present(key), resources.first { $0.key == key })
       // An earlier attempt may have done it.
-      let isDone = wanted == nil ? now == nil && !task.spec["delete"].items.isEmpty : now?.spec == wanted?.spec
-      guard isDone || [now.version, now?.metadata.uid].contains(expected.value.stringValue) else {
+      let isDone = wanted == nil ? now == nil && !task.fields.delete.isEmpty : now?.spec == wanted?.spec
+      guard isDone || [now.version, now?.metadata.uid].contains(expected.value) else {
         throw APIError(
           .conflict, "\(kind.lowercased()) \(key.name) has changed since this was proposed; ask for it again")
       }
@@ -126,9 +134,10 @@ extension Gateway {
     let (generation, label) = (resource.metadata.generation, "\(resource.kind.lowercased()) \(resource.metadata.name)")
     let passing =
       ["", "Pending", "Creating", "Starting", "Updating", "Stopping", "Provisioning"]
-      + (untilCompleted && ["Process", "App"].contains(resource.kind) ? ["Running", "Installed", "BackOff"] : [])
+      + (untilCompleted && [V1.Process.kind, V1.App.kind].contains(resource.kind)
+        ? ["Running", "Installed", "BackOff"] : [])
     let now = try await store.wait(for: resource) { now in
-      let isUpdated = !now.status["conditions"].items.contains { $0["type"] == "Updated" && $0["status"] == "False" }
+      let isUpdated = now.commonStatus.conditions[type: "Updated"]?.isTrue != false
       return now.metadata.generation > generation
         || now.observedGeneration == generation && !passing.contains(now.phase ?? "")
           && (isUpdated || now.phase != "Running")
@@ -137,9 +146,8 @@ extension Gateway {
     // Another attempt would undo the later change.
     guard now.metadata.generation == generation else { return "changed again meanwhile" }
     guard ["Failed", "BackOff", "Degraded", "Error"].contains(now.phase) else { return now.phase ?? "" }
-    let reason = now.status["message"] ?? now.status["lastExit"]?["message"] ?? now.status["lastExit"]
-    throw APIError(
-      .failedPrecondition, "\(label) is \(now.phase ?? "")" + (reason.map { ": \($0.stringValue ?? $0.text())" } ?? ""))
+    let reason = now.commonStatus.message ?? now.processStatus.lastExit?.message
+    throw APIError(.failedPrecondition, "\(label) is \(now.phase ?? "")" + (reason.map { ": \($0)" } ?? ""))
   }
 }
 

@@ -1,4 +1,5 @@
 import Async
+import CommonSchema
 import Consensus
 import Control
 import Gateway
@@ -8,6 +9,7 @@ import Logging
 import Model
 import Net
 import Replication
+import SwarmSchema
 import Synchronization
 import System
 
@@ -71,7 +73,7 @@ package actor LocalSwarm {
     key = resource.key
     self.resource = Mutex(resource)
     self.folder = folder
-    founders = resource.spec["members"].items.count
+    founders = resource.swarmSpec.members.count
     logger = Logger("swarm").with("swarm", .init(resource.key))
     folder.reservePorts(spec: resource.spec)
   }
@@ -86,8 +88,8 @@ package actor LocalSwarm {
   }
 
   /// By `spec.stopped`.
-  package nonisolated var isSuspended: Bool { resource.withLock { $0.spec["stopped"] == true } }
-  private var wasFounded: Bool { resource.withLock { $0.status[DataLocation.statusField] != nil } }
+  package nonisolated var isSuspended: Bool { resource.withLock { $0.swarmSpec.stopped == true } }
+  private var wasFounded: Bool { resource.withLock { $0.commonStatus.dataOn != nil } }
 
   /// Takes a newer version of its resource.
   package nonisolated func update(_ new: Resource) {
@@ -154,7 +156,7 @@ package actor LocalSwarm {
         .failedPrecondition, "\(folder.path) is missing; put it back, or delete the swarm and found or join a new one")
     }
     let spec = resource.withLock(\.spec)
-    return spec["joined"] == nil ? try folder.found(spec) : nil
+    return V1.Swarm.Spec(spec).joined == nil ? try folder.found(spec) : nil
   }
 
   func join(_ token: JoinToken, listen: SocketAddress) throws {

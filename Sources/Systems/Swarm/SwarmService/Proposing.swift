@@ -1,9 +1,11 @@
 import Bytes
+import CommonSchema
 import Crypto
 import Gateway
 import Governance
 import JSON
 import Model
+import SwarmSchema
 
 /// How initiatives begin: proposed by a user, or held back by the gateway.
 extension LocalSwarm {
@@ -14,7 +16,7 @@ extension LocalSwarm {
   package func propose(_ text: String, ballot: JSON? = nil, by caller: Caller) async throws -> Initiative {
     let (proposal, member) = (try Proposal(text), try await member())
     try member.state.check(proposal)
-    if let address = proposal.fields["member"]?["address"] {
+    if let address = V1.Initiative.Spec(proposal.fields).member?.address {
       try SwarmKind.requireAddress(address, "initiative.member.address")
       try gateway().authorize(SwarmKind.connecting("initiative.member.address"), by: caller)
     }
@@ -107,8 +109,8 @@ extension LocalSwarm {
 
   /// Finds now what would fail on any node.
   private func check(_ task: JSON, path: String, by caller: Caller) async throws {
-    let (gateway, documents) = (try gateway(), task["apply"].items)
-    if let index = documents.firstIndex(where: { gateway.kinds[$0["kind"].text]?.isConfidential == true }) {
+    let (gateway, documents) = (try gateway(), V1.Initiative.Spec.Task(task).apply.map { V1.Manifest($0) })
+    if let index = documents.firstIndex(where: { gateway.kinds[$0.kind]?.isConfidential == true }) {
       throw APIError.invalid(
         "\(path).apply[\(index)].kind", "is confidential, and every member would keep it in its log")
     }
@@ -119,7 +121,9 @@ extension LocalSwarm {
       let place =
         documents.isEmpty || error.field?.hasPrefix("delete") == true
         ? "." : documents.count == 1 ? ".apply[0]." : ".apply"
-      (error.field, error.message) = (path + place + (error.field ?? ""), "task \(task["name"].text): \(error.message)")
+      (error.field, error.message) = (
+        path + place + (error.field ?? ""), "task \(V1.Initiative.Spec.Task(task).name): \(error.message)"
+      )
       throw error
     } catch {
       // Such as a missing cell: it may be there later, or on another node.

@@ -1,3 +1,4 @@
+import CommonSchema
 import Dialer
 import Gateway
 import Governance
@@ -5,6 +6,7 @@ import HTTPClient
 import JSON
 import Model
 import SwarmFormats
+import SwarmSchema
 
 /// An entry of `spec.sources`. Its URL may hold a key, so messages and the replicated state have only its name.
 package struct Source: Sendable {
@@ -12,15 +14,15 @@ package struct Source: Sendable {
   private static let secondsMax = 10
   private static let redirectsMax = 5
 
-  package let json: JSON
+  package let fields: V1.Swarm.Spec.Source
 
-  package var name: String { json["name"].text }
-  var address: WebAddress? { WebAddress(json["url"].text) }
-  var interval: Duration { .milliseconds(Quantity.parse(json["every"] ?? "1h", .duration) ?? 0) }
+  package var name: String { fields.name }
+  var address: WebAddress? { WebAddress(fields.url) }
+  var interval: Duration { fields.every }
   /// Its name among the swarm's problems.
   package var part: String { "source \(name)" }
 
-  package static func all(of swarm: Resource) -> [Source] { swarm.spec["sources"].items.map(Source.init) }
+  package static func all(of swarm: Resource) -> [Source] { swarm.swarmSpec.sources.map(Source.init) }
 
   static func check(_ swarm: Resource) throws(APIError) {
     var names: Set<String> = []
@@ -40,10 +42,11 @@ package struct Source: Sendable {
 
   /// Every member keeps an initiative in its log, including a Swarm that it declares.
   static func requireNoKeys(in proposal: Proposal) throws(APIError) {
-    let documents = (proposal.fields["tasks"].items + proposal.fields["onFailure"].items).flatMap { $0["apply"].items }
-    for swarm in documents where swarm["kind"].text == SwarmKind.name {
-      for (index, source) in (swarm["spec"]?["sources"]).items.enumerated()
-      where source["url"].text.utf8.contains(where: "?@".utf8.contains) {
+    let initiative = V1.Initiative.Spec(proposal.fields)
+    let documents = (initiative.tasks + initiative.onFailure).flatMap(\.apply).map { V1.Manifest($0) }
+    for swarm in documents where swarm.kind == V1.Swarm.kind {
+      for (index, source) in V1.Swarm.Spec(swarm.spec).sources.enumerated()
+      where source.url.utf8.contains(where: "?@".utf8.contains) {
         throw .invalid(
           "spec.sources[\(index)].url", "may hold a key, which every member would keep in its log",
           accepted: "a URL without ? and @, or a Swarm that is applied without an initiative or approval")
@@ -53,7 +56,7 @@ package struct Source: Sendable {
 
   func read() async throws -> [Discovery] {
     guard let address else { throw APIError.invalid("url", "is not a URL") }
-    let url = json["url"].text
+    let url = fields.url
     let response: HTTPClient.CompleteResponse
     do {
       response = try await Self.fetch(url)
@@ -68,7 +71,7 @@ package struct Source: Sendable {
       throw APIError(.unavailable, problem)
     }
     guard response.isSuccess else { throw APIError(.unavailable, "the response has HTTP status \(response.status)") }
-    return try Feed.read(response.body, from: address, category: json["category"]?.stringValue, now: .now())
+    return try Feed.read(response.body, from: address, category: fields.category, now: .now())
   }
 
   /// Sources need the right to the node's network.
@@ -113,7 +116,8 @@ package struct Source: Sendable {
 /// What a node remembers of the sources of a swarm while it runs.
 struct Scouting {
   /// By name. A source whose entry has changed starts anew.
-  fileprivate var sources: [String: (json: JSON, due: ContinuousClock.Instant, urls: Set<String>)] = [:]
+  fileprivate var sources: [String: (fields: V1.Swarm.Spec.Source, due: ContinuousClock.Instant, urls: Set<String>)] =
+    [:]
   /// By URL.
   fileprivate var proposals: [String: Task<Initiative, any Error>] = [:]
 }
@@ -178,8 +182,8 @@ extension LocalSwarm {
     for name in scouting.sources.keys where !sources.contains(where: { $0.name == name }) {
       (scouting.sources[name], problems["source \(name)"]) = (nil, nil)
     }
-    for source in sources where scouting.sources[source.name]?.json != source.json {
-      (scouting.sources[source.name], problems[source.part]) = ((source.json, .now, []), nil)
+    for source in sources where scouting.sources[source.name]?.fields != source.fields {
+      (scouting.sources[source.name], problems[source.part]) = ((source.fields, .now, []), nil)
     }
     return sources
   }
@@ -194,7 +198,7 @@ extension LocalSwarm {
 
   private func scout(_ source: Source) async -> Reading {
     var (reading, failure) = (Reading(source: source), (any Error)?.none)
-    var isCurrent: Bool { scouting.sources[source.name]?.json == source.json }
+    var isCurrent: Bool { scouting.sources[source.name]?.fields == source.fields }
     if isCurrent { scouting.sources[source.name]?.due = .now + source.interval }
     do {
       reading.found = try await source.read()
@@ -217,7 +221,7 @@ extension LocalSwarm {
     // The state keeps only the latest; what a feed still lists is not new when it has dropped out there.
     let known = Set(member.state.discoveries.map { $0["url"].text }).union(scouting.sources[source.name]?.urls ?? [])
     let items = found.reversed().filter { !known.contains($0.url) }.map { discovery in
-      let isWanted = discovery.score >= source.json["proposeFrom"]?.integerValue ?? .max
+      let isWanted = discovery.score >= source.fields.proposeFrom ?? .max
       return discovery.json.with(["source": .string(source.name), "propose": isWanted ? true : .none])
     }
     guard !items.isEmpty else { return 0 }
@@ -226,7 +230,7 @@ extension LocalSwarm {
 
   /// The mark is in the replicated state, so that a refused or interrupted proposal is made at the next reading.
   private func proposeMarked(of source: Source) async throws {
-    guard source.json["proposeFrom"] != nil else { return }
+    guard source.fields.proposeFrom != nil else { return }
     let state = try await newest().state
     let (proposed, members) = (state.initiativesByURL, record?.members.map(\.name) ?? [])
     // An older discovery may have had an initiative that is no longer kept.

@@ -8,6 +8,7 @@ import JSON
 import Model
 import Net
 import Replication
+import SwarmSchema
 import System
 
 /// What a node keeps of a swarm besides the logs of its members.
@@ -54,9 +55,10 @@ package struct SwarmFolder: Sendable {
   func reservePorts(spec: JSON) { reservePorts(of: try? read(), spec: spec) }
 
   /// Those that the daemon has chosen.
-  func reservePorts(of record: SwarmRecord?, spec: JSON) {
-    let chosen = Set(spec["members"].items.filter { $0["listen"] == nil }.map { $0["name"].text })
-    let members = spec["joined"] == nil ? record?.members.filter { chosen.contains($0.name) } : nil
+  func reservePorts(of record: SwarmRecord?, spec json: JSON) {
+    let spec = V1.Swarm.Spec(json)
+    let chosen = Set(spec.members.filter { $0.listen == nil }.map(\.name))
+    let members = spec.joined == nil ? record?.members.filter { chosen.contains($0.name) } : nil
     ReservedPorts.keep(members?.map(\.listen.port) ?? [], for: "a member of a swarm", holder: path)
   }
 
@@ -77,17 +79,15 @@ package struct SwarmFolder: Sendable {
   func found(_ spec: JSON) throws -> SwarmRecord {
     var charter = try Charter(spec)
     var members: [SwarmRecord.Member] = []
-    for (index, wanted) in spec["members"].items.enumerated() {
+    for (index, wanted) in V1.Swarm.Spec(spec).members.enumerated() {
       let listen =
-        try wanted["listen"].map { try SocketAddress(parsing: $0.stringValue ?? "") }
-        ?? Self.freePort(besides: members.map(\.listen))
-      let member = SwarmRecord.Member(
-        name: wanted["name"].text, id: .random(), listen: listen, keys: [try SigningKey()])
+        try wanted.listen.map { try SocketAddress(parsing: $0) } ?? Self.freePort(besides: members.map(\.listen))
+      let member = SwarmRecord.Member(name: wanted.name, id: .random(), listen: listen, keys: [try SigningKey()])
       (charter.seats[index].id, charter.seats[index].key) = (member.id, member.keys[0].key)
-      charter.seats[index].address = wanted["address"]?.stringValue ?? listen.description
+      charter.seats[index].address = wanted.address ?? listen.description
       members.append(member)
     }
-    let genesis = try Genesis(charter, network: spec["network"]?.stringValue ?? "lan")
+    let genesis = try Genesis(charter, network: V1.Swarm.Spec(spec).network.rawValue)
     return try create(SwarmRecord(genesis: genesis, members: members, seats: charter.seats))
   }
 

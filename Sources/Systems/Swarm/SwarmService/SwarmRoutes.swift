@@ -8,6 +8,7 @@ import JSON
 import Model
 import Net
 import Replication
+import SwarmSchema
 
 /// Routes for swarms, beyond those that every kind has (schemas/swarms.yaml).
 package struct SwarmRoutes: Sendable {
@@ -51,7 +52,7 @@ package struct SwarmRoutes: Sendable {
   {
     try request.checkQuery(query)
     try request.requireAccept("application/json")
-    return try await swarms.running(gateway.find(gateway.key(kind: SwarmKind.name, context)))
+    return try await swarms.running(gateway.find(gateway.key(kind: V1.Swarm.kind, context)))
   }
 
   package func list(_ items: [JSON], _ state: SwarmState) -> HTTPResponse {
@@ -130,7 +131,7 @@ package struct SwarmRoutes: Sendable {
     guard let address = try? SocketAddress(parsing: listen), address.port != 0 else {
       throw APIError.invalid("listen", "is \"\(listen.prefix(80))\"", accepted: "ADDRESS:PORT such as 0.0.0.0:7600")
     }
-    let (key, caller) = (try gateway.key(kind: SwarmKind.name, context), try context.caller())
+    let (key, caller) = (try gateway.key(kind: V1.Swarm.kind, context), try context.caller())
     try gateway.authorize(SwarmKind.connecting("token"), by: caller)
     if let problem = Listener.problem(binding: address) {
       throw APIError(

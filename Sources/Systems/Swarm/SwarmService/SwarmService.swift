@@ -7,6 +7,7 @@ import Logging
 import Model
 import Net
 import Store
+import SwarmSchema
 
 /// Swarms, as the daemon runs them: its members of each, their tasks, and approvals.
 public struct SwarmService: Approver {
@@ -17,7 +18,7 @@ public struct SwarmService: Approver {
   package let swarms: SwarmTable
 
   public static func reservePorts(_ settings: SwarmSettings, _ context: ServiceContext) async throws {
-    for swarm in try await context.store.all(kind: SwarmKind.name) {
+    for swarm in try await context.store.all(kind: V1.Swarm.kind) {
       SwarmFolder(path: "\(context.folders.state)/swarms/\(swarm.metadata.uid)").reservePorts(spec: swarm.spec)
     }
   }
@@ -45,7 +46,7 @@ public struct SwarmService: Approver {
 
   public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource {
     let others = swarms.all(of: resource.metadata.owner).filter { $0.key != resource.key }
-    let count = others.reduce(resource.spec["members"].items.count) { $0 + $1.founders }
+    let count = others.reduce(resource.swarmSpec.members.count) { $0 + $1.founders }
     guard previous != nil || count <= settings.membersPerUser else {
       throw APIError(
         .failedPrecondition,

@@ -2,6 +2,7 @@ import Control
 import Logging
 import Model
 import Store
+import SwarmSchema
 import Synchronization
 import System
 
@@ -37,7 +38,7 @@ package actor SwarmTable {
     let since = (try? Files.text(path)).flatMap(Timestamp.init)
     // On a full disk the next start writes it.
     if since == nil { try? Files.replace(path, with: Array(Timestamp.now().description.utf8), mode: 0o600) }
-    let swarms = try await store.all(kind: SwarmKind.name).filter { swarm in
+    let swarms = try await store.all(kind: V1.Swarm.kind).filter { swarm in
       since.map { swarm.metadata.createdAt < $0 } ?? true
     }
     earlier = Set(swarms.map(\.metadata.uid))
@@ -66,7 +67,7 @@ package actor SwarmTable {
     await startHosted()
     follower = Task {
       async let claiming: Void = claimWhenLeading()
-      await store.follow(ChangeFilter(kind: SwarmKind.name), logger: Logger("swarm")) {
+      await store.follow(ChangeFilter(kind: V1.Swarm.kind), logger: Logger("swarm")) {
         try await reconcile()
       } take: { _ in
         try await reconcile()
@@ -96,7 +97,7 @@ package actor SwarmTable {
   /// Those that were declared while nobody led. A request for one claims it as well.
   private func claimWhenLeading() async {
     guard !membership.isLeader, await membership.leadership() else { return }
-    for swarm in (try? await store.all(kind: SwarmKind.name)) ?? [] { _ = try? await claim(swarm) }
+    for swarm in (try? await store.all(kind: V1.Swarm.kind)) ?? [] { _ = try? await claim(swarm) }
   }
 
   func stop() async {
@@ -109,14 +110,14 @@ package actor SwarmTable {
 
   /// Folders of swarms that the store does not know are left alone: it may have been restored from an older backup.
   func reconcile() async throws {
-    var page = try await store.list(kind: SwarmKind.name)
+    var page = try await store.list(kind: V1.Swarm.kind)
     // One that this daemon had before it became a control plane is its own, too.
     let free = page.items.filter {
       membership.node != nil && $0.metadata.node == nil
-        && (membership.isLeader && $0.spec["joined"] == nil || Files.exists("\(folder)/\($0.metadata.uid)"))
+        && (membership.isLeader && $0.swarmSpec.joined == nil || Files.exists("\(folder)/\($0.metadata.uid)"))
     }
     for swarm in free { _ = try await claim(swarm) }
-    if !free.isEmpty { page = try await store.list(kind: SwarmKind.name) }
+    if !free.isEmpty { page = try await store.list(kind: V1.Swarm.kind) }
     guard page.revision > revision else { return }
     let since = exchange(&revision, with: page.revision)
     let before = table.withLock { $0 }
@@ -138,7 +139,7 @@ package actor SwarmTable {
 
   /// A swarm has no finalizer, so the daemon may end between its deletion and the removal of its files.
   private func finishDeletions(_ node: Node) async {
-    guard let names = try? Files.names(in: folder), let stored = try? await store.all(kind: SwarmKind.name) else {
+    guard let names = try? Files.names(in: folder), let stored = try? await store.all(kind: V1.Swarm.kind) else {
       return
     }
     await removeFiles(of: Set(names).subtracting(stored.map(\.metadata.uid) + ["trash"]), deletedAfter: 0, node)

@@ -14,8 +14,9 @@ struct Bench {
 
   /// Specifications say directly what they need.
   private static func kind(_ name: String, parent: String? = nil, nests: Bool = false) -> KindDefinition {
-    var kind = try! KindDefinition(
-      kind: name, plural: name + "s", singular: name.lowercased(), summary: "", schemaJSON: ["type": "object"],
+    var kind = KindDefinition(
+      kind: name, plural: name + "s", singular: name.lowercased(), summary: "",
+      schema: SpecSchema(#"{"type":"object"}"#),
       columns: [], parentKind: parent
     ) { _, _ in }
     kind.nests = nests

@@ -107,16 +107,16 @@ import Testing
     bench.run()
     bench.node("a", ["drain": true])
     bench.run()
-    #expect(bench.core.reports["a"]?["phase"] == "Draining")
+    #expect(bench.core.reports["a"]?.phase == "Draining")
     #expect(
-      bench.core.reports["a"]?["message"] == "cell web/r0 of ada and 7 more cannot leave: no node fits: draining (a)")
+      bench.core.reports["a"]?.message == "cell web/r0 of ada and 7 more cannot leave: no node fits: draining (a)")
     bench.node("b")
     bench.nodesStartWork = false
     bench.run(for: .seconds(30))
     #expect(bench.counts("Cell") == ["a": 6, "b": 2])
     bench.nodesStartWork = true
     bench.run(for: .seconds(10))
-    #expect(bench.core.reports["a"]?["phase"] == "Drained")
+    #expect(bench.core.reports["a"]?.phase == "Drained")
   }
 
   @Test func nothingLeavesANodeThatAwaitsRecovery() {
@@ -126,7 +126,7 @@ import Testing
     bench.node("b")
     bench.node("a", ["drain": true], awaitsRecovery: true)
     bench.run()
-    #expect(bench.node(of: "Volume/data") == "a" && bench.core.reports["a"]?["phase"] == "Cordoned")
+    #expect(bench.node(of: "Volume/data") == "a" && bench.core.reports["a"]?.phase == "Cordoned")
     bench.node("a", ["drain": true])
     bench.run()
     #expect(bench.node(of: "Volume/data") == "b")

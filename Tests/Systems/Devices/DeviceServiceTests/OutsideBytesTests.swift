@@ -1,6 +1,8 @@
 import CoAP
 import DataItems
+import DevicesSchema
 import Glibc
+import Model
 import Testing
 
 @testable import DeviceService

@@ -1,5 +1,6 @@
 import HTTP
 import JSON
+import MachinesSchema
 import Model
 
 /// The tools for the life of agents and machines.
@@ -31,7 +32,7 @@ extension API {
     }
     if let checkpoint { return try await make(copy, ["from": .string(snapshot(checkpoint, of: source).name)]) }
     // Clones do not need their snapshot once they run.
-    let temporary = Target(kind: try kind("MachineSnapshot"), name: "fork-" + randomName(byteCount: 6))
+    let temporary = Target(kind: try kind(V1.MachineSnapshot.kind), name: "fork-" + randomName(byteCount: 6))
     try await make(temporary, ["machine": .string(source.name)])
     do {
       let state = try await make(copy, ["from": .string(temporary.name)])
@@ -81,7 +82,7 @@ extension API {
   }
 
   private func snapshot(_ checkpoint: String, of machine: Target) throws(APIError) -> Target {
-    Target(kind: try kind("MachineSnapshot"), name: "\(machine.name)-\(checkpoint)")
+    Target(kind: try kind(V1.MachineSnapshot.kind), name: "\(machine.name)-\(checkpoint)")
   }
 
   private func document(_ target: Target, _ spec: JSON) -> JSON {

@@ -1,4 +1,5 @@
 import Client
+import CommonSchema
 import Glibc
 import JSON
 import Model
@@ -11,7 +12,7 @@ struct ChatTerminal {
     case chat(agent: String, JSON)
     case disconnected(agent: String, reason: String)
     /// `nil`: the daemon does not answer.
-    case listed([JSON]?)
+    case listed([V1.Resource]?)
     case frame
   }
 
@@ -29,7 +30,7 @@ struct ChatTerminal {
   static func run(_ client: SocketClient, first: String?) async throws {
     let kind = try await client.client.kind("agent")
     let agents = try await client.client.list(kind, selector: nil).items
-    guard let name = first ?? agents.first?["metadata"]?["name"]?.stringValue else {
+    guard let name = first ?? agents.first?.metadata.name else {
       throw APIError(.notFound, "there are no agents; aether agent create makes one")
     }
     _ = try await client.client.call("GET", AgentCommands.resource(name))
@@ -68,7 +69,7 @@ struct ChatTerminal {
     case .chat(let agent, let json): screen.panes[agent]?.transcript.take(json)
     case .listed(nil): screen.agents = screen.agents.map { ($0.name, "Unreachable") }
     case .listed(let items?):
-      screen.agents = items.map { (($0["metadata"]?["name"]).text, ($0["status"]?["phase"]).text) }
+      screen.agents = items.map { ($0.metadata.name, $0.commonStatus.phase ?? "") }
     case .disconnected(let agent, let reason):
       links[agent] = nil
       screen.panes[agent]?.notice = "\n\(reason); Enter connects"

@@ -1,3 +1,4 @@
+import AgentsSchema
 import JSON
 import Logging
 import Model
@@ -16,7 +17,7 @@ package final class AgentDirectory: Sendable {
     mutating func take(_ agent: Resource, exists: Bool) {
       byPrefix[AgentDirectory.prefix(of: PlatformID.agent(agent))] = exists ? agent.key : nil
       // Other owners may have an ordinary agent of the same name.
-      if agent.spec["e2b"] != nil { byE2BID[agent.metadata.name] = exists ? agent.key : nil }
+      if agent.agentSpec.e2b != nil { byE2BID[agent.metadata.name] = exists ? agent.key : nil }
     }
   }
 
@@ -46,8 +47,8 @@ package final class AgentDirectory: Sendable {
 
   /// Until the task is cancelled.
   func follow() async {
-    await store.follow(ChangeFilter(kind: AgentKind.name), logger: Logger("agents")) {
-      let all = try await store.all(kind: AgentKind.name).reduce(into: Keys()) { $0.take($1, exists: true) }
+    await store.follow(ChangeFilter(kind: V1.Agent.kind), logger: Logger("agents")) {
+      let all = try await store.all(kind: V1.Agent.kind).reduce(into: Keys()) { $0.take($1, exists: true) }
       keys.withLock { $0 = all }
     } take: { changes in
       for change in changes { keys.withLock { $0.take(change.resource, exists: change.type != .deleted) } }

@@ -1,3 +1,4 @@
+import AgentsSchema
 import Crypto
 import Gateway
 import JSON
@@ -58,13 +59,13 @@ extension Agent {
     while let stored = try await fleet.store.find(key), stored.metadata.uid == uid, let sandbox = E2BSandbox(stored),
       sandbox.isRunning, sandbox.endsAt == endsAt
     {
-      let (gateway, state) = (try fleet.gateway().gateway, sandbox.json["onTimeout"] ?? "deleted")
+      let (gateway, state) = (try fleet.gateway().gateway, sandbox.fields.onTimeout ?? .deleted)
       do {
-        if state == "deleted", !isGuarded {
+        if state == .deleted, !isGuarded {
           try await gateway.commit([.delete(key, uid: uid, expected: stored.metadata.revision)], by: nil)
         } else {
           var paused = stored
-          paused.spec = stored.spec.with(["state": isGuarded ? "hibernated" : state])
+          paused.agentSpec.state = isGuarded || state == .hibernated ? .hibernated : .stopped
           take(try await gateway.declare(paused, expected: stored.metadata.revision, isControl: true))
           journal.add("paused at its timeout")
         }

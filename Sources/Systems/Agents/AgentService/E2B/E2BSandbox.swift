@@ -1,3 +1,4 @@
+import AgentsSchema
 import Bytes
 import Crypto
 import JSON
@@ -17,20 +18,18 @@ package struct E2BSandbox: Sendable {
   package static let defaultTimeout: Int64 = 300
 
   package let resource: Resource
-  package let json: JSON
+  package let fields: V1.Agent.Spec.E2b
 
   package init?(_ resource: Resource) {
-    guard !resource.isDeleting, let json = resource.spec["e2b"] else { return nil }
-    (self.resource, self.json) = (resource, json)
+    guard !resource.isDeleting, let fields = resource.agentSpec.e2b else { return nil }
+    (self.resource, self.fields) = (resource, fields)
   }
 
   package var id: String { resource.metadata.name }
-  package var isRunning: Bool { Self.runs(resource.spec) }
-  package var resumesOnRequest: Bool { json["autoResume"] == true && resource.spec["state"] != "stopped" }
-  package var startedAt: Timestamp { Timestamp(json["startedAt"].text) ?? resource.metadata.createdAt }
-  var endsAt: Timestamp? { Timestamp(json["endsAt"].text) }
-
-  static func runs(_ spec: JSON) -> Bool { spec["state"] ?? "running" == "running" }
+  package var isRunning: Bool { resource.agentSpec.state == .running }
+  package var resumesOnRequest: Bool { fields.autoResume == true && resource.agentSpec.state != .stopped }
+  package var startedAt: Timestamp { fields.startedAt.flatMap(Timestamp.init) ?? resource.metadata.createdAt }
+  var endsAt: Timestamp? { fields.endsAt.flatMap(Timestamp.init) }
 
   // MARK: Ids
 
@@ -43,24 +42,30 @@ package struct E2BSandbox: Sendable {
   // MARK: The timeout
 
   /// The specification with a timeout that begins now.
-  package static func spec(_ spec: JSON, endingIn seconds: Int64) -> JSON {
-    spec.with(["e2b": spec["e2b"]?.with(["endsAt": .string((Timestamp.now() + .seconds(seconds)).description)])])
+  package static func spec(_ json: JSON, endingIn seconds: Int64) -> JSON {
+    var spec = V1.Agent.Spec(json)
+    spec.e2b?.endsAt = (Timestamp.now() + .seconds(seconds)).description
+    return spec.json
   }
 
   /// Checks what the schema cannot. Whatever wakes a sandbox, its timeout begins anew, unless that sets one.
   static func admit(_ resource: Resource, previous: Resource?) throws(APIError) -> JSON {
-    guard let json = resource.spec["e2b"] else { return resource.spec }
+    guard let fields = resource.agentSpec.e2b else { return resource.spec }
     let name = resource.metadata.name
     guard name == id(owner: resource.metadata.owner, start: String(name.prefix(16))) else {
       throw .invalid("spec.e2b", "is only for agents that E2B's API has named", accepted: "a specification without it")
     }
-    for field in ["startedAt", "endsAt"] where json[field] != nil && Timestamp(json[field].text) == nil {
+    for case (let field, let text?) in [("startedAt", fields.startedAt), ("endsAt", fields.endsAt)]
+    where Timestamp(text) == nil {
       throw .invalid("spec.e2b." + field, "is not a time", accepted: "RFC 3339, such as 2030-01-31T12:00:00Z")
     }
-    guard let previous, !runs(previous.spec), runs(resource.spec) else { return resource.spec }
-    let started = resource.spec.with(["e2b": json.with(["startedAt": .string(Timestamp.now().description)])])
-    guard json["endsAt"] == previous.spec["e2b"]?["endsAt"] else { return started }
-    return spec(started, endingIn: max(json["timeout"].whole, defaultTimeout))
+    var started = resource.agentSpec
+    guard let earlier = previous?.agentSpec, earlier.state != .running, started.state == .running else {
+      return resource.spec
+    }
+    started.e2b?.startedAt = Timestamp.now().description
+    guard fields.endsAt == earlier.e2b?.endsAt else { return started.json }
+    return spec(started.json, endingIn: max(fields.timeout ?? 0, defaultTimeout))
   }
 
   // MARK: Views
@@ -68,7 +73,7 @@ package struct E2BSandbox: Sendable {
   /// What all of E2B's descriptions of a sandbox have.
   package var identity: JSON {
     [
-      "sandboxID": .string(id), "templateID": .string(json["template"].text), "alias": .string(json["template"].text),
+      "sandboxID": .string(id), "templateID": .string(fields.template), "alias": .string(fields.template),
       "clientID": "aether", "envdVersion": .string(Self.envdVersion),
     ]
   }
@@ -76,7 +81,7 @@ package struct E2BSandbox: Sendable {
   package var listed: JSON {
     identity.withSize(of: resource.spec).with([
       "startedAt": .string(startedAt.description), "endAt": .string((endsAt ?? startedAt).description),
-      "state": isRunning ? "running" : "paused", "metadata": json["metadata"] ?? [:],
+      "state": isRunning ? "running" : "paused", "metadata": fields.metadata.json,
       // A paused sandbox is kept until it is deleted.
       "pausedRetentionSeconds": JSON.null, "expiresAt": JSON.null,
     ])
@@ -84,12 +89,11 @@ package struct E2BSandbox: Sendable {
 
   /// Without tokens, since viewers may read it.
   package var detail: JSON {
-    let network = json["network"] ?? [:]
-    return listed.with([
-      "allowInternetAccess": json["internet"], "network": network,
+    listed.with([
+      "allowInternetAccess": fields[.internet], "network": fields[.network] ?? [:],
       "lifecycle": [
-        "autoResume": .bool(json["autoResume"] == true),
-        "onTimeout": json["onTimeout"] ?? "deleted" == "deleted" ? "kill" : "pause",
+        "autoResume": .bool(fields.autoResume == true),
+        "onTimeout": fields.onTimeout ?? .deleted == .deleted ? "kill" : "pause",
       ],
     ])
   }
@@ -98,11 +102,10 @@ package struct E2BSandbox: Sendable {
 extension JSON {
   /// With E2B's fields for the size of that agent.
   package func withSize(of spec: JSON) -> JSON {
-    let spec = AgentKind.definition.schema.fillingDefaults(spec)
+    let spec = V1.Agent.Spec(spec)
     return with([
-      "cpuCount": .integer(((spec.quantity("cpu", .cpu) ?? 0) + 999) / 1000),
-      "memoryMB": .integer((spec.quantity("memory", .bytes) ?? 0) >> 20),
-      "diskSizeMB": .integer((spec.quantity("disk", .bytes) ?? 0) >> 20),
+      "cpuCount": .integer((spec.cpu + 999) / 1000), "memoryMB": .integer(spec.memory >> 20),
+      "diskSizeMB": .integer(spec.disk >> 20),
     ])
   }
 }

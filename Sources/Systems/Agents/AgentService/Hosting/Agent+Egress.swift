@@ -82,12 +82,14 @@ extension Agent: EgressDelegate {
       return (.ok, (["ack": true, "commands": []] as JSON).bytes())
     }
     if head.path == "/internal/tools" { return (.ok, try await answer(aboutTools: head.method, content).bytes()) }
-    let routes: [(HTTPMethod, String, String)] = [
-      (.get, "automata", "state"), (.post, "automata", "inputs"), (.post, "apps", "commands"),
+    let routes: [(HTTPMethod, String, [String]?, String)] = [
+      (.get, "automata", spec.fields.tools?.automata, "state"),
+      (.post, "automata", spec.fields.tools?.automata, "inputs"),
+      (.post, "apps", spec.fields.tools?.apps, "commands"),
     ]
-    let isAllowed = routes.contains { method, plural, route in
+    let isAllowed = routes.contains { method, plural, names, route in
       method == head.method
-        && (spec.json["tools"]?[plural]).words.contains {
+        && (names ?? []).contains {
           head.path == "/v1/\(plural)/\(PercentCoding.encode($0))/\(route)"
         }
     }

@@ -1,3 +1,4 @@
+import AgentsSchema
 import Async
 import Images
 import JSON
@@ -24,18 +25,18 @@ extension Agent {
 
   /// What this daemon has kept is out of date if another has run the agent since: URLs may have been revoked.
   func takeOver() throws {
-    guard isPlacedRemotely, let isolation = resource.status["isolation"],
-      !Files.exists(folder + "/record") || resource.status["controlPlane"]?.stringValue != fleet.membership.node
+    guard isPlacedRemotely, let isolation = resource.agentStatus.isolation,
+      !Files.exists(folder + "/record") || resource.agentStatus.controlPlane != fleet.membership.node
     else { return }
     try Files.removeTree(folder)
-    try keepRemote(isMachine: isolation == "machine", reason: resource.status["isolationReason"].text)
+    try keepRemote(isMachine: isolation == .machine, reason: resource.agentStatus.isolationReason ?? "")
   }
 
   func createRemotely(on remote: any RemoteSandboxHost) async throws {
     try checkRemote()
-    var (isMachine, reason) = (spec.json["isolation"] != "cell", "")
+    var (isMachine, reason) = (spec.fields.isolation != .cell, "")
     if isMachine, let lack = try await remote.lackOfMachines() {
-      guard spec.json["isolation"] == "auto" else { throw APIError(.failedPrecondition, lack) }
+      guard spec.fields.isolation == .auto else { throw APIError(.failedPrecondition, lack) }
       (isMachine, reason) = (false, lack)
     }
     try keepRemote(isMachine: isMachine, reason: reason)
@@ -45,16 +46,16 @@ extension Agent {
   private func keepRemote(isMachine: Bool, reason: String) throws {
     try save {
       $0.sandbox = Kept.Copy(id: Self.remoteID(uid), boot: spec.wish.boot)
-      $0.lineage = Kept.Lineage(isMachine: isMachine, reason: reason, directory: spec.json["image"] == nil ? "" : ".")
+      $0.lineage = Kept.Lineage(isMachine: isMachine, reason: reason, directory: spec.fields.image == nil ? "" : ".")
       $0.restartedAt = spec.wish.restartedAt
     }
   }
 
   func startRemotely(on remote: any RemoteSandboxHost) async throws {
     try checkRemote()
-    let (spec, image) = (spec, spec.json["image"]?.stringValue)
+    let (spec, image) = (spec, spec.fields.image)
     // Kubernetes does not tell what an image would run.
-    if let image, spec.json["speaks"] != nil, spec.json["command"] == nil, record.lineage?.command == [] {
+    if let image, spec.fields.speaks != nil, !spec.fields.has(.command), record.lineage?.command == [] {
       let stored = try await leavable { [fleet, key] in
         try await fleet.images.image(image, owner: key.owner, pull: .missing)
       }
@@ -76,10 +77,10 @@ extension Agent {
   }
 
   private func checkRemote() throws(APIError) {
-    let local = (spec.json["tools"]?["servers"]).items.firstIndex { $0["url"] == nil }
+    let local = spec.fields.tools?.servers.firstIndex { $0.url == nil }
     let refusals: [(field: String, applies: Bool, reason: String)] = [
-      ("spec.from", spec.json["from"] != nil, "a pod cannot be copied"),
-      ("spec.e2b", spec.json["e2b"] != nil, "the commands of E2B's clients need root"),
+      ("spec.from", spec.fields.from != nil, "a pod cannot be copied"),
+      ("spec.e2b", spec.fields.e2b != nil, "the commands of E2B's clients need root"),
       ("spec.tools.servers[\(local ?? 0)]", local != nil, "only servers with a url can be used there"),
     ]
     for (field, applies, reason) in refusals where applies {

@@ -14,9 +14,9 @@ extension Agent {
   ]
 
   package func model(_ spec: AgentSpec) throws -> ModelSpec {
-    if let own = spec.json["model"] { return try ModelSpec(own, path: "spec.model", owner: key.owner) }
+    if let own = spec.fields.model { return try ModelSpec(own, path: "spec.model", owner: key.owner) }
     // The code in a sandbox of E2B's API has no claim to the daemon's key, nor to a way out.
-    return spec.json["e2b"] == nil ? fleet.settings.model : ModelSpec()
+    return spec.fields.e2b == nil ? fleet.settings.model : ModelSpec()
   }
 
   /// What leads programs to a proxy with these rules.
@@ -39,11 +39,11 @@ extension Agent {
 
   /// Of the programs in the agent.
   package func environment(_ spec: AgentSpec) throws -> [String: String] {
-    let (url, model) = ("http://" + EgressProxy.address, try model(spec).json)
+    let (url, model) = ("http://" + EgressProxy.address, try model(spec).fields)
     var all = RuntimeLink.main.environment.merging(["AGENT_ID": id, "USER_ID": userID, "CONTROL_PLANE_URL": url]) { $1 }
     all.merge(Self.proxyVariables(for: proxy?.server.rules ?? [])) { $1 }
     // The node's root is read-only, and so is a pod's.
-    if spec.json["image"] == nil || remote != nil { all["HOME"] = RuntimeLink.state + "/home" }
+    if spec.fields.image == nil || remote != nil { all["HOME"] = RuntimeLink.state + "/home" }
     if spec.servesItself { all["AURA_LISTEN_ADDR"] = "0.0.0.0:\(RuntimeLink.foreignPort)" }
     if authorities != nil {
       for name in Self.bundleVariables { all[name] = RuntimeLink.state + "/config/authorities.pem" }
@@ -51,31 +51,30 @@ extension Agent {
         RuntimeLink.state + "/config/wgetrc", RuntimeLink.state + "/config/apt.conf"
       )
     }
-    if let provider = model["provider"]?.stringValue {
+    if let model, case let provider = model.provider.rawValue {
       // Clients refuse to start without a key.
       (all[provider.uppercased() + "_BASE_URL"], all[provider.uppercased() + "_API_KEY"]) = (
-        model["url"].text, "added-by-the-egress-proxy"
+        model.url ?? "", "added-by-the-egress-proxy"
       )
-      (all["AURA_MODEL_PROVIDER"], all["AURA_MODEL_NAME"]) = (provider, model["name"].text)
+      (all["AURA_MODEL_PROVIDER"], all["AURA_MODEL_NAME"]) = (provider, model.name ?? "")
     }
-    for member in spec.json["environment"]?.objectValue?.members ?? [] { all[member.name] = member.value.stringValue }
+    for (name, value) in spec.fields.environment { all[name] = value }
     return all
   }
 
   func configure(_ spec: AgentSpec) async throws {
-    let (link, lineage, tools) = (link, record.lineage ?? .init(), spec.json["tools"] ?? [:])
+    let (link, lineage, tools) = (link, record.lineage ?? .init(), spec.fields.tools ?? .empty)
     let configuration = JSON.null.with([
       "agentId": .string(id), "proxy": .string(EgressProxy.address), "ownsDisk": .bool(lineage.isMachine),
       "seqFloor": .integer(lineage.seqFloor),
-      "model": try model(spec).json,
-      "tools": tools.with([
-        "timeout": tools.quantity("timeout", .duration).map(JSON.integer),
+      "model": try model(spec).fields?.json ?? [:],
+      "tools": tools.json.with([
+        "timeout": tools.timeout?.inMilliseconds.json,
         // Their names are all that the agent learns of them.
-        "servers": tools["servers"]?.arrayValue.map { .array($0.compactMap { $0["name"] }) },
+        "servers": tools[.servers].map { _ in tools.servers.map(\.name).json },
       ]),
-      "speaks": spec.json["speaks"], "command": spec.json["command"] ?? .array(lineage.command.map(JSON.string)),
-      "permissions": spec.json["permissions"],
-      "permissionTimeout": spec.json.quantity("permissionTimeout", .duration).map(JSON.integer),
+      "speaks": spec.fields[.speaks], "command": spec.fields[.command] ?? lineage.command.json,
+      "permissions": spec.fields[.permissions], "permissionTimeout": spec.fields.permissionTimeout?.inMilliseconds.json,
       "directory": lineage.directory.isEmpty ? .none : .string(lineage.directory),
       "environment": .object(JSONObject(try environment(spec).map { ($0, .string($1)) })),
       "authority": authorities.map(JSON.string),

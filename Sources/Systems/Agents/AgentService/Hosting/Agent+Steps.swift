@@ -1,3 +1,4 @@
+import AgentsSchema
 import Async
 import Gateway
 import Images
@@ -122,17 +123,17 @@ extension Agent {
     if let remote { return try await createRemotely(on: remote) }
     let spec = spec
     var (sandbox, lineage) = (Kept.Copy(id: Templates.newID(), boot: spec.wish.boot), Kept.Lineage())
-    if let from = spec.json["from"] {
-      (sandbox, lineage) = try await fleet.source(from, owner: key.owner).fork(from["checkpoint"]?.stringValue)
+    if let from = spec.fields.from {
+      (sandbox, lineage) = try await fleet.source(from, owner: key.owner).fork(from.checkpoint)
     } else {
-      if spec.json["isolation"] != "cell" { try await fleet.machines.waitUntilBuilt() }
-      do { lineage.isMachine = try spec.json["isolation"] != "cell" && !fleet.machines.edition().isEmpty } catch
-        where spec.json["isolation"] == "auto"
+      if spec.fields.isolation != .cell { try await fleet.machines.waitUntilBuilt() }
+      do { lineage.isMachine = try spec.fields.isolation != .cell && !fleet.machines.edition().isEmpty } catch
+        where spec.fields.isolation == .auto
       {
         lineage.reason = error.reason
       }
       var origin = Templates.Origin(owner: key.owner, size: spec.size, diskBytes: spec.diskBytes)
-      if let name = spec.json["image"]?.stringValue {
+      if let name = spec.fields.image {
         let image = try await leavable { [fleet, key] in
           try await fleet.images.image(name, owner: key.owner, pull: .missing)
         }
@@ -150,7 +151,7 @@ extension Agent {
       } else {
         try await fleet.cells.discarding(sandbox.id) {
           try await fleet.cells.create(sandbox.id, owner: key.owner, image: origin.image, diskBytes: spec.diskBytes)
-          if AgentKind.writesOverNode(spec.json) { try fleet.cells.makeRootWritable(sandbox.id) }
+          if AgentKind.writesOverNode(spec.fields) { try fleet.cells.makeRootWritable(sandbox.id) }
         }
       }
     }
@@ -159,7 +160,7 @@ extension Agent {
       try save { ($0.sandbox, $0.lineage, $0.restartedAt) = (sandbox, lineage, spec.wish.restartedAt) }
     }
     journal.add(
-      spec.json["from"].map { "forked from \($0["agent"].text)" }
+      spec.fields.from.map { "forked from \($0.agent)" }
         ?? "created in a \(lineage.isMachine ? "machine" : "cell")")
   }
 
@@ -217,7 +218,7 @@ extension Agent {
         : "its sandboxes are not known, and go at the daemon's next start"
       fleet.audit.record(
         .init(
-          time: .now(), user: agent.key.owner, kind: AgentKind.name, name: agent.key.name, event: "erased",
+          time: .now(), user: agent.key.owner, kind: V1.Agent.kind, name: agent.key.name, event: "erased",
           detail: detail))
       fleet.index.withLock { [sessions = agent.sessions.keys] index in
         (index.byUID[agent.uid], index.byID[agent.id]) = (nil, nil)

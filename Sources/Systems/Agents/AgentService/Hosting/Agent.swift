@@ -1,3 +1,4 @@
+import AgentsSchema
 import Bytes
 import Control
 import Egress
@@ -91,7 +92,7 @@ package actor Agent {
           throw APIError(.internal, "its version is \(stored.version); this daemon reads \(Self.version)")
         }
         use(stored)
-      } else if resource.status["isolation"] != nil, !resource.isDeleting {
+      } else if resource.agentStatus.isolation != nil, !resource.isDeleting {
         throw APIError(.internal, "it is missing; restore the folders agents and machines, or delete the agent")
       }
     } catch { damage = "\(folder)/record cannot be read: \(error.reason)" }
@@ -231,21 +232,20 @@ package actor Agent {
   private func untilSettled() async throws { try await until { life.isSettled || life.state == .error || isLeaving } }
 
   var observation: AgentObservation {
-    var members: JSONObject = ["id": .string(id)]
-    members["isolation"] = record.lineage.map { $0.isMachine ? "machine" : "cell" } ?? resource.status["isolation"]
-    if let reason = record.lineage?.reason, !reason.isEmpty { members["isolationReason"] = .string(reason) }
-    members["sandbox"] = record.sandbox.map { .string($0.id) }
-    if remote != nil { members["controlPlane"] = fleet.membership.node.map(JSON.string) }
-    members["lastFault"] = facts.fault.map { ["at": .string($0.at.description), "message": .string($0.message)] }
-    return AgentObservation(workload: uid, facts: facts, time: SystemClock.monotonic, members: members)
+    let status = V1.Agent.Status(
+      id: id, isolation: record.lineage.map { $0.isMachine ? .machine : .cell } ?? resource.agentStatus.isolation,
+      isolationReason: record.lineage?.reason.nonEmpty, sandbox: record.sandbox?.id,
+      controlPlane: remote == nil ? nil : fleet.membership.node,
+      lastFault: facts.fault.map { .init(at: $0.at, message: $0.message) })
+    return AgentObservation(workload: uid, facts: facts, time: SystemClock.monotonic, members: status.object)
   }
 
   /// The stored status follows a moment later.
   var liveStatus: JSONObject {
     guard !isLeaving else { return [:] }
-    var status = observation.members
-    status["phase"] = .string(life.state.phase)
-    status["busy"] = .array((facts.work + (facts.streams > 0 ? ["connected"] : [])).map(JSON.string))
-    return status
+    var status = V1.Agent.Status(object: observation.members)
+    status.phase = life.state.phase
+    status.busy = facts.work + (facts.streams > 0 ? ["connected"] : [])
+    return status.object
   }
 }

@@ -1,3 +1,4 @@
+import AgentsSchema
 import Control
 import Egress
 import Gateway
@@ -89,7 +90,7 @@ package final class AgentFleet: Driver {
   /// Takes over what an earlier daemon left, and deletes what belongs to no agent.
   private func adopt() async throws {
     var (used, isCertain) = (Set(templates.ids), true)
-    for resource in try await store.all(kind: AgentKind.name) {
+    for resource in try await store.all(kind: V1.Agent.kind) {
       // One that has left while this daemon was away is adopted, so that the control loop erases it.
       let hasLeft = !membership.wouldRepresent(resource) && Files.exists("\(directory)/\(resource.metadata.uid)")
       guard membership.hosts(resource) || hasLeft else { continue }
@@ -120,7 +121,7 @@ package final class AgentFleet: Driver {
 
   /// Those on nodes without a daemon, which pass to a new leader.
   private func adoptRepresented() async throws {
-    for resource in try await store.all(kind: AgentKind.name) where membership.wouldRepresent(resource) {
+    for resource in try await store.all(kind: V1.Agent.kind) where membership.wouldRepresent(resource) {
       // As at the start, one that cannot be read does not hold up the others.
       _ = try? await agent(resource, isHere: true).adopt()
     }
@@ -137,7 +138,7 @@ package final class AgentFleet: Driver {
     let record = try? Kept.Agent(serialized: Files.read(folder + "/record"))
     // One in a pod is the leader's, which this daemon may yet become.
     if let uid = folder.split(separator: "/").last, record?.sandbox?.id == Agent.remoteID(String(uid)) {
-      if try await !store.all(kind: AgentKind.name).contains(where: { $0.metadata.uid == uid }) {
+      if try await !store.all(kind: V1.Agent.kind).contains(where: { $0.metadata.uid == uid }) {
         try Files.removeTree(folder)
       }
       return []
@@ -193,18 +194,18 @@ package final class AgentFleet: Driver {
   }
 
   /// The agent that `spec.from` names.
-  func source(_ from: JSON, owner: String) async throws(APIError) -> Agent {
+  func source(_ from: V1.Agent.Spec.From, owner: String) async throws(APIError) -> Agent {
     try await agent(origin(from, owner: owner))
   }
 
   /// Its resource. The checkpoint is looked for only where the agent is.
-  func origin(_ from: JSON, owner: String) async throws(APIError) -> Resource {
+  func origin(_ from: V1.Agent.Spec.From, owner: String) async throws(APIError) -> Resource {
     guard
-      let resource = try? await store.get(ResourceKey(owner: owner, kind: AgentKind.name, name: from["agent"].text)),
+      let resource = try? await store.get(ResourceKey(owner: owner, kind: V1.Agent.kind, name: from.agent)),
       !resource.isDeleting
     else {
       throw APIError(
-        .failedPrecondition, "spec.from.agent: there is no agent \(from["agent"].text)", field: "spec.from.agent")
+        .failedPrecondition, "spec.from.agent: there is no agent \(from.agent)", field: "spec.from.agent")
     }
     guard remote == nil || remote?.node != resource.metadata.node else {
       throw APIError(
@@ -212,7 +213,7 @@ package final class AgentFleet: Driver {
         "spec.from.agent: agent \(resource.metadata.name) is on Kubernetes, where a pod cannot be copied; only agents on other nodes have forks",
         field: "spec.from.agent")
     }
-    if let name = from["checkpoint"]?.stringValue, membership.hosts(resource) {
+    if let name = from.checkpoint, membership.hosts(resource) {
       _ = try await agent(resource).checkpoint(named: name)
     }
     return resource
@@ -236,8 +237,8 @@ package final class AgentFleet: Driver {
 
   /// The control loop waits for the step in progress; a deletion must not.
   private func follow(from start: Int64) async {
-    await store.follow(ChangeFilter(kind: AgentKind.name), listedAt: start, logger: Logger("agents")) {
-      for resource in try await store.all(kind: AgentKind.name) {
+    await store.follow(ChangeFilter(kind: V1.Agent.kind), listedAt: start, logger: Logger("agents")) {
+      for resource in try await store.all(kind: V1.Agent.kind) {
         await agent(uid: resource.metadata.uid)?.take(resource)
       }
     } take: { changes in

@@ -1,8 +1,10 @@
+import AgentsSchema
 import ClusterAPI
 import Images
 import JSON
 import Model
 import NodeAPI
+import OperationsSchema
 import Protobuf
 import System
 
@@ -43,13 +45,13 @@ extension AgentService: DataKeeper {
     guard var record = try Self.record(in: folder + "/agent") else { return }
     let isMachine = record.lineage?.isMachine == true
     guard record.sandboxes.allSatisfy(Templates.isID), record.checkpoints.count <= Agent.checkpointsMax,
-      isMachine || record.sandbox == nil || spec.json["isolation"] != "machine"
+      isMachine || record.sandbox == nil || spec.fields.isolation != .machine
     else { throw APIError(.failedPrecondition, "the record of agent \(resource.metadata.name) is not valid") }
     try requireFree(record.sandboxes, for: resource)
     record.discarded = []
     try Files.replace(folder + "/agent/record", with: record.serialized(), mode: 0o600)
     let mayWriteOverNode =
-      spec.json["image"] == nil && (AgentKind.writesOverNode(spec.json) || spec.json["from"] != nil)
+      spec.fields.image == nil && (AgentKind.writesOverNode(spec.fields) || spec.fields.from != nil)
     for part in parts.dropFirst() {
       let (id, name) = (String(part.name.prefix { $0 != "/" }), String(part.name.drop { $0 != "/" }.dropFirst()))
       guard record.sandboxes.contains(id), isMachine == name.isEmpty else { throw part.unknown }
@@ -65,7 +67,7 @@ extension AgentService: DataKeeper {
         try fleet.cells.lay(out: sandbox, owner: owner, image: image, diskBytes: spec.diskBytes)
       case "root/upper":
         // Over the node's root, a renamed folder could stand for one that is hidden from cells.
-        let marks = spec.json["image"] == nil ? ["opaque"] : ["opaque", "redirect"]
+        let marks = spec.fields.image == nil ? ["opaque"] : ["opaque", "redirect"]
         try await part.unpack(into: "\(sandbox)/\(name)", as: .overlay(marks: marks))
       case _ where Self.folders.contains(name) && (name == "state" || mayWriteOverNode):
         try await part.unpack(into: "\(sandbox)/\(name)", as: .exact)
@@ -108,7 +110,7 @@ extension AgentService: DataKeeper {
 
   /// The image that a sandbox was made from, although its name may stand for another one by now.
   private func image(_ digest: String, of spec: AgentSpec, owner: String) async throws -> StoredImage? {
-    guard let name = spec.json["image"]?.stringValue else { return nil }
+    guard let name = spec.fields.image else { return nil }
     let exact = (try? ImageReference(name)).map { "\($0.registry)/\($0.repository)@\(digest)" }
     let image = try await fleet.images.image(
       name.hasPrefix("sha256:") ? name : exact ?? name, owner: owner, pull: .missing)
@@ -131,10 +133,10 @@ extension AgentService: DataKeeper {
 extension AgentService: ImplicitSecrets {
   /// The key of the daemon's model.
   public func implicitSecrets(of resource: Resource) -> [ResourceKey] {
-    guard resource.kind == AgentKind.name, resource.spec["model"] == nil, resource.spec["e2b"] == nil,
+    guard resource.kind == V1.Agent.kind, resource.agentSpec.model == nil, resource.agentSpec.e2b == nil,
       let credential = fleet.settings.model.rule?.credential
     else { return [] }
-    return [ResourceKey(owner: credential.owner, kind: "Secret", name: credential.secret)]
+    return [ResourceKey(owner: credential.owner, kind: V1.Secret.kind, name: credential.secret)]
   }
 }
 

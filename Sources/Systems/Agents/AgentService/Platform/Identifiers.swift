@@ -1,3 +1,4 @@
+import AgentsSchema
 import Bytes
 import Control
 import Identity
@@ -23,7 +24,7 @@ enum PlatformID {
 
 /// Aura Swarm's names, which need not be unique or ASCII.
 enum PlatformName {
-  static func of(_ resource: Resource) -> String { resource.spec["displayName"]?.stringValue ?? resource.metadata.name }
+  static func of(_ resource: Resource) -> String { resource.agentSpec.displayName ?? resource.metadata.name }
 
   static func problem(_ name: String) -> String? {
     guard (1...64).contains(name.utf8.count) else { return "must be 1-64 characters" }

@@ -1,3 +1,4 @@
+import CommonSchema
 import HTTP
 import HTTPServer
 import JSON
@@ -89,14 +90,14 @@ extension Agent {
       "status": .string(state.rawValue),
       "spec": [
         "cpu_millicores": .integer(spec.size.millicores), "memory_mb": .integer(spec.size.memoryBytes >> 20),
-        "runtime_version": spec.json["runtimeVersion"] ?? "latest",
-        "isolation": ["cell": "container", "machine": "micro_v_m"][spec.json["isolation"].text] ?? .null,
+        "runtime_version": spec.fields[.runtimeVersion] ?? "latest",
+        "isolation": ["cell": "container", "machine": "micro_v_m"][spec.fields.isolation.rawValue] ?? .null,
       ],
       "created_at": createdAt.platformText,
       "updated_at": max(createdAt, Timestamp(milliseconds: record.changedAt), heartbeatAt ?? createdAt).platformText,
       "last_heartbeat_at": heartbeatAt?.platformText ?? .null,
     ]
-    let message = isHere ? life.message(facts) : resource.status["message"].text
+    let message = isHere ? life.message(facts) : resource.commonStatus.message ?? ""
     return state == .error ? fields.with(["error_message": .string(message)]) : fields
   }
 

@@ -8,7 +8,7 @@ import Model
 extension Agent {
   private func currentToolServers() throws -> [ToolServer] {
     guard proxy != nil, !isLeaving else { throw APIError(.unavailable, "agent \(key.name) is not running") }
-    return try ToolServerSpec.all(of: spec.json, owner: key.owner).map { spec in
+    return try ToolServerSpec.all(of: spec.fields, owner: key.owner).map { spec in
       let server = toolServers[spec.name] ?? ToolServer(spec, of: self)
       toolServers[spec.name] = server
       return server
@@ -17,8 +17,8 @@ extension Agent {
 
   /// Begins to end the servers that the specification no longer has in that form; all if there is no proxy.
   func pruneToolServers() {
-    let wanted = proxy == nil ? [] : ((try? ToolServerSpec.all(of: spec.json, owner: key.owner)) ?? []).map(\.json)
-    for (name, server) in toolServers where !wanted.contains(server.spec.json) {
+    let wanted = proxy == nil ? [] : ((try? ToolServerSpec.all(of: spec.fields, owner: key.owner)) ?? []).map(\.fields)
+    for (name, server) in toolServers where !wanted.contains(server.spec.fields) {
       toolServers[name] = nil
       toolServersEnding = Task { [toolServersEnding] in
         await server.end()

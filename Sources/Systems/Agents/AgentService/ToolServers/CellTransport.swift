@@ -40,25 +40,25 @@ actor CellTransport: ToolTransport {
 
   func open() async throws {
     let (owner, folder) = (log.agent.key.owner, fleet.cells.folder(id))
-    var process = ProcessConfiguration(id: "server", arguments: spec.json["command"].words)
+    var process = ProcessConfiguration(id: "server", arguments: spec.fields.command)
     process.inherited = [.capabilities, .directory, .user]
     if process.arguments.isEmpty { process.inherited.insert(.entryPoint) }
-    for member in spec.json["secrets"]?.objectValue?.members ?? [] {
+    for member in spec.fields.secrets {
       let value = try await log.value(
         of: .init(
-          owner: owner, secret: member.value["secret"].text, key: member.value["key"]?.stringValue, header: "",
+          owner: owner, secret: member.value.secret, key: member.value.key, header: "",
           prefix: ""))
       // Files end with a line break.
       let bytes = value.exposed().reversed().drop { $0 == 10 || $0 == 13 }.reversed()
       guard let text = String(validating: bytes, as: UTF8.self), !bytes.contains(0) else {
-        throw APIError(.failedPrecondition, "the value of secret \(member.value["secret"].text) is not text")
+        throw APIError(.failedPrecondition, "the value of secret \(member.value.secret) is not text")
       }
       process.secrets[member.name] = text
     }
 
     // No record names this folder, so the daemon's next start deletes it with its cell.
     try Files.makeDirectories(folder + "/trust", mode: 0o755)
-    var cell = CellSandboxes.cell(id, owner: owner, ToolServerSpec.size(of: spec.json), image: image, upper: nil)
+    var cell = CellSandboxes.cell(id, owner: owner, ToolServerSpec.size(of: spec.fields), image: image, upper: nil)
     if let image { try fleet.images.hold(image, by: id) } else { process.environment["HOME"] = "/tmp" }
     let authority = spec.egress.contains { $0.credential != nil } ? try Authority() : nil
     if authority != nil || Dialer.shared.companyAuthorities != nil {
@@ -69,8 +69,8 @@ actor CellTransport: ToolTransport {
       for name in Agent.bundleVariables { process.environment[name] = Self.trustFolder + "/authorities.pem" }
     }
     process.environment.merge(Agent.proxyVariables(for: spec.egress)) { $1 }
-    for member in spec.json["environment"]?.objectValue?.members ?? [] {
-      process.environment[member.name] = member.value.stringValue
+    for member in spec.fields.environment {
+      process.environment[member.name] = member.value
     }
 
     _ = try await fleet.node.createCell(cell)

@@ -92,7 +92,7 @@ struct ToolList: Sendable {
   /// Takes an item of `tools/list`.
   mutating func add(_ definition: JSON, of spec: ToolServerSpec, hiding hide: (String) -> String) {
     let name = definition["name"].text
-    guard spec.json["enabled"] == nil || spec.json["enabled"].words.contains(name) else { return }
+    guard !spec.fields.has(.enabled) || spec.fields.enabled.contains(name) else { return }
     guard (1...256).contains(name.utf8.count), let hidden = try? JSON.parse(hide(definition.text())), hide(name) == name
     else { return note("a tool without a usable name is left out") }
     guard let tool = ServedTool(hidden, ownName: name, server: spec.name) else {
@@ -103,7 +103,7 @@ struct ToolList: Sendable {
   }
 
   mutating func noteMissing(of spec: ToolServerSpec) {
-    for name in spec.json["enabled"].words where !tools.contains(where: { $0.ownName == name }) {
+    for name in spec.fields.enabled where !tools.contains(where: { $0.ownName == name }) {
       note("\(name.printable(80)) is in enabled, but not among its tools")
     }
   }

@@ -132,7 +132,7 @@ actor ToolServer {
 
   /// A pull goes on when the wait for it is over.
   private func image() async throws -> StoredImage? {
-    guard let name = spec.json["image"]?.stringValue else { return nil }
+    guard let name = spec.fields.image else { return nil }
     let (images, owner) = (agent.fleet.images, agent.key.owner)
     do {
       return try await within(spec.timeout) {

@@ -1,3 +1,4 @@
+import AgentsSchema
 import Egress
 import HTTP
 import JSON
@@ -19,94 +20,96 @@ struct ToolServerSpec: Sendable {
   static let separator = "__"
   /// The agent's connection to its proxy may be silent for 15 minutes.
   private static let timeouts: ClosedRange<Int64> = 1000...600_000
-  private static let programFields = ["image", "command", "environment", "secrets", "egress", "memory", "cpu"]
-  private static let remoteFields = ["private", "secret", "key", "header", "prefix", "headers"]
+  private static let programFields: [Server.Field] = [.image, .command, .environment, .secrets, .egress, .memory, .cpu]
+  private static let remoteFields: [Server.Field] = [.private, .secret, .key, .header, .prefix, .headers]
+
+  typealias Server = V1.Agent.Spec.Tools.Server
 
   /// With its timeout filled in. A server is started again when this changes.
-  let json: JSON
+  let fields: Server
   let remote: Remote?
   let egress: [EgressRule]
 
-  var name: String { json["name"].text }
-  var timeout: Duration { .milliseconds(json["timeout"].whole) }
+  var name: String { fields.name }
+  var timeout: Duration { fields.timeout ?? .zero }
 
   /// What its cell may use; nothing for a remote one.
-  static func size(of json: JSON) -> Sandbox.Size {
-    json["url"] != nil
+  static func size(of server: Server) -> Sandbox.Size {
+    server.url != nil
       ? Sandbox.Size(memoryBytes: 0, millicores: 0)
-      : Sandbox.Size(
-        memoryBytes: json.quantity("memory", .bytes) ?? 512 << 20, millicores: json.quantity("cpu", .cpu) ?? 500)
+      : Sandbox.Size(memoryBytes: server.memory ?? 512 << 20, millicores: server.cpu ?? 500)
   }
 
   /// - Parameters:
   ///   - agent: a specification that fits its schema.
   ///   - owner: of the secrets.
-  static func all(of agent: JSON, owner: String) throws(APIError) -> [ToolServerSpec] {
+  static func all(of agent: V1.Agent.Spec, owner: String) throws(APIError) -> [ToolServerSpec] {
     var all: [ToolServerSpec] = []
-    let standard = min(agent["tools"]?.quantity("timeout", .duration) ?? 60_000, timeouts.upperBound)
-    for (index, item) in (agent["tools"]?["servers"]).items.enumerated() {
+    let standard = min(agent.tools?.timeout?.inMilliseconds ?? 60_000, timeouts.upperBound)
+    for (index, var item) in (agent.tools?.servers ?? []).enumerated() {
       let path = "spec.tools.servers[\(index)]"
-      if agent["speaks"] != nil {
+      if agent.speaks != nil {
         throw .invalid(path, "has no effect with spec.speaks, whose program brings its own tools")
       }
-      if all.contains(where: { $0.name == item["name"].text }) {
+      if all.contains(where: { $0.name == item.name }) {
         throw .invalid(path + ".name", "is that of an earlier server", accepted: "a name of its own")
       }
-      let timeout = item.quantity("timeout", .duration) ?? standard
+      let timeout = item.timeout?.inMilliseconds ?? standard
       guard timeouts.contains(timeout) else {
         throw .invalid(path + ".timeout", "is out of range", accepted: "1s to 10m")
       }
-      all.append(try ToolServerSpec(item.with(["timeout": .integer(timeout)]), path: path, owner: owner))
+      item[.timeout] = Duration.milliseconds(timeout).json
+      all.append(try ToolServerSpec(item, path: path, owner: owner))
     }
     return all
   }
 
-  private init(_ json: JSON, path: String, owner: String) throws(APIError) {
-    let name = json["name"].text
+  private init(_ server: Server, path: String, owner: String) throws(APIError) {
+    let name = server.name
     guard name.first?.isLetter == true, name.allSatisfy(\.fitsToolName), !(name + "_").contains(Self.separator) else {
       throw .invalid(
         path + ".name", "is \"\(name)\"", accepted: "a letter, then letters, digits and -, with single _ between them")
     }
-    let url = json["url"]?.stringValue
-    if let field = (url == nil ? Self.remoteFields : Self.programFields).first(where: { json[$0] != nil }) {
+    let url = server.url
+    if let field = (url == nil ? Self.remoteFields : Self.programFields).first(where: server.has) {
       throw .invalid(
         "\(path).\(field)", url == nil ? "needs url" : "has no effect with url",
-        accepted: (url == nil ? Self.programFields : Self.remoteFields).joined(separator: ", "))
+        accepted: (url == nil ? Self.programFields : Self.remoteFields).map(\.rawValue).joined(separator: ", "))
     }
-    self.json = json
-    egress = try EgressRule.all(json["egress"], path + ".egress", owner: owner)
+    fields = server
+    egress = try EgressRule.all(server.egress, path + ".egress", owner: owner)
     guard let url else {
-      try Self.check(program: json, path)
+      try Self.check(program: server, path)
       remote = nil
       return
     }
     var headers = HTTPHeaders()
-    for member in json["headers"]?.objectValue?.members ?? []
-    where !headers.add(member.name.lowercased(), Optional(member.value).text) || headers.endToEnd.count < headers.count
-    {
+    for member in server.headers
+    where !headers.add(member.name.lowercased(), member.value) || headers.endToEnd.count < headers.count {
       throw .invalid(
         "\(path).headers.\(member.name.prefix(80))", "cannot be sent",
         accepted: "the name of an end-to-end header, and one line of text")
     }
     let target = url.drop { $0 != "/" }.dropFirst(2).drop { $0 != "/" && $0 != "?" }.prefix { $0 != "#" }
     remote = Remote(
-      rule: try EgressRule.of(url: url, json, path, header: "authorization", owner: owner),
+      rule: try EgressRule.of(url: url, Endpoint(server.json), path, header: "authorization", owner: owner),
       isTLS: url.hasPrefix("https://"), target: (target.hasPrefix("/") ? "" : "/") + target, headers: headers)
   }
 
-  private static func check(program json: JSON, _ path: String) throws(APIError) {
-    guard json["command"] != nil || json["image"] != nil else {
+  private static func check(program server: Server, _ path: String) throws(APIError) {
+    guard server.has(.command) || server.image != nil else {
       throw .invalid(path, "names no server", accepted: "command, image, both, or url")
     }
-    let size = size(of: json)
+    let size = size(of: server)
     guard (32 << 20...8 << 30).contains(size.memoryBytes) else {
       throw .invalid(path + ".memory", "is out of range", accepted: "32Mi to 8Gi")
     }
     guard AgentSpec.millicores.contains(size.millicores) else {
       throw .invalid(path + ".cpu", "is out of range", accepted: "100m to 4")
     }
-    try AgentKind.check(image: json["image"], path + ".image")
-    for field in ["environment", "secrets"] { try AgentKind.check(variables: json[field], "\(path).\(field)") }
+    try AgentKind.check(image: server.image, path + ".image")
+    try AgentKind.check(variables: server.environment.object, path + ".environment")
+    try AgentKind.check(variables: server.secrets.object, path + ".secrets")
   }
 }
 

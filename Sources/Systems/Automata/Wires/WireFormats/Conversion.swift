@@ -1,3 +1,4 @@
+import AutomataSchema
 import Glibc
 import JSON
 import Model
@@ -28,16 +29,17 @@ public struct Conversion: Sendable, Equatable {
   private let scale: Double
   private let offset: Double
 
-  public init(_ spec: JSON) throws(APIError) {
-    field = spec["field"]?.stringValue?.split(separator: ".", omittingEmptySubsequences: false).map(String.init) ?? []
+  public init(_ json: JSON) throws(APIError) {
+    let spec = V1.Wire.Spec(json)
+    field = spec.field?.split(separator: ".", omittingEmptySubsequences: false).map(String.init) ?? []
     guard !field.contains(""), field.count <= 16 else {
       throw .invalid(
-        "spec.field", "is \"\(spec["field"].text.prefix(80))\"", accepted: "up to 16 names with dots between")
+        "spec.field", "is \"\(spec.field?.prefix(80) ?? "")\"", accepted: "up to 16 names with dots between")
     }
-    words = spec["words"].map { Words(on: $0["on"].text, off: $0["off"].text) }
+    words = spec.words.map { Words(on: $0.on, off: $0.off) }
     if let words, words.on == words.off { throw .invalid("spec.words", "has the same word for on and off") }
-    scale = spec["scale"]?.doubleValue ?? 1
-    offset = spec["offset"]?.doubleValue ?? 0
+    scale = spec.scale ?? 1
+    offset = spec.offset ?? 0
   }
 
   private var isScaled: Bool { scale != 1 || offset != 0 }

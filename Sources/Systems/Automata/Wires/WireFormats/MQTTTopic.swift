@@ -1,3 +1,4 @@
+import AutomataSchema
 import JSON
 import Model
 import Wiring
@@ -10,38 +11,38 @@ public struct MQTTTopic: Sendable, Equatable {
   public let quality: Int
   public let isRetained: Bool
   /// The field `homeAssistant`.
-  public let homeAssistant: JSON?
+  public let homeAssistant: V1.Wire.Spec.From.Mqtt.HomeAssistant?
 
-  init(_ fields: Fields) throws(APIError) {
-    guard let (broker, rest) = Origin.split(fields.text("broker") ?? "", scheme: "mqtt", ports: (1883, 8883)),
+  init(_ fields: End<V1.Wire.Spec.From.Mqtt>) throws(APIError) {
+    guard let (broker, rest) = Origin.split(fields.spec.broker, scheme: "mqtt", ports: (1883, 8883)),
       rest.isEmpty || rest == "/"
     else {
       throw .invalid(
         fields.path + ".broker", "is not a usable URL", accepted: "mqtt[s]://HOST[:PORT]; credentials belong in secret")
     }
     self.broker = broker
-    topic = fields.text("topic") ?? ""
-    secret = try fields.name("secret")
-    quality = Int(fields.json["qos"]?.integerValue ?? 1)
-    homeAssistant = fields.json["homeAssistant"]
-    isRetained = fields.json.flag("retain") ?? (homeAssistant != nil)
+    topic = fields.spec.topic
+    secret = try fields.name(.secret)
+    quality = Int(fields.spec.qos ?? 1)
+    homeAssistant = fields.spec.homeAssistant
+    isRetained = fields.spec.retain ?? (homeAssistant != nil)
     let isFilter = fields.isInbound && homeAssistant == nil
     guard Self.isValid(topic, allowsWildcards: isFilter) else {
       throw fields.invalid(
-        "topic", accepted: isFilter ? "a topic, with + for a whole level and # for the last" : "a topic without + and #"
+        .topic, accepted: isFilter ? "a topic, with + for a whole level and # for the last" : "a topic without + and #"
       )
     }
-    if isFilter { try fields.refuse("retain", because: "in from without homeAssistant") }
+    if isFilter { try fields.refuse(.retain, because: "in from without homeAssistant") }
     guard let homeAssistant else { return }
-    let entity = Fields(homeAssistant, path: fields.path + ".homeAssistant", isInbound: fields.isInbound)
-    if let prefix = entity.text("prefix"), !Self.isValid(prefix, allowsWildcards: false) {
-      throw entity.invalid("prefix", accepted: "a topic without + and #")
+    let entity = End(spec: homeAssistant, path: fields.path + ".homeAssistant", isInbound: fields.isInbound)
+    if let prefix = homeAssistant.prefix, !Self.isValid(prefix, allowsWildcards: false) {
+      throw entity.invalid(.prefix, accepted: "a topic without + and #")
     }
-    if let id = entity.text("id"), !id.utf8.allSatisfy({ Discovery.isPlain($0) || $0 == UInt8(ascii: "_") }) {
-      throw entity.invalid("id", accepted: "letters, digits, _ and -")
+    if let id = homeAssistant.id, !id.utf8.allSatisfy({ Discovery.isPlain($0) || $0 == UInt8(ascii: "_") }) {
+      throw entity.invalid(.id, accepted: "letters, digits, _ and -")
     }
     let range = Discovery.range(homeAssistant)
-    guard range.min < range.max else { throw entity.invalid("max", accepted: "more than min, \(range.min)") }
+    guard range.min < range.max else { throw entity.invalid(.max, accepted: "more than min, \(range.min)") }
   }
 
   /// MQTT 3.1.1, sections 1.5.3 and 4.7.
@@ -69,16 +70,16 @@ public struct Discovery: Sendable, Equatable {
   /// `nil` for a wire without `homeAssistant`.
   public init?(_ spec: WireSpec, key: ResourceKey, type: PortState.ValueType) {
     guard case .mqtt(let mqtt) = spec.peer, let entity = mqtt.homeAssistant else { return nil }
-    let id = entity["id"]?.stringValue ?? Self.id(key.owner, key.name)
+    let id = entity.id ?? Self.id(key.owner, key.name)
     availability = "aether/wires/\(id)/availability"
     var fields: JSONObject = [
-      "name": entity["name"] ?? .string(spec.port), "unique_id": .string(id), "state_topic": .string(mqtt.topic),
+      "name": entity[.name] ?? .string(spec.port), "unique_id": .string(id), "state_topic": .string(mqtt.topic),
       "availability_topic": .string(availability), "qos": .integer(Int64(mqtt.quality)),
       "device": ["identifiers": [.string(Self.id(key.owner, spec.automaton))], "name": .string(spec.automaton)],
       "origin": ["name": "Aether"],
     ]
-    fields["device_class"] = entity["deviceClass"]
-    fields["unit_of_measurement"] = entity["unit"]
+    fields["device_class"] = entity[.deviceClass]
+    fields["unit_of_measurement"] = entity[.unit]
     if spec.isInbound {
       fields["command_topic"] = .string(mqtt.topic)
       fields["retain"] = .bool(mqtt.isRetained)
@@ -92,19 +93,19 @@ public struct Discovery: Sendable, Equatable {
     case (.text, _): component = spec.isInbound ? "text" : "sensor"
     case (_, false):
       component = "sensor"
-      fields["state_class"] = entity["stateClass"] ?? "measurement"
+      fields["state_class"] = V1.Wire.Spec.To.Mqtt.HomeAssistant(entity.json)[.stateClass] ?? "measurement"
     case (_, true):
       component = "number"
       let range = Self.range(entity)
       (fields["min"], fields["max"]) = (.number(range.min), .number(range.max))
-      fields["step"] = entity["step"] ?? (type == .integer ? 1 : 0.1)
+      fields["step"] = entity[.step] ?? (type == .integer ? 1 : 0.1)
     }
-    topic = "\(entity["prefix"]?.stringValue ?? "homeassistant")/\(component)/\(id)/config"
+    topic = "\(entity.prefix ?? "homeassistant")/\(component)/\(id)/config"
     configuration = .object(fields)
   }
 
-  static func range(_ entity: JSON) -> (min: Double, max: Double) {
-    (entity["min"]?.doubleValue ?? 0, entity["max"]?.doubleValue ?? 100)
+  static func range(_ entity: V1.Wire.Spec.From.Mqtt.HomeAssistant) -> (min: Double, max: Double) {
+    (entity.min ?? 0, entity.max ?? 100)
   }
 
   static func isPlain(_ byte: UInt8) -> Bool {

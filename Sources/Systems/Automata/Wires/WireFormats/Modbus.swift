@@ -1,3 +1,4 @@
+import AutomataSchema
 import JSON
 import Model
 
@@ -16,20 +17,20 @@ public struct ModbusPoint: Sendable, Equatable {
   private let number: Number
   private let isLowWordFirst: Bool
 
-  init(_ fields: Fields) throws(APIError) {
-    host = fields.text("host") ?? ""
+  init(_ fields: End<V1.Wire.Spec.From.Modbus>) throws(APIError) {
+    host = fields.spec.host
     guard Origin.isHost(host), host.count(where: { $0 == ":" }) != 1 else {
-      throw fields.invalid("host", accepted: "a name or an address, without a port")
+      throw fields.invalid(.host, accepted: "a name or an address, without a port")
     }
-    port = UInt16(clamping: fields.json["port"]?.integerValue ?? 502)
-    unit = UInt8(clamping: fields.json["unit"]?.integerValue ?? 1)
-    table = fields.text("table").flatMap(Table.init) ?? .holdingRegister
-    address = UInt16(clamping: fields.json["address"].whole)
-    number = fields.text("type").flatMap(Number.init) ?? .uint16
-    isLowWordFirst = fields.text("wordOrder") == "lowFirst"
-    if isBit { try fields.refuse("type", because: "for a single bit") }
-    if count == 1 { try fields.refuse("wordOrder", because: "without a type of 32 bits") }
-    if count == 2, address == .max { throw fields.invalid("address", accepted: "0 to 65534 for two registers") }
+    port = UInt16(clamping: fields.spec.port ?? 502)
+    unit = UInt8(clamping: fields.spec.unit ?? 1)
+    table = Table(rawValue: fields.spec.table.rawValue) ?? .holdingRegister
+    address = UInt16(clamping: fields.spec.address)
+    number = fields.spec.type.flatMap { Number(rawValue: $0.rawValue) } ?? .uint16
+    isLowWordFirst = fields.spec.wordOrder == .lowFirst
+    if isBit { try fields.refuse(.type, because: "for a single bit") }
+    if count == 1 { try fields.refuse(.wordOrder, because: "without a type of 32 bits") }
+    if count == 2, address == .max { throw fields.invalid(.address, accepted: "0 to 65534 for two registers") }
   }
 
   private var isBit: Bool { table == .coil || table == .discreteInput }

@@ -1,3 +1,4 @@
+import AutomataSchema
 import HTTP
 import JSON
 import Model
@@ -50,16 +51,16 @@ public struct HTTPTarget: Sendable, Equatable {
   public let headers: [String: String]
   public let secret: String?
 
-  init(_ fields: Fields) throws(APIError) {
-    guard let (origin, rest) = Origin.split(fields.text("url") ?? "", scheme: "http", ports: (80, 443)) else {
+  init(_ fields: End<V1.Wire.Spec.To.Http>) throws(APIError) {
+    guard let (origin, rest) = Origin.split(fields.spec.url, scheme: "http", ports: (80, 443)) else {
       throw .invalid(
         fields.path + ".url", "is not a usable URL",
         accepted: "http[s]://HOST[:PORT]/PATH, percent-encoded; credentials belong in secret")
     }
     self.origin = origin
     self.rest = rest.hasPrefix("/") ? rest : "/" + rest
-    method = fields.text("method") ?? (fields.isInbound ? "GET" : "POST")
-    secret = try fields.name("secret")
+    method = fields.spec.method?.rawValue ?? (fields.isInbound ? "GET" : "POST")
+    secret = try fields.name(.secret)
     let hasValue = rest.contains(Self.placeholder)
     if fields.isInbound ? hasValue : method == "GET" && !hasValue {
       throw .invalid(
@@ -67,7 +68,7 @@ public struct HTTPTarget: Sendable, Equatable {
     }
     var headers: [String: String] = [:]
     var checked = HTTPHeaders()
-    for header in fields.json["headers"]?.objectValue?.members ?? [] {
+    for header in fields.spec.headers.object.members {
       let (name, value) = (header.name.lowercased(), header.value.stringValue ?? "")
       guard !Self.ownHeaders.contains(name), checked.add(name, value) else {
         throw .invalid(

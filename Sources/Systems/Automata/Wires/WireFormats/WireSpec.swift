@@ -1,3 +1,4 @@
+import AutomataSchema
 import JSON
 import Model
 
@@ -27,11 +28,13 @@ public struct WireSpec: Sendable, Equatable {
   public let allowsLocal: Bool
 
   /// - Parameter spec: valid by the schema.
-  public init(_ spec: JSON) throws(APIError) {
-    json = spec
-    isInbound = spec["to"]?["automaton"] != nil
+  public init(_ json: JSON) throws(APIError) {
+    self.json = json
+    let spec = V1.Wire.Spec(json)
+    isInbound = spec.to.automaton != nil
     let (near, far) = isInbound ? ("to", "from") : ("from", "to")
-    guard let address = spec[near]?["automaton"]?.stringValue, let end = spec[far]?.objectValue?.members.first,
+    guard let address = spec.to.automaton ?? spec.from.automaton,
+      let end = (isInbound ? spec.from.object : spec.to.object).members.first,
       end.name != "automaton"
     else {
       throw .invalid(
@@ -42,11 +45,11 @@ public struct WireSpec: Sendable, Equatable {
       throw .invalid("spec.\(near).automaton", "is \"\(address.prefix(80))\"", accepted: "AUTOMATON/PORT")
     }
     (automaton, port) = (name, ResourceName.leaf(address))
-    conversion = try Conversion(spec)
-    peer = try Self.peer(end.name, Fields(end.value, path: "spec.\(far).\(end.name)", isInbound: isInbound))
-    allowsLocal = spec.flag("allowLocal") ?? false
-    let milliseconds = spec.quantity("every", .duration)
-    every = milliseconds.map { .milliseconds($0) }
+    conversion = try Conversion(json)
+    peer = try Self.peer(spec, path: "spec.\(far).\(end.name)", isInbound: isInbound)
+    allowsLocal = spec.allowLocal
+    every = spec.every
+    let milliseconds = every?.inMilliseconds
     if let milliseconds, milliseconds < 100 {
       throw .invalid("spec.every", "is \(milliseconds)ms", accepted: "at least 100ms")
     }
@@ -97,69 +100,63 @@ public struct WireSpec: Sendable, Equatable {
     }
   }
 
-  private static func peer(_ kind: String, _ fields: Fields) throws(APIError) -> Peer {
-    switch kind {
-    case "mqtt": return .mqtt(try MQTTTopic(fields))
-    case "http": return .http(try HTTPTarget(fields))
-    case "modbus": return .modbus(try ModbusPoint(fields))
-    case "webhook": return .webhook(secret: try fields.name("secret"))
-    case "app":
-      let app = try fields.name("name") ?? ""
-      switch (fields.text("topic"), fields.text("command")) {
+  private static func peer(_ spec: V1.Wire.Spec, path: String, isInbound: Bool) throws(APIError) -> Peer {
+    // The far end as either type, since each has fields and words that the other lacks.
+    let (from, to) = (V1.Wire.Spec.From(spec[isInbound ? .from : .to]), V1.Wire.Spec.To(spec[isInbound ? .from : .to]))
+    func end<Spec>(_ spec: Spec) -> End<Spec> { End(spec: spec, path: path, isInbound: isInbound) }
+    if let mqtt = from.mqtt { return .mqtt(try MQTTTopic(end(mqtt))) }
+    if let http = to.http { return .http(try HTTPTarget(end(http))) }
+    if let modbus = from.modbus { return .modbus(try ModbusPoint(end(modbus))) }
+    if let webhook = from.webhook { return .webhook(secret: try end(webhook).name(.secret)) }
+    if let fields = from.app.map(end) {
+      let app = try fields.name(.name) ?? ""
+      switch (fields.spec.topic, fields.spec.command) {
       case (nil, let command?): return .appCommand(app: app, command: command)
       case (let topic?, nil):
         let levels = topic.split { $0 == "." || $0 == "/" }
-        guard fields.isInbound || !(levels.first == "akira" || levels.contains { $0 == "*" || $0 == "#" }) else {
-          throw fields.invalid("topic", accepted: "a topic without wildcards that is not below akira")
+        guard isInbound || !(levels.first == "akira" || levels.contains { $0 == "*" || $0 == "#" }) else {
+          throw fields.invalid(.topic, accepted: "a topic without wildcards that is not below akira")
         }
         return .appTopic(app: app, topic: topic)
-      default: throw .invalid(fields.path, "needs either topic or command")
+      default: throw .invalid(path, "needs either topic or command")
       }
-    case "process":
-      let name = try fields.name("name") ?? ""
-      if fields.isInbound {
-        guard ResourceName.parent(name) != nil else { throw fields.invalid("name", accepted: "CELL/PROCESS") }
-        return .processOutput(process: name, prefix: fields.text("prefix") ?? "")
-      }
-      let command = fields.json["command"].words
-      guard command.first?.isEmpty == false, !command.contains(where: { $0.utf8.contains(0) }) else {
-        throw fields.invalid("command", accepted: "a program and its arguments")
-      }
-      return .cellCommand(cell: name, command: command)
-    default:
-      throw .invalid(fields.path, "is not known", accepted: "mqtt, http, webhook, modbus, app, process")
     }
+    guard let fields = to.process.map(end) else {
+      throw .invalid(path, "is not known", accepted: "mqtt, http, webhook, modbus, app, process")
+    }
+    let name = try fields.name(.name) ?? ""
+    if isInbound {
+      guard ResourceName.parent(name) != nil else { throw fields.invalid(.name, accepted: "CELL/PROCESS") }
+      return .processOutput(process: name, prefix: from.process?.prefix ?? "")
+    }
+    let command = fields.spec.command
+    guard command.first?.isEmpty == false, !command.contains(where: { $0.utf8.contains(0) }) else {
+      throw fields.invalid(.command, accepted: "a program and its arguments")
+    }
+    return .cellCommand(cell: name, command: command)
   }
 }
 
-/// The fields of the far end of a wire.
-struct Fields {
-  let json: JSON
+/// The far end of a wire.
+struct End<Spec: Fields> {
+  let spec: Spec
   let path: String
   let isInbound: Bool
 
-  init(_ json: JSON, path: String, isInbound: Bool) {
-    self.json = json
-    self.path = path
-    self.isInbound = isInbound
-  }
-
-  func text(_ name: String) -> String? { json[name]?.stringValue }
-
   /// The name of a resource.
-  func name(_ field: String) throws(APIError) -> String? {
-    guard let name = text(field) else { return nil }
+  func name(_ field: Spec.Field) throws(APIError) -> String? {
+    guard let name = spec[field]?.stringValue else { return nil }
     guard ResourceName.isValid(name, allowsUnderscores: true) else {
       throw invalid(field, accepted: ResourceName.accepted)
     }
     return name
   }
 
-  func invalid(_ name: String, accepted: String) -> APIError {
-    .invalid("\(path).\(name)", "is \(json[name]?.text().prefix(80) ?? "missing")", accepted: accepted)
+  func invalid(_ field: Spec.Field, accepted: String) -> APIError {
+    .invalid("\(path).\(field)", "is \(spec[field]?.text().prefix(80) ?? "missing")", accepted: accepted)
   }
 
-  func refuse(_ name: String, because reason: String) throws(APIError) {
-    if json[name] != nil { throw .invalid("\(path).\(name)", "has no effect \(reason)") }
+  func refuse(_ field: Spec.Field, because reason: String) throws(APIError) {
+    if spec.has(field) { throw .invalid("\(path).\(field)", "has no effect \(reason)") }
   }
 }

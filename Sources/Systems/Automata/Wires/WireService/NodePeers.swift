@@ -1,4 +1,6 @@
+import AppsSchema
 import Async
+import ContainersSchema
 import Control
 import Gateway
 import JSON
@@ -24,7 +26,7 @@ struct AppPeer: Peer {
   init(_ name: String, _ channel: Channel, _ attempt: Attempt) async throws {
     wire = attempt.wire
     self.channel = channel
-    app = try await attempt.surroundings.find("App", name, owner: wire.key.owner)
+    app = try await attempt.surroundings.find(V1.App.kind, name, owner: wire.key.owner)
   }
 
   func receive(into wire: Wire) async throws {
@@ -72,7 +74,7 @@ struct ProcessOutput: Peer {
 
   func receive(into wire: Wire) async throws {
     let surroundings = wire.surroundings
-    let process = try await surroundings.find("Process", name, owner: wire.key.owner)
+    let process = try await surroundings.find(V1.Process.kind, name, owner: wire.key.owner)
     guard let cell = await surroundings.gateway.withLock({ $0 })?.controller.host(of: process.metadata.uid) else {
       throw APIError(.failedPrecondition, "process \(name) has not been started yet")
     }
@@ -105,7 +107,7 @@ struct CellCommand: Peer {
     guard !message.utf8.contains(where: { $0 == 0 || $0 == 10 || $0 == 13 }), message.utf8.count <= 4096 else {
       throw Misfit(value, "is not one line of up to 4096 bytes")
     }
-    let cell = try await wire.surroundings.find("Cell", name, owner: wire.key.owner)
+    let cell = try await wire.surroundings.find(V1.Cell.kind, name, owner: wire.key.owner)
     guard let gateway = wire.surroundings.gateway.withLock({ $0 }) else {
       throw APIError(.unavailable, "the daemon is starting")
     }

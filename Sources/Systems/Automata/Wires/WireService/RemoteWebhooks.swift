@@ -1,3 +1,4 @@
+import AutomataSchema
 import Control
 import Crypto
 import JSON
@@ -33,7 +34,7 @@ final class RemoteWebhooks: Sendable {
   func follow(_ membership: Membership) async {
     let (store, kind) = (surroundings.store, WireKind.definition.kind)
     func take(_ wire: Resource, exists: Bool, into secrets: inout [String: [ExactString: String]]) {
-      let isRemote = exists && !wire.isDeleting && wire.spec["from"]?["webhook"] != nil && !membership.hosts(wire)
+      let isRemote = exists && !wire.isDeleting && wire.wireSpec.from.webhook != nil && !membership.hosts(wire)
       var owners = secrets[wire.metadata.name] ?? [:]
       owners[ExactString(wire.metadata.owner)] = isRemote ? (try? WireSpec(wire.spec))?.secret : nil
       secrets[wire.metadata.name] = owners.isEmpty ? nil : owners

@@ -1,4 +1,6 @@
 import Async
+import AutomataSchema
+import CommonSchema
 import Crypto
 import Gateway
 import HTTP
@@ -44,13 +46,13 @@ struct WebhookRoutes: Sendable {
   private func take(_ request: HTTPRequest, _ context: HTTPContext, _ gateway: Gateway) async throws -> HTTPResponse {
     try request.checkQuery([])
     try request.requireAccept("application/json")
-    let resource = try await gateway.find(try gateway.key(kind: "Wire", context))
+    let resource = try await gateway.find(try gateway.key(kind: V1.Wire.kind, context))
     let name = resource.metadata.name
-    guard resource.spec["from"]?["webhook"] != nil else {
+    guard resource.wireSpec.from.webhook != nil else {
       throw APIError(.failedPrecondition, "wire \(name) has no from.webhook")
     }
     guard let wire = wires[resource.metadata.uid], wire.state.withLock({ $0.webhook != nil }) else {
-      throw APIError(.failedPrecondition, "wire \(name) is not connected: \(resource.status["message"].text)")
+      throw APIError(.failedPrecondition, "wire \(name) is not connected: \(resource.commonStatus.message ?? "")")
     }
     let message = try await request.body.collect(upTo: Conversion.messageBytesMax)
     switch try await wire.take(message: message) {

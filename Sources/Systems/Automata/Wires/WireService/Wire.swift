@@ -3,6 +3,7 @@ import Control
 import Crypto
 import JSON
 import Model
+import OperationsSchema
 import Store
 import Synchronization
 import WireFormats
@@ -105,7 +106,7 @@ final class Wire: Sendable {
     var declared: Resource?
     var secret: [String: Secret] = [:]
     if let name = spec.secret {
-      declared = try await surroundings.find("Secret", name, owner: key.owner)
+      declared = try await surroundings.find(V1.Secret.kind, name, owner: key.owner)
       secret = try await surroundings.secrets.secret(name, owner: key.owner)
     }
     let peer = try await Attempt(wire: self, port: port, secret: secret, number: number).open()

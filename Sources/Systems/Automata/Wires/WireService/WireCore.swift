@@ -1,3 +1,4 @@
+import AutomataSchema
 import Control
 import JSON
 import Model
@@ -70,12 +71,11 @@ struct WireFigures: Sendable {
   }
 
   var status: JSONObject {
-    var status: JSONObject = ["values": .integer(values), "refused": .integer(refused), "failures": .integer(failures)]
-    if let last { (status["value"], status["valueAt"]) = (last.value, .string(last.at.description)) }
-    if let refusal {
-      (status["lastRefusal"], status["lastRefusalAt"]) = (.string(refusal.reason), .string(refusal.at.description))
-    }
-    return status
+    V1.Wire.Status(
+      values: values, refused: refused, failures: failures, value: last?.value, valueAt: last?.at,
+      lastRefusal: refusal?.reason,
+      lastRefusalAt: refusal?.at
+    ).object
   }
 }
 
@@ -95,8 +95,7 @@ struct WireCore: WorkloadCore {
   mutating func plan(_ view: WorkloadView) -> Plan {
     var plan = Plan()
     let progress = decide(view, &plan)
-    var members: JSONObject = [:]
-    if let ends = declared.spec?.ends { members = ["from": .string(ends.from), "to": .string(ends.to)] }
+    let members = V1.Wire.Status(from: declared.spec?.ends.from, to: declared.spec?.ends.to).object
     plan.status = declared.status(progress, isReady: progress.phase == "Connected", view, members: members)
     return plan
   }

@@ -1,9 +1,13 @@
+import AppsSchema
+import AutomataSchema
+import ContainersSchema
 import Control
 import Gateway
 import HTTPServer
 import JSON
 import Model
 import Net
+import OperationsSchema
 import Telemetry
 import WireFormats
 
@@ -47,13 +51,13 @@ public struct WireService: Service {
 
   public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] {
     guard resource.kind == WireKind.definition.kind, let spec = try? WireSpec(resource.spec) else { return [] }
-    var accesses: [ResourceAccess] = [(spec.isInbound ? .send : .get, "Automaton", spec.automaton)]
-    if let secret = spec.secret { accesses.append((.get, "Secret", secret)) }
+    var accesses: [ResourceAccess] = [(spec.isInbound ? .send : .get, V1.Automaton.kind, spec.automaton)]
+    if let secret = spec.secret { accesses.append((.get, V1.Secret.kind, secret)) }
     switch spec.peer {
-    case .appTopic(let app, _): accesses.append((spec.isInbound ? .logs : .send, "App", app))
-    case .appCommand(let app, _): accesses.append((.send, "App", app))
-    case .processOutput(let process, _): accesses.append((.logs, "Process", process))
-    case .cellCommand(let cell, _): accesses.append((.exec, "Cell", cell))
+    case .appTopic(let app, _): accesses.append((spec.isInbound ? .logs : .send, V1.App.kind, app))
+    case .appCommand(let app, _): accesses.append((.send, V1.App.kind, app))
+    case .processOutput(let process, _): accesses.append((.logs, V1.Process.kind, process))
+    case .cellCommand(let cell, _): accesses.append((.exec, V1.Cell.kind, cell))
     case .mqtt, .http, .webhook, .modbus: break
     }
     return accesses
@@ -62,9 +66,9 @@ public struct WireService: Service {
 
 enum WireKind {
   static let definition = KindDefinition.embedded(
-    "Wire", plural: "wires", singular: "wire", shortNames: [],
+    V1.Wire.kind, plural: "wires", singular: "wire", shortNames: [],
     summary: "Carries values between a port of an automaton and MQTT, HTTP, Modbus TCP, an app or a process.",
-    schema: PackageResources.wire_json,
+    schema: V1.Wire.schema,
     columns: [
       PrinterColumn("NAME", "metadata.name"),
       PrinterColumn("PHASE", "status.phase"),
@@ -78,11 +82,11 @@ enum WireKind {
     ],
     validate: { (resource, _) throws(APIError) in _ = try WireSpec(resource.spec) },
     // What listens on the node's own addresses is otherwise open only to cells that share its network.
-    rights: { $0.spec.flag("allowLocal") == true ? [.init("spec.allowLocal", .namespace("network"))] : [] }
+    rights: { $0.wireSpec.allowLocal ? [.init("spec.allowLocal", .namespace("network"))] : [] }
   ).at(
     .node { resource in
       var needs = NodeNeeds()
-      for end in WireService.accesses(of: resource, previous: nil) where end.kind != "Secret" {
+      for end in WireService.accesses(of: resource, previous: nil) where end.kind != V1.Secret.kind {
         needs.tie(resource, to: end.kind, end.name)
       }
       return needs

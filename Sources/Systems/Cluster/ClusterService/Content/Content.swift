@@ -4,6 +4,7 @@ import Gateway
 import Images
 import JSON
 import Model
+import OperationsSchema
 import Secrets
 
 /// What work needs on its node besides its resource: secrets, images, artifacts, and its own data.
@@ -94,7 +95,7 @@ struct Content: Sendable {
 
   /// A resource as the leader sends it to a worker. The values of a secret are in the clear: it must not be stored.
   func export(_ resource: Resource) -> Resource {
-    guard resource.kind == "Secret", let keys else { return resource }
+    guard resource.kind == V1.Secret.kind, let keys else { return resource }
     var resource = resource
     // One that cannot be opened stays sealed, and the work that needs it reports that, as on a single machine.
     resource.spec = (try? SecretSpec.unsealed(resource.spec, of: resource.key, by: keys)) ?? resource.spec
@@ -103,7 +104,7 @@ struct Content: Sendable {
 
   /// An exported resource as a worker stores it. The same values give the same specification.
   func `import`(_ resource: Resource, previous: Resource?) throws(APIError) -> Resource {
-    guard resource.kind == "Secret", let keys else { return resource }
+    guard resource.kind == V1.Secret.kind, let keys else { return resource }
     try SecretSpec.check(resource.spec)
     var resource = resource
     if let previous, export(previous).spec == resource.spec {

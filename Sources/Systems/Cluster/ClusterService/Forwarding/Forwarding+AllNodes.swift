@@ -1,4 +1,5 @@
 import ClusterAPI
+import ContainersSchema
 import Gateway
 import HTTP
 import HTTPServer
@@ -23,15 +24,13 @@ extension Forwarding {
       try await Self.items(of: respond(to: copy, context, on: peer))
     }
     for (peer, found) in answers {
-      let names = try await names(of: "Cell", owner: owner, on: peer)
-      items += found.filter { names.contains($0["cell"].text) }
+      let names = try await names(of: V1.Cell.kind, owner: owner, on: peer)
+      items += found.filter { names.contains($0.cell) }
     }
-    return .json([
-      "items": .array(items.sorted { ($0["name"].text, $0["cell"].text) < ($1["name"].text, $1["cell"].text) })
-    ])
+    return .json(V1.ServicesAnswer(items: items.sorted { ($0.name, $0.cell) < ($1.name, $1.cell) }).json)
   }
 
-  private static func items(of response: HTTPResponse) async throws -> [JSON] {
+  private static func items(of response: HTTPResponse) async throws -> [V1.ServicesAnswer.Item] {
     let content = Mutex<[UInt8]>([])
     try await response.read { piece in
       try content.withLock {
@@ -39,7 +38,7 @@ extension Forwarding {
         $0 += piece
       }
     }
-    return try JSON.parse(content.withLock { $0 })["items"].items
+    return V1.ServicesAnswer(try JSON.parse(content.withLock { $0 })).items
   }
 
   @Sendable func allProcessEvents(_ request: HTTPRequest, _ context: HTTPContext, _ next: HTTPHandler) async throws
@@ -62,7 +61,7 @@ extension Forwarding {
           }
           for line in lines {
             let event = try JSON.parse(Array(line))
-            if event["type"] != "listening" {
+            if V1.ProcessEvent(event).type != "listening" {
               try await writer.write(event.with(["node": peer.nodeName.map(JSON.string)]).bytes() + [10])
             }
           }

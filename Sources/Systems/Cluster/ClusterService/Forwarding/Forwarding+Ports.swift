@@ -1,5 +1,6 @@
 import Async
 import ClusterAPI
+import CommonSchema
 import Confinement
 import JSON
 import Model
@@ -20,7 +21,7 @@ extension Forwarding {
       return Set(try await Optional(ask(peer, .serving, .array(asked.map(JSON.string)))).words).intersection(asked)
     }
     let represented = cells.filter {
-      backend(of: $0.metadata.node) != nil && $0.status["kubernetes"]?["serving"] == true
+      backend(of: $0.metadata.node) != nil && $0.commonStatus.kubernetes?.serving == true
     }
     return Set(answers.flatMap(\.1) + represented.map(\.metadata.uid))
   }

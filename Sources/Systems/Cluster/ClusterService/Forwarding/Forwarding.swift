@@ -1,5 +1,6 @@
 import Async
 import ClusterAPI
+import CommonSchema
 import Control
 import Gateway
 import HTTP
@@ -110,10 +111,10 @@ final class Forwarding: Sendable {
   func placed(_ resource: Resource) async throws -> Resource {
     if resource.metadata.node != nil { return resource }
     let now = try await wait(for: resource, atMost: Self.patience) {
-      $0.metadata.node != nil || $0.status["reason"] == "Unschedulable"
+      $0.metadata.node != nil || $0.commonStatus.reason == "Unschedulable"
     }
     guard now.metadata.node == nil else { return now }
-    let reason = now.status["message"]?.stringValue ?? "the scheduler has not placed it yet"
+    let reason = now.commonStatus.message ?? "the scheduler has not placed it yet"
     throw APIError(.failedPrecondition, "\(now.kind.lowercased()) \(now.metadata.name) is on no node: \(reason)")
   }
 
@@ -141,9 +142,9 @@ extension Peer {
   /// `nil` for a node without a link.
   fileprivate init?(_ node: NodeRecord) {
     guard node.isConnected else { return nil }
-    switch node.resource.status["role"].text {
-    case "worker": self = .worker(node.name)
-    case "follower": self = .follower(node.name)
+    switch node.role {
+    case .worker: self = .worker(node.name)
+    case .follower: self = .follower(node.name)
     default: return nil
     }
   }

@@ -1,4 +1,5 @@
 import ClusterAPI
+import ClusterSchema
 import Gateway
 import JSON
 import Model
@@ -8,20 +9,20 @@ import System
 /// A single machine becomes a control plane, or one that is alone becomes a single machine again. Its work keeps running.
 enum Adoption {
   /// Gives a control plane its Node and, if it is the first, all that is stored.
-  static func register(_ name: String, _ facts: JSONObject, _ kinds: KindRegistry, _ context: ServiceContext)
+  static func register(_ name: String, _ facts: V1.Node.Status, _ kinds: KindRegistry, _ context: ServiceContext)
     async throws
   {
     let (store, nodes) = (context.store, try await joinedNodes(context.store))
     // The Node comes last, so that a start that is interrupted here is repeated.
     if nodes.isEmpty { try await place(on: name, kinds, store) }
-    let role = nodes.first { $0.metadata.name == name }?.status["role"]
-    guard role == nil || role == "leader" || role == "follower" else {
-      throw APIError.invalid("cluster.name", "is \"\(name)\", which is a node of the role \(role.text)")
+    let role = nodes.first { $0.metadata.name == name }?.nodeStatus.role
+    if let role, role != .leader, role != .follower {
+      throw APIError.invalid("cluster.name", "is \"\(name)\", which is a node of the role \(role)")
     }
     var facts = facts
-    if role != nil { facts["role"] = nil }
+    if role != nil { facts.role = nil }
     if try await store.find(NodeRecord.key(name)) == nil {
-      try await store.create(NodeRecord.new(name, status: .object(facts)))
+      try await store.create(NodeRecord.new(name, status: facts.json))
     } else {
       try await store.report(facts, ofNode: name)
     }
@@ -60,7 +61,7 @@ enum Adoption {
   }
 
   private static func joinedNodes(_ store: ResourceStore) async throws -> [Resource] {
-    try await store.all(kind: NodeRecord.kind, owner: NodeRecord.owner).filter { $0.status["role"] != nil }
+    try await store.all(kind: NodeRecord.kind, owner: NodeRecord.owner).filter { $0.nodeStatus.role != nil }
   }
 
   private static func place(on node: String?, _ kinds: KindRegistry, _ store: ResourceStore) async throws {

@@ -1,6 +1,7 @@
 import Async
 import Bytes
 import ClusterAPI
+import ClusterSchema
 import Crypto
 import Gateway
 import Glibc
@@ -8,6 +9,7 @@ import Identity
 import JSON
 import Linux
 import Logging
+import MachinesSchema
 import Model
 import Net
 import NodeProtocol
@@ -49,7 +51,7 @@ final class ClusterNode: Sendable {
     if settings.role == .controlPlane {
       // The name comes first: what is placed under it must stay this machine's.
       if settings.saved == nil { try await saved.write(in: state) }
-      try await Adoption.register(name, try hello.facts(role: "follower", addresses: hello.addresses), kinds, context)
+      try await Adoption.register(name, try hello.facts(role: .follower, addresses: hello.addresses), kinds, context)
       plane = (try await LinkAuthority(in: state), Roster(of: name, store, links, timeout: settings.timeout))
     } else {
       plane = nil
@@ -76,7 +78,7 @@ final class ClusterNode: Sendable {
     #else
       hello.labels["aether/arch"] = "amd64"
     #endif
-    let features = context.services.filter { type(of: $0).kinds.contains { $0.definition.kind == "Machine" } }
+    let features = context.services.filter { type(of: $0).kinds.contains { $0.definition.kind == V1.Machine.kind } }
       .flatMap { type(of: $0).features() }
     if features.contains(where: { $0.name == "machines" && $0.reason == nil }) {
       hello.labels[NodeNeeds.machines] = "true"
@@ -98,7 +100,7 @@ final class ClusterNode: Sendable {
         links: links
       ).bind(on: group)
     }
-    let own = try hello.facts(role: "leader", addresses: hello.addresses)
+    let own = try hello.facts(role: .leader, addresses: hello.addresses)
     if !context.membership.isLeader { dial(on: group) }
     let leading = Task { [self] in
       guard let roster = plane?.roster, await context.membership.leadership() else { return }
@@ -140,9 +142,9 @@ final class ClusterNode: Sendable {
 }
 
 extension Link.Hello {
-  fileprivate func facts(role: String, addresses: [String]) throws(APIError) -> JSONObject {
+  fileprivate func facts(role: V1.Node.Status.Role, addresses: [String]) throws(APIError) -> V1.Node.Status {
     var facts = try facts(role: role, address: addresses.first.flatMap(NodeNames.hostAndPort)?.host ?? "")
-    facts["protocol"] = .integer(Int64(protocolMax))
+    facts.protocol = Int64(protocolMax)
     return facts
   }
 }

@@ -1,4 +1,5 @@
 import Async
+import ContainersSchema
 import Gateway
 import JSON
 import Model
@@ -80,7 +81,7 @@ struct Declarations: Sendable {
     let isRun = stored.metadata.annotations[Self.runAnnotation] != nil
     switch write.action {
     case .delete:
-      var endsByItself = isRun || stored.spec["autoRemove"] == true
+      var endsByItself = isRun || stored.cellSpec.autoRemove == true
       if let parent = parent(of: key, kind), try await gateway.store.find(parent)?.isDeleting == true {
         endsByItself = true
       }

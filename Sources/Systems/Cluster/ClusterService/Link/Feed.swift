@@ -1,5 +1,6 @@
 import Async
 import ClusterAPI
+import ClusterSchema
 import Gateway
 import JSON
 import Logging
@@ -68,8 +69,8 @@ final class Feed: Sendable {
   /// See ``Recovery``. A full disk must not hold up the deletions that make room.
   private func raiseEpoch() async throws {
     do {
-      let epoch = try await gateway.store.get(NodeRecord.key(node)).status["epoch"].whole + 1
-      try await gateway.store.report(["epoch": .integer(epoch)], ofNode: node)
+      let epoch = try await gateway.store.get(NodeRecord.key(node)).nodeStatus.epoch + 1
+      try await gateway.store.report(.init(epoch: epoch), ofNode: node)
       try await outbox.send(Link.Down(body: .epoch(epoch)))
     } catch StoreError.storageFull {
       return

@@ -1,5 +1,6 @@
 import Bytes
 import ClusterAPI
+import ClusterSchema
 import Crypto
 import JSON
 import Model
@@ -51,11 +52,12 @@ struct TokenRecord: Sendable {
 
   static func key(_ id: String) -> ResourceKey { ResourceKey(owner: NodeRecord.owner, kind: kind, name: id) }
 
-  var usesLeft: Int64 { resource.spec["uses"].whole }
-  var isForControlPlane: Bool { resource.spec["controlPlane"] == true }
-  var labels: [String: String] { [String: String](labels: resource.spec["labels"]) }
-  var creator: String { resource.spec["createdBy"].text }
-  var hasExpired: Bool { Timestamp(resource.spec["expiresAt"].text).map { $0 <= .now() } ?? true }
+  private var token: V1.JoinToken { .init(resource.spec) }
+  var usesLeft: Int64 { token.uses }
+  var isForControlPlane: Bool { token.controlPlane }
+  var labels: [String: String] { token.labels.dictionary }
+  var creator: String { token.createdBy }
+  var hasExpired: Bool { token.expiresAt <= .now() }
   var json: JSON { resource.spec.with(["hash": nil, "id": .string(resource.metadata.name)]) }
 
   func matches(_ secret: [UInt8]) -> Bool {

@@ -1,4 +1,5 @@
 import ClusterAPI
+import ClusterSchema
 import Crypto
 import GRPC
 import Gateway
@@ -51,12 +52,12 @@ extension NodeServer {
       throw APIError(.alreadyExists, "node \(name) is still being removed; try again when it is gone")
     }
     // The same machine again: the answer was lost, or it needs a new certificate or address.
-    if let present, present.status.members("key", "role") == status.members("key", "role") { return reply }
+    if let present, present.nodeStatus.only(.key, .role) == V1.Node.Status(status).only(.key, .role) { return reply }
     guard token.usesLeft > 0 else { throw refusal }
     var writes = [token.use]
     if var declared = present {
       // An administrator may declare a Node, with labels and taints, before its machine joins.
-      guard declared.status["role"] == nil else {
+      guard declared.nodeStatus.role == nil else {
         throw APIError(
           .alreadyExists,
           "the cluster has a node \(name); choose another name with --name, or first `aether node remove \(name)`")

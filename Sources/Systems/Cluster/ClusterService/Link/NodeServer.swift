@@ -1,5 +1,6 @@
 import Async
 import ClusterAPI
+import ClusterSchema
 import Crypto
 import GRPC
 import Gateway
@@ -52,7 +53,7 @@ struct NodeServer: Link.ClusterService {
   private func caller(_ call: GRPCContext) async throws -> (peer: Peer, node: Resource, key: PublicKey) {
     let holder = try Holder.of(call.peer.certificate)
     guard let node = try await context.store.find(NodeRecord.key(holder.name)), !node.isDeleting,
-      holder.peer == .follower(holder.name) || node.status["key"].text == holder.fingerprint
+      holder.peer == .follower(holder.name) || node.nodeStatus.key == holder.fingerprint
     else { throw NodeRecord.removed(holder.name, holder.peer) }
     return (holder.peer, node, holder.key)
   }
@@ -131,11 +132,11 @@ struct NodeServer: Link.ClusterService {
     let name = node.metadata.name
     do {
       let number = try negotiate(hello.protocolMin, hello.protocolMax, version: hello.version)
-      var facts = try hello.facts(role: peer == .worker(name) ? "worker" : "follower", address: address.host)
-      facts["protocol"] = .integer(Int64(number))
-      let isAhead = hello.epoch > node.status["epoch"].whole
+      var facts = try hello.facts(role: peer == .worker(name) ? .worker : .follower, address: address.host)
+      facts.protocol = Int64(number)
+      let isAhead = hello.epoch > node.nodeStatus.epoch
       guard hello.epoch < 1 << 50 else { throw APIError.invalid("hello.epoch", "is too large") }
-      facts["awaitsRecovery"] = .some(isAhead ? true : .null)
+      facts[.awaitsRecovery] = .some(isAhead ? true : .null)
       let session = NodeSession(peer, of: node, hello, facts: facts, outbox: outbox, timeout: settings.timeout)
       try await roster.add(session)
       if isAhead { roster.note(Recovery.advice, of: name) }

@@ -1,4 +1,5 @@
 import Async
+import ClusterSchema
 import Crypto
 import Gateway
 import JSON
@@ -16,7 +17,7 @@ final class NodeSession: StreamOpener {
   let name: String
   let hello: Link.Hello
   /// What the Node's status has of it.
-  let facts: JSONObject
+  let facts: V1.Node.Status
   let uid: String
   let outbox: Channel<Link.Down>
   /// Those that the leader has opened, and those that the node has.
@@ -25,7 +26,7 @@ final class NodeSession: StreamOpener {
   private let hasEnded = Monitor(false)
 
   init(
-    _ peer: Peer, of node: Resource, _ hello: Link.Hello, facts: JSONObject, outbox: Channel<Link.Down>,
+    _ peer: Peer, of node: Resource, _ hello: Link.Hello, facts: V1.Node.Status, outbox: Channel<Link.Down>,
     timeout: Duration
   ) {
     (self.peer, name, uid, self.hello) = (peer, node.metadata.name, node.metadata.uid, hello)
@@ -33,7 +34,7 @@ final class NodeSession: StreamOpener {
     (opened, accepted) = (StreamTable(to: peer), StreamTable(to: peer))
   }
 
-  var awaitsRecovery: Bool { facts["awaitsRecovery"] == true }
+  var awaitsRecovery: Bool { facts.awaitsRecovery }
 
   /// The node is told the first reason, which the outbox keeps.
   func end(_ reason: APIError) {

@@ -97,7 +97,7 @@ struct Recovery: Sendable {
         throw refused.error
       }
       for session in waiting {
-        try await gateway.store.report(["epoch": .integer(session.hello.epoch)], ofNode: session.name)
+        try await gateway.store.report(.init(epoch: session.hello.epoch), ofNode: session.name)
         session.end(APIError(.unavailable, "the node has been recovered"))
       }
     }

@@ -1,5 +1,6 @@
 import Async
 import ClusterAPI
+import ClusterSchema
 import JSON
 import Logging
 import Model
@@ -47,7 +48,7 @@ final class Roster: Sendable {
       guard name != self.name, state.sessions[name] == nil else {
         throw APIError(
           .alreadyExists,
-          "a second machine, at \(session.facts["address"].text), claims to be node \(name); if it is a copy, run "
+          "a second machine, at \(session.facts.address ?? ""), claims to be node \(name); if it is a copy, run "
             + "`aether node leave --force` there, and join it under another name")
       }
       (state.sessions[name], state.refusals[name], state.isStale) = (session, nil, true)
@@ -68,7 +69,7 @@ final class Roster: Sendable {
   func note(_ refusal: String, of name: String) { state.update { ($0.refusals[name], $0.isStale) = (refusal, true) } }
 
   /// - Parameter own: what the leader's own Node has.
-  func run(own: JSONObject) async {
+  func run(own: V1.Node.Status) async {
     while !Task.isCancelled {
       do {
         try await race(
@@ -116,7 +117,7 @@ final class Roster: Sendable {
     }
   }
 
-  private func reconcile(_ own: JSONObject) async throws {
+  private func reconcile(_ own: V1.Node.Status) async throws {
     let known = state.value
     var nodes = try await store.all(kind: NodeRecord.kind, owner: NodeRecord.owner)
     if !nodes.contains(where: { $0.metadata.name == name }) {
@@ -126,32 +127,30 @@ final class Roster: Sendable {
     for session in known.sessions.values where !present.contains(session.uid) {
       session.end(NodeRecord.removed(session.name, session.peer))
     }
-    var planes = own["addresses"].words
+    var planes = own.addresses
     for node in nodes {
-      let (name, role) = (node.metadata.name, node.status["role"].text)
-      var fields: JSONObject = ["connected": false]
+      let (name, role) = (node.metadata.name, node.nodeStatus.role)
+      var fields = V1.Node.Status(connected: false)
       if name == self.name {
         fields = own
-        fields["connected"] = true
+        fields.connected = true
       } else if let session = known.sessions[name], present.contains(session.uid) {
         fields = session.facts
-        fields["connected"] = true
-      } else if role == "leader" {
-        fields["role"] = "follower"
-      } else if role != "worker", role != "follower" {
+        fields.connected = true
+      } else if role == .leader {
+        fields.role = .follower
+      } else if role != .worker, role != .follower {
         // Somebody else speaks for it.
         continue
       }
-      if let pressure = known.pressures[name] {
-        fields["diskPressure"] = .some(pressure.isEmpty ? .null : .string(pressure))
-      }
+      if let pressure = known.pressures[name] { fields[.diskPressure] = .some(pressure.nonEmpty?.json ?? .null) }
       if let refusal = known.refusals[name] {
-        fields["refusal"] = .string(refusal)
-      } else if fields["connected"] == true {
-        fields["refusal"] = .some(.null)
+        fields.refusal = refusal
+      } else if fields.connected {
+        fields[.refusal] = .some(.null)
       }
-      if !node.isDeleting { planes += (fields["addresses"] ?? node.status["addresses"]).words }
-      guard fields.members.contains(where: { node.status[$0.name] ?? .null != $0.value }) else { continue }
+      if !node.isDeleting { planes += (fields.has(.addresses) ? fields : node.nodeStatus).addresses }
+      guard fields.changes(node) else { continue }
       do { try await store.report(fields, ofNode: name) } catch { guard case .notFound = error else { throw error } }
     }
     let names = Set(nodes.map(\.metadata.name))
@@ -184,7 +183,7 @@ extension Array where Element: Hashable {
 
 extension Link.Hello {
   /// For the status of its Node.
-  func facts(role: String, address: String) throws(APIError) -> JSONObject {
+  func facts(role: V1.Node.Status.Role, address: String) throws(APIError) -> V1.Node.Status {
     let texts = [version, instance] + kinds + labels.keys + labels.values
     guard kinds.count <= 256, labels.count <= 128,
       texts.allSatisfy({ Labels.isValid($0.replacing("+", with: "-"), min: 0) })
@@ -193,12 +192,9 @@ extension Link.Hello {
     func bounded(_ amount: Int64) -> Int64 { min(max(amount, 0), 1 << 50) }
     let capacity = NodeRecord.Amounts(
       millicores: bounded(millicores), memoryBytes: bounded(memoryBytes), workloads: bounded(workloads))
-    var facts: JSONObject = [
-      "role": .string(role), "version": .string(version), "address": .string(address), "capacity": capacity.json,
-      "kinds": JSON(words: kinds), "labels": JSON(labels: labels.filter { $0.key != Metadata.nodeLabel }),
-    ]
     // A worker must not be able to lure other nodes.
-    if role != "worker" { facts["addresses"] = JSON(words: addresses) }
-    return facts
+    return .init(
+      role: role, version: version, address: address, addresses: role == .worker ? nil : addresses,
+      capacity: capacity.status, kinds: kinds, labels: Members(sorting: labels.filter { $0.key != Metadata.nodeLabel }))
   }
 }

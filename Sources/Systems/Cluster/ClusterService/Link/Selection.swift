@@ -1,3 +1,5 @@
+import ContainersSchema
+import MachinesSchema
 import Model
 
 /// Decides what a worker must be told: the resources that are placed on it, and those that they refer to. A value
@@ -82,7 +84,7 @@ struct Selection {
   static func outerFirst(_ keys: some Sequence<ResourceKey>) -> [ResourceKey] {
     var levels: [Int: [ResourceKey]] = [:]
     for key in keys {
-      let isData = key.kind == "Volume" || key.kind == "MachineSnapshot"
+      let isData = key.kind == V1.Volume.kind || key.kind == V1.MachineSnapshot.kind
       levels[isData ? -1 : key.name.utf8.count { $0 == UInt8(ascii: "/") }, default: []].append(key)
     }
     return levels.sorted { $0.key < $1.key }.flatMap(\.value)

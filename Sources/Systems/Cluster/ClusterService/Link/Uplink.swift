@@ -1,5 +1,6 @@
 import Async
 import ClusterAPI
+import ClusterSchema
 import Crypto
 import GRPC
 import Gateway
@@ -61,7 +62,7 @@ final class Uplink: Sendable {
       return worker.through.isEmpty ? (worker.addresses + worker.firstAddresses).distinct : worker.through
     }
     let nodes = try await context.store.all(kind: NodeRecord.kind, owner: NodeRecord.owner)
-    return nodes.filter { $0.metadata.name != saved.name }.flatMap { $0.status["addresses"].words }.distinct
+    return nodes.filter { $0.metadata.name != saved.name }.flatMap { $0.nodeStatus.addresses }.distinct
   }
 
   @Sendable func declare(_ writes: [Write]) async throws(StoreError) -> [WriteOutcome] {

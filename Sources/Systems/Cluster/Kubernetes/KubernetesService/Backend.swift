@@ -1,5 +1,6 @@
 import Async
 import ClusterAPI
+import ClusterSchema
 import Control
 import Gateway
 import JSON
@@ -77,7 +78,7 @@ final class Backend: Sendable {
   private func register(_ store: ResourceStore) async throws -> String {
     let key = NodeRecord.key(settings.node)
     if let node = try await store.find(key) {
-      guard node.status["role"] ?? "kubernetes" == "kubernetes" else {
+      guard node.nodeStatus.role ?? .kubernetes == .kubernetes else {
         throw APIError.invalid("kubernetes.node", "is the name of another node")
       }
       return node.metadata.uid
@@ -153,12 +154,11 @@ final class Backend: Sendable {
   private func report(away problem: String, _ store: ResourceStore) async {
     guard !Task.isCancelled else { return }
     do throws(StoreError) {
-      let status = try await store.find(NodeRecord.key(settings.node))?.status
-      guard status?["refusal"].text != problem else { return }
+      let status = try await store.find(NodeRecord.key(settings.node))?.nodeStatus
+      guard status?.refusal != problem else { return }
       logger.warning("the node is not connected", ["error": .string(problem)])
-      guard status?["role"] ?? "kubernetes" == "kubernetes" else { return }
-      try await store.report(
-        ["connected": false, "role": "kubernetes", "refusal": .string(problem)], ofNode: settings.node)
+      guard status?.role ?? .kubernetes == .kubernetes else { return }
+      try await store.report(.init(role: .kubernetes, connected: false, refusal: problem), ofNode: settings.node)
     } catch {
       logger.error("cannot report the node", ["error": .init(error)])
     }

@@ -6,6 +6,7 @@ import HTTP
 import HTTPServer
 import JSON
 import KubernetesClient
+import MachinesSchema
 import Model
 import Net
 import Node
@@ -84,7 +85,7 @@ public struct KubernetesService: Service, NodeBackend, RemoteSandboxProvider {
   public func connect(toPort port: UInt16, of resource: Resource) async throws -> any Tunnel {
     let address = try await ContainerAddress(resource, client())
     // Port-forward does not enter the guest of a Kata pod.
-    return resource.kind == "Machine"
+    return resource.kind == V1.Machine.kind
       ? try await address.exec([Sandbox.runtime, "forward", "\(port)"], hasInput: true)
       : try await address.connect(toPort: port)
   }

@@ -1,4 +1,5 @@
 import ClusterAPI
+import ClusterSchema
 import JSON
 import KubernetesClient
 import Model
@@ -17,7 +18,7 @@ struct NodeOffer {
   private var nodes: [JSON] = []
 
   /// For ``ResourceStore/report(_:ofNode:)``.
-  mutating func fields(_ session: Session) async throws(KubernetesError) -> JSONObject {
+  mutating func fields(_ session: Session) async throws(KubernetesError) -> V1.Node.Status {
     let client = session.client
     if count % Self.slowEvery == 0 {
       version = try await client.serverVersion()
@@ -32,12 +33,12 @@ struct NodeOffer {
     let hasMachines = try await Self.unlessForbidden(true) { () throws(KubernetesError) in
       try await client.get(.runtimeClass, session.tenancy.settings.runtimeClass) != nil
     }
-    return [
-      "connected": true, "refusal": .null, "role": "kubernetes", "version": .string(version),
-      "address": .string("namespace " + client.namespace), "capacity": Self.capacity(quotas, nodes: nodes).json,
-      "kinds": .array(Backend.kinds.map(JSON.string)), "taints": [Self.taint],
-      "labels": hasMachines ? [NodeNeeds.machines: "true"] : [:],
-    ]
+    var status = V1.Node.Status(
+      role: .kubernetes, connected: true, version: version, address: "namespace " + client.namespace,
+      capacity: Self.capacity(quotas, nodes: nodes).status, kinds: Backend.kinds,
+      labels: hasMachines ? [NodeNeeds.machines: "true"] : [:], taints: [.init(Self.taint)])
+    status[.refusal] = .some(.null)
+    return status
   }
 
   /// The lowest quota. Without one, the sum of the nodes.

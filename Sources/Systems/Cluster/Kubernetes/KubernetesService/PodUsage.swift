@@ -1,3 +1,4 @@
+import CommonSchema
 import Control
 import JSON
 import KubernetesClient
@@ -27,10 +28,10 @@ final class PodUsage: Sendable {
   }
 
   /// - Parameter resources: cells and processes, with the pod that each runs in, and the container unless it is the whole pod.
-  static func usage(_ metrics: [JSON], of resources: [ResourceKey: JSON]) -> [Controller.Usage] {
+  static func usage(_ metrics: [JSON], of resources: [ResourceKey: V1.KubernetesPlace]) -> [Controller.Usage] {
     let pods = Dictionary(metrics.map { ($0.objectName, $0["containers"].items) }) { first, _ in first }
     return resources.compactMap { key, place in
-      let containers = (pods[place["pod"].text] ?? []).filter { $0["name"] == place["container"] ?? $0["name"] }
+      let containers = (pods[place.pod ?? ""] ?? []).filter { $0["name"] == place[.container] ?? $0["name"] }
       guard !containers.isEmpty else { return nil }
       func sum(_ name: String, scale: Double) -> Int64 {
         containers.reduce(0) { min($0 + (Amount.parse($1["usage"]?[name], scale: scale) ?? 0), 1 << 50) }

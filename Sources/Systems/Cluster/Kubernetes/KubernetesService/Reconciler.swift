@@ -1,17 +1,20 @@
 import Async
+import CommonSchema
+import ContainersSchema
 import Control
 import Gateway
 import JSON
 import KubernetesClient
 import Logging
 import Model
+import OperationsSchema
 import Secrets
 import Store
 import Synchronization
 
 /// The shell around ``BackendCore``: feeds it the store and the watches, and carries out its writes.
 final class Reconciler: Sendable {
-  private static let supplyKinds = ["Secret", "Config", "Network", "Pod", "Deployment"]
+  private static let supplyKinds = [V1.Secret.kind, V1.Config.kind, V1.Network.kind, V1.Pod.kind, V1.Deployment.kind]
 
   /// What has happened since the last step. A later change replaces an earlier one, which bounds it.
   private struct Inbox {
@@ -31,7 +34,7 @@ final class Reconciler: Sendable {
   private let inbox = Mutex(Inbox())
   private let steps = WorkQueue<Never>()
   private let watches = Monitor<[ObjectKind: Result<Void, KubernetesError>]>([:])
-  private let places = Mutex<[ResourceKey: JSON]>([:])
+  private let places = Mutex<[ResourceKey: V1.KubernetesPlace]>([:])
   private let logger = Logger("kubernetes")
 
   init(_ session: Session, _ gateway: Gateway) {
@@ -53,7 +56,7 @@ final class Reconciler: Sendable {
   }
 
   /// The pod and container of each resource that has one.
-  var containers: [ResourceKey: JSON] { places.withLock { $0 } }
+  var containers: [ResourceKey: V1.KubernetesPlace] { places.withLock { $0 } }
 
   /// Until the task is cancelled.
   func run() async {
@@ -145,11 +148,13 @@ final class Reconciler: Sendable {
         return found.map { .credentials(username: $0.username, password: $0.password) } ?? .missing
       }
       guard let resource = try await store.find(key) else { return .missing }
-      if key.kind == "Network" { return .network(resource.spec) }
+      if key.kind == V1.Network.kind { return .network(resource.spec) }
       // The store holds no placement that is not valid.
-      guard key.kind == "Secret" || key.kind == "Config" else { return .placement(try? resource.metadata.placement()) }
+      guard key.kind == V1.Secret.kind || key.kind == V1.Config.kind else {
+        return .placement(try? resource.metadata.placement())
+      }
       let values =
-        try await key.kind == "Secret"
+        try await key.kind == V1.Secret.kind
         ? secrets?.secret(key.name, owner: key.owner) : secrets?.config(key.name, owner: key.owner)
       return values.map { .values($0, salt: resource.metadata.uid) } ?? .missing
     } catch let error as APIError where error.code == .notFound || error.code == .failedPrecondition {

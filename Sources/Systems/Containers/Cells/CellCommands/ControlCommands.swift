@@ -1,5 +1,7 @@
 import Arguments
 import Client
+import CommonSchema
+import ContainersSchema
 import JSON
 import Model
 
@@ -38,9 +40,10 @@ enum ControlCommands {
       var words = [arguments.operand("NAME") ?? ""] + arguments.allOperands("MORE")
       if action == "start" { words = try await startStoppedCells(among: words, client, until: waits ? deadline : nil) }
       for target in words.isEmpty ? [] : try await Workload.named(words, client) {
-        let before = try await client.call("POST", target.path + "/control", body: ["action": .string(action)])
+        let before = V1.Resource(
+          try await client.call("POST", target.path + "/control", body: ["action": .string(action)]))
         if waits, target.hasReplicas {
-          let hasEnded = ["Completed", "Failed"].contains(before["status"]?["phase"])
+          let hasEnded = ["Completed", "Failed"].contains(before.commonStatus.phase)
           let isNew = action == "restart" || (action == "start" && hasEnded)
           try await RolloutCommands.follow(target, after: isNew ? before : nil, client, deadline)
         } else if waits {
@@ -65,17 +68,16 @@ enum ControlCommands {
       let name = String(word.trimmingPrefix("cell/"))
       let path = "/v1/cells/" + APIClient.segment(name)
       // A container of a pod has the name of its cell.
-      guard !name.contains("/"), let cell = try? await client.call("GET", path), let spec = cell["spec"],
-        spec["stopped"] == true
-      else {
+      guard !name.contains("/"), var cell = try? await client.resource(path), cell.cellSpec.stopped == true else {
         others.append(word)
         continue
       }
-      _ = try await client.call("PUT", path, body: cell.with(["spec": spec.with(["stopped": .none]), "status": .none]))
+      cell.cellSpec.stopped = nil
+      _ = try await client.call("PUT", path, body: cell.without(.status).json)
       if let deadline {
         try await Waiting.poll(deadline) {
-          let now = try await client.call("GET", path)
-          let phase = now["status"]?["phase"]?.stringValue ?? "Pending"
+          let now = try await client.resource(path)
+          let phase = now.commonStatus.phase ?? "Pending"
           return (now.isObserved && phase == "Running", "cell \(name) is \(phase)")
         }
       }
@@ -85,17 +87,15 @@ enum ControlCommands {
   }
 
   private static func wait(
-    for action: String, _ process: Workload, _ before: JSON, _ client: APIClient, _ deadline: ContinuousClock.Instant
+    for action: String, _ process: Workload, _ before: V1.Resource, _ client: APIClient,
+    _ deadline: ContinuousClock.Instant
   ) async throws {
-    func run(_ resource: JSON) -> [JSON?] {
-      [resource["status"]?["startedAt"], resource["status"]?["finishedAt"]]
-    }
-    let keepsRun = action == "start" && before["status"]?["pid"] != nil
+    func run(_ resource: V1.Resource) -> V1.Process.Status { resource.processStatus.only(.startedAt, .finishedAt) }
+    let keepsRun = action == "start" && before.processStatus.pid != nil
     try await Waiting.poll(deadline) {
-      let now = try await client.call("GET", process.path)
-      let phase = now["status"]?["phase"]?.stringValue ?? "Pending"
-      let state =
-        "process \(process.name) is \(phase)" + (now["status"]?["message"]?.stringValue.map { ": \($0)" } ?? "")
+      let now = try await client.resource(process.path)
+      let phase = now.commonStatus.phase ?? "Pending"
+      let state = "process \(process.name) is \(phase)" + (now.commonStatus.message.map { ": \($0)" } ?? "")
       guard now.isObserved else { return (false, state) }
       if action == "stop" { return (phase == "Stopped", state) }
       guard keepsRun || run(now) != run(before) else { return (false, state) }
@@ -103,9 +103,4 @@ enum ControlCommands {
       return (phase == "Running" || phase == "Completed", state)
     }
   }
-}
-
-extension JSON {
-  /// Whether the status of a resource is about its latest specification.
-  var isObserved: Bool { self["status"]?["observedGeneration"] == self["metadata"]?["generation"] }
 }

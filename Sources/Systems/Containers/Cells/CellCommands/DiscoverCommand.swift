@@ -1,5 +1,6 @@
 import Arguments
 import Client
+import ContainersSchema
 import JSON
 import Model
 
@@ -14,7 +15,7 @@ enum DiscoverCommand {
     let name = arguments.operand("NAME")
     let answer = try await APIClient(arguments).call(
       "GET", "/v1/services" + (name.map { "?name=\(APIClient.segment($0))" } ?? ""))
-    let items = answer["items"]?.arrayValue ?? []
+    let items = V1.ServicesAnswer(answer).items
     if let name, items.isEmpty { throw APIError(.notFound, "no cell has \(name) in its spec.services") }
     if arguments.value("output") == "json" {
       try Output.write(answer.text(.pretty) + "\n")
@@ -23,15 +24,14 @@ enum DiscoverCommand {
     } else {
       var table = Table(["SERVICE", "CELL", "NETWORK", "ADDRESS", "PORT", "PUBLISHED", "HEALTH"])
       for item in items {
-        func text(_ name: String) -> String { (item[name]?.arrayValue?.first ?? item[name])?.stringValue ?? "" }
         table.add([
-          text("name"), text("cell"), Readable.line(text("network")), text("addresses"),
-          "\(item["port"]?.integerValue ?? 0)/\(text("protocol"))", text("published"),
-          item["healthy"] == true ? "healthy" : "unhealthy: " + Readable.line(text("message")),
+          item.name, item.cell, Readable.line(item.network ?? ""), item.addresses.first ?? "",
+          "\(item.port)/\(item.protocol)", item.published.first ?? "",
+          item.healthy ? "healthy" : "unhealthy: " + Readable.line(item.message ?? ""),
         ])
       }
       try Output.write(table.text)
     }
-    return name == nil || items.contains { $0["healthy"] == true } ? 0 : APIError.Code.unavailable.exitStatus
+    return name == nil || items.contains(where: \.healthy) ? 0 : APIError.Code.unavailable.exitStatus
   }
 }

@@ -1,5 +1,6 @@
 import Arguments
 import Client
+import ContainersSchema
 import HTTPClient
 import JSON
 import Model
@@ -30,13 +31,13 @@ enum EventsCommand {
     var attempts = 0
     while true {
       do {
-        try await client.lines("GET", path) { event in
-          let type = event["type"]?.stringValue ?? ""
-          if event["cell"] == nil {
+        try await client.lines("GET", path) { json in
+          let event = V1.ProcessEvent(json)
+          if event.cell == nil {
             (hasListened, attempts) = (true, 0)
-            Output.error(event["message"]?.stringValue ?? type)
-          } else if types.isEmpty || types.contains(type) {
-            try Output.write((arguments.value("output") == "json" ? event.text() : line(event)) + "\n")
+            Output.error(event.message ?? event.type)
+          } else if types.isEmpty || types.contains(event.type) {
+            try Output.write((arguments.value("output") == "json" ? json.text() : line(event)) + "\n")
           }
         }
         if !follows { return 0 }
@@ -49,11 +50,12 @@ enum EventsCommand {
     }
   }
 
-  private static func line(_ event: JSON) -> String {
-    func text(_ name: String) -> String? { event[name].map { $0.stringValue ?? $0.text() } }
-    let source = [text("cell"), text("process")].compactMap { $0 }.joined(separator: "/")
-    let numbers = ["exitCode", "pid", "cellPid", "parent", "sender"].map { name in text(name).map { "\(name)=\($0)" } }
-    let words = [text("time"), source, text("message") ?? text("type"), text("program"), text("signal")] + numbers
+  private static func line(_ event: V1.ProcessEvent) -> String {
+    let source = [event.cell, event.process].compactMap { $0 }.joined(separator: "/")
+    let numbers = event.only(.exitCode, .pid, .cellPid, .parent, .sender).object.members.map {
+      "\($0.name)=\($0.value.text())"
+    }
+    let words = ["\(event.time)", source, event.message ?? event.type, event.program, event.signal] + numbers
     return Readable.whole(words.compactMap { $0 }.joined(separator: " "))
   }
 }

@@ -1,5 +1,7 @@
 import Arguments
 import Client
+import CommonSchema
+import ContainersSchema
 import Glibc
 import JSON
 import Model
@@ -12,7 +14,7 @@ enum RolloutCommands {
   private static let operand = Operand("NAME", "a deployment or pod, such as web", completion: .dynamic("deployments"))
 
   /// The fields of a specification that stay when it returns to an earlier revision.
-  private static let keptFields = ["replicas", "stopped", "rollout"]
+  private static let keptFields: [V1.Deployment.Spec.Field] = [.replicas, .stopped, .rollout]
 
   private static func target(_ arguments: ParsedArguments) async throws -> (Workload, APIClient) {
     let client = try APIClient(arguments)
@@ -31,13 +33,12 @@ enum RolloutCommands {
 
   private static let history = Command("history", "List the last revisions", operands: [operand]) { arguments in
     let (target, client) = try await Self.target(arguments)
-    let status = try await client.call("GET", target.path)["status"]
+    let status = try await client.resource(target.path).deploymentStatus
     var table = Table(["REVISION", "CREATED", "OUTCOME", "CAUSE"])
-    for revision in status?["history"]?.arrayValue ?? [] {
-      func text(_ field: String) -> String { Readable.whole(revision[field]?.stringValue ?? "") }
+    for revision in status.history {
       table.add([
-        "\(revision["revision"]?.integerValue ?? 0)\(revision["revision"] == status?["revision"] ? " (current)" : "")",
-        text("createdAt"), text("outcome"), text("cause") + (text("message").isEmpty ? "" : "; " + text("message")),
+        "\(revision.revision)\(revision.revision == status.revision ? " (current)" : "")", "\(revision.createdAt)",
+        "\(revision.outcome)", Readable.whole(revision.cause + (revision.message.map { "; " + $0 } ?? "")),
       ])
     }
     try Output.write(table.text)
@@ -53,17 +54,18 @@ enum RolloutCommands {
   ) { arguments in
     let deadline = try Waiting.deadline(arguments)
     let (target, client) = try await Self.target(arguments)
-    var resource = try await client.call("GET", target.path).objectValue ?? [:]
-    let spec = resource["spec"]?.objectValue ?? [:]
-    let revisions = (resource["status"]?["history"]?.arrayValue ?? []).map { revision in
+    var resource = try await client.resource(target.path)
+    let spec = resource.deploymentSpec
+    let revisions = resource.deploymentStatus.history.map { revision in
       (
-        number: "\(revision["revision"]?.integerValue ?? 0)", isComplete: revision["outcome"] == "Complete",
-        template: resource["status"]?["templates"]?[revision["template"]?.stringValue ?? ""] ?? [:]
+        number: "\(revision.revision)", isComplete: revision.outcome == .complete,
+        template: resource.deploymentStatus.templates[revision.template] ?? [:]
       )
     }
-    var declared = spec
-    for field in keptFields { declared[field] = nil }
-    if target.kind == "deployment" { declared = ["cell": spec["cell"] ?? [:], "process": spec["process"] ?? [:]] }
+    var declared = spec.without(keptFields).object
+    if target.kind == "deployment" {
+      declared = V1.Deployment.Spec(cell: spec.cell ?? .empty, process: spec.process ?? .empty).object
+    }
     let wanted = arguments.value("to")
     let chosen = revisions.last { revision in
       wanted.map { $0 == revision.number }
@@ -75,10 +77,9 @@ enum RolloutCommands {
         "\(target.kind) \(target.name) has no " + (wanted.map { "revision \($0)" } ?? "earlier revision that differs")
           + "; it has \(revisions.map(\.number).joined(separator: ", "))")
     }
-    var earlier = chosen.template.objectValue ?? [:]
-    for field in keptFields { earlier[field] = spec[field] }
-    (resource["spec"], resource["status"]) = (.object(earlier), nil)
-    _ = try await client.call("PUT", target.path, body: .object(resource))
+    resource.spec = chosen.template
+    for field in keptFields { resource.deploymentSpec[field] = spec[field] }
+    _ = try await client.call("PUT", target.path, body: resource.without(.status).json)
     try Output.write("\(target.kind) \(target.name) returns to revision \(chosen.number)\n")
     if !arguments.flag("no-wait") { try Output.write(try await follow(target, after: nil, client, deadline) + "\n") }
     return 0
@@ -90,24 +91,23 @@ enum RolloutCommands {
   /// - Returns: a sentence about the result.
   @discardableResult
   static func follow(
-    _ deployment: Workload, after earlier: JSON?, _ client: APIClient, _ deadline: ContinuousClock.Instant
+    _ deployment: Workload, after earlier: V1.Resource?, _ client: APIClient, _ deadline: ContinuousClock.Instant
   ) async throws -> String {
-    func latest(_ resource: JSON) -> JSON? { resource["status"]?["history"]?.arrayValue?.last?["revision"] }
+    func latest(_ resource: V1.Resource) -> Int64? { resource.deploymentStatus.history.last?.revision }
     var (shown, result) = ("", "")
     try await Waiting.poll(deadline) {
-      let now = try await client.call("GET", deployment.path)
-      let status = now["status"] ?? [:]
-      let message =
-        "\(deployment.kind) \(deployment.name): " + Readable.whole(status["message"]?.stringValue ?? "pending")
+      let now = try await client.resource(deployment.path)
+      let status = now.deploymentStatus
+      let message = "\(deployment.kind) \(deployment.name): " + Readable.whole(status.message ?? "pending")
       let isStarted = earlier?.isObserved == false
       guard now.isObserved, isStarted || earlier.map({ latest($0) != latest(now) }) ?? true else {
         return (false, message)
       }
-      switch status["phase"]?.stringValue {
-      case "Running": result = "runs revision \(status["revision"]?.integerValue ?? 0)"
-      case "Completed": result = "has completed revision \(status["revision"]?.integerValue ?? 0)"
+      switch status.phase {
+      case "Running": result = "runs revision \(status.revision ?? 0)"
+      case "Completed": result = "has completed revision \(status.revision ?? 0)"
       case "Stopped": result = "is stopped"
-      case _ where status["reason"] == "RolledBack" || status["phase"] == "Failed":
+      case _ where status.reason == "RolledBack" || status.phase == "Failed":
         throw APIError(.failedPrecondition, message)
       default: if message != shown { try Output.write(message + "\n", to: STDERR_FILENO) }
       }

@@ -1,8 +1,10 @@
-import NodeClient
 import Arguments
 import Client
+import CommonSchema
+import ContainersSchema
 import JSON
 import Model
+import NodeClient
 import WebSocket
 
 /// `aether run`: an image, a cell and a process in one line.
@@ -41,9 +43,7 @@ enum RunCommand {
       return 0
     }
     let attachment = try await Attachment("/v1/runs", hasInput: options.hasInput, arguments, client)
-    let request: JSON = [
-      "name": .string(options.name), "cell": .object(options.cell), "process": .object(options.process),
-    ]
+    let request: JSON = ["name": .string(options.name), "cell": options.cell.json, "process": options.process.json]
     try await attachment.socket.send(request.text())
     if let status = try await attachment.receive() { return status }
     return try await attachment.run(forwardsSignals: true)
@@ -52,19 +52,18 @@ enum RunCommand {
   /// Returns when the process has been started. If it cannot be, nothing is left.
   private static func declare(_ options: RunOptions, _ client: APIClient) async throws {
     let (cell, process) = (options.name, options.name + "/main")
-    func resource(_ kind: String, _ name: String, _ spec: JSONObject) -> JSON {
-      ["kind": .string(kind), "metadata": ["name": .string(name)], "spec": .object(spec)]
-    }
     // Until the process has started the cell must stay, so that a failure can be read.
-    var spec = options.cell
-    spec["autoRemove"] = nil
+    let spec = options.cell.without(.autoRemove)
     let path = "/v1/cells/" + APIClient.segment(cell)
-    _ = try await client.call("POST", "/v1/cells", body: resource("Cell", cell, spec))
+    _ = try await client.call("POST", "/v1/cells", body: V1.Manifest(V1.Cell.kind, cell, spec).json)
     do {
-      try await wait(path, for: "readyAt", client)
-      _ = try await client.call("POST", "/v1/processes", body: resource("Process", process, options.process))
-      try await wait("/v1/processes/" + APIClient.segment(process), for: "startedAt", client)
-      if spec != options.cell { _ = try await client.call("PUT", path, body: resource("Cell", cell, options.cell)) }
+      try await wait(path, client) { $0.cellStatus.readyAt != nil }
+      _ = try await client.call(
+        "POST", "/v1/processes", body: V1.Manifest(V1.Process.kind, process, options.process).json)
+      try await wait("/v1/processes/" + APIClient.segment(process), client) { $0.processStatus.startedAt != nil }
+      if spec != options.cell {
+        _ = try await client.call("PUT", path, body: V1.Manifest(V1.Cell.kind, cell, options.cell).json)
+      }
     } catch {
       // The first error is the one to tell.
       _ = try? await client.call("DELETE", path)
@@ -73,18 +72,19 @@ enum RunCommand {
     }
   }
 
-  /// Waits until the status of a resource has a field, or says why it will not.
-  private static func wait(_ path: String, for field: String, _ client: APIClient) async throws {
+  /// Waits until a resource has started, or says why it will not.
+  private static func wait(_ path: String, _ client: APIClient, hasStarted: (V1.Resource) -> Bool) async throws {
     try await Waiting.poll(.now + .seconds(300)) {
-      let status = try await client.call("GET", path)["status"] ?? [:]
-      let message = status["message"]?.stringValue ?? "it has not started"
+      let resource = try await client.resource(path)
+      let status = resource.commonStatus
+      let message = status.message ?? "it has not started"
       // In a cluster it is also pending, without a reason, on the way to its node.
-      if status[field] == nil, status["observedGeneration"] ?? status["reason"] != nil,
-        ["Failed", "BackOff", "Pending"].contains(status["phase"]?.stringValue)
+      if !hasStarted(resource), status.observedGeneration != nil || status.reason != nil,
+        ["Failed", "BackOff", "Pending"].contains(status.phase)
       {
         throw APIError(.failedPrecondition, message)
       }
-      return (status[field] != nil, message)
+      return (hasStarted(resource), message)
     }
   }
 }

@@ -80,6 +80,6 @@ struct Workload {
   /// The names of the processes below a cell, deployment or pod; without one, of all.
   static func processes(in name: String?, selector: String? = nil, _ client: APIClient) async throws -> [String] {
     try await client.list(client.kind("processes"), selector: selector).items
-      .compactMap { $0["metadata"]?["name"]?.stringValue }.filter { $0.hasPrefix(name.map { $0 + "/" } ?? "") }
+      .map(\.metadata.name).filter { $0.hasPrefix(name.map { $0 + "/" } ?? "") }
   }
 }

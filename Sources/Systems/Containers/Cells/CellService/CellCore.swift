@@ -1,4 +1,5 @@
 import Async
+import ContainersSchema
 import Control
 import JSON
 import Model
@@ -36,7 +37,7 @@ struct CellCore: WorkloadCore {
   init(resource: Resource) {
     declared = Declared(resource)
     ports = CellPortRecord(resource)
-    layer = resource.status["layer"]?.stringValue
+    layer = resource.cellStatus.layer
   }
 
   mutating func update(_ resource: Resource) { declared.update(resource) }
@@ -45,7 +46,7 @@ struct CellCore: WorkloadCore {
     var summary = WorkloadSummary(
       workload: declared.workload, isDeleting: declared.isDeleting, hosting: hosting, isHost: true, isRunning: isInside,
       restarts: 0,
-      memoryLimit: declared.spec?.limits.memoryBytes, problem: problem)
+      memoryLimit: declared.spec?.limits.memory, problem: problem)
     summary.filesVersion = filesVersion
     summary.isStopped = isStopped
     summary.name = ResourceName.leaf(declared.key.name)
@@ -66,7 +67,7 @@ struct CellCore: WorkloadCore {
     if let spec = declared.spec {
       let (key, parent) = (declared.key, spec.isReplica ? ResourceName.parent(declared.key.name) : nil)
       let group = parent.map {
-        ResourceKey(owner: key.owner, kind: spec.isPod ? PodKind.name : DeploymentKind.name, name: $0)
+        ResourceKey(owner: key.owner, kind: spec.isPod ? V1.Pod.kind : V1.Deployment.kind, name: $0)
       }
       ports.declare(spec.isStopped ? [] : spec.publishedPorts.map(\.host), group: group, at: now)
     }
@@ -300,19 +301,13 @@ struct CellCore: WorkloadCore {
   }
 
   private mutating func status(_ progress: Progress, _ cell: CellObservation?, _ view: WorkloadView) -> JSONObject {
-    var members: JSONObject = [:]
-    if let cell { members["readyAt"] = .string(cell.createdAt.description) }
-    if let cell, !cell.addresses.isEmpty { members["addresses"] = .array(cell.addresses.map { .string($0) }) }
     let processes = view.children.filter { !$0.isHost }
-    members["processes"] = [
-      "total": .integer(Int64(processes.count)), "running": .integer(Int64(processes.count { $0.isRunning })),
-    ]
-    if cell?.isPaused == true, view.inFlight == nil, let backups = declared.spec?.backups(view), !backups.isEmpty {
-      members["backups"] = .array(backups.map { .string($0) })
-    }
-    members["layer"] = layer.map(JSON.string)
-    if !ports.claims.isEmpty { members["ports"] = ports.json }
-    members["restarts"] = .integer(view.children.reduce(0) { $0 + $1.restarts })
+    let members = V1.Cell.Status(
+      readyAt: cell?.createdAt, addresses: cell?.addresses.nonEmpty,
+      processes: .init(total: Int64(processes.count), running: Int64(processes.count { $0.isRunning })),
+      backups: cell?.isPaused == true && view.inFlight == nil ? declared.spec?.backups(view).nonEmpty : nil,
+      layer: layer, ports: ports.status, restarts: view.children.reduce(0) { $0 + $1.restarts }
+    ).object
     return declared.status(
       progress, isReady: hosting == .ready && progress.phase != "Failed" && cell?.notice == nil, view, members: members)
   }

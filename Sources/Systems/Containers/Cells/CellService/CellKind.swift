@@ -1,9 +1,10 @@
-import Node
-import NodeAPI
+import ContainersSchema
 import Control
 import Images
 import JSON
 import Model
+import Node
+import NodeAPI
 
 /// An isolated environment on a node, shared by its processes.
 enum CellKind {
@@ -14,20 +15,21 @@ enum CellKind {
     definition.site = .node(NodeNeeds.init(cellOrMachine:))
     definition.peers = PodCell.containerRule
     definition.quotaFields = [(.memory, "limits.memory"), (.cpu, "limits.cpu")]
-    definition.amounts = { spec in
+    definition.amounts = { json in
+      let spec = V1.Cell.Spec(json)
       var amounts = QuotaAmounts()
-      if spec["stopped"] == true { return amounts }
-      amounts[.memory] = QuotaAmounts.bounded(spec["limits"]?.quantity("memory", .bytes))
-      amounts[.cpu] = QuotaAmounts.bounded(spec["limits"]?.quantity("cpu", .cpu))
+      if spec.stopped == true { return amounts }
+      amounts[.memory] = QuotaAmounts.bounded(spec.limits.memory)
+      amounts[.cpu] = QuotaAmounts.bounded(spec.limits.cpu)
       return amounts
     }
     return definition
   }()
 
   private static let embedded = KindDefinition.embedded(
-    "Cell", plural: "cells", singular: "cell", shortNames: ["c"],
+    V1.Cell.kind, plural: "cells", singular: "cell", shortNames: ["c"],
     summary: "An isolated environment on a node: namespaces, a root file system and limits that its processes share.",
-    schema: PackageResources.cell_json,
+    schema: V1.Cell.schema,
     columns: [
       PrinterColumn("NAME", "metadata.name"),
       PrinterColumn("PHASE", "status.phase"),
@@ -41,7 +43,8 @@ enum CellKind {
     validate: validate, rights: rights, consequence: consequence)
 
   @Sendable static func hasOwnFiles(_ cell: Resource) -> Bool {
-    cell.spec["root"]?["image"] != nil && cell.spec["root"]?["mode"] != "readOnly" && cell.spec["autoRemove"] != true
+    let spec = cell.cellSpec
+    return spec.root.image != nil && spec.root.mode != .readOnly && spec.autoRemove != true
   }
 
   static let lossOfFiles = "; what it has written over its image moves to the trash"
@@ -56,10 +59,8 @@ enum CellKind {
       + (hasOwnFiles(previous) ? lossOfFiles : "")
   }
 
-  private static func checkMachine(_ spec: CellSpec, _ json: JSON) throws(APIError) {
-    var fields = (json["namespaces"]?.objectValue?.members ?? []).filter { $0.value == false }.map {
-      "namespaces.\($0.name)"
-    }
+  private static func checkMachine(_ spec: CellSpec) throws(APIError) {
+    var fields = spec.namespaces.shared.map { "namespaces.\($0)" }
     if spec.hasDaemon { fields.append("daemon") }
     if spec.root == .path("/"), spec.rootMode != .readOnly { fields.append("root.mode") }
     if let field = fields.first {
@@ -77,15 +78,14 @@ enum CellKind {
 
   @Sendable static func validate(_ resource: Resource, _ previous: Resource?) throws(APIError) {
     let spec = try CellSpec(resource.spec)
-    try spec.limits.check(resource.spec["limits"], path: "spec.limits")
-    let root = resource.spec["root"]
-    if root?["image"] != nil, root?["path"] != nil {
+    let declared = resource.cellSpec
+    try spec.limits.check(path: "spec.limits")
+    let root = declared.root
+    if root.image != nil, root.path != nil {
       throw .invalid("spec.root.image", "cannot be combined with spec.root.path", accepted: "one of them")
     }
-    if root?["pull"] != nil, root?["image"] == nil { throw .invalid("spec.root.pull", "needs spec.root.image") }
-    if root?["image"] != nil, !spec.namespaces.mount {
-      throw .invalid("spec.root.image", "needs spec.namespaces.mount")
-    }
+    if root.pull != nil, root.image == nil { throw .invalid("spec.root.pull", "needs spec.root.image") }
+    if root.image != nil, !spec.namespaces.mount { throw .invalid("spec.root.image", "needs spec.namespaces.mount") }
     if case .image(let name, _) = spec.root {
       if !name.trimmingPrefix("sha256:").allSatisfy(\.isHexDigit) {
         do { _ = try ImageReference(name) } catch {
@@ -102,9 +102,9 @@ enum CellKind {
       throw .invalid("spec.daemon", "needs the default spec.root, spec.namespaces.mount and spec.namespaces.user")
     }
     try PodCell.check(resource, spec)
-    if spec.isInMachine { try checkMachine(spec, resource.spec) }
+    if spec.isInMachine { try checkMachine(spec) }
     try PublishedPort.check(spec.publishedPorts)
-    try spec.checkNetwork(resource.spec)
+    try spec.checkNetwork(declared)
     for (index, port) in spec.publishedPorts.enumerated() {
       let field = "spec.ports[\(index)].clientAddress"
       if port.clientAddress == .proxyProtocol, port.transport == .udp {
@@ -119,12 +119,12 @@ enum CellKind {
         "spec.ports", "cannot be published without spec.namespaces.network",
         accepted: "no ports: servers in this cell listen directly on the node")
     }
-    if let bytes = spec.limits.memoryBytes, bytes < 1 << 20, previous?.spec["limits"] != resource.spec["limits"] {
+    if let bytes = spec.limits.memory, bytes < 1 << 20, previous?.cellSpec.limits != declared.limits {
       throw .invalid(
         "spec.limits.memory", "is \(bytes) bytes, too little for any program to start",
         accepted: "1Mi or more, such as 128Mi")
     }
-    if spec.limits.swapBytes != nil, spec.limits.memoryBytes == nil {
+    if spec.limits.swap != nil, spec.limits.memory == nil {
       throw .invalid("spec.limits.swap", "needs spec.limits.memory")
     }
     if spec.network != nil, !spec.namespaces.network {
@@ -132,14 +132,14 @@ enum CellKind {
         "spec.network", "needs spec.namespaces.network", accepted: "no network: this cell uses the network of the node")
     }
     try spec.kernel.check(spec)
-    for field in ["hostname", "domainname"] where resource.spec[field] != nil && !spec.namespaces.uts {
+    for field in [V1.Cell.Spec.Field.hostname, .domainname] where declared.has(field) && !spec.namespaces.uts {
       throw .invalid("spec.\(field)", "needs spec.namespaces.uts")
     }
     if !spec.mounts.isEmpty, !spec.namespaces.mount {
       throw .invalid("spec.mounts", "needs spec.namespaces.mount")
     }
-    try VolumeMount.check(resource.spec["mounts"], path: "spec.mounts")
-    try SecretFiles.Access.check(mounts: resource.spec["mounts"])
+    try VolumeMount.check(declared.mounts, path: "spec.mounts")
+    try SecretFiles.Access.check(mounts: declared.mounts)
     var targets: [String: Int] = [:]
     for (index, mount) in spec.mounts.enumerated() {
       if let first = targets.updateValue(index, forKey: mount.target) {

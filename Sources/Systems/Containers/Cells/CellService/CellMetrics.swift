@@ -1,3 +1,4 @@
+import ContainersSchema
 import Control
 import JSON
 import Model
@@ -14,7 +15,7 @@ final class CellMetrics: Sendable {
     func add(
       _ kind: String, _ name: String, _ help: String, _ value: @escaping @Sendable (Figures) -> Double?
     ) {
-      let labels = ["owner"] + (kind == "Process" ? ["cell", "process"] : [kind.lowercased()])
+      let labels = ["owner"] + (kind == V1.Process.kind ? ["cell", "process"] : [kind.lowercased()])
       metrics.observe(
         "aether_\(kind.lowercased())_\(name)", help: help, kind: name.hasSuffix("_total") ? .counter : .gauge,
         labels: labels, isBounded: true
@@ -22,23 +23,23 @@ final class CellMetrics: Sendable {
         all(kind).compactMap { figures in value(figures).map { .init($0, labels: Self.labels(figures.resource)) } }
       }
     }
-    for kind in ["Cell", "Process"] {
+    for kind in [V1.Cell.kind, V1.Process.kind] {
       add(kind, "cpu_seconds_total", "Processor time used.") { $0.usage.map { Double($0.cpuNanoseconds) / 1e9 } }
       add(kind, "memory_bytes", "Memory in use.") { $0.usage.map { Double($0.memoryBytes) } }
       add(kind, "memory_limit_bytes", "limits.memory.") { $0.usage?.memoryLimitBytes.map { Double($0) } }
       add(kind, "tasks", "Processes and threads.") { $0.usage.map { Double($0.taskCount) } }
       add(kind, "ready", "1 in the phase Running, else 0.") { $0.resource.phase == "Running" ? 1 : 0 }
     }
-    add("Process", "restarts_total", "Restarts since its specification changed.") {
-      Double($0.resource.status["restarts"]?.integerValue ?? 0)
+    add(V1.Process.kind, "restarts_total", "Restarts since its specification changed.") {
+      Double($0.resource.processStatus.restarts)
     }
-    add("Process", "oom_kills_total", "Runs that were killed for lack of memory.") {
-      Double($0.resource.status["outOfMemoryKills"]?.integerValue ?? 0)
+    add(V1.Process.kind, "oom_kills_total", "Runs that were killed for lack of memory.") {
+      Double($0.resource.processStatus.outOfMemoryKills)
     }
-    for field in ["wanted", "ready", "updated"] {
-      for kind in [DeploymentKind.name, PodKind.name] {
+    for field in [V1.ReplicaCounts.Field.wanted, .ready, .updated] {
+      for kind in [V1.Deployment.kind, V1.Pod.kind] {
         add(kind, "replicas_\(field)", "Replicas that are \(field).") {
-          $0.resource.status["replicas"]?[field]?.integerValue.map { Double($0) }
+          $0.resource.deploymentStatus.replicas?[field]?.doubleValue
         }
       }
     }
@@ -47,7 +48,7 @@ final class CellMetrics: Sendable {
       labels: ["owner", "cell", "process", "probe"], isBounded: true
     ) { [self] in
       let failures = prober.failures
-      return all("Process").flatMap { resource, _ in
+      return all(V1.Process.kind).flatMap { resource, _ in
         Probes.Role.allCases.compactMap { role in
           failures[resource.metadata.uid]?[role].map {
             .init(Double($0), labels: Self.labels(resource) + [role.rawValue])
@@ -61,14 +62,14 @@ final class CellMetrics: Sendable {
 
   private static func labels(_ resource: Resource) -> [String] {
     let (owner, name) = (resource.metadata.owner, resource.metadata.name)
-    return resource.kind == "Process"
+    return resource.kind == V1.Process.kind
       ? [owner, ResourceName.parent(name) ?? "", ResourceName.leaf(name)] : [owner, name]
   }
 
   /// Until the task is cancelled.
   func follow(_ controller: Controller) async {
     repeat {
-      let present = await controller.figures(of: ["Cell", "Process", DeploymentKind.name, PodKind.name])
+      let present = await controller.figures(of: [V1.Cell.kind, V1.Process.kind, V1.Deployment.kind, V1.Pod.kind])
       figures.withLock { $0 = present }
     } while (try? await Task.sleep(for: Controller.usageInterval)) != nil
   }

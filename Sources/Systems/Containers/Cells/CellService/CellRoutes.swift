@@ -1,3 +1,5 @@
+import CommonSchema
+import ContainersSchema
 import Gateway
 import HTTP
 import HTTPServer
@@ -14,9 +16,9 @@ struct CellRoutes: Sendable {
   var all: [Route] {
     [
       Route(.get, "/v1/processes/{name}/logs", logs),
-      Route(.post, "/v1/processes/{name}/control") { try await control("Process", $0, $1) },
-      Route(.post, "/v1/deployments/{name}/control") { try await control(DeploymentKind.name, $0, $1) },
-      Route(.post, "/v1/pods/{name}/control") { try await control(PodKind.name, $0, $1) },
+      Route(.post, "/v1/processes/{name}/control") { try await control(V1.Process.kind, $0, $1) },
+      Route(.post, "/v1/deployments/{name}/control") { try await control(V1.Deployment.kind, $0, $1) },
+      Route(.post, "/v1/pods/{name}/control") { try await control(V1.Pod.kind, $0, $1) },
       Route(.get, "/v1/cells/{name}/exec", exec), Route(.post, "/v1/cells/{name}/exec", exec),
       Route(.get, "/v1/cells/{name}/port-forward", forwardPort),
       Route(.get, "/v1/cells/{name}/files", readFiles), Route(.put, "/v1/cells/{name}/files", writeFiles),
@@ -32,7 +34,7 @@ struct CellRoutes: Sendable {
     if resource.phase == "Running" { return resource }
     // The status may be older than the cell.
     if (try? await node.host(of: uid).status(cell: uid)) != nil { return resource }
-    let message = resource.status["message"]?.stringValue ?? ""
+    let message = resource.commonStatus.message ?? ""
     throw APIError(
       .failedPrecondition,
       "cell \(key.name) is not running: " + (message.isEmpty ? "`aether wait cell \(key.name)` waits for it" : message))

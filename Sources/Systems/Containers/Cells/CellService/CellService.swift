@@ -1,6 +1,6 @@
-import NodeAPI
 import Bytes
 import ClusterAPI
+import ContainersSchema
 import Control
 import Crypto
 import Gateway
@@ -12,6 +12,7 @@ import Logging
 import Model
 import Net
 import Node
+import NodeAPI
 import Secrets
 import Store
 import System
@@ -55,8 +56,8 @@ public struct CellService: Service, NodeProvider {
     supplies.volumes = context.service((any VolumeProvider).self)
     supplies.layers = context.service((any ImageLibrary).self).map { [node] in WritableLayers($0.store, node, context) }
     let running = await node.list().map(\.configuration)
-    let declared = try await store.all(kind: "Cell").filter {
-      !$0.isDeleting && $0.spec["autoRemove"] != true && ($0.metadata.node == nil || context.membership.hosts($0))
+    let declared = try await store.all(kind: V1.Cell.kind).filter {
+      !$0.isDeleting && $0.cellSpec.autoRemove != true && ($0.metadata.node == nil || context.membership.hosts($0))
     }
     await supplies.layers?.record(running: running, declared: declared)
     supplies.volumes?.adopt(running)
@@ -78,8 +79,8 @@ public struct CellService: Service, NodeProvider {
   public var driver: (any Driver)? { cells }
 
   public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource {
-    guard resource.kind == "Cell" else { return resource }
-    if previous == nil { try await store.refuse(resource, ifNamedLike: [DeploymentKind.name, PodKind.name]) }
+    guard resource.kind == V1.Cell.kind else { return resource }
+    if previous == nil { try await store.refuse(resource, ifNamedLike: [V1.Deployment.kind, V1.Pod.kind]) }
     try await store.refuse(ifForeignReplica: resource)
     return resource
   }

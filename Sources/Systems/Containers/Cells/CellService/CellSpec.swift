@@ -1,30 +1,19 @@
-import NodeAPI
+import ContainersSchema
 import Control
 import Images
 import JSON
 import Model
 import Node
+import NodeAPI
 
 /// The specification of a cell, validated and with every default filled in (schemas/cell.json).
 public struct CellSpec: WorkloadSpec, Equatable {
-
-  public struct Namespaces: Sendable, Equatable {
-    public var mount: Bool
-    public var pid: Bool
-    public var network: Bool
-    public var ipc: Bool
-    public var uts: Bool
-    public var cgroup: Bool
-    public var user: Bool
-  }
 
   public enum Root: Sendable, Equatable {
     /// A directory of the node.
     case path(String)
     case image(String, pull: PullPolicy)
   }
-
-  public enum RootMode: String, Sendable { case readOnly, overlay, readWrite }
 
   public struct Mount: Sendable, Equatable {
     public enum Source: Sendable, Equatable {
@@ -45,10 +34,10 @@ public struct CellSpec: WorkloadSpec, Equatable {
 
   /// It runs in a virtual machine of its own.
   public var isInMachine: Bool
-  public var limits: CellLimits
-  public var namespaces: Namespaces
+  public var limits: V1.Cell.Spec.Limits
+  public var namespaces: V1.Cell.Spec.Namespaces
   public var root: Root
-  public var rootMode: RootMode
+  public var rootMode: V1.Cell.Spec.Root.Mode
   public var mounts: [Mount]
   /// `nil`: the last component of the name.
   public var hostname: String?
@@ -90,84 +79,75 @@ public struct CellSpec: WorkloadSpec, Equatable {
   /// - Parameter json: `spec` of a resource, with or without defaults.
   /// - Throws: an error for the first field that does not match the schema.
   public init(_ json: JSON) throws(APIError) {
-    let schema = CellKind.definition.schema
-    try schema.validate(json, path: "spec")
-    let spec = CellSpec.completed(schema.fillingDefaults(json))
-    limits = CellLimits(spec["limits"] ?? [:])
-    let namespaces = spec["namespaces"]
-    self.namespaces = Namespaces(
-      mount: namespaces?.flag("mount") ?? true, pid: namespaces?.flag("pid") ?? true,
-      network: namespaces?.flag("network") ?? true, ipc: namespaces?.flag("ipc") ?? true,
-      uts: namespaces?.flag("uts") ?? true, cgroup: namespaces?.flag("cgroup") ?? true,
-      user: namespaces?.flag("user") ?? true)
-    let root = spec["root"]
-    if let image = root?["image"]?.stringValue {
-      self.root = .image(image, pull: root?["pull"]?.stringValue.flatMap(PullPolicy.init) ?? .missing)
+    let declared = try V1.Cell.schema.validated(json, as: V1.Cell.Spec.self)
+    var spec = V1.Cell.schema.completed(declared)
+    rootMode = spec.root.mode ?? (spec.root.image == nil ? .readOnly : .overlay)
+    spec.root.mode = rootMode
+    if let image = spec.root.image {
+      root = .image(image, pull: spec.root.pull.flatMap { PullPolicy(rawValue: $0.rawValue) } ?? .missing)
     } else {
-      self.root = .path(root?["path"]?.stringValue ?? "/")
+      root = .path(spec.root.path ?? "/")
+      spec.root.path = spec.root.path ?? "/"
     }
-    rootMode = root?["mode"]?.stringValue.flatMap(RootMode.init) ?? .readOnly
-    mounts = (spec["mounts"]?.arrayValue ?? []).map { mount in
-      let target = mount["target"]?.stringValue ?? ""
-      if let size = mount.quantity("tmpfs", .bytes) { return Mount(source: .tmpfs(sizeBytes: size), target: target) }
-      if let reference = ValueReference(mount) {
-        return Mount(source: .values(reference), target: target, access: SecretFiles.Access(mount: mount))
-      }
-      if let volume = VolumeMount(mount) { return Mount(source: .volume(volume), target: target) }
-      if let name = mount["emptyDir"]?.stringValue {
-        return Mount(source: .emptyDir(name, isWritable: mount["mode"] != "readOnly"), target: target)
-      }
-      let path = mount["source"]?.stringValue ?? ""
-      return Mount(
-        source: .bind(path: path, isWritable: mount["mode"] == "readWrite"), target: target,
-        keepsOwners: mount.flag("keepOwners"))
-    }
-    hostname = spec["hostname"]?.stringValue
-    domainname = spec["domainname"]?.stringValue
+    limits = spec.limits
+    namespaces = spec.namespaces
+    mounts = spec.mounts.map(Mount.init(spec:))
+    hostname = spec.hostname
+    domainname = spec.domainname
     kernel = KernelAccess(spec)
-    hasDaemon = spec.flag("daemon") ?? false
-    removesItself = spec.flag("autoRemove") ?? false
-    services = try ServiceSpec.list(spec["services"], path: "spec.services")
-    publishedPorts = (spec["ports"]?.arrayValue ?? []).map(PublishedPort.init(spec:))
-    isReplica = spec.flag("replica") ?? false
-    isPod = spec.flag("pod") ?? false
+    hasDaemon = spec.daemon == true
+    removesItself = spec.autoRemove == true
+    services = try ServiceSpec.list(spec.services, path: "spec.services")
+    publishedPorts = spec.ports.map(PublishedPort.init(spec:))
+    isReplica = spec.replica == true
+    isPod = spec.pod == true
     order = ContainerOrder(spec)
-    emptyDirs = spec["emptyDirs"].items.map(EmptyDir.init(spec:))
-    sharedMemoryBytes = spec.quantity("shmSize", .bytes)
-    network = try spec["network"].map { json throws(APIError) in try CellNetworkSpec(json, path: "spec.network") }
-    isPaused = spec.flag("paused") ?? false
-    isStopped = spec.flag("stopped") ?? false
-    isInMachine = spec["isolation"] == "machine"
-    var fixed = spec.members(
-      "namespaces", "root", "mounts", "hostname", "domainname", "daemon", "replica", "pod", "emptyDirs", "shmSize",
-      "sysctls", "devices")
+    emptyDirs = spec.emptyDirs.map(EmptyDir.init(spec:))
+    sharedMemoryBytes = spec.shmSize
+    network = try spec.network.map { network throws(APIError) in try CellNetworkSpec(network, path: "spec.network") }
+    isPaused = spec.paused
+    isStopped = spec.stopped == true
+    isInMachine = spec.isolation == .machine
+    var fixed = spec.only(
+      .namespaces, .root, .mounts, .hostname, .domainname, .daemon, .replica, .pod, .emptyDirs, .shmSize, .sysctls,
+      .devices)
     if isInMachine {
       // The limits decide the size of the machine.
-      fixed = ["machine": fixed, "size": spec["limits"]?.members("memory", "cpu", "cpuQuota", "cpuPeriod") ?? [:]]
+      fixed.object = ["machine": fixed.json, "size": limits.only(.memory, .cpu, .cpuQuota, .cpuPeriod).json]
     }
-    fingerprint = Fingerprint(fixed)
-    if json["namespaces"]?["user"] == nil {
-      var earlier = fixed.objectValue ?? [:]
-      var namespaces = earlier["namespaces"]?.objectValue ?? [:]
-      namespaces["user"] = false
-      earlier["namespaces"] = .object(namespaces)
-      earlierFingerprint = Fingerprint(.object(earlier))
+    fingerprint = Fingerprint(fixed.json)
+    if !declared.namespaces.has(.user) {
+      fixed.namespaces.user = false
+      earlierFingerprint = Fingerprint(fixed.json)
     }
-    liveFingerprint = Fingerprint(spec.members("limits", "ports", "network"))
+    liveFingerprint = Fingerprint(spec.only(.limits, .ports, .network).json)
   }
 
   /// The secrets and configs that are mounted.
   var references: [ValueReference] {
     mounts.compactMap { if case .values(let reference) = $0.source { reference } else { nil } }
   }
+}
 
-  /// Fills in defaults that depend on other fields.
-  private static func completed(_ spec: JSON) -> JSON {
-    guard var object = spec.objectValue, var root = object["root"]?.objectValue else { return spec }
-    let isImage = root["image"] != nil
-    if !isImage, root["path"] == nil { root["path"] = "/" }
-    if root["mode"] == nil { root["mode"] = isImage ? "overlay" : "readOnly" }
-    object["root"] = .object(root)
-    return .object(object)
+extension CellSpec.Mount {
+  fileprivate init(spec: V1.Cell.Spec.Mount) {
+    if let size = spec.tmpfs {
+      self.init(source: .tmpfs(sizeBytes: size), target: spec.target)
+    } else if let reference = ValueReference(spec) {
+      self.init(source: .values(reference), target: spec.target, access: SecretFiles.Access(mount: spec))
+    } else if let volume = VolumeMount(spec) {
+      self.init(source: .volume(volume), target: spec.target)
+    } else if let name = spec.emptyDir {
+      self.init(source: .emptyDir(name, isWritable: spec.mode != .readOnly), target: spec.target)
+    } else {
+      self.init(
+        source: .bind(path: spec.source ?? "", isWritable: spec.mode == .readWrite), target: spec.target,
+        keepsOwners: spec.keepOwners)
+    }
   }
+}
+
+extension V1.Cell.Spec.Namespaces {
+  /// The names of those that the cell shares with the node.
+  var shared: [String] { object.members.filter { $0.value == false }.map(\.name) }
 }

@@ -1,4 +1,5 @@
 import ClusterAPI
+import ContainersSchema
 import Gateway
 import HTTP
 import HTTPServer
@@ -26,18 +27,19 @@ extension CellRoutes {
     }
     let resource = try await gateway.find(key)
     // A container of a pod may be stopped where it is, which keeps its files and logs.
-    if action == .stop, kind == "Process", let whole = resource.replicated, whole.kind != "Pod" {
+    if action == .stop, kind == V1.Process.kind, let whole = resource.replicated, whole.kind != V1.Pod.kind {
       throw APIError(
         .failedPrecondition,
         "process \(key.name) is a replica; stop \(whole.kind.lowercased()) \(whole.name), or lower its replicas")
     }
-    let wasStopped = resource.spec["stopped"] == true
+    // Deployments and pods have the same field.
+    let wasStopped = resource.processSpec.stopped == true
     if action == .reload {
       try await reload(resource, context)
     } else if wasStopped != (action == .stop) {
       return .resource(try await setStopped(action == .stop, resource))
     } else if action == .restart || (action == .start && ["Completed", "Failed", "BackOff"].contains(resource.phase)) {
-      if kind == "Process", try await relay(.restart, of: resource, context) { return .resource(resource) }
+      if kind == V1.Process.kind, try await relay(.restart, of: resource, context) { return .resource(resource) }
       await gateway.controller.restart(resource.metadata.uid)
     }
     return .resource(resource)
@@ -59,9 +61,7 @@ extension CellRoutes {
   private func setStopped(_ isStopped: Bool, _ resource: Resource) async throws -> Resource {
     var resource = resource
     for attempt in 1... {
-      var spec = resource.spec.objectValue ?? [:]
-      spec["stopped"] = isStopped ? true : nil
-      resource.spec = .object(spec)
+      resource.processSpec.stopped = isStopped ? true : nil
       do {
         return try await gateway.declare(resource, expected: resource.metadata.revision, isControl: true)
       } catch StoreError.conflict where attempt < 10 {
@@ -73,12 +73,12 @@ extension CellRoutes {
 
   private func reload(_ resource: Resource, _ context: HTTPContext) async throws {
     var processes = [resource]
-    if resource.kind != "Process" {
+    if resource.kind != V1.Process.kind {
       let replicas = try await DeploymentDriver(gateway.store).observe(resource.key)?.replicas ?? []
       processes = replicas.filter { !$0.isDeleting }.flatMap(\.containers).filter { !$0.isInit }.compactMap(\.process)
     }
     // A node without a daemon reports no pid.
-    processes.removeAll { $0.status["pid"] == nil && ($0.phase != "Running" || gateway.backend(of: $0) == nil) }
+    processes.removeAll { $0.processStatus.pid == nil && ($0.phase != "Running" || gateway.backend(of: $0) == nil) }
     guard !processes.isEmpty else {
       throw APIError(.failedPrecondition, "\(resource.kind.lowercased()) \(resource.metadata.name) is not running")
     }

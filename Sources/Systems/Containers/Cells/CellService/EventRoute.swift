@@ -1,4 +1,4 @@
-import NodeAPI
+import ContainersSchema
 import Control
 import Gateway
 import HTTP
@@ -7,6 +7,7 @@ import JSON
 import KernelEvents
 import Model
 import Node
+import NodeAPI
 
 extension CellRoutes {
   /// Recent changes of the phases of cells and processes; with `follow`, what happens to processes from now on.
@@ -18,20 +19,21 @@ extension CellRoutes {
       guard ResourceName.isValid(cell) else {
         throw APIError.invalid("cell", "is \"\(cell.prefix(80))\"", accepted: ResourceName.accepted)
       }
-      try gateway.authorize(.get, kind: "Cell", name: cell, by: caller)
-      _ = try await gateway.find(ResourceKey(owner: caller.user, kind: "Cell", name: cell))
+      try gateway.authorize(.get, kind: V1.Cell.kind, name: cell, by: caller)
+      _ = try await gateway.find(ResourceKey(owner: caller.user, kind: V1.Cell.kind, name: cell))
     }
     let wants = gateway.eventFilter(cell: cell, for: caller)
     guard try request.queryFlag("follow") else {
       let lines = await gateway.controller.events(owner: caller.user).flatMap { record -> [UInt8] in
-        guard let key = record.key, key.kind == "Cell" || key.kind == "Process",
-          let cell = key.kind == "Cell" ? key.name : ResourceName.parent(key.name), wants(key.owner, cell),
+        guard let key = record.key, key.kind == V1.Cell.kind || key.kind == V1.Process.kind,
+          let cell = key.kind == V1.Cell.kind ? key.name : ResourceName.parent(key.name), wants(key.owner, cell),
           gateway.allows(.get, kind: key.kind, name: key.name, by: caller)
         else { return [] }
-        var json: JSONObject = ["time": .string(record.at.description), "type": "phase", "cell": .string(cell)]
-        if key.kind == "Process" { json["process"] = .string(ResourceName.leaf(key.name)) }
-        json["message"] = .string(record.message)
-        return JSON.object(json).bytes() + [0x0A]
+        let event = V1.ProcessEvent(
+          time: record.at, type: "phase", cell: cell,
+          process: key.kind == V1.Process.kind ? ResourceName.leaf(key.name) : nil,
+          message: record.message)
+        return event.json.bytes() + [0x0A]
       }
       return HTTPResponse(contentType: "application/x-ndjson", lines)
     }
@@ -56,7 +58,7 @@ extension Gateway {
   public func eventFilter(cell: String?, for caller: Caller) -> @Sendable (_ owner: String, _ cell: String) -> Bool {
     { [self] owner, name in
       owner.isExactly(caller.user) && cell.map { name == $0 || name.hasPrefix($0 + "/") } != false
-        && allows(.get, kind: "Cell", name: name, by: caller)
+        && allows(.get, kind: V1.Cell.kind, name: name, by: caller)
     }
   }
 }
@@ -72,23 +74,25 @@ extension ProcessEvents.Element {
     switch self {
     case .lost(let count): return .notice("lost", "\(count) events were lost: they came faster than they were read")
     case .event(let event, let origin):
-      var json: JSONObject = [
-        "time": .string(Timestamp(wall: event.time).description), "cell": .string(origin.cell),
-        "process": .string(ResourceName.leaf(origin.process)), "program": .string(event.name),
-        "pid": .integer(Int64(event.process)),
-      ]
-      if event.innerProcess > 0 { json["cellPid"] = .integer(Int64(event.innerProcess)) }
+      var line = V1.ProcessEvent(
+        time: Timestamp(wall: event.time), type: "", cell: origin.cell, process: ResourceName.leaf(origin.process),
+        program: event.name, pid: Int64(event.process),
+        cellPid: event.innerProcess > 0 ? Int64(event.innerProcess) : nil)
       switch event.kind {
-      case .started(let parent): (json["type"], json["parent"]) = ("fork", .integer(Int64(parent)))
-      case .executed: json["type"] = "start"
-      case .outOfMemory: json["type"] = "oom"
-      case .exited(let code, 0): (json["type"], json["exitCode"]) = ("exit", .integer(Int64(code)))
-      case .exited(_, let signal): (json["type"], json["signal"]) = ("exit", .string(SignalName.name(signal)))
+      case .started(let parent):
+        line.type = "fork"
+        line.parent = Int64(parent)
+      case .executed: line.type = "start"
+      case .outOfMemory: line.type = "oom"
+      case .exited(let code, let signal):
+        line.type = "exit"
+        if signal == 0 { line.exitCode = Int64(code) } else { line.signal = SignalName.name(signal) }
       case .signal(let number, _, let sender, _):
-        (json["type"], json["signal"]) = ("signal", .string(SignalName.name(number)))
-        json["sender"] = sender.map { .integer(Int64($0)) }
+        line.type = "signal"
+        line.signal = SignalName.name(number)
+        line.sender = sender.map { Int64($0) }
       }
-      return .object(json)
+      return line.json
     }
   }
 }

@@ -1,14 +1,15 @@
-import NodeAPI
+import ContainersSchema
 import Gateway
 import HTTPServer
 import JSON
 import Model
 import Node
+import NodeAPI
 
 extension CellRoutes {
   /// Runs a command inside a cell.
   @Sendable func exec(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
-    let key = try gateway.key(kind: "Cell", context)
+    let key = try gateway.key(kind: V1.Cell.kind, context)
     try ExecConnection.checkQuery(of: request)
     var command = try ExecConnection.command(of: request)
     let hasInput = try ExecConnection.hasInput(request)
@@ -26,7 +27,7 @@ extension CellRoutes {
 
   /// The process of a pod's container, with the values of its variables and the privileges that the caller could grant.
   private func process(ofContainer key: ResourceKey, for caller: Caller) async throws -> ProcessConfiguration? {
-    let main = ResourceKey(owner: key.owner, kind: "Process", name: key.name + "/main")
+    let main = ResourceKey(owner: key.owner, kind: V1.Process.kind, name: key.name + "/main")
     guard let resource = try await gateway.present(main) else { return nil }
     var spec = try ProcessSpec(resource.spec)
     // An administrator may have granted them to that program, not to whatever its owner runs.
@@ -34,7 +35,7 @@ extension CellRoutes {
       (try? gateway.authorize(NodeRight.Request("spec", right), by: caller)) != nil
     }
     spec.capabilities = spec.capabilities.filter { mayGrant(.capability($0)) }
-    if !mayGrant(.unconfined) { spec.seccomp = .standard }
+    if !mayGrant(.unconfined) { spec.seccomp = .default }
     var process = try driver.configuration("exec", main, spec)
     do { process.secrets = try await driver.supplies.variables(spec.secrets, owner: key.owner) } catch {
       throw APIError(.failedPrecondition, error.message)

@@ -1,3 +1,4 @@
+import ContainersSchema
 import Gateway
 import Glibc
 import HTTP
@@ -53,7 +54,7 @@ extension CellRoutes {
   }
 
   private func start(_ copy: FileCopy, _ request: HTTPRequest, _ context: HTTPContext) async throws -> CopyRun {
-    let cell = try await startedCell(try gateway.key(kind: "Cell", context)).metadata.uid
+    let cell = try await startedCell(try gateway.key(kind: V1.Cell.kind, context)).metadata.uid
     let process = copy.process(user: request.query("user").first)
     let host = node.host(of: cell)
     do throws(NodeError) { return CopyRun(try await host.exec(cell: cell, process)) } catch {

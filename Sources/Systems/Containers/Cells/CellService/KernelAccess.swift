@@ -1,3 +1,4 @@
+import ContainersSchema
 import JSON
 import Linux
 import Model
@@ -16,12 +17,9 @@ struct KernelAccess: Sendable, Equatable {
   let sysctls: [String: String]
   let devices: [CellDevice]
 
-  init(_ spec: JSON) {
-    let members = spec["sysctls"]?.objectValue?.members ?? []
-    sysctls = Dictionary(members.map { ($0.name, $0.value.stringValue ?? "") }) { $1 }
-    devices = spec["devices"].items.map {
-      CellDevice(source: $0["source"].text, target: $0["target"]?.stringValue ?? $0["source"].text)
-    }
+  init(_ spec: V1.Cell.Spec) {
+    sysctls = spec.sysctls.dictionary
+    devices = spec.devices.map { CellDevice(source: $0.source, target: $0.target ?? $0.source) }
   }
 
   var rights: [NodeRight.Request] {

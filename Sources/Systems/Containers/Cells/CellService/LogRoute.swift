@@ -1,4 +1,4 @@
-import NodeAPI
+import ContainersSchema
 import Control
 import Gateway
 import HTTP
@@ -6,11 +6,12 @@ import HTTPServer
 import JSON
 import Model
 import Node
+import NodeAPI
 import Store
 
 extension CellRoutes {
   @Sendable func logs(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
-    let key = try gateway.key(kind: "Process", context)
+    let key = try gateway.key(kind: V1.Process.kind, context)
     let log = try LogRequest(request)
     let process = try await gateway.find(key)
     guard let cell = await gateway.controller.host(of: process.metadata.uid) else {

@@ -79,12 +79,12 @@ extension CellDriver {
     process.input = spec.stdin.map { .bytes(Array($0.utf8)) } ?? .none
     process.terminal = spec.hasTerminal ? ProcessConfiguration.Terminal() : nil
     process.limits = CgroupLimits(
-      cpuMillicores: spec.limits.cpuMillicores, cpuWeight: spec.limits.cpuWeight, memoryBytes: spec.limits.memoryBytes,
-      swapBytes: spec.limits.swapBytes, processCount: spec.limits.processCount)
-    process.resourceLimits = [ResourceLimit(.core, both: spec.limits.coreSizeBytes)]
+      cpuMillicores: spec.limits.cpu, cpuWeight: spec.limits.cpuWeight, memoryBytes: spec.limits.memory,
+      swapBytes: spec.limits.swap, processCount: spec.limits.processes)
+    process.resourceLimits = [ResourceLimit(.core, both: spec.limits.coreSize)]
     if let count = spec.limits.openFiles { process.resourceLimits.append(ResourceLimit(.openFiles, both: count)) }
-    if let size = spec.limits.fileSizeBytes { process.resourceLimits.append(ResourceLimit(.fileSize, both: size)) }
-    for limit in spec.limits.ulimits {
+    if let size = spec.limits.fileSize { process.resourceLimits.append(ResourceLimit(.fileSize, both: size)) }
+    for limit in spec.ulimits {
       process.resourceLimits = process.resourceLimits.filter { $0.resource != limit.resource } + [limit]
     }
     for name in spec.capabilities {
@@ -94,9 +94,9 @@ extension CellDriver {
       }
       process.capabilities.insert(capability)
     }
-    process.seccomp = spec.seccomp == .standard ? .standard : .unconfined
+    process.seccomp = spec.seccomp == .default ? .standard : .unconfined
     process.log = ProcessConfiguration.Log(
-      sizeMax: UInt64(spec.log.maxSizeBytes), filesMax: UInt32(clamping: spec.log.maxFiles))
+      sizeMax: UInt64(spec.log.maxSize), filesMax: UInt32(clamping: spec.log.maxFiles))
     process.stopSignal = PosixSignal(rawValue: spec.stop.signal)
     process.stopGracePeriod = spec.stop.gracePeriod
     return process

@@ -1,3 +1,4 @@
+import ContainersSchema
 import Gateway
 import HTTPServer
 import JSON
@@ -9,7 +10,7 @@ import WebSocket
 extension CellRoutes {
   /// One connection to a port inside a cell. In the jail of a machine, 127.0.0.1 is the guest.
   @Sendable func forwardPort(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
-    let key = try gateway.key(kind: "Cell", context)
+    let key = try gateway.key(kind: V1.Cell.kind, context)
     try request.checkQuery(["port", "outside"])
     let isOutside = try request.queryFlag("outside")
     guard let port = try request.queryInteger("port", 1...65_535) else {

@@ -1,3 +1,4 @@
+import ContainersSchema
 import Control
 import JSON
 import Model
@@ -23,7 +24,7 @@ struct ProcessCore: WorkloadCore {
 
   init(resource: Resource) {
     declared = Declared(resource)
-    history = ProcessHistory(status: resource.status)
+    history = ProcessHistory(resource.processStatus)
     // An earlier daemon may have ended while it waited for the clients of a deleted one.
     if ["Running", "Terminating"].contains(resource.phase) { readyRun = history.current }
   }
@@ -50,7 +51,7 @@ struct ProcessCore: WorkloadCore {
     var summary = WorkloadSummary(
       workload: declared.workload, isDeleting: declared.isDeleting, hosting: .ready, isRunning: isRunning,
       hasEnded: hasEnded,
-      restarts: history.restarts, memoryLimit: declared.spec?.limits.memoryBytes)
+      restarts: history.restarts, memoryLimit: declared.spec?.limits.memory)
     (summary.name, summary.isReady, summary.stage) = (ResourceName.leaf(declared.key.name), isReady, stage)
     return summary
   }
@@ -275,23 +276,20 @@ struct ProcessCore: WorkloadCore {
     _ progress: Progress, _ process: ProcessObservation?, _ view: WorkloadView
   ) -> JSONObject {
     let phase = progress.phase
-    var members: JSONObject = [:]
+    var status = V1.Process.Status()
     if let run = process.flatMap({ $0.isRunning ? $0.run : nil }) {
-      members["pid"] = .integer(run.pid)
-      members["startedAt"] = .string(run.startedAt.description)
+      status = .init(pid: run.pid, startedAt: run.startedAt)
     } else if let exit = history.lastExit, ["BackOff", "Completed", "Failed"].contains(phase) {
-      if let run = exit.run { members["startedAt"] = .string(run.startedAt.description) }
-      members["finishedAt"] = .string(exit.finishedAt.description)
-      if let code = exit.exitCode { members["exitCode"] = .integer(Int64(code)) }
-      if let signal = exit.signal { members["signal"] = .string(SignalName.name(signal)) }
-      members["limit"] = exit.limitJSON
+      status = .init(
+        startedAt: exit.startedAt, finishedAt: exit.finishedAt, exitCode: exit.exitCode, signal: exit.signal,
+        limit: exit.limit)
     }
-    if let dropped = process?.droppedOutputBytes, dropped > 0 { members["droppedOutputBytes"] = .integer(dropped) }
-    members["restarts"] = .integer(history.restarts)
-    if history.outOfMemoryKills > 0 { members["outOfMemoryKills"] = .integer(history.outOfMemoryKills) }
-    if phase == "BackOff", let next = history.nextRestartAt { members["nextRestartAt"] = .string(next.description) }
-    members["lastExit"] = history.lastExit?.json
-    members["history"] = history.json
-    return declared.status(progress, isReady: phase == "Running", tellsUpdated: false, view, members: members)
+    if let dropped = process?.droppedOutputBytes, dropped > 0 { status.droppedOutputBytes = dropped }
+    status.restarts = history.restarts
+    if history.outOfMemoryKills > 0 { status.outOfMemoryKills = history.outOfMemoryKills }
+    if phase == "BackOff" { status.nextRestartAt = history.nextRestartAt }
+    status.lastExit = history.lastExit
+    status.history = history.saved
+    return declared.status(progress, isReady: phase == "Running", tellsUpdated: false, view, members: status.object)
   }
 }

@@ -1,3 +1,4 @@
+import ContainersSchema
 import Control
 import JSON
 import Model
@@ -19,13 +20,13 @@ public struct Probes: Sendable, Equatable {
   var runCommands: Bool { all.values.contains { if case .exec = $0.method { true } else { false } } }
 
   /// `nil` if there are none.
-  init?(_ json: JSON?) throws(APIError) {
+  init?(_ spec: V1.Process.Spec.Probes?) throws(APIError) {
     for role in Role.allCases {
-      if let probe = json?[role.rawValue] { all[role] = try Probe(probe, path: "spec.probes.\(role)") }
+      if let probe = spec?.object[role.rawValue] { all[role] = try Probe(.init(probe), path: "spec.probes.\(role)") }
     }
-    guard let json, !all.isEmpty else { return nil }
-    fingerprint = Fingerprint(json)
-    onlyReport = json["holdClients"] == false
+    guard let spec, !all.isEmpty else { return nil }
+    fingerprint = Fingerprint(spec.json)
+    onlyReport = spec.holdClients == false
   }
 }
 

@@ -1,3 +1,4 @@
+import ContainersSchema
 import Control
 import JSON
 import Model
@@ -58,7 +59,7 @@ struct ProcessHistory: Sendable, Equatable {
     guard let exit = process.exit else { return }
     let record = ExitRecord(
       exit, of: current ?? process.run, wasStopped: isStopping,
-      memoryLimits: (spec?.limits.memoryBytes, cellMemoryLimit))
+      memoryLimits: (spec?.limits.memory, cellMemoryLimit))
     noteEnd(record, spec)
   }
 
@@ -95,8 +96,11 @@ struct ProcessHistory: Sendable, Equatable {
 
   private mutating func noteEnd(_ exit: ExitRecord, _ spec: ProcessSpec?) {
     var exit = exit
-    if let sickness = sickness.take() { (exit.reason, exit.message) = (.unhealthy, sickness) }
-    if exit.reason == .outOfMemory { outOfMemoryKills += 1 }
+    if let sickness = sickness.take() {
+      exit.conclude(.unhealthy)
+      exit.message = sickness
+    }
+    if exit.reason == .oomKilled { outOfMemoryKills += 1 }
     lastExit = exit
     current = nil
     isStopping = false
@@ -111,24 +115,24 @@ struct ProcessHistory: Sendable, Equatable {
 
 extension ProcessHistory {
   /// `status.history`, from which a restarted daemon restores this state.
-  var json: JSON {
-    var json: JSONObject = ["quickEnds": .integer(quickEnds)]
-    if let fingerprint { json["fingerprint"] = .string(fingerprint.text) }
-    json["variables"] = variablesVersion.flatMap { $0.isEmpty ? nil : .string($0) }
-    json["files"] = filesVersion.flatMap { $0.isEmpty ? nil : .string($0) }
-    return .object(json)
+  var saved: V1.Process.Status.History {
+    .init(
+      quickEnds: quickEnds, fingerprint: fingerprint?.text, variables: variablesVersion?.nonEmpty,
+      files: filesVersion?.nonEmpty)
   }
 
-  init(status: JSON) {
-    restarts = status["restarts"]?.integerValue ?? 0
-    quickEnds = status["history"]?["quickEnds"]?.integerValue ?? 0
-    fingerprint = status["history"]?["fingerprint"]?.stringValue.map(Fingerprint.init(text:))
-    lastExit = ExitRecord(json: status["lastExit"])
-    nextRestartAt = status["nextRestartAt"]?.stringValue.flatMap(Timestamp.init)
-    outOfMemoryKills = status["outOfMemoryKills"]?.integerValue ?? 0
-    variablesVersion = status["history"]?["variables"]?.stringValue
-    filesVersion = status["history"]?["files"]?.stringValue
-    if status["phase"] == "Running" || status["phase"] == "Unready" { current = ProcessRun(status: status) }
+  init(_ status: V1.Process.Status) {
+    restarts = status.restarts
+    quickEnds = status.history?.quickEnds ?? 0
+    fingerprint = status.history?.fingerprint.map(Fingerprint.init(text:))
+    lastExit = status.lastExit
+    nextRestartAt = status.nextRestartAt
+    outOfMemoryKills = status.outOfMemoryKills
+    variablesVersion = status.history?.variables
+    filesVersion = status.history?.files
+    if status.phase == "Running" || status.phase == "Unready" {
+      current = status.startedAt.map { ProcessRun(pid: status.pid ?? 0, startedAt: $0) }
+    }
   }
 }
 
@@ -141,19 +145,20 @@ extension ProcessHistory {
     let own = Set(cells.flatMap(\.processes).map(\.configuration.id))
     var next: String?
     repeat {
-      let page = try await store.list(kind: "Process", limit: StoreLimits.transactionWritesMax, continue: next)
+      let page = try await store.list(kind: V1.Process.kind, limit: StoreLimits.transactionWritesMax, continue: next)
       let writes = page.items.compactMap { resource -> Write? in
         guard resource.metadata.node == nil || own.contains(resource.metadata.uid) else { return nil }
-        var history = ProcessHistory(status: resource.status)
-        guard history.current != nil, case .object(var status) = resource.status else { return nil }
+        var status = resource.processStatus
+        var history = ProcessHistory(status)
+        guard history.current != nil else { return nil }
         history.isStopping = true
         history.noteLoss(nil, at: .now())
         history.lastExit?.message = "it was stopped with the node"
-        status["phase"] = "Pending"
-        status["reason"] = "NodeStopped"
-        status["message"] = "it was stopped with the node, and starts again with it"
-        status["lastExit"] = history.lastExit?.json
-        return .updateStatus(resource.key, uid: resource.metadata.uid, status: .object(status))
+        status.phase = "Pending"
+        status.reason = "NodeStopped"
+        status.message = "it was stopped with the node, and starts again with it"
+        status.lastExit = history.lastExit
+        return .updateStatus(resource.key, uid: resource.metadata.uid, status: status.json)
       }
       if !writes.isEmpty { _ = try await store.transaction(writes) }
       next = page.continue

@@ -1,3 +1,4 @@
+import ContainersSchema
 import Control
 import JSON
 import Model
@@ -10,9 +11,9 @@ enum ProcessKind {
     definition.amounts = { spec in
       var amounts = QuotaAmounts()
       amounts[.processes] = 1
-      if let log = spec["log"], !log.isNull {
-        let size = QuotaAmounts.bounded(log.quantity("maxSize", .bytes) ?? 4 << 20)
-        amounts[.logs] = QuotaAmounts.bounded(size * max(1, min(log["maxFiles"]?.integerValue ?? 4, 100)))
+      if case let spec = V1.Process.Spec(spec), spec.has(.log) {
+        amounts[.logs] = QuotaAmounts.bounded(
+          QuotaAmounts.bounded(spec.log.maxSize) * max(1, min(spec.log.maxFiles, 100)))
       }
       return amounts
     }
@@ -21,9 +22,9 @@ enum ProcessKind {
   }()
 
   private static let embedded = KindDefinition.embedded(
-    "Process", plural: "processes", singular: "process", shortNames: ["p", "ps"],
+    V1.Process.kind, plural: "processes", singular: "process", shortNames: ["p", "ps"],
     summary: "A program that runs in a cell. The cell is the name without its last component.",
-    schema: PackageResources.process_json,
+    schema: V1.Process.schema,
     columns: [
       PrinterColumn("NAME", "metadata.name"),
       PrinterColumn("PHASE", "status.phase"),
@@ -36,7 +37,7 @@ enum ProcessKind {
       PrinterColumn("COMMAND", "spec.command", .list, isWide: true),
       PrinterColumn("MESSAGE", "status.message", isWide: true),
     ],
-    parentKind: "Cell", validate: validate, rights: rights, consequence: consequence)
+    parentKind: V1.Cell.kind, validate: validate, rights: rights, consequence: consequence)
 
   @Sendable static func consequence(_ resource: Resource, _ previous: Resource) -> String? {
     guard let new = try? ProcessSpec(resource.spec), let old = try? ProcessSpec(previous.spec) else { return nil }
@@ -45,9 +46,8 @@ enum ProcessKind {
   }
 
   @Sendable static func requireProgram(_ spec: JSON, cell: JSON) throws(APIError) {
-    guard spec["command"]?.arrayValue == nil, cell["root"]?["image"] == nil, (cell["daemon"] ?? false) == false else {
-      return
-    }
+    let cell = V1.Cell.Spec(cell)
+    guard !V1.Process.Spec(spec).has(.command), cell.root.image == nil, cell.daemon != true else { return }
     throw .invalid(
       "spec.command", "is required, since the cell has no image", accepted: "a program and its arguments")
   }
@@ -70,12 +70,12 @@ enum ProcessKind {
     guard spec.restart.backoff.first <= spec.restart.backoff.last else {
       throw .invalid("spec.restart.backoffMin", "is greater than spec.restart.backoffMax")
     }
-    if let bytes = spec.limits.memoryBytes, bytes < 1 << 20, previous?.spec["limits"] != resource.spec["limits"] {
+    if let bytes = spec.limits.memory, bytes < 1 << 20, previous?.processSpec.limits != resource.processSpec.limits {
       throw .invalid(
         "spec.limits.memory", "is \(bytes) bytes, too little for any program to start",
         accepted: "1Mi or more, such as 128Mi")
     }
-    if spec.limits.swapBytes != nil, spec.limits.memoryBytes == nil {
+    if spec.limits.swap != nil, spec.limits.memory == nil {
       throw .invalid("spec.limits.swap", "needs spec.limits.memory")
     }
     if spec.hasTerminal, spec.stdin != nil {

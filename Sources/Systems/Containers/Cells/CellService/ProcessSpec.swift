@@ -1,3 +1,5 @@
+import Async
+import ContainersSchema
 import Control
 import JSON
 import Linux
@@ -24,34 +26,6 @@ public struct StopRule: Sendable, Equatable {
 
 /// The specification of a process, validated and with every default filled in (schemas/process.json).
 public struct ProcessSpec: WorkloadSpec, Equatable {
-  public struct Limits: Sendable, Equatable {
-    /// Thousandths of a core; `nil`: the limit of the cell.
-    public var cpuMillicores: Int64?
-    public var cpuWeight: Int64?
-    public var memoryBytes: Int64?
-    /// In addition to memory.
-    public var swapBytes: Int64?
-    /// Maximum number of processes and threads.
-    public var processCount: Int64?
-    public var openFiles: Int64?
-    public var fileSizeBytes: Int64?
-    public var coreSizeBytes: Int64
-    var ulimits: [ResourceLimit] = []
-  }
-
-  /// What a change of secrets and configs leads to.
-  enum OnChange: String { case ignore, reload, restart }
-
-  public enum Seccomp: String, Sendable {
-    case standard = "default"
-    case unconfined
-  }
-
-  public struct Log: Sendable, Equatable {
-    public var maxSizeBytes: Int64
-    public var maxFiles: Int
-  }
-
   /// Empty: the entry point of the cell's image.
   public var command: [String]
   public var arguments: [String]
@@ -69,17 +43,19 @@ public struct ProcessSpec: WorkloadSpec, Equatable {
   public var stdin: String?
   public var hasTerminal: Bool
   public var keepsDescendants: Bool?
-  public var limits: Limits
+  public var limits: V1.Process.Spec.Limits
+  var ulimits: [ResourceLimit]
   /// Names without the prefix `CAP_`.
   public var capabilities: [String]
-  public var seccomp: Seccomp
-  public var log: Log
+  public var seccomp: V1.Process.Spec.Seccomp
+  public var log: V1.Process.Spec.Log
   public var stop: StopRule
   var restart: RestartRule
   var drainPeriod: Duration
   var isStopped: Bool
   var reloadSignal: Int32
-  var onChange: OnChange
+  /// What a change of secrets and configs leads to.
+  var onChange: V1.Process.Spec.OnChange
   var probes: Probes?
   /// What it leaves to the cell's image.
   var inherited: ProcessConfiguration.Inherited = []
@@ -91,68 +67,56 @@ public struct ProcessSpec: WorkloadSpec, Equatable {
   /// - Parameter json: `spec` of a resource, with or without defaults.
   /// - Throws: an error for the first field that does not match the schema.
   public init(_ json: JSON) throws(APIError) {
-    let schema = ProcessKind.definition.schema
-    try schema.validate(json, path: "spec")
-    var spec = schema.fillingDefaults(json)
-    command = spec["command"]?.arrayValue?.compactMap(\.stringValue) ?? []
-    arguments = spec["args"]?.arrayValue?.compactMap(\.stringValue) ?? []
+    let declared = try V1.Process.schema.validated(json, as: V1.Process.Spec.self)
+    var spec = V1.Process.schema.completed(declared)
+    command = spec.command
+    arguments = spec.args
     if command.isEmpty { inherited.insert(.entryPoint) }
-    if json["directory"] == nil { inherited.insert(.directory) }
-    if json["user"] == nil { inherited.insert(.user) }
-    if json["stop"]?["signal"] == nil { inherited.insert(.stopSignal) }
-    if json["capabilities"] == nil { inherited.insert(.capabilities) }
+    if declared.directory == nil { inherited.insert(.directory) }
+    if declared.user == nil { inherited.insert(.user) }
+    if !declared.stop.has(.signal) { inherited.insert(.stopSignal) }
+    if !declared.has(.capabilities) { inherited.insert(.capabilities) }
     // These defaults were part of the schema, and so of the fingerprints of running processes.
-    spec = spec.completed(["directory": "/", "user": 0])
-    (environment, secrets) = ([:], [:])
-    for member in spec["environment"]?.objectValue?.members ?? [] {
-      environment[member.name] = member.value.stringValue
-      secrets[member.name] = ValueReference(member.value)
-    }
-    directory = spec["directory"]?.stringValue ?? "/"
-    user = UInt32(clamping: spec["user"]?.integerValue ?? 0)
-    userName = spec["user"]?.stringValue
-    group = spec["group"]?.integerValue.map { UInt32(clamping: $0) }
-    supplementaryGroups = (spec["supplementaryGroups"]?.arrayValue ?? []).compactMap {
-      $0.integerValue.map { UInt32(clamping: $0) }
-    }
-    stdin = spec["stdin"]?.stringValue
-    keepsDescendants = spec.flag("keepDescendants")
-    hasTerminal = spec.flag("tty") ?? false
-    let limits = spec["limits"]
-    self.limits = Limits(
-      cpuMillicores: limits?.quantity("cpu", .cpu), cpuWeight: limits?["cpuWeight"]?.integerValue,
-      memoryBytes: limits?.quantity("memory", .bytes), swapBytes: limits?.quantity("swap", .bytes),
-      processCount: limits?["processes"]?.integerValue, openFiles: limits?["openFiles"]?.integerValue,
-      fileSizeBytes: limits?.quantity("fileSize", .bytes),
-      coreSizeBytes: limits?.quantity("coreSize", .bytes) ?? 0)
-    self.limits.ulimits = try ResourceLimit.list(limits?["ulimits"], path: "spec.limits.ulimits")
-    capabilities = (spec["capabilities"]?.arrayValue ?? []).compactMap(\.stringValue).map { LinuxCapability.plain($0) }
-    seccomp = spec["seccomp"]?.stringValue.flatMap(Seccomp.init) ?? .standard
-    log = Log(
-      maxSizeBytes: spec["log"]?.quantity("maxSize", .bytes) ?? 4 << 20,
-      maxFiles: Int(spec["log"]?["maxFiles"]?.integerValue ?? 4))
-    let stop = spec["stop"]
-    self.stop = StopRule(
-      signal: stop?["signal"]?.stringValue.flatMap { SignalName.number($0) } ?? StopRule.terminate,
-      gracePeriod: .milliseconds(stop?.quantity("gracePeriod", .duration) ?? 5000))
-    self.stop.prefersImageSignal = inherited.contains(.stopSignal)
-    restart = RestartRule(spec["restart"], policy: .always)
-    drainPeriod = .milliseconds(stop?.quantity("drainPeriod", .duration) ?? 5000)
-    isStopped = spec.flag("stopped") ?? false
-    reloadSignal = SignalName.number(spec["reload"]?["signal"]?.stringValue ?? "SIGHUP") ?? 1
-    onChange = spec["onChange"]?.stringValue.flatMap(OnChange.init) ?? .ignore
-    probes = try Probes(spec["probes"])
-    var identity = spec.objectValue ?? [:]
-    for field in ["restart", "stop", "stopped", "reload", "onChange", "probes"] { identity[field] = nil }
+    directory = spec.directory ?? "/"
+    spec.directory = directory
+    if spec.user == nil { spec.user = .value(0) }
+    let variables = spec.environment.dictionary
+    environment = variables.compactMapValues(\.text)
+    secrets = variables.compactMapValues(ValueReference.init)
+    user = UInt32(clamping: spec.user?.value ?? 0)
+    userName = spec.user?.text
+    group = spec.group.map { UInt32(clamping: $0) }
+    supplementaryGroups = spec.supplementaryGroups.map { UInt32(clamping: $0) }
+    stdin = spec.stdin
+    keepsDescendants = spec.keepDescendants
+    hasTerminal = spec.tty
+    limits = spec.limits
+    ulimits = try ResourceLimit.list(limits.ulimits, path: "spec.limits.ulimits")
+    capabilities = spec.capabilities.map { LinuxCapability.plain($0) }
+    seccomp = spec.seccomp
+    log = spec.log
+    stop = StopRule(
+      signal: SignalName.number(spec.stop.signal) ?? StopRule.terminate, gracePeriod: spec.stop.gracePeriod)
+    stop.prefersImageSignal = inherited.contains(.stopSignal)
+    restart = RestartRule(
+      policy: .init(rawValue: spec.restart.policy.rawValue) ?? .always,
+      backoff: Backoff(first: spec.restart.backoffMin, last: spec.restart.backoffMax),
+      resetAfter: spec.restart.resetAfter, limit: spec.restart.limit)
+    drainPeriod = spec.stop.drainPeriod
+    isStopped = spec.stopped == true
+    reloadSignal = SignalName.number((spec.reload ?? .empty).signal) ?? 1
+    onChange = spec.onChange ?? .ignore
+    probes = try Probes(spec.probes)
+    var identity = spec.without(.restart, .stop, .stopped, .reload, .onChange, .probes)
     if group == nil, userName == nil {
-      identity["group"] = 0
+      identity.group = 0
       // User 0 has group 0 in any case.
       if user != 0 {
-        earlierFingerprint = Fingerprint(.object(identity))
-        identity["group"] = nil
+        earlierFingerprint = Fingerprint(identity.json)
+        identity.group = nil
       }
     }
-    fingerprint = Fingerprint(.object(identity))
+    fingerprint = Fingerprint(identity.json)
   }
 
   /// The values that its variables have, ordered by variable.
@@ -166,14 +130,5 @@ public struct ProcessSpec: WorkloadSpec, Equatable {
   /// Whether a run with that fingerprint matches this specification.
   func describes(_ run: Fingerprint?) -> Bool {
     run == fingerprint || run == imageFingerprint || (run != nil && run == earlierFingerprint)
-  }
-}
-
-extension JSON {
-  /// This object with the members that it lacks.
-  fileprivate func completed(_ members: JSONObject) -> JSON {
-    guard var object = objectValue else { return self }
-    for member in members.members where object[member.name] == nil { object[member.name] = member.value }
-    return .object(object)
   }
 }

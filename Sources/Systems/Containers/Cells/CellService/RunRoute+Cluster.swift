@@ -1,4 +1,5 @@
 import ClusterAPI
+import ContainersSchema
 import Gateway
 import HTTPServer
 import JSON
@@ -63,8 +64,8 @@ extension CellRoutes {
   )
     async throws -> JSON
   {
-    let cell = try await gateway.find(ResourceKey(owner: caller.user, kind: "Cell", name: json["name"].text))
-    let process = ResourceKey(owner: caller.user, kind: "Process", name: cell.metadata.name + "/main")
+    let cell = try await gateway.find(ResourceKey(owner: caller.user, kind: V1.Cell.kind, name: json["name"].text))
+    let process = ResourceKey(owner: caller.user, kind: V1.Process.kind, name: cell.metadata.name + "/main")
     var command = try driver.configuration("run", process, ProcessSpec(json["process"] ?? [:]))
     for secret in json["secrets"]?.objectValue?.members ?? [] {
       command.secrets[secret.name] = secret.value.stringValue

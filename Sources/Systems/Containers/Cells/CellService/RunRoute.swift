@@ -1,5 +1,7 @@
 import Async
 import ClusterAPI
+import CommonSchema
+import ContainersSchema
 import Control
 import Gateway
 import HTTPServer
@@ -19,7 +21,7 @@ extension CellRoutes {
     try request.checkQuery(["tty", "stdin", "columns", "rows"])
     let (caller, hasInput) = (try context.caller(), try request.queryFlag("stdin"))
     let terminal = try ExecConnection.terminal(of: request)
-    try gateway.authorize(.exec, kind: "Cell", .some, by: caller)
+    try gateway.authorize(.exec, kind: V1.Cell.kind, .some, by: caller)
     let opened = ContinuousClock.now
     return try WebSocketUpgrade.response(to: request, configuration: ExecConnection.configuration) { [self] socket in
       var exit: JSON
@@ -84,17 +86,17 @@ extension CellRoutes {
     var reader = try FieldReader(json, path: "")
     let name = try reader.string("name")
     let cell = Resource(
-      kind: "Cell",
+      kind: V1.Cell.kind,
       metadata: Metadata(name: name, owner: caller.user, annotations: [CellRoutes.runAnnotation: "attached"]),
       spec: try reader.required("cell"))
     let process = Resource(
-      kind: "Process", metadata: Metadata(name: name + "/main", owner: caller.user),
+      kind: V1.Process.kind, metadata: Metadata(name: name + "/main", owner: caller.user),
       spec: try reader.required("process"))
     try reader.refuseUnknown()
     for field in ["restart", "log", "stdin", "tty", "stop", "keepDescendants"] where process.spec[field] != nil {
       throw APIError.invalid("process.\(field)", "is for declared processes only")
     }
-    try gateway.authorize(.exec, kind: "Cell", name: name, by: caller)
+    try gateway.authorize(.exec, kind: V1.Cell.kind, name: name, by: caller)
     try ProcessKind.validate(process, nil)
     try gateway.authorize(process, ProcessKind.definition, previous: nil, by: caller)
     let spec = try ProcessSpec(process.spec)
@@ -115,7 +117,7 @@ extension CellRoutes {
       { [self] in
         let now = try await gateway.store.wait(for: cell) { $0.isDecided && $0.phase != "Creating" }
         if now?.phase == "Running" || now?.phase == "Degraded" { return }
-        throw APIError(.failedPrecondition, now?.status["message"]?.stringValue ?? "the cell was deleted")
+        throw APIError(.failedPrecondition, now?.commonStatus.message ?? "the cell was deleted")
       },
       {
         _ = try await socket.receive()
@@ -140,12 +142,10 @@ extension CellRoutes {
   private func finishRun(in cell: Resource, hasFailed: Bool) async throws -> Resource? {
     while var now = try await gateway.present(cell.key), now.metadata.uid == cell.metadata.uid {
       do {
-        if hasFailed || now.isDeleting || now.spec["autoRemove"] == true {
+        if hasFailed || now.isDeleting || now.cellSpec.autoRemove == true {
           return try await gateway.store.delete(now.key, uid: now.metadata.uid).resource
         }
-        var spec = now.spec.objectValue ?? [:]
-        spec["ports"] = nil
-        now.spec = .object(spec)
+        now.cellSpec[.ports] = nil
         now.metadata.annotations[CellRoutes.runAnnotation] = nil
         return try await gateway.store.update(now, expected: now.metadata.revision)
       } catch {
@@ -160,7 +160,7 @@ extension CellRoutes {
 
   /// Their commands have ended with the last daemon.
   func finishInterruptedRuns() async throws {
-    for cell in try await gateway.store.all(kind: "Cell")
+    for cell in try await gateway.store.all(kind: V1.Cell.kind)
     where cell.metadata.annotations[CellRoutes.runAnnotation] != nil && gateway.membership.hosts(cell) {
       // A full disk must not keep the daemon from starting; the mark then stays for the next start.
       guard await isPostponed(cell) else { continue }

@@ -1,14 +1,16 @@
+import ContainersSchema
 import Control
 import JSON
 import Model
 import Node
+import OperationsSchema
 
 /// A secret or a config, or one of its values.
 public struct ValueReference: Sendable, Equatable {
   enum Kind: String, CaseIterable {
     case secret, config
 
-    var name: String { self == .secret ? "Secret" : "Config" }
+    var name: String { self == .secret ? V1.Secret.kind : V1.Config.kind }
   }
 
   var kind: Kind
@@ -16,12 +18,19 @@ public struct ValueReference: Sendable, Equatable {
   /// `nil`: all its values.
   var key: String?
 
-  /// - Parameter json: a mount or the value of a variable; `nil` if that refers to neither.
-  init?(_ json: JSON) {
-    guard let kind = Kind.allCases.first(where: { json[$0.rawValue] != nil }),
-      let name = json[kind.rawValue]?.stringValue
-    else { return nil }
-    (self.kind, self.name, key) = (kind, name, json["key"]?.stringValue)
+  /// `nil` for other mounts.
+  init?(_ mount: V1.Cell.Spec.Mount) { self.init(secret: mount.secret, config: mount.config, key: mount.key) }
+
+  /// `nil` for a variable with a text.
+  init?(_ variable: TextOr<V1.Process.Spec.EnvironmentValue>) {
+    self.init(secret: variable.value?.secret, config: variable.value?.config, key: variable.value?.key)
+  }
+
+  private init?(secret: String?, config: String?, key: String?) {
+    guard let name = secret ?? config else { return nil }
+    kind = secret == nil ? .config : .secret
+    self.name = name
+    self.key = key
   }
 
   func resource(of owner: String) -> ResourceKey { ResourceKey(owner: owner, kind: kind.name, name: name) }
@@ -29,19 +38,19 @@ public struct ValueReference: Sendable, Equatable {
 
 extension SecretFiles.Access {
   /// `nil` for a mount without `key`.
-  init?(mount: JSON) {
-    guard mount["key"] != nil else { return nil }
+  init?(mount: V1.Cell.Spec.Mount) {
+    guard mount.key != nil else { return nil }
     self.init(
-      permissions: UInt32(mount["permissions"].text, radix: 8) ?? 0o444, user: UInt32(clamping: mount["user"].whole),
-      group: UInt32(clamping: mount["group"].whole))
+      permissions: UInt32(mount.permissions ?? "", radix: 8) ?? 0o444, user: UInt32(clamping: mount.user ?? 0),
+      group: UInt32(clamping: mount.group ?? 0))
   }
 
-  static func check(mounts: JSON?) throws(APIError) {
-    for (index, mount) in mounts.items.enumerated() where ValueReference(mount) != nil {
-      if mount["key"] == nil, let field = ["permissions", "user", "group"].first(where: { mount[$0] != nil }) {
+  static func check(mounts: [V1.Cell.Spec.Mount]) throws(APIError) {
+    for (index, mount) in mounts.enumerated() where ValueReference(mount) != nil {
+      if mount.key == nil, let field = mount.only(.permissions, .user, .group).object.names.first {
         throw .invalid("spec.mounts[\(index)].\(field)", "needs key")
       }
-      if let text = mount["permissions"]?.stringValue, UInt32(text, radix: 8) ?? .max > 0o777 {
+      if let text = mount.permissions, UInt32(text, radix: 8) ?? .max > 0o777 {
         throw .invalid("spec.mounts[\(index)].permissions", "is \"\(text)\"", accepted: "\"000\" to \"777\", in octal")
       }
     }

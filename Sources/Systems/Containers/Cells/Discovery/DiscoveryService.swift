@@ -1,4 +1,5 @@
 import CellService
+import ContainersSchema
 import Gateway
 import HTTP
 import HTTPServer
@@ -39,7 +40,7 @@ public struct DiscoveryService: Service {
         try request.requireAccept("application/json")
         let (caller, name) = (try context.caller(), request.query("name").first)
         let items = await registry.list(owner: caller.user) { cell, service in
-          service == name ?? service && gateway.allows(.get, kind: "Cell", name: cell, by: caller)
+          service == name ?? service && gateway.allows(.get, kind: V1.Cell.kind, name: cell, by: caller)
         }
         return .json(["items": .array(items)])
       }

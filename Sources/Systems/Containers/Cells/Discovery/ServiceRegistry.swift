@@ -1,4 +1,5 @@
 import CellService
+import ContainersSchema
 import Control
 import JSON
 import Logging
@@ -38,8 +39,8 @@ actor ServiceRegistry {
 
   /// Follows the cells of this node until the task is cancelled.
   func follow(_ store: ResourceStore, _ membership: Membership, on loop: EventLoop) async {
-    await store.follow(ChangeFilter(kind: "Cell"), logger: logger) {
-      let all = try await store.all(kind: "Cell").filter(membership.hosts)
+    await store.follow(ChangeFilter(kind: V1.Cell.kind), logger: logger) {
+      let all = try await store.all(kind: V1.Cell.kind).filter(membership.hosts)
       for uid in Set(cells.keys).subtracting(all.map(\.metadata.uid)) { take(nil, uid, loop) }
       for cell in all { take(cell, cell.metadata.uid, loop) }
     } take: { changes in
@@ -53,7 +54,7 @@ actor ServiceRegistry {
 
   /// Services keep their health, also when their check changes.
   private func take(_ resource: Resource?, _ uid: String, _ loop: EventLoop) {
-    guard cells[uid] != nil || resource?.spec["services"] != nil else { return }
+    guard cells[uid] != nil || resource?.cellSpec.has(.services) == true else { return }
     var earlier = cells.removeValue(forKey: uid)?.instances ?? [:]
     defer {
       for instance in earlier.values { instance.checks?.cancel() }
@@ -119,16 +120,12 @@ actor ServiceRegistry {
           $0.cellPort == service.port && $0.transport == service.transport
         }
         .compactMap { SocketAddress(literal: $0.hostAddress, port: $0.hostPort) }
-        var json: JSONObject = [
-          "name": .string(name), "cell": .string(cell.key.name), "port": .integer(Int64(service.port)),
-          "protocol": .string(service.transport.rawValue),
-          "addresses": .array(node.addresses(cell: uid).map { .string($0.description) }),
-          "published": .array(published.map { .string($0.description) }), "healthy": .bool(instance.isHealthy),
-          "since": .string(instance.since.description),
-        ]
-        json["network"] = cell.spec.network?.name.map { .string($0) }
-        json["message"] = instance.problem.map { .string($0) }
-        items.append(((name, cell.key.name), .object(json)))
+        let item = V1.ServicesAnswer.Item(
+          name: name, cell: cell.key.name, network: cell.spec.network?.name, port: Int64(service.port),
+          protocol: service.transport.rawValue, addresses: node.addresses(cell: uid).map(\.description),
+          published: published.map(\.description), healthy: instance.isHealthy, since: instance.since,
+          message: instance.problem)
+        items.append(((name, cell.key.name), item.json))
       }
     }
     return items.sorted { $0.order < $1.order }.map(\.json)

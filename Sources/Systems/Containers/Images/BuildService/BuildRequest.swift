@@ -68,7 +68,7 @@ struct BuildRequest: Sendable {
     egress = reader.optional("egress")
     if let egress {
       guard network == .standard else { throw .invalid("egress", "cannot be combined with network: \(mode)") }
-      _ = try CellNetworkSpec(["egress": egress], path: "build")
+      _ = try CellNetworkSpec(.init(object: ["egress": egress]), path: "build")
     }
     try reader.refuseUnknown()
   }

@@ -1,3 +1,4 @@
+import ContainersSchema
 import Gateway
 import HTTP
 import HTTPServer
@@ -15,7 +16,8 @@ struct BuildRoutes: Sendable {
   /// As for other routes of images: those of somebody else need the right to all cells, since any may use them.
   private func caller(_ context: HTTPContext, to action: AccessAction) throws(APIError) -> Caller {
     let caller = try context.caller()
-    try gateway.authorize(action, kind: "Cell", caller.user.isExactly(caller.account) ? .some : .every, by: caller)
+    try gateway.authorize(
+      action, kind: V1.Cell.kind, caller.user.isExactly(caller.account) ? .some : .every, by: caller)
     return caller
   }
 

@@ -1,5 +1,7 @@
 import Bytes
+import CommonSchema
 import Containerfile
+import ContainersSchema
 import Crypto
 import Gateway
 import Glibc
@@ -69,7 +71,7 @@ struct StepCells: Sendable {
   func admit(_ network: RunStep.Network, egress: JSON?, by caller: Caller, _ gateway: Gateway) async throws
     -> CellConfiguration
   {
-    let key = ResourceKey(owner: caller.user, kind: "Cell", name: Self.prefix + Hex.encode(SecureRandom.bytes(8)))
+    let key = ResourceKey(owner: caller.user, kind: V1.Cell.kind, name: Self.prefix + Hex.encode(SecureRandom.bytes(8)))
     for action in [AccessAction.apply, .exec] {
       try gateway.authorize(action, kind: key.kind, name: key.name, by: caller)
     }
@@ -102,10 +104,10 @@ struct StepCells: Sendable {
     let cpu = try limit(.cpu, settings.cpuMillicores, least: Self.cpuMillicoresMin)
     _ = try limit(.processes, nil, least: 1)
     let access: JSON? = network == .standard ? (egress ?? (hasNetwork ? "all" : nil)).map { ["egress": $0] } : nil
-    let spec = JSON.object(["root": ["image": "build"]]).with([
-      "limits": JSON.object([:]).with(["memory": memory.map { .integer($0) }, "cpu": cpu.map { .string("\($0)m") }]),
-      "namespaces": network == .host ? ["network": false] : nil, "network": access,
-    ])
+    var spec = V1.Cell.Spec(
+      limits: .init(cpu: cpu.map { "\($0)m".json }, memory: memory?.json), root: .init(image: "build"))
+    if network == .host { spec.namespaces.network = false }
+    spec[.network] = access
     var cell = CellConfiguration(id: key.name)
     (cell.role, cell.owner, cell.hostname) = (.sandbox, key.owner, "build")
     cell.defaults = ProcessDefaults(ImageConfiguration())
@@ -114,8 +116,8 @@ struct StepCells: Sendable {
     cell.limits.cpuQuotaMicroseconds = cpu.map { UInt64($0) * cell.limits.cpuPeriodMicroseconds / 1000 }
     if hasLimits { cell.limits.processesMax = UInt64(settings.processCount) }
     if network == .host { cell.namespaces.remove(.network) }
-    cell.network = try access.map { try CellNetworkSpec($0, path: "build").network(of: key) }
-    return (cell, [["kind": "Cell", "metadata": ["name": .string(key.name)], "spec": spec]])
+    cell.network = try spec.network.map { try CellNetworkSpec($0, path: "build").network(of: key) }
+    return (cell, [V1.Manifest(V1.Cell.kind, key.name, spec).json])
   }
 
   func add(secret value: [UInt8], _ mount: RunStep.Mount, to cell: inout CellConfiguration, _ process: inout Process)

@@ -1,5 +1,6 @@
 import Arguments
 import Client
+import ContainersSchema
 import JSON
 import Model
 
@@ -25,7 +26,7 @@ public enum ImageCommands {
   }
 
   static func print(_ image: JSON) throws {
-    try Output.write("\(image["name"]?.stringValue ?? "") \(image["digest"]?.stringValue ?? "")\n")
+    try Output.write("\(V1.Image(image).name) \(V1.Image(image).digest)\n")
   }
 
   private static let importArchive = Command(
@@ -52,15 +53,11 @@ public enum ImageCommands {
       return 0
     }
     var table = Table(["NAME", "DIGEST", "SIZE", "AGE"])
-    for image in answer["items"]?.arrayValue ?? [] {
-      let names = (image["names"]?.arrayValue ?? []).compactMap(\.stringValue)
-      let age = image["createdAt"]?.stringValue.flatMap { Timestamp($0) }.map {
-        Readable.age(.milliseconds(Timestamp.now().milliseconds - $0.milliseconds))
-      }
-      for name in names.isEmpty ? [""] : names {
+    for image in V1.ListImagesAnswer(answer).items {
+      for name in image.names.nonEmpty ?? [""] {
         table.add([
-          name, String((image["digest"]?.stringValue ?? "").dropFirst(7).prefix(12)),
-          Readable.bytes(image["size"]?.integerValue ?? 0), age ?? "",
+          name, String(image.digest.dropFirst(7).prefix(12)), Readable.bytes(image.size),
+          Readable.age(.now() - image.createdAt),
         ])
       }
     }
@@ -85,10 +82,9 @@ public enum ImageCommands {
   private static let prune = Command(
     "prune", "Erase the unused images of all users that are in the trash or have no name, and the caches of builds"
   ) { arguments in
-    let answer = try await APIClient(arguments).call("POST", "/v1/image-prunes")
-    let images = answer["images"]?.integerValue ?? 0
+    let answer = V1.ImagePrune(try await APIClient(arguments).call("POST", "/v1/image-prunes"))
     try Output.write(
-      "\(images) \(images == 1 ? "image" : "images") deleted, \(Readable.bytes(answer["bytes"]?.integerValue ?? 0))\n")
+      "\(answer.images) \(answer.images == 1 ? "image" : "images") deleted, \(Readable.bytes(answer.bytes))\n")
     return 0
   }
 }

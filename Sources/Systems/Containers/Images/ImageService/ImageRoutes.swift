@@ -1,3 +1,4 @@
+import ContainersSchema
 import Control
 import Gateway
 import HTTP
@@ -26,7 +27,7 @@ struct ImageRoutes: Sendable {
   private func caller(_ context: HTTPContext, to action: AccessAction) throws(APIError) -> Caller {
     let caller = try context.caller()
     try gateway.authorize(
-      action, kind: "Cell", action == .get || caller.user.isExactly(caller.account) ? .some : .every, by: caller)
+      action, kind: V1.Cell.kind, action == .get || caller.user.isExactly(caller.account) ? .some : .every, by: caller)
     return caller
   }
 
@@ -161,11 +162,10 @@ private actor Pieces {
 
 extension ImageProgress {
   fileprivate var json: JSON {
-    var json: JSONObject = [
-      "layers": .integer(Int64(layers)), "layersDone": .integer(Int64(layersDone)), "bytes": .integer(Int64(bytes)),
-    ]
-    if let bytesTotal { json["bytesTotal"] = .integer(Int64(bytesTotal)) }
-    return .object(json)
+    V1.PullProgress(
+      layers: Int64(layers), layersDone: Int64(layersDone), bytes: Int64(bytes),
+      bytesTotal: bytesTotal.map { Int64($0) }
+    ).json
   }
 }
 

@@ -1,5 +1,7 @@
 import Arguments
 import Client
+import CommonSchema
+import ContainersSchema
 import HTTPClient
 import JSON
 import Model
@@ -27,28 +29,28 @@ public enum JobCommands {
   ) { arguments in
     let (client, name) = (try APIClient(arguments), arguments.operand("NAME") ?? "")
     let deadline = try Waiting.deadline(arguments)
-    let job = try await client.call("POST", path(arguments) + "/control", body: ["action": "run"])
-    var run = job["status"]?["lastRun"] ?? [:]
-    if run["phase"] == "Running" { try Output.write("job \(name): run \(run["number"].whole) started\n") }
+    let job = V1.Resource(try await client.call("POST", path(arguments) + "/control", body: ["action": "run"]))
+    var run = job.jobStatus.lastRun ?? .empty
+    if run.phase == .running { try Output.write("job \(name): run \(run.number) started\n") }
     if arguments.flag("wait") {
       try await Waiting.poll(deadline) {
         do {
-          let now = try await client.call("GET", path(arguments))
-          guard now["metadata"]?["uid"] == job["metadata"]?["uid"],
-            let latest = (now["status"]?["runs"]).items.last(where: { $0["first"] == run["first"] })
-          else { throw APIError(.notFound, "run \(run["number"].whole) of job \(name) is no longer kept") }
+          let now = try await client.resource(path(arguments))
+          guard now.metadata.uid == job.metadata.uid,
+            let latest = now.jobStatus.runs.last(where: { $0.first == run.first })
+          else { throw APIError(.notFound, "run \(run.number) of job \(name) is no longer kept") }
           run = latest
         } catch let error as HTTPClientError {
           // The run outlives the daemon.
           return (false, error.message)
         }
-        return (run["phase"] != "Running" && run["retryAt"] == nil, "run \(run["number"].whole) has not ended")
+        return (run.phase != .running && run.retryAt == nil, "run \(run.number) has not ended")
       }
     }
-    if run["phase"] == "Completed" { try Output.write("job \(name): run \(run["number"].whole) completed\n") }
-    guard run["phase"] == "Failed" else { return 0 }
-    let hint = run["startedAt"] == nil ? "" : "; see aether job logs \(name) --run \(run["number"].whole)"
-    Output.error("job \(name): run \(run["number"].whole) failed: \(run["message"].text)\(hint)")
+    if run.phase == .completed { try Output.write("job \(name): run \(run.number) completed\n") }
+    guard run.phase == .failed else { return 0 }
+    let hint = run.startedAt == nil ? "" : "; see aether job logs \(name) --run \(run.number)"
+    Output.error("job \(name): run \(run.number) failed: \(run.message ?? "")\(hint)")
     return 1
   }
 
@@ -57,19 +59,18 @@ public enum JobCommands {
     options: [.value("output", "o", "FORMAT", "Output format", default: "table", choices: ["table", "json"])],
     operands: [name]
   ) { arguments in
-    let runs = (try await APIClient(arguments).call("GET", path(arguments))["status"]?["runs"]).items
+    let runs = try await APIClient(arguments).resource(path(arguments)).jobStatus.runs
     if arguments.value("output") == "json" {
-      try Output.write(JSON.object(["items": .array(runs)]).text(.pretty) + "\n")
+      try Output.write(JSON.object(["items": runs.json]).text(.pretty) + "\n")
       return 0
     }
     var table = Table(["RUN", "TRIGGER", "ATTEMPT", "STARTED", "DURATION", "PHASE", "MESSAGE"])
     for run in runs {
-      let start = Timestamp(run["startedAt"].text)
-      let duration = start.map { Readable.age((Timestamp(run["finishedAt"].text) ?? .now()) - $0) }
+      let duration = run.startedAt.map { Readable.age((run.finishedAt ?? .now()) - $0) }
       table.add([
-        String(run["number"].whole), run["trigger"].text, String(run["attempt"].whole),
-        (start?.description ?? run["createdAt"].text).prefix(19) + "Z", duration ?? "", run["phase"].text,
-        Readable.line(run["message"].text),
+        "\(run.number)", "\(run.trigger)", "\(run.attempt)",
+        (run.startedAt ?? run.createdAt).description.prefix(19) + "Z",
+        duration ?? "", "\(run.phase)", Readable.line(run.message ?? ""),
       ])
     }
     if runs.isEmpty { Output.error("no runs yet") } else { try Output.write(table.text) }
@@ -82,22 +83,22 @@ public enum JobCommands {
   ) { arguments in
     try await LogOutput.run(arguments) { client in
       let (name, wanted) = (arguments.operand("NAME") ?? "", arguments.value("run"))
-      let runs = (try await client.call("GET", path(arguments))["status"]?["runs"]).items
-      guard let run = runs.last(where: { wanted == nil || wanted == String($0["number"].whole) }) else {
-        let kept = runs.map { String($0["number"].whole) }.joined(separator: ", ")
+      let runs = try await client.resource(path(arguments)).jobStatus.runs
+      guard let run = runs.last(where: { wanted == nil || wanted == String($0.number) }) else {
+        let kept = runs.map { String($0.number) }.joined(separator: ", ")
         throw APIError(
           .notFound,
           runs.isEmpty ? "job \(name) has not run yet" : "job \(name) has no run \(wanted ?? ""); kept: \(kept)")
       }
-      let process = "/v1/processes/" + APIClient.segment(run["process"].text)
-      if run["phase"] == "Failed", run["startedAt"] == nil {
-        throw APIError(.failedPrecondition, "run \(run["number"].whole) never started: \(run["message"].text)")
+      let process = "/v1/processes/" + APIClient.segment(run.process)
+      if run.phase == .failed, run.startedAt == nil {
+        throw APIError(.failedPrecondition, "run \(run.number) never started: \(run.message ?? "")")
       }
       // A run that was just created has no log yet.
       try await Waiting.poll(.now + .seconds(arguments.flag("follow") ? 365 * 86_400 : 5)) {
-        let status = try await client.call("GET", process)["status"]
-        let isWaiting = ["", "Pending", "Starting"].contains((status?["phase"]).text)
-        return (!isWaiting, "run \(run["number"].whole) has not started: \((status?["message"]).text)")
+        let status = try await client.resource(process).commonStatus
+        let isWaiting = ["", "Pending", "Starting"].contains(status.phase ?? "")
+        return (!isWaiting, "run \(run.number) has not started: \(status.message ?? "")")
       }
       return process + "/logs?"
     }

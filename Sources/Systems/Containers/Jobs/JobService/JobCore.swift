@@ -1,3 +1,5 @@
+import CommonSchema
+import ContainersSchema
 import Control
 import JSON
 import Model
@@ -32,20 +34,22 @@ struct JobCore: Sendable {
   private var work: String
   private var completed, failed, skipped: Int64
   private var lastSuccessAt: Timestamp?
-  private var conditions: ConditionSet
+  private var conditions: [V1.Condition]
   /// Why the process of the present run has not started, or is out of reach.
   private var obstacle: (reason: String, message: String)?
 
   init(_ job: Resource, _ spec: JobSpec) {
     (self.job, self.spec) = (job, spec)
-    let (status, position) = (job.status, job.status["position"])
-    runs = status["runs"].items.compactMap(Run.init)
-    handledUntil = (position?["handledUntil"]).time ?? job.metadata.createdAt
-    timing = position?["timing"]?.stringValue ?? spec.timing
-    work = (position?["work"]).text
-    (completed, failed, skipped) = (status["completed"].whole, status["failed"].whole, status["skipped"].whole)
-    lastSuccessAt = status["lastSuccessAt"].time
-    conditions = ConditionSet(status: status)
+    let status = job.jobStatus
+    runs = status.runs
+    handledUntil = status.position?.handledUntil ?? job.metadata.createdAt
+    timing = status.position?.timing ?? spec.timing
+    work = status.position?.work ?? ""
+    completed = status.completed
+    failed = status.failed
+    skipped = status.skipped
+    lastSuccessAt = status.lastSuccessAt
+    conditions = status.conditions
   }
 
   /// - Parameters:
@@ -67,7 +71,7 @@ struct JobCore: Sendable {
     let lastFailed = runs.last { $0.phase == .failed }
     step.discard = runs.dropLast(spec.history).filter { $0 != lastFailed }
     runs.removeAll(where: step.discard.contains)
-    let limits = runs.last.map { $0.phase == .running && $0.reason.isEmpty ? limit(of: $0)?.at : $0.retryAt }
+    let limits = runs.last.map { $0.phase == .running && $0.reason == nil ? limit(of: $0)?.at : $0.retryAt }
     step.wakeAt = [limits ?? nil, nextDue(at: now)].compactMap(\.self).min()
     return step
   }
@@ -89,24 +93,25 @@ struct JobCore: Sendable {
 
   private mutating func follow(_ process: Resource?, _ step: inout Step, at now: Timestamp) {
     let index = runs.count - 1
-    let stopping = runs[index].reason.isEmpty ? nil : (runs[index].reason, runs[index].message)
+    let stopping = runs[index].reason.map { ($0, runs[index].message ?? "") }
     guard let process else {
       let (reason, message) = stopping ?? ("Cancelled", "its process was deleted")
       return end(reason, message, at: now)
     }
-    let (status, exit) = (process.status, process.status["lastExit"])
-    runs[index].startedAt = status["startedAt"].time ?? runs[index].startedAt
+    let status = process.processStatus
+    let exit = status.lastExit
+    runs[index].startedAt = status.startedAt ?? runs[index].startedAt
     if process.observedGeneration == process.metadata.generation,
       ["Completed", "Failed", "Stopped"].contains(process.phase)
     {
-      runs[index].exitCode = exit?["exitCode"]?.integerValue
-      let own = (exit?["reason"]?.stringValue ?? "Stopped", (exit?["message"]).text)
+      runs[index].exitCode = exit?.exitCode
+      let own = (exit?.reason.rawValue ?? "Stopped", exit?.message ?? "")
       // It may have ended by itself before the request to stop it, such as while no daemon ran.
       let (reason, message) = own.0 == "Stopped" ? stopping ?? ("Cancelled", "its process was stopped") : own
-      return end(reason, message, at: (exit?["finishedAt"]).time ?? now)
+      return end(reason, message, at: exit?.finishedAt ?? now)
     }
     if process.phase == "Pending" || process.phase == "Unknown" {
-      obstacle = (status["reason"].text, status["message"].text)
+      obstacle = (status.reason ?? "", status.message ?? "")
     }
     guard stopping == nil, !process.isDeleting else { return }
     if let limit = limit(of: runs[index]), limit.at <= now {
@@ -122,7 +127,9 @@ struct JobCore: Sendable {
   private mutating func end(_ reason: String, _ message: String, at time: Timestamp) {
     guard var run = runs.popLast() else { return }
     run.phase = reason == "Completed" ? .completed : .failed
-    (run.reason, run.message, run.finishedAt) = (reason, String(message.prefix(JobCore.messageLengthMax)), time)
+    run.finishedAt = time
+    run.reason = reason.nonEmpty
+    run.message = String(message.prefix(JobCore.messageLengthMax)).nonEmpty
     let retryAt = time + spec.backoff.delay(failures: Int(run.attempt))
     if mayRetry(run, at: retryAt) { run.retryAt = retryAt }
     runs.append(run)
@@ -143,7 +150,8 @@ struct JobCore: Sendable {
     if run.phase == .completed { (completed, lastSuccessAt) = (completed + 1, time) } else { failed += 1 }
     let attempts = run.attempt > 1 ? " (attempt \(run.attempt))" : ""
     conditions.set(
-      "Succeeded", run.phase == .completed, reason: run.reason, message: "run \(run.number)\(attempts): \(run.message)",
+      "Succeeded", run.phase == .completed, reason: run.reason ?? "",
+      message: "run \(run.number)\(attempts): \(run.message ?? "")",
       at: time)
   }
 
@@ -164,19 +172,23 @@ struct JobCore: Sendable {
         return nil
       } else {
         runs[runs.count - 1].retryAt = nil
-        return Run(
-          number: number, trigger: last.trigger, attempt: last.attempt + 1, first: last.first, firstAt: last.firstAt,
-          dueAt: last.dueAt, createdAt: now)
+        var run = Run(number: number, of: job.key, last.trigger, dueAt: last.dueAt, at: now)
+        run.attempt = last.attempt + 1
+        run.first = last.first
+        run.firstAt = last.firstAt
+        return run
       }
     }
-    if isRequested || isChanged { return Run(number: number, isRequested ? .manual : .apply, dueAt: now, at: now) }
+    if isRequested || isChanged {
+      return Run(number: number, of: job.key, isRequested ? .manual : .apply, dueAt: now, at: now)
+    }
     guard let schedule, let due = schedule.latest(after: handledUntil, upTo: now) else { return nil }
     // Waiting for the previous run is no delay.
     let freeAt = runs.last.flatMap { $0.reason == "Lost" ? nil : $0.finishedAt } ?? due
     let isInTime = spec.latenessMax.map { now - max(due, freeAt) <= $0 } ?? true
     skip(schedule, upTo: isInTime ? due + .milliseconds(-1) : due)
     handledUntil = due
-    return isInTime ? Run(number: number, .schedule, dueAt: due, at: now) : nil
+    return isInTime ? Run(number: number, of: job.key, .schedule, dueAt: due, at: now) : nil
   }
 
   // MARK: Status
@@ -189,13 +201,14 @@ struct JobCore: Sendable {
       guard let retryAt = run.retryAt else { return Progress(phase: "Running", reason: "Running") }
       return Progress(
         phase: "Running", reason: "BackOff",
-        message: "run \(run.number): \(run.message); attempt \(run.attempt + 1) follows at \(spec.zone.text(retryAt))")
+        message:
+          "run \(run.number): \(run.message ?? ""); attempt \(run.attempt + 1) follows at \(spec.zone.text(retryAt))")
     }
     guard spec.schedule == nil, let run = runs.last else {
       let phase = spec.isSuspended ? "Suspended" : "Scheduled"
       return Progress(phase: phase, reason: phase)
     }
-    return Progress(phase: run.phase.rawValue, reason: run.reason, message: run.message)
+    return Progress(phase: run.phase.rawValue, reason: run.reason ?? "", message: run.message ?? "")
   }
 
   mutating func status(at now: Timestamp) -> JSON {
@@ -207,26 +220,24 @@ struct JobCore: Sendable {
     conditions.set(
       "Ready", isReady, reason: isInProgress ? "InProgress" : progress.reason, message: isReady ? "" : progress.message,
       at: now)
-    let position: JSON = ["handledUntil": handledUntil.json, "timing": .string(timing), "work": .string(work)]
-    return JSON.object([:]).with([
-      "phase": .string(progress.phase), "observedGeneration": .integer(job.metadata.generation),
-      "reason": progress.message.isEmpty ? nil : JSON.string(progress.reason),
-      "message": progress.message.isEmpty ? nil : JSON.string(progress.message),
-      "nextRunAt": next?.json, "nextRun": next.map { JSON.string(spec.zone.text($0)) },
-      "lastSuccessAt": lastSuccessAt?.json, "completed": .integer(completed), "failed": .integer(failed),
-      "skipped": .integer(skipped), "lastRun": runs.last?.json(of: job.key),
-      "runs": .array(runs.map { $0.json(of: job.key) }), "position": position, "conditions": conditions.json,
-    ])
+    var status = V1.Job.Status(
+      phase: progress.phase, observedGeneration: job.metadata.generation,
+      reason: progress.message.isEmpty ? nil : progress.reason, message: progress.message.nonEmpty, nextRunAt: next,
+      nextRun: next.map(spec.zone.text), lastSuccessAt: lastSuccessAt, completed: completed, failed: failed,
+      skipped: skipped, lastRun: runs.last, runs: runs,
+      position: .init(handledUntil: handledUntil, timing: timing, work: work))
+    status.conditions = conditions
+    return status.json
   }
 
   /// The status of a job that cannot be planned, such as one whose time zone has gone from the node.
   static func status(of job: Resource, _ progress: Progress, at now: Timestamp) -> JSON {
-    var conditions = ConditionSet(status: job.status)
-    conditions.set("Ready", false, reason: progress.reason, message: progress.message, at: now)
-    return job.status.with([
-      "phase": .string(progress.phase), "observedGeneration": .integer(job.metadata.generation),
-      "reason": .string(progress.reason), "message": .string(progress.message), "nextRunAt": nil, "nextRun": nil,
-      "conditions": conditions.json,
-    ])
+    var status = job.jobStatus.without(.nextRunAt, .nextRun)
+    status.phase = progress.phase
+    status.observedGeneration = job.metadata.generation
+    status.reason = progress.reason
+    status.message = progress.message
+    status.conditions.set("Ready", false, reason: progress.reason, message: progress.message, at: now)
+    return status.json
   }
 }

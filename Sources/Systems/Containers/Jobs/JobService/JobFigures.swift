@@ -1,3 +1,4 @@
+import ContainersSchema
 import JSON
 import Model
 import Synchronization
@@ -5,18 +6,18 @@ import Telemetry
 
 /// Metrics of all jobs, from their latest status.
 final class JobFigures: Sendable {
-  private typealias Figure = (name: String, help: String, read: @Sendable (_ status: JSON) -> Double?)
+  private typealias Figure = (name: String, help: String, read: @Sendable (_ status: V1.Job.Status) -> Double?)
 
   private static let all: [Figure] = [
-    ("last_success_timestamp_seconds", "When a run last completed; 0: never.", { seconds($0["lastSuccessAt"]) ?? 0 }),
-    ("next_run_timestamp_seconds", "When the job is due next.", { seconds($0["nextRunAt"]) }),
+    ("last_success_timestamp_seconds", "When a run last completed; 0: never.", { seconds($0.lastSuccessAt) ?? 0 }),
+    ("next_run_timestamp_seconds", "When the job is due next.", { seconds($0.nextRunAt) }),
     ("last_duration_seconds", "How long the last run that ended took.", duration),
-    ("running", "1 while the job runs or waits for a retry, else 0.", { $0["phase"] == "Running" ? 1 : 0 }),
-    ("completed_total", "Runs that completed.", { Double($0["completed"].whole) }),
-    ("failed_total", "Runs that failed without a further attempt.", { Double($0["failed"].whole) }),
+    ("running", "1 while the job runs or waits for a retry, else 0.", { $0.phase == "Running" ? 1 : 0 }),
+    ("completed_total", "Runs that completed.", { Double($0.completed) }),
+    ("failed_total", "Runs that failed without a further attempt.", { Double($0.failed) }),
     (
       "skipped_total", "Due times without a run, because they overlapped or were missed.",
-      { Double($0["skipped"].whole) }
+      { Double($0.skipped) }
     ),
   ]
 
@@ -38,15 +39,15 @@ final class JobFigures: Sendable {
 
   /// - Parameter job: `nil`: it is gone.
   func note(_ job: Resource?, _ key: ResourceKey) {
-    let read = job.map { job in JobFigures.all.map { $0.read(job.status) } }
+    let read = job.map { job in JobFigures.all.map { $0.read(job.jobStatus) } }
     values.withLock { $0[key] = read }
   }
 
-  private static func seconds(_ time: JSON?) -> Double? { time.time.map { Double($0.milliseconds) / 1000 } }
+  private static func seconds(_ time: Timestamp?) -> Double? { time.map { Double($0.milliseconds) / 1000 } }
 
-  @Sendable private static func duration(_ status: JSON) -> Double? {
-    guard let run = status["runs"].items.last(where: { $0["finishedAt"] != nil }),
-      let start = run["startedAt"].time, let end = run["finishedAt"].time
+  @Sendable private static func duration(_ status: V1.Job.Status) -> Double? {
+    guard let run = status.runs.last(where: { $0.finishedAt != nil }), let start = run.startedAt,
+      let end = run.finishedAt
     else { return nil }
     return (end - start) / .seconds(1)
   }

@@ -1,18 +1,18 @@
+import ContainersSchema
 import Control
 import JSON
 import Model
 
 /// A program that runs to its end, once or on a schedule. Fields, checks and rights are those of the kind `Process`.
 enum JobKind {
-  static let name = "Job"
   /// Leaves room for `-` and ten digits in the names of its processes.
   static let nameLengthMax = ResourceName.componentLengthMax - 11
 
   static func definition(process: KindDefinition) -> KindDefinition {
     var definition = KindDefinition.embedded(
-      name, plural: "jobs", singular: "job", shortNames: [],
+      V1.Job.kind, plural: "jobs", singular: "job", shortNames: [],
       summary: "A program that runs to its end in a cell, once or on a schedule.",
-      schema: JobSchema.resolved(with: process.schemaJSON).bytes(),
+      schema: V1.Job.schema,
       columns: [
         PrinterColumn("NAME", "metadata.name"),
         PrinterColumn("PHASE", "status.phase"),
@@ -32,18 +32,18 @@ enum JobKind {
       rights: { process.rights(sampleProcess(of: $0)) }, consequence: consequence)
     definition.quotaFields = process.quotaFields
     definition.validateInParent = { (spec, cell) throws(APIError) in
-      guard cell["autoRemove"] != true else {
+      guard V1.Cell.Spec(cell).autoRemove != true else {
         throw .invalid(
           "metadata.name", "is in a cell that autoRemove deletes after the first run", accepted: "another cell")
       }
-      try process.validateInParent?(JobSchema.processFields(of: spec), cell)
+      try process.validateInParent?(V1.Job.Spec(spec).process.json, cell)
     }
     return definition
   }
 
   static func sampleProcess(of job: Resource) -> Resource {
     let time = Timestamp(milliseconds: 0)
-    return Run(number: 1, .apply, dueAt: time, at: time).process(of: job)
+    return Run(number: 1, of: job.key, .apply, dueAt: time, at: time).process(of: job)
   }
 
   private static func validate(_ job: Resource) throws(APIError) {
@@ -54,14 +54,14 @@ enum JobKind {
         accepted: "up to \(nameLengthMax), since the number of each run is appended")
     }
     _ = try JobSpec(job.spec)
-    for field in ["timeZone", "catchUp", "overlap"] where job.spec[field] != nil && job.spec["schedule"] == nil {
+    for field in job.jobSpec.only(.timeZone, .catchUp, .overlap).object.names where job.jobSpec.schedule == nil {
       throw .invalid("spec.\(field)", "needs spec.schedule")
     }
   }
 
   @Sendable private static func consequence(_ job: Resource, _ previous: Resource) -> String? {
     guard let spec = try? JobSpec(job.spec), spec.schedule == nil, !spec.isSuspended,
-      spec.work != (previous.status["position"]?["work"]).text
+      spec.work != previous.jobStatus.position?.work
     else { return nil }
     return "the job runs"
   }
@@ -69,7 +69,7 @@ enum JobKind {
   /// Approval is asked for when a job is declared, not for each run: so a rule that guards the processes of a job must
   /// guard the job or its cell as well.
   static func requireGuard(of process: ResourceKey, on job: ResourceKey, _ policy: ApprovalPolicy) throws(APIError) {
-    let cell = ResourceKey(owner: job.owner, kind: "Cell", name: ResourceName.parent(job.name) ?? "")
+    let cell = ResourceKey(owner: job.owner, kind: V1.Cell.kind, name: ResourceName.parent(job.name) ?? "")
     guard let approval = policy.approval(of: process), ![job, cell].map(policy.approval).contains(approval) else {
       return
     }

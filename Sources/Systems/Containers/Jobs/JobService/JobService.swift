@@ -1,3 +1,4 @@
+import ContainersSchema
 import Control
 import Gateway
 import HTTP
@@ -19,7 +20,7 @@ public final class JobService<Processes: Service>: Service {
     jobKinds.withLock { kinds in
       let made =
         kinds
-        ?? Processes.kinds.filter { $0.definition.kind == "Process" }.map { process in
+        ?? Processes.kinds.filter { $0.definition.kind == V1.Process.kind }.map { process in
           ControlledKind(JobKind.definition(process: process.definition))
         }
       kinds = made
@@ -34,9 +35,9 @@ public final class JobService<Processes: Service>: Service {
   public init(_ settings: JobSettings, _ context: ServiceContext) async throws { figures = JobFigures(context.metrics) }
 
   public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] {
-    guard resource.kind == JobKind.name else { return [] }
+    guard resource.kind == V1.Job.kind else { return [] }
     // Only a pattern that covers every number matches the star.
-    return [(.apply, "Process", Run.key("*", of: resource.key).name)]
+    return [(.apply, V1.Process.kind, Run.key("*", of: resource.key).name)]
       + Processes.accesses(of: JobKind.sampleProcess(of: resource), previous: nil)
   }
 
@@ -48,7 +49,7 @@ public final class JobService<Processes: Service>: Service {
   public func routes(_ gateway: Gateway) -> [Route] {
     [
       Route(.post, "/v1/jobs/{name}/control") { request, context in
-        let key = try gateway.key(kind: JobKind.name, context)
+        let key = try gateway.key(kind: V1.Job.kind, context)
         try request.checkQuery([])
         try request.requireAccept("application/json")
         var reader = try FieldReader(try await request.document(), path: "")

@@ -1,5 +1,6 @@
 import Async
 import Calendar
+import ContainersSchema
 import Control
 import JSON
 import Model
@@ -8,8 +9,6 @@ import TimeZones
 
 /// The specification of a job, with every default filled in (schemas/job.json).
 struct JobSpec: Sendable {
-  enum Overlap: String, Sendable { case skip, queue, replace }
-
   /// Without `catchUp`, a run may still start this late: a restart of the daemon loses none.
   private static let tolerance = Duration.seconds(60)
 
@@ -17,7 +16,7 @@ struct JobSpec: Sendable {
   var zone: ZoneRule
   /// How late a run may start; `nil`: no limit.
   var latenessMax: Duration?
-  var overlap: Overlap
+  var overlap: V1.Job.Spec.Overlap
   var isSuspended: Bool
   var retries: Int64
   var backoff: Backoff
@@ -31,47 +30,31 @@ struct JobSpec: Sendable {
 
   /// Reads the file of the time zone.
   init(_ json: JSON) throws(APIError) {
-    let spec = JobSchema.own.fillingDefaults(json)
-    func duration(_ name: String) throws(APIError) -> Duration? {
-      guard let milliseconds = spec.quantity(name, .duration) else { return nil }
-      guard milliseconds > 0 else { throw .invalid("spec.\(name)", "is 0", accepted: "a time such as 30s") }
-      return .milliseconds(milliseconds)
+    let spec = V1.Job.Spec(json)
+    for field in [V1.Job.Spec.Field.catchUp, .backoffMin, .backoffMax, .timeout, .deadline]
+    where spec[field].flatMap(Duration.init(json:)) == .zero {
+      throw .invalid("spec.\(field)", "is 0", accepted: "a time such as 30s")
     }
-    do { zone = try TimeZones.rule(named: spec["timeZone"].text) } catch {
+    do { zone = try TimeZones.rule(named: spec.timeZone) } catch {
       throw APIError(.invalid, "spec.timeZone: \(error)", field: "spec.timeZone")
     }
-    if let text = spec["schedule"]?.stringValue { schedule = try Schedule(text, zone: zone) }
-    latenessMax = spec["catchUp"] == false ? JobSpec.tolerance : try duration("catchUp")
-    overlap = Overlap(rawValue: spec["overlap"].text) ?? .skip
-    isSuspended = spec["suspend"] == true
-    retries = spec["retries"].whole
-    let first = try duration("backoffMin") ?? .zero
-    backoff = Backoff(first: first, last: max(first, try duration("backoffMax") ?? .zero))
-    (timeout, deadline) = (try duration("timeout"), try duration("deadline"))
-    history = Int(spec["history"].whole)
-    timing = Fingerprint(spec.members("schedule", "timeZone", "suspend")).text
-    work = Fingerprint(JobSchema.processFields(of: json).with(["stop": nil, "log": nil])).text
+    if let text = spec.schedule { schedule = try Schedule(text, zone: zone) }
+    latenessMax = spec.catchUp == false ? JobSpec.tolerance : Duration(json: spec.catchUp)
+    overlap = spec.overlap
+    isSuspended = spec.suspend
+    retries = spec.retries
+    backoff = Backoff(first: spec.backoffMin, last: max(spec.backoffMin, spec.backoffMax))
+    timeout = spec.timeout
+    deadline = spec.deadline
+    history = Int(spec.history)
+    timing = Fingerprint(V1.Job.Spec(schedule: spec.schedule, timeZone: spec.timeZone, suspend: spec.suspend).json).text
+    work = Fingerprint(spec.process.without(.stop, .log).json).text
   }
 }
 
-/// schemas/job.json, in which the fields of a process are references to the schema of that kind.
-enum JobSchema {
-  private static let json = (try? JSON.parse(PackageResources.job_json)) ?? [:]
-  private static let properties = json["properties"]?.objectValue?.members ?? []
-  private static let borrowed = Set(properties.filter { $0.value["$ref"] != nil }.map(\.name))
-
-  /// Without the fields of a process.
-  static let own = (try? Schema(json: resolved(with: [:]))) ?? .boolean
-
-  static func resolved(with process: JSON) -> JSON {
-    var resolved = JSONObject()
-    for member in properties {
-      resolved[member.name] = borrowed.contains(member.name) ? process["properties"]?[member.name] : member.value
-    }
-    return json.with(["properties": .object(resolved)])
-  }
-
-  static func processFields(of spec: JSON) -> JSON {
-    .object(JSONObject(uniqueMembers: (spec.objectValue?.members ?? []).filter { borrowed.contains($0.name) }))
+extension V1.Job.Spec {
+  /// The fields that it takes from the kind Process.
+  var process: V1.Process.Spec {
+    .init(object: JSONObject(uniqueMembers: object.members.filter { V1.Process.Spec.Field(rawValue: $0.name) != nil }))
   }
 }

@@ -1,3 +1,4 @@
+import ContainersSchema
 import Control
 import Gateway
 import JSON
@@ -35,7 +36,7 @@ struct JobWriter: Sendable {
 
   private func reconcile(_ job: Resource, isRequested: Bool) async throws -> (Resource?, Timestamp?) {
     let cell = try await store.find(
-      ResourceKey(owner: job.metadata.owner, kind: "Cell", name: ResourceName.parent(job.metadata.name) ?? ""))
+      ResourceKey(owner: job.metadata.owner, kind: V1.Cell.kind, name: ResourceName.parent(job.metadata.name) ?? ""))
     let now = Timestamp.now()
     if job.isDeleting || cell?.isDeleting != false {
       if isRequested { throw APIError(.failedPrecondition, "job \(job.metadata.name) is being deleted") }
@@ -57,7 +58,7 @@ struct JobWriter: Sendable {
     }
     var writes = try await deletions(step.discard, job)
     if var process = try await process(of: step.stop, job) {
-      process.spec = process.spec.with(["stopped": true])
+      process.processSpec.stopped = true
       writes.append(.update(process, expected: process.metadata.revision))
     }
     guard let run = step.start else { return (try await write(job, core.status(at: now), writes), step.wakeAt) }
@@ -96,7 +97,7 @@ struct JobWriter: Sendable {
   /// The job stays until its processes are gone, so that a new job of its name cannot overlap with them.
   private func remove(_ job: Resource, at now: Timestamp) async throws -> Resource? {
     guard job.isDeleting else { return try await store.delete(job.key, uid: job.metadata.uid).resource }
-    let writes = try await deletions(job.status["runs"].items.compactMap(Run.init), job)
+    let writes = try await deletions(job.jobStatus.runs, job)
     guard writes.isEmpty else {
       return try await write(
         job, JobCore.status(of: job, Progress(phase: "Terminating", reason: "Deleted"), at: now), writes)

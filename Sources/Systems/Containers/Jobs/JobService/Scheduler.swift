@@ -1,4 +1,5 @@
 import Async
+import ContainersSchema
 import Gateway
 import Logging
 import Model
@@ -59,7 +60,7 @@ actor Scheduler {
   private func follow() async {
     let store = writer.gateway.store
     await store.follow(logger: logger) {
-      changed.add(try await store.all(kind: JobKind.name).map(\.key) + wakeAt.keys)
+      changed.add(try await store.all(kind: V1.Job.kind).map(\.key) + wakeAt.keys)
     } take: { changes in
       for change in changes { note(change.resource, isGone: change.type == .deleted) }
     }
@@ -68,13 +69,13 @@ actor Scheduler {
   private func note(_ resource: Resource, isGone: Bool) {
     let key = resource.key
     switch resource.kind {
-    case JobKind.name: changed.add([key])
-    case "Process":
+    case V1.Job.kind: changed.add([key])
+    case V1.Process.kind:
       // By its name, since its labels may just have been removed.
       guard let dash = key.name.lastIndex(of: "-") else { return }
-      let job = ResourceKey(owner: key.owner, kind: JobKind.name, name: String(key.name[..<dash]))
+      let job = ResourceKey(owner: key.owner, kind: V1.Job.kind, name: String(key.name[..<dash]))
       if resource.metadata.labels[Run.label] != nil || wakeAt[job] != nil { changed.add([job]) }
-    case "Cell" where isGone || resource.isDeleting:
+    case V1.Cell.kind where isGone || resource.isDeleting:
       changed.add(wakeAt.keys.filter { $0.owner == key.owner && $0.name.hasPrefix(key.name + "/") })
     default: break
     }

@@ -1,3 +1,4 @@
+import ContainersSchema
 import JSON
 import Model
 
@@ -14,7 +15,7 @@ struct HostClaims {
     let claims = routes.filter { !$0.isDeleting }.map { route in
       (
         since: route.metadata.annotations[Self.since].flatMap(Timestamp.init) ?? route.metadata.createdAt,
-        key: route.key, host: route.spec["host"]?.stringValue ?? ""
+        key: route.key, host: route.routeSpec.host
       )
     }
     for claim in claims.sorted(by: { ($0.since, $0.key) < ($1.since, $1.key) }) {

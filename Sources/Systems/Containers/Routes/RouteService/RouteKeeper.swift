@@ -1,5 +1,6 @@
 import Async
 import ClusterAPI
+import ContainersSchema
 import Gateway
 import JSON
 import Logging
@@ -57,7 +58,7 @@ actor RouteKeeper {
   func run(on node: String?, over relay: (any Relay)?, _ loops: EventLoopGroup) async {
     if let node, let relay { cluster = (node, relay, loops) }
     await withDiscardingTaskGroup { group in
-      for kind in [RouteKind.name, "Cell"] { group.addTask { await self.follow(kind) } }
+      for kind in [V1.Route.kind, V1.Cell.kind] { group.addTask { await self.follow(kind) } }
       await steps.run(pause: Self.pause) { _ in await step() ? Self.interval : nil }
     }
     await certificates.keepOnly([])
@@ -67,7 +68,7 @@ actor RouteKeeper {
     await store.follow(ChangeFilter(kind: kind), logger: logger) {
       steps.wake()
     } take: { changes in
-      if kind == RouteKind.name || changes.contains(where: { isTarget($0.resource.key) }) { steps.wake() }
+      if kind == V1.Route.kind || changes.contains(where: { isTarget($0.resource.key) }) { steps.wake() }
     }
   }
 
@@ -80,7 +81,7 @@ actor RouteKeeper {
   /// - Returns: whether to call it again without a change.
   private func step() async -> Bool {
     do throws(StoreError) {
-      let routes = try await store.all(kind: RouteKind.name)
+      let routes = try await store.all(kind: V1.Route.kind)
       let claims = HostClaims(routes)
       var reports: [RouteReport] = []
       var served: [String: ServedRoute] = [:]
@@ -105,7 +106,7 @@ actor RouteKeeper {
       }
       targets = Set(
         served.values.flatMap { site in
-          site.spec.paths.map { ResourceKey(owner: site.key.owner, kind: "Cell", name: $0.target.name) }
+          site.spec.paths.map { ResourceKey(owner: site.key.owner, kind: V1.Cell.kind, name: $0.target.name) }
         })
       await certificates.keepOnly(Set(served.keys))
       // Before the listeners open, so that the first client after a restart finds its certificate.
@@ -132,7 +133,7 @@ actor RouteKeeper {
 
   private func site(of route: Resource, _ claims: HostClaims, _ report: inout RouteReport) -> ServedRoute? {
     if let holder = claims.losers[route.key] {
-      let host = route.spec["host"]?.stringValue ?? ""
+      let host = route.routeSpec.host
       report.refusal = ("HostTaken", HostClaims.refusal(of: host, heldBy: holder, to: route.metadata.owner))
       return nil
     }
@@ -174,10 +175,10 @@ actor RouteKeeper {
   private func cells(of target: RouteSpec.Target, owner: String) async throws(StoreError) -> [Resource]? {
     let key = ResourceKey(owner: owner, kind: target.kind, name: target.name)
     guard let resource = try await store.find(key) else { return nil }
-    guard target.kind != "Cell" else { return [resource] }
+    guard target.kind != V1.Cell.kind else { return [resource] }
     var cells: [Resource] = []
-    for name in try await store.keys(of: "Cell", inside: key) where ResourceName.parent(name.name) == key.name {
-      if let cell = try await store.find(name), cell.spec["replica"] == true { cells.append(cell) }
+    for name in try await store.keys(of: V1.Cell.kind, inside: key) where ResourceName.parent(name.name) == key.name {
+      if let cell = try await store.find(name), cell.cellSpec.replica == true { cells.append(cell) }
     }
     return cells
   }

@@ -1,3 +1,5 @@
+import CommonSchema
+import ContainersSchema
 import JSON
 import Model
 
@@ -16,24 +18,17 @@ struct RouteReport {
   func status(_ problems: ListenerProblems, at now: Timestamp) -> JSON {
     let (phase, reason, message) = verdict(problems, at: now)
     let isReady = phase == "Ready"
-    let earlier = route.status["conditions"].items.first { ($0["status"] == "True") == isReady }
-    let since = earlier?["since"]?.stringValue.flatMap(Timestamp.init) ?? now
-    var status: JSONObject = [
-      "phase": .string(phase), "message": .string(message), "observedGeneration": .integer(route.metadata.generation),
-      "conditions": [Condition("Ready", isReady, reason: reason, message: message, since: since).json],
-    ]
-    guard refusal == nil else { return .object(status) }
-    status["url"] = url.map { .string($0) }
-    status["ready"] = .string("\(paths.count { $0.replicas ?? 0 > 0 })/\(paths.count)")
-    status["paths"] = .array(
-      paths.map {
-        [
-          "path": .string($0.path.rule.text), "target": .string("\($0.path.target):\($0.path.port)"),
-          "replicas": .integer(Int64($0.replicas ?? 0)),
-        ]
-      })
-    status["certificate"] = certificate?.json(at: now)
-    return .object(status)
+    let since = route.commonStatus.conditions.first { $0.isTrue == isReady }?.since ?? now
+    var status = V1.Route.Status(phase: phase, observedGeneration: route.metadata.generation, message: message)
+    status.conditions.set("Ready", isReady, reason: reason, message: message, at: since)
+    guard refusal == nil else { return status.json }
+    status.url = url
+    status.ready = "\(paths.count { $0.replicas ?? 0 > 0 })/\(paths.count)"
+    status.paths = paths.map {
+      .init(path: $0.path.rule.text, target: "\($0.path.target):\($0.path.port)", replicas: Int64($0.replicas ?? 0))
+    }
+    status.certificate = certificate?.status(at: now)
+    return status.json
   }
 
   private func verdict(_ problems: ListenerProblems, at now: Timestamp) -> (String, String, String) {

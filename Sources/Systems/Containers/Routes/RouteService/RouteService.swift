@@ -1,4 +1,5 @@
 import ClusterAPI
+import ContainersSchema
 import Control
 import Gateway
 import HTTPServer
@@ -12,7 +13,7 @@ import Store
 public struct RouteService: Service {
   // The control loop makes cores only for the kinds of drivers.
   public static let kinds = [ControlledKind(RouteKind.definition)]
-  public static var contract: [UInt8] { [] }
+  public static var contract: [UInt8] { PackageResources.routes_yaml }
 
   private let settings: RouteSettings
   private let store: ResourceStore
@@ -37,7 +38,7 @@ public struct RouteService: Service {
   }
 
   public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] {
-    resource.kind == RouteKind.name ? RouteKind.accesses(resource.spec) : []
+    resource.kind == V1.Route.kind ? RouteKind.accesses(resource.spec) : []
   }
 
   /// Two claims at the same moment both pass; ``HostClaims`` then decides between them.
@@ -45,12 +46,12 @@ public struct RouteService: Service {
     let spec = try RouteSpec(resource.spec)
     try settings.check(spec)
     var resource = resource
-    if let previous, previous.spec["host"] == resource.spec["host"] {
+    if let previous, previous.routeSpec.host == resource.routeSpec.host {
       resource.metadata.annotations[HostClaims.since] = previous.metadata.annotations[HostClaims.since]
       return resource
     }
     let routes: [Resource]
-    do { routes = try await store.all(kind: RouteKind.name) } catch { throw error.apiError }
+    do { routes = try await store.all(kind: V1.Route.kind) } catch { throw error.apiError }
     let owner = resource.metadata.owner
     let count = routes.count { $0.metadata.owner.isExactly(owner) }
     guard previous != nil || count < RouteKind.countPerOwnerMax else {

@@ -1,3 +1,4 @@
+import ContainersSchema
 import JSON
 import Model
 
@@ -42,21 +43,19 @@ struct RouteSpec: Codable, Sendable, Equatable {
   var idleTimeout: Duration
 
   init(_ json: JSON) throws(APIError) {
-    let schema = RouteKind.definition.schema
-    try schema.validate(json, path: "spec")
-    let spec = schema.fillingDefaults(json)
-    host = spec["host"]?.stringValue ?? ""
+    let spec = try V1.Route.schema.validated(json, as: V1.Route.Spec.self)
+    host = spec.host
     guard HostPattern.isValid(host) else {
       throw .invalid("spec.host", "is \"\(host.prefix(80))\"", accepted: HostPattern.accepted)
     }
-    timeout = try Self.duration("timeout", in: spec)
-    idleTimeout = try Self.duration("idleTimeout", in: spec)
-    redirects = json["tls"] != nil && json["tls"]?["redirect"] != false
+    timeout = try Self.checked(spec.timeout, "timeout")
+    idleTimeout = try Self.checked(spec.idleTimeout, "idleTimeout")
+    redirects = spec.tls?.redirect == true
     guard host != "*.localhost" else {
       throw .invalid("spec.host", "would take the names of all users", accepted: "NAME.localhost, *.NAME.localhost")
     }
-    if let tls = json["tls"] { certificate = try Self.source(tls, host: host) }
-    for (index, item) in json["paths"].items.enumerated() {
+    if let tls = spec.tls { certificate = try Self.source(tls, host: host) }
+    for (index, item) in spec.paths.enumerated() {
       let path = try Self.path(item, field: "spec.paths[\(index)]")
       if let earlier = paths.firstIndex(where: { $0.rule.coversTheSame(as: path.rule) }) {
         throw .invalid("spec.paths[\(index)].path", "is that of spec.paths[\(earlier)]", accepted: "each path once")
@@ -65,45 +64,40 @@ struct RouteSpec: Codable, Sendable, Equatable {
     }
   }
 
-  private static func duration(_ name: String, in spec: JSON) throws(APIError) -> Duration {
-    guard let milliseconds = spec.quantity(name, .duration), (100...604_800_000).contains(milliseconds) else {
+  private static func checked(_ time: Duration, _ name: String) throws(APIError) -> Duration {
+    guard time >= .milliseconds(100), time <= .seconds(168 * 3600) else {
       throw .invalid("spec.\(name)", "is out of range", accepted: "100ms to 168h")
     }
-    return .milliseconds(milliseconds)
+    return time
   }
 
-  private static func path(_ json: JSON, field: String) throws(APIError) -> Path {
-    let text = json["path"]?.stringValue ?? "/"
-    guard let rule = PathRule(text, isExact: json["match"] == "exact", strips: json["strip"] == true) else {
-      throw .invalid("\(field).path", "is \"\(text.prefix(80))\"", accepted: PathRule.accepted)
+  private static func path(_ spec: V1.Route.Spec.Path, field: String) throws(APIError) -> Path {
+    guard let rule = PathRule(spec.path, isExact: spec.match == .exact, strips: spec.strip) else {
+      throw .invalid("\(field).path", "is \"\(spec.path.prefix(80))\"", accepted: PathRule.accepted)
     }
-    let targets = ["Pod", "Deployment", "Cell"].compactMap { kind in
-      json[kind.lowercased()]?.stringValue.map { Target(kind: kind, name: $0) }
-    }
+    let targets = [(V1.Pod.kind, spec.pod), (V1.Deployment.kind, spec.deployment), (V1.Cell.kind, spec.cell)]
+      .compactMap { kind, name in name.map { Target(kind: kind, name: $0) } }
     guard targets.count == 1 else {
       throw .invalid(field, "has \(targets.count) targets", accepted: "exactly one of pod, deployment, cell")
     }
-    return Path(rule: rule, target: targets[0], port: UInt16(clamping: json["port"].whole))
+    return Path(rule: rule, target: targets[0], port: UInt16(clamping: spec.port))
   }
 
-  private static func source(_ tls: JSON, host: String) throws(APIError) -> CertificateSource {
-    let count = ["issuer", "secret", "files"].count { tls[$0] != nil }
+  private static func source(_ tls: V1.Route.Spec.Tls, host: String) throws(APIError) -> CertificateSource {
+    let count = tls.only(.issuer, .secret, .files).object.count
     guard count == 1 else {
       throw .invalid(
         "spec.tls", "has \(count) sources of a certificate", accepted: "exactly one of issuer, secret, files")
     }
-    if let name = tls["secret"]?.stringValue { return .secret(name) }
-    if let files = tls["files"] {
-      func path(_ name: String) throws(APIError) -> String {
-        guard let text = files[name]?.stringValue, text.hasPrefix("/"), !text.utf8.contains(0) else {
-          throw .invalid(
-            "spec.tls.files.\(name)", "is not an absolute path", accepted: "a path such as /etc/ssl/shop.pem")
-        }
-        return text
+    if let name = tls.secret { return .secret(name) }
+    if let files = tls.files {
+      for (name, path) in [("certificate", files.certificate), ("key", files.key)] where !path.hasPrefix("/") {
+        throw .invalid(
+          "spec.tls.files.\(name)", "is not an absolute path", accepted: "a path such as /etc/ssl/shop.pem")
       }
-      return .files(certificate: try path("certificate"), key: try path("key"))
+      return .files(certificate: files.certificate, key: files.key)
     }
-    guard tls["issuer"] == "acme" else { return .node }
+    guard tls.issuer == .acme else { return .node }
     guard !host.hasPrefix("*") else {
       throw .invalid(
         "spec.tls.issuer", "is acme, which proves a name with * only through DNS",

@@ -1,3 +1,4 @@
+import ContainersSchema
 import Control
 import JSON
 import Model
@@ -61,8 +62,8 @@ struct VolumeCore: WorkloadCore {
   init(resource: Resource) {
     declared = Declared(resource)
     isSharedByDefault =
-      resource.status["sharedByDefault"] == true
-      || ["Ready", "Degraded"].contains(resource.phase) && resource.status[DataLocation.statusField] == nil
+      resource.volumeStatus.sharedByDefault
+      || ["Ready", "Degraded"].contains(resource.phase) && resource.volumeStatus.dataOn == nil
   }
 
   mutating func update(_ resource: Resource) { declared.update(resource) }
@@ -75,9 +76,7 @@ struct VolumeCore: WorkloadCore {
     let volume = view.observation as? VolumeObservation
     var plan = Plan()
     let progress = decide(volume, view, &plan)
-    var members: JSONObject = [:]
-    members["size"] = volume?.sizeBytes.map(JSON.integer)
-    if isSharedByDefault { members["sharedByDefault"] = true }
+    let members = V1.Volume.Status(size: volume?.sizeBytes, sharedByDefault: isSharedByDefault ? true : nil).object
     let isReady = volume?.isReady == true && !declared.isDeleting
     plan.status = declared.status(progress, isReady: isReady, view, members: members)
     return plan

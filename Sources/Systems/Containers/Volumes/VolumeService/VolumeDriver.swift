@@ -91,10 +91,10 @@ final class VolumeDriver: Driver {
     var statuses = await usage.statuses(of: volumes.filter(\.state.isReady))
     let space = DiskSpace(at: directory)
     for volume in volumes {
-      if let space, space.isUnderPressure { statuses[volume.id, default: [:]]["diskPressure"] = .string(space.summary) }
-      statuses[volume.id, default: [:]]["users"] = .array(volume.state.userNames.map { .string($0) })
+      if let space, space.isUnderPressure { statuses[volume.id, default: .empty].diskPressure = space.summary }
+      statuses[volume.id, default: .empty].users = Array(volume.state.userNames)
     }
-    return statuses
+    return statuses.mapValues(\.object)
   }
 
   // MARK: Cells

@@ -1,3 +1,5 @@
+import CommonSchema
+import ContainersSchema
 import Control
 import JSON
 import Model
@@ -11,9 +13,9 @@ struct VolumeSpec: WorkloadSpec {
   var isShared: Bool?
 
   init(_ json: JSON) throws(APIError) {
-    try VolumeKind.definition.schema.validate(json, path: "spec")
-    sizeBytes = json.quantity("size", .bytes)
-    isShared = json.flag("shared")
+    let spec = try V1.Volume.schema.validated(json, as: V1.Volume.Spec.self)
+    sizeBytes = spec.size
+    isShared = spec.shared
   }
 }
 
@@ -24,7 +26,7 @@ enum VolumeKind {
   static let definition: KindDefinition = {
     var definition = KindDefinition.embedded(
       VolumeMount.kind, plural: "volumes", singular: "volume", shortNames: ["vol"],
-      summary: "A directory that outlives the cells that mount it.", schema: PackageResources.volume_json,
+      summary: "A directory that outlives the cells that mount it.", schema: V1.Volume.schema,
       columns: [
         PrinterColumn("NAME", "metadata.name"), PrinterColumn("PHASE", "status.phase"),
         PrinterColumn("SIZE", "status.size", .bytes), PrinterColumn("USED", "status.used", .bytes),
@@ -40,22 +42,22 @@ enum VolumeKind {
     }
     definition.amounts = { spec in
       var amounts = QuotaAmounts()
-      amounts[.volumes] = QuotaAmounts.bounded(spec.quantity("size", .bytes))
+      amounts[.volumes] = QuotaAmounts.bounded(V1.Volume.Spec(spec).size)
       return amounts
     }
     return definition
   }()
 
   @Sendable private static func validate(_ resource: Resource, _ previous: Resource?) throws(APIError) {
-    let size = resource.spec.quantity("size", .bytes)
+    let size = resource.volumeSpec.size
     if let size, !(SizedDirectory.bytesMin...sizeMax).contains(size) {
       throw .invalid("spec.size", "is \(size) bytes", accepted: "16Mi to 15Ti")
     }
     guard let previous else { return }
     // A size that the node has failed to provide can be taken back.
-    if previous.status["reason"]?.stringValue == VolumeCore.notCreated { return }
+    if previous.commonStatus.reason == VolumeCore.notCreated { return }
     let isDegraded = previous.phase == "Degraded"
-    let present = isDegraded ? previous.status["size"]?.integerValue : previous.spec.quantity("size", .bytes)
+    let present = isDegraded ? previous.volumeStatus.size : previous.volumeSpec.size
     if let problem = obstacle(toChange: present, to: size) { throw .invalid("spec.size", problem) }
   }
 

@@ -1,4 +1,5 @@
 import Archive
+import ContainersSchema
 import Gateway
 import Glibc
 import HTTP
@@ -35,7 +36,7 @@ struct VolumeRoutes: Sendable {
     try volume.checkTransfer(access)
     if access == .backup {
       for cell in writers(of: volume) {
-        try gateway.authorize(.apply, kind: "Cell", name: cell.name, by: try context.caller())
+        try gateway.authorize(.apply, kind: V1.Cell.kind, name: cell.name, by: try context.caller())
       }
     }
     // It begins only with the body, which is never asked for if the client has left.
@@ -56,18 +57,18 @@ struct VolumeRoutes: Sendable {
   private func writers(of volume: Volume) -> [ResourceKey] {
     let state = volume.state
     return state.writers.compactMap { state.users[$0] }.map {
-      ResourceKey(owner: volume.key.owner, kind: "Cell", name: $0)
+      ResourceKey(owner: volume.key.owner, kind: V1.Cell.kind, name: $0)
     }
   }
 
   /// The cells pause themselves (``VolumeAccess``), so that a daemon that is killed leaves none paused.
   private func untilPaused(_ volume: Volume) async throws {
     // The phase alone could still be that of the last backup, after which the cell runs again.
-    let backup = JSON.string(volume.state.transfer ?? "")
+    let backup = volume.state.transfer ?? ""
     for _ in 0..<3000 {
       var running = 0
       for cell in writers(of: volume)
-      where try await gateway.present(cell)?.status["backups"].items.contains(backup) != true { running += 1 }
+      where try await gateway.present(cell)?.cellStatus.backups.contains(backup) != true { running += 1 }
       if running == 0 { return }
       try await Task.sleep(for: .milliseconds(20))
     }

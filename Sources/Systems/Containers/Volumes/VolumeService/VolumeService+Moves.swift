@@ -1,5 +1,6 @@
 import Archive
 import ClusterAPI
+import ContainersSchema
 import Model
 import Node
 import System
@@ -12,7 +13,7 @@ extension VolumeService: DataKeeper {
   public var staging: String { Self.directory(folders) + "/" + VolumeDriver.stagingName }
 
   public func checkArrival(of resource: Resource) throws {
-    guard resource.spec["size"] != nil, let obstacle = SizedDirectory.obstacle else { return }
+    guard resource.volumeSpec.size != nil, let obstacle = SizedDirectory.obstacle else { return }
     throw APIError(.failedPrecondition, "spec.size cannot be enforced there: \(obstacle)")
   }
 

@@ -1,3 +1,4 @@
+import ContainersSchema
 import Control
 import Gateway
 import HTTPServer
@@ -41,7 +42,7 @@ public struct VolumeService: Service {
   public func routes(_ gateway: Gateway) -> [Route] { VolumeRoutes(driver: volumes, gateway: gateway).all }
 
   public func admit(_ resource: Resource, previous: Resource?) throws(APIError) -> Resource {
-    if resource.spec["size"] != nil, previous?.spec["size"] == nil, let obstacle = SizedDirectory.obstacle {
+    if resource.volumeSpec.size != nil, previous?.volumeSpec.size == nil, let obstacle = SizedDirectory.obstacle {
       throw .invalid("spec.size", "cannot be enforced: \(obstacle)", accepted: "no size")
     }
     return resource

@@ -1,6 +1,8 @@
 import Async
+import ContainersSchema
 import Control
 import JSON
+import Model
 import System
 
 /// How full volumes are. Those without a size have to be measured, which happens on request and one at a time.
@@ -16,7 +18,7 @@ actor VolumeUsage {
   nonisolated var unownedExecutor: UnownedSerialExecutor { executor.asUnownedSerialExecutor() }
 
   /// Waits a quarter of a second for new figures, then gives the last ones.
-  nonisolated func statuses(of volumes: [Volume]) async -> [WorkloadID: JSONObject] {
+  nonisolated func statuses(of volumes: [Volume]) async -> [WorkloadID: V1.Volume.Status] {
     let stale = measures.update { measures in
       let stale = volumes.filter { volume in
         volume.state.sizeBytes == nil && (measures[volume.id].map { $0.validUntil.map { $0 < .now } ?? false } ?? true)
@@ -28,12 +30,12 @@ actor VolumeUsage {
       Task { for volume in stale { await measure(volume) } }
       await measures.wait(atMost: .milliseconds(250)) { $0[last.id]?.validUntil != nil }
     }
-    var statuses: [WorkloadID: JSONObject] = [:]
+    var statuses: [WorkloadID: V1.Volume.Status] = [:]
     for volume in volumes {
       if volume.state.sizeBytes != nil, let usage = volume.folder.live.sized.usage {
-        statuses[volume.id] = ["used": .integer(usage.usedBytes), "free": .integer(usage.freeBytes)]
+        statuses[volume.id] = .init(used: usage.usedBytes, free: usage.freeBytes)
       } else if let bytes = measures.value[volume.id]?.bytes {
-        statuses[volume.id] = ["used": .integer(bytes)]
+        statuses[volume.id] = .init(used: bytes)
       }
     }
     return statuses

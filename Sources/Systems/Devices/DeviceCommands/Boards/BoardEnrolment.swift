@@ -1,5 +1,6 @@
 import Arguments
 import Client
+import DevicesSchema
 import JSON
 import Model
 
@@ -37,8 +38,8 @@ struct BoardEnrolment {
     return labels
   }
 
-  var token: String { answer["token"]?.stringValue ?? "" }
-  func url(_ kind: String) -> String? { answer["servers"]?[kind]?.stringValue }
+  var token: String { V1.IssuedDeviceToken(answer).token }
+  func url(_ kind: String) -> String? { V1.IssuedDeviceToken(answer).servers[kind] }
 
   /// The setting `server`.
   ///
@@ -64,6 +65,6 @@ struct BoardEnrolment {
 
   /// For a token that is not needed after all; otherwise it expires.
   func revoke() async {
-    _ = try? await client.call("DELETE", "/v1/device-tokens/\(APIClient.segment(answer["id"]?.stringValue ?? ""))")
+    _ = try? await client.call("DELETE", "/v1/device-tokens/\(APIClient.segment(V1.DeviceToken(answer).id))")
   }
 }

@@ -1,5 +1,6 @@
 import Arguments
 import Client
+import DevicesSchema
 import Glibc
 import JSON
 import Model
@@ -69,8 +70,8 @@ enum EmulateCommand {
     return boards
   }
 
-  private static func status(of board: EmulatedBoard, _ client: APIClient) async throws -> JSON? {
-    do { return try await client.call("GET", "/v1/devices/\(board.name)")["status"] } catch let error as APIError
+  private static func status(of board: EmulatedBoard, _ client: APIClient) async throws -> V1.Device.Status? {
+    do { return try await client.resource("/v1/devices/\(board.name)").deviceStatus } catch let error as APIError
       where error.code == .notFound
     { return nil }
   }
@@ -79,7 +80,7 @@ enum EmulateCommand {
     _ board: inout EmulatedBoard, factory: inout FlashContent?, _ arguments: ParsedArguments, _ client: APIClient
   ) async throws {
     let hasFile = Files.exists(board.flashPath)
-    let isEnrolled = ["Online", "Offline"].contains(try await status(of: board, client)?["phase"]?.stringValue)
+    let isEnrolled = ["Online", "Offline"].contains(try await status(of: board, client)?.phase)
     // A token with its name would take the place of that device.
     guard hasFile || !isEnrolled else {
       throw APIError(.conflict, "another device is named \(board.name); delete it, or choose other names with --name")
@@ -147,8 +148,8 @@ enum EmulateCommand {
   private static func sessions(of boards: [EmulatedBoard], _ client: APIClient) async -> [String: JSON] {
     var sessions: [String: JSON] = [:]
     for board in boards {
-      guard let status = try? await status(of: board, client), status["phase"] == "Online" else { continue }
-      sessions[board.name] = status["instance"] ?? .null
+      guard let status = try? await status(of: board, client), status.phase == "Online" else { continue }
+      sessions[board.name] = status[.instance] ?? .null
     }
     return sessions
   }

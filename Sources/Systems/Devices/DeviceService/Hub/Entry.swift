@@ -4,6 +4,7 @@ import Control
 import DataItems
 import DeviceModel
 import DeviceProtocol
+import DevicesSchema
 import JSON
 import Model
 import Net
@@ -43,7 +44,7 @@ final class Entry: @unchecked Sendable {
   init(_ resource: Resource, _ spec: DeviceSpec) {
     key = resource.key
     self.spec = spec
-    isPolled = resource.status["transport"]?.stringValue == DeviceTransport.ddi.rawValue
+    isPolled = resource.deviceStatus.transport == .ddi
     observation = DeviceObservation(workload: resource.metadata.uid)
   }
 }

@@ -1,6 +1,7 @@
 import Bytes
 import DataItems
 import DeviceProtocol
+import DevicesSchema
 import Gateway
 import JSON
 import Model
@@ -148,7 +149,8 @@ extension Hub {
       let device = try adopt(resource)
       guard terms.name == nil else { return device.uid == terms.uid ? device : nil }
       // Only one that was declared ahead, and that nothing else is meant to become.
-      guard device.credential == nil, device.lastSeen == nil, resource.status["lastSeen"] == nil, !isReserved(device),
+      guard device.credential == nil, device.lastSeen == nil, resource.deviceStatus.lastSeen == nil,
+        !isReserved(device),
         resource.metadata.approval == nil, gateway.configuration.policy.approvals.approval(of: key) == nil
       else { return nil }
       resource.metadata.labels.merge(terms.labels) { declared, _ in declared }

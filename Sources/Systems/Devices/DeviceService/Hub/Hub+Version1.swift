@@ -1,5 +1,6 @@
 import DeviceModel
 import DeviceProtocol
+import DevicesSchema
 import Gateway
 import Model
 import Store

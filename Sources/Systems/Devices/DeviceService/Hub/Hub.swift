@@ -5,6 +5,7 @@ import DataItems
 import DeviceCrypto
 import DeviceModel
 import DeviceProtocol
+import DevicesSchema
 import Gateway
 import JSON
 import Logging
@@ -75,7 +76,7 @@ actor Hub: Driver {
   func load() async throws {
     for (id, stored) in try await vault.all(.token) { tokens[id] = TokenTerms(stored: stored).map(Token.init) }
     let (credentials, commands) = (try await vault.all(.key), try await vault.all(.commands))
-    for resource in try await vault.store.all(kind: DeviceKind.name) {
+    for resource in try await vault.store.all(kind: V1.Device.kind) {
       let device = try adopt(resource)
       device.credential = credentials[device.uid].map(Credential.init)
       device.commands = commands[device.uid].items.compactMap(QueuedCommand.init(stored:))
@@ -202,7 +203,7 @@ actor Hub: Driver {
   func record(_ event: String, of device: Entry, _ detail: String) {
     audit.record(
       AuditLog.WorkloadEntry(
-        time: .now(), user: device.key.owner, kind: DeviceKind.name, name: device.key.name, event: event, detail: detail
+        time: .now(), user: device.key.owner, kind: V1.Device.kind, name: device.key.name, event: event, detail: detail
       ))
   }
 

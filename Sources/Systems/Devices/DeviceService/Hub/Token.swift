@@ -1,6 +1,7 @@
 import Async
 import Bytes
 import Control
+import DevicesSchema
 import Gateway
 import JSON
 import Model
@@ -43,7 +44,7 @@ struct TokenTerms: Sendable {
       throw .invalid(
         "prefix", "is \"\(prefix.prefix(80))\"", accepted: "1 to 40 of a-z, A-Z, 0-9, _ and -, not starting with -")
     }
-    let device = Resource(kind: DeviceKind.name, metadata: Metadata(name: "device", owner: owner, labels: labels))
+    let device = Resource(kind: V1.Device.kind, metadata: Metadata(name: "device", owner: owner, labels: labels))
     do { try DeviceKind.definition.check(device, previous: nil) } catch {
       throw APIError(
         error.code, error.message.replacing("metadata.", with: "", maxReplacements: 1),

@@ -1,4 +1,5 @@
 import Artifacts
+import DevicesSchema
 import Gateway
 import HTTP
 import HTTPServer
@@ -114,10 +115,11 @@ struct DDIRoutes: Sendable {
     if device == nil, creates {
       let metadata = Metadata(name: name, owner: grant.owner, labels: grant.labels)
       device = try await gateway.create(
-        Resource(kind: "Device", metadata: metadata), by: Caller(user: grant.owner, expiresAt: .now() + .seconds(60)))
+        Resource(kind: V1.Device.kind, metadata: metadata),
+        by: Caller(user: grant.owner, expiresAt: .now() + .seconds(60)))
     }
     guard let device, !device.isDeleting else { throw APIError(.notFound, "there is no target \(name)") }
-    guard device.spec["disabled"] != true else { throw APIError(.forbidden, "device \(name) is disabled") }
+    guard !device.deviceSpec.disabled else { throw APIError(.forbidden, "device \(name) is disabled") }
     // Whoever answers for a guarded device needs a token of its own, which needs approval.
     let approval = device.metadata.approval ?? gateway.configuration.policy.approvals.approval(of: device.key)
     guard grant.device != nil || approval == nil else { throw refusal }

@@ -2,6 +2,7 @@ import Bytes
 import Crypto
 import DataItems
 import DeviceModel
+import DevicesSchema
 import JSON
 import Model
 
@@ -14,9 +15,9 @@ struct Offer: Sendable, Equatable {
 
   init?(firmware: Resource) {
     let name = JSON.string(ResourceName.leaf(firmware.metadata.name))
-    json = firmware.status.members("version", "sha256", "format", "size", "sha1", "md5").with([
+    json = firmware.firmwareStatus.only(.version, .sha256, .format, .size, .sha1, .md5).json.with([
       "artifact": .string(FirmwareKind.digest(of: firmware)), "name": name,
-      "fileName": firmware.spec["fileName"] ?? name,
+      "fileName": firmware.firmwareSpec[.fileName] ?? name,
     ])
   }
 

@@ -1,4 +1,5 @@
 import DeviceModel
+import DevicesSchema
 import JSON
 import Model
 import Store
@@ -78,7 +79,7 @@ final class Targets: Sendable {
   /// Makes a target of a device, unless it is one.
   func adopt(_ device: Resource) async throws -> Target {
     if let target = target(of: device) { return target }
-    guard device.status["enrolled"] != true, ["", "ddi"].contains(device.status["transport"].text) else {
+    guard !device.deviceStatus.enrolled, device.deviceStatus.transport ?? .ddi == .ddi else {
       throw APIError(.conflict, "device \(device.metadata.name) connects by the device protocol")
     }
     let target = Target(key: device.key, uid: device.metadata.uid)

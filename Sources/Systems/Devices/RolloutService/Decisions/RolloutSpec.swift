@@ -1,3 +1,4 @@
+import DevicesSchema
 import JSON
 import Model
 
@@ -43,29 +44,31 @@ struct RolloutSpec: Sendable, Equatable {
   var isPaused: Bool
   var isAborted: Bool
 
-  init(_ spec: JSON) throws(APIError) {
-    firmware = spec["firmware"].text
+  init(_ json: JSON) throws(APIError) {
+    let spec = V1.Rollout.Spec(json)
+    firmware = spec.firmware
     guard ResourceName.isValid(firmware) else {
       throw .invalid("spec.firmware", "is \"\(firmware.prefix(80))\"", accepted: ResourceName.accepted)
     }
-    artifact = spec["artifact"]?.stringValue
-    deviceName = spec["device"]?["name"]?.stringValue
-    do { selector = try LabelSelector((spec["device"]?["label"]).text) } catch {
+    artifact = spec.artifact
+    deviceName = spec.device?.name
+    do { selector = try LabelSelector(spec.device?.label ?? "") } catch {
       throw .invalid("spec.device.label", "is not a selector", accepted: error.accepted)
     }
     // Commas alone would select every device.
-    if spec["device"]?["label"] != nil, selector.terms.isEmpty {
+    if spec.device?.label != nil, selector.terms.isEmpty {
       throw .invalid("spec.device.label", "has no term", accepted: "name=value, name!=value, name, !name")
     }
-    maxFailures = try Amount(spec["maxFailures"] ?? "5%", field: "spec.maxFailures")
-    deadline = .milliseconds(spec.quantity("deadline", .duration) ?? 900_000)
+    maxFailures = try Amount(spec.maxFailures.json, field: "spec.maxFailures")
+    deadline = spec.deadline
     guard deadline >= .seconds(1) else { throw .invalid("spec.deadline", "is too short", accepted: "1s and more") }
-    soak = .milliseconds(spec.quantity("soak", .duration) ?? 60_000)
-    concurrency = Int(spec["concurrency"]?.integerValue ?? 100)
-    (isPaused, isAborted) = (spec.flag("paused") ?? false, spec.flag("aborted") ?? false)
+    soak = spec.soak
+    concurrency = Int(spec.concurrency)
+    isPaused = spec.paused
+    isAborted = spec.aborted
     var (lastCount, lastShare) = (0, 0)
-    for (index, json) in (spec["stages"]?.arrayValue ?? ["100%"]).enumerated() {
-      let amount = try Amount(json, field: "spec.stages[\(index)]")
+    for (index, stage) in spec.stages.enumerated() {
+      let amount = try Amount(stage.json, field: "spec.stages[\(index)]")
       switch amount {
       case .count(let count) where count > lastCount && lastShare < Amount.whole: lastCount = count
       case .share(let share) where share > lastShare: lastShare = share

@@ -1,6 +1,8 @@
 import Arguments
 import Client
 import JSON
+import Model
+import OperationsSchema
 
 /// Commands for alerts, beyond those that every kind has.
 public enum AlertCommands {
@@ -12,14 +14,14 @@ public enum AlertCommands {
     operands: [Operand("NAME", "name of the alert")]
   ) { arguments in
     let path = "/v1/alerts/\(APIClient.segment(arguments.operand("NAME") ?? ""))/control"
-    let results = try await APIClient(arguments).call("POST", path, body: ["action": "test"])["items"].items
+    let results = V1.AlertTest(try await APIClient(arguments).call("POST", path, body: ["action": "test"])).items
     for result in results {
-      if let error = result["error"]?.stringValue {
-        Output.error("\(result["receiver"].text): \(error)")
+      if let error = result.error {
+        Output.error("\(result.receiver): \(error)")
       } else {
-        try Output.write("\(result["receiver"].text): sent\n")
+        try Output.write("\(result.receiver): sent\n")
       }
     }
-    return results.contains { $0["error"] != nil } ? 1 : 0
+    return results.contains { $0.error != nil } ? 1 : 0
   }
 }

@@ -1,7 +1,9 @@
 import Async
+import CommonSchema
 import Control
 import JSON
 import Model
+import OperationsSchema
 
 /// Decides what one alert sends, and when: a value without I/O, clock or randomness.
 ///
@@ -25,21 +27,21 @@ struct AlertCore: Sendable {
   /// Problems that fire and have no place in the list.
   private var truncated = 0
   private var receivers: [Channel: Receiver] = [:]
-  private var conditions: ConditionSet
+  private var conditions: [V1.Condition]
 
   init(_ spec: AlertSpec, generation: Int64, status: JSON) {
     (self.spec, self.generation) = (spec, generation)
     symptoms = Symptoms(spec)
-    problems = status["problems"].items.compactMap(Problem.init)
-    conditions = ConditionSet(status: status)
+    let status = V1.Alert.Status(status)
+    problems = status.problems.map(Problem.init)
+    conditions = status.conditions
     for problem in problems where problem.state == .firing {
       symptoms.all[problem.subject, default: [:]][problem.rule] = Symptom(
         since: problem.since, firesAt: problem.since, until: problem.until, message: problem.message)
     }
     for channel in spec.channels {
-      let json = status["receivers"]?[channel.rawValue] ?? [:]
-      receivers[channel] = Receiver(
-        sentAt: json["sentAt"].time, failures: Int(json["failures"].whole), error: json["error"]?.stringValue)
+      let saved = status.receivers[channel.rawValue] ?? .empty
+      receivers[channel] = Receiver(sentAt: saved.sentAt, failures: Int(saved.failures), error: saved.error)
     }
   }
 
@@ -134,24 +136,24 @@ struct AlertCore: Sendable {
 
   mutating func status(at now: Timestamp) -> JSON {
     let firing = problems.filter { $0.state == .firing }
-    var (shown, errors) = (JSONObject(), [String]())
+    var shown: Members<V1.AlertReceiver> = [:]
+    var errors: [String] = []
     for channel in spec.channels {
       guard let receiver = receivers[channel] else { continue }
       if let error = receiver.error { errors.append("\(channel.rawValue): \(error)") }
-      shown[channel.rawValue] = JSON.object([:]).with([
-        "sentAt": receiver.sentAt?.json, "error": receiver.error.map(JSON.string), "retryAt": receiver.retryAt?.json,
-        "failures": receiver.failures > 0 ? JSON.integer(Int64(receiver.failures)) : nil,
-      ])
+      shown[channel.rawValue] = .init(
+        sentAt: receiver.sentAt, error: receiver.error, retryAt: receiver.retryAt,
+        failures: receiver.failures > 0 ? Int64(receiver.failures) : nil)
     }
     let error = errors.joined(separator: "; ")
     conditions.set(
       "Ready", errors.isEmpty, reason: errors.isEmpty ? "Watching" : "DeliveryFailed", message: error, at: now)
     let message = errors.isEmpty ? firing.last?.sentence : error
-    return JSON.object([:]).with([
-      "phase": .string(!errors.isEmpty ? "Degraded" : firing.isEmpty ? "Ready" : "Firing"),
-      "observedGeneration": .integer(generation), "message": message.map(JSON.string),
-      "firing": .integer(Int64(firing.count + truncated)), "problems": .array(problems.map(\.json)),
-      "receivers": .object(shown), "conditions": conditions.json,
-    ])
+    return V1.Alert.Status(
+      phase: !errors.isEmpty ? "Degraded" : firing.isEmpty ? "Ready" : "Firing", observedGeneration: generation,
+      message: message, conditions: conditions, firing: Int64(firing.count + truncated),
+      problems: problems.map(\.status),
+      receivers: shown
+    ).json
   }
 }

@@ -2,17 +2,17 @@ import Control
 import Gateway
 import JSON
 import Model
+import OperationsSchema
 
 /// Tells a webhook or a mailbox about problems of its owner's resources.
 enum AlertKind {
-  static let name = "Alert"
   /// Each one follows all changes of its owner.
   static let countPerOwnerMax = 64
 
   static let definition: KindDefinition = .embedded(
-    name, plural: "alerts", singular: "alert", shortNames: [],
+    V1.Alert.kind, plural: "alerts", singular: "alert", shortNames: [],
     summary: "Tells a webhook or a mailbox when something is wrong with resources, and when that is over.",
-    schema: PackageResources.alert_json,
+    schema: V1.Alert.schema,
     columns: [
       PrinterColumn("NAME", "metadata.name"),
       PrinterColumn("PHASE", "status.phase"),
@@ -22,17 +22,21 @@ enum AlertKind {
     ],
     validate: { (resource, _) throws(APIError) in try AlertSpec(resource.spec).checkAuthorities() },
     rights: { resource in
-      Channel.allCases.filter { resource.spec[$0.rawValue]?["private"] == true }
-        .map { .init("spec.\($0.rawValue).private", .namespace("network")) }
+      [("webhook", resource.alertSpec.webhook?.private), ("mail", resource.alertSpec.mail?.private)].filter {
+        $0.1 == true
+      }
+      .map { .init("spec.\($0.0).private", .namespace("network")) }
     })
 
   /// Notices tell of what it watches, and receivers get the values of its secrets. As a kind or in a name, `*` is matched
   /// only by a rule that covers everything that it stands for.
-  static func accesses(_ spec: JSON) -> [ResourceAccess] {
-    let kinds = spec["watch"]?["kinds"] == nil ? ["*"] : (spec["watch"]?["kinds"]).words
-    let names = spec["watch"]?["names"] == nil ? ["*"] : (spec["watch"]?["names"]).words
-    let secrets = [spec["webhook"]?["url"], spec["webhook"]?["token"], spec["mail"]?["password"]]
+  static func accesses(_ json: JSON) -> [ResourceAccess] {
+    let spec = V1.Alert.Spec(json)
+    let watch = spec.watch ?? .empty
+    let kinds = watch.has(.kinds) ? watch.kinds : ["*"]
+    let names = watch.has(.names) ? watch.names : ["*"]
+    let secrets = [spec.webhook?.url.value, spec.webhook?.token, spec.mail?.password]
     return kinds.flatMap { kind in names.map { (AccessAction.get, kind, $0) } }
-      + secrets.compactMap { $0?["secret"]?.stringValue }.map { (AccessAction.get, "Secret", $0) }
+      + secrets.compactMap { $0?.secret }.map { (AccessAction.get, V1.Secret.kind, $0) }
   }
 }

@@ -6,6 +6,7 @@ import JSON
 import Logging
 import Model
 import Net
+import OperationsSchema
 import Secrets
 import Store
 import Synchronization
@@ -27,17 +28,17 @@ public final class AlertService: Service {
   }
 
   public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] {
-    resource.kind == AlertKind.name ? AlertKind.accesses(resource.spec) : []
+    resource.kind == V1.Alert.kind ? AlertKind.accesses(resource.spec) : []
   }
 
   public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource {
     let kinds = served.withLock { $0?.kinds } ?? []
-    for (index, kind) in (resource.spec["watch"]?["kinds"]).words.enumerated() where !kinds.contains(kind) {
+    for (index, kind) in (resource.alertSpec.watch?.kinds ?? []).enumerated() where !kinds.contains(kind) {
       throw .invalid("spec.watch.kinds[\(index)]", "is \"\(kind)\"", accepted: kinds.joined(separator: ", "))
     }
     guard previous == nil else { return resource }
     let count: Int
-    do { count = try await store.all(kind: AlertKind.name, owner: resource.metadata.owner).count } catch {
+    do { count = try await store.all(kind: V1.Alert.kind, owner: resource.metadata.owner).count } catch {
       throw error.apiError
     }
     guard count < AlertKind.countPerOwnerMax else {
@@ -50,7 +51,7 @@ public final class AlertService: Service {
   public func routes(_ gateway: Gateway) -> [Route] {
     [
       Route(.post, "/v1/alerts/{name}/control") { [self] request, context in
-        let key = try gateway.key(kind: AlertKind.name, context)
+        let key = try gateway.key(kind: V1.Alert.kind, context)
         try request.checkQuery([])
         try request.requireAccept("application/json")
         var reader = try FieldReader(try await request.document(), path: "")
@@ -77,7 +78,7 @@ public final class AlertService: Service {
         case .accepted(let refused): refused
         case .failed(let message): message
         }
-      results.append(JSON.object(["receiver": .string(channel.rawValue)]).with(["error": error.map(JSON.string)]))
+      results.append(V1.AlertTest.Item(receiver: channel.rawValue, error: error).json)
     }
     return results
   }
@@ -110,8 +111,8 @@ public final class AlertService: Service {
   /// Tells of each alert once.
   private static func followAlerts(_ store: ResourceStore, _ start: (Resource) -> Void) async {
     var started: Set<String> = []
-    await store.follow(ChangeFilter(kind: AlertKind.name), logger: Logger("alerts")) {
-      for alert in try await store.all(kind: AlertKind.name) where started.insert(alert.metadata.uid).inserted {
+    await store.follow(ChangeFilter(kind: V1.Alert.kind), logger: Logger("alerts")) {
+      for alert in try await store.all(kind: V1.Alert.kind) where started.insert(alert.metadata.uid).inserted {
         start(alert)
       }
     } take: { changes in

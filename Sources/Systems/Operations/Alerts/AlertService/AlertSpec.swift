@@ -1,5 +1,6 @@
 import JSON
 import Model
+import OperationsSchema
 
 enum Channel: String, Sendable, CaseIterable { case webhook, mail }
 
@@ -21,33 +22,35 @@ struct AlertSpec: Sendable {
   var mail: Mail?
 
   init(_ json: JSON) throws(APIError) {
-    let spec = AlertKind.definition.schema.fillingDefaults(json)
-    let (watch, when) = (spec["watch"] ?? [:], spec["when"] ?? [:])
-    (kinds, names) = (watch["kinds"].words, watch["names"].words)
+    let spec = V1.Alert.Spec(json)
+    let watch = spec.watch ?? .empty
+    kinds = watch.kinds
+    names = watch.names
     for (index, name) in names.enumerated()
     where !ResourceName.isValid(name.hasSuffix("*") ? name.dropLast() + "a" : name, allowsUnderscores: true) {
       throw .invalid(
         "spec.watch.names[\(index)]", "is \"\(name.prefix(80))\"", accepted: "a name, or its beginning followed by *")
     }
-    do { selector = try LabelSelector(watch["selector"].text) } catch {
+    do { selector = try LabelSelector(watch.selector ?? "") } catch {
       throw APIError(.invalid, "spec.watch.\(error.message)", field: "spec.watch.selector")
     }
-    notReady = when.duration("notReady")
-    (failed, outOfMemory, rolledBack) = (
-      when["failed"] == true, when["outOfMemory"] == true, when["rolledBack"] == true
-    )
-    restarts = when["restarts"].map { (Int($0["count"].whole), $0.duration("within") ?? .zero) }
+    notReady = spec.when.notReady
+    failed = spec.when.failed == true
+    outOfMemory = spec.when.outOfMemory == true
+    rolledBack = spec.when.rolledBack == true
+    restarts = spec.when.restarts.map { (Int($0.count), $0.within) }
     if restarts?.within == .zero { throw .invalid("spec.when.restarts.within", "is 0", accepted: "a time such as 10m") }
-    phase = when["phase"].map { ($0["in"].words.map { $0.lowercased() }, $0.duration("for") ?? .zero) }
+    phase = spec.when.phase.map { ($0.in.map { $0.lowercased() }, $0.for) }
     guard notReady != nil || failed || restarts != nil || outOfMemory || rolledBack || phase != nil else {
       throw .invalid("spec.when", "turns no rule on", accepted: "the rules that apply; the others are off")
     }
-    (groupWait, repeatAfter) = (spec.duration("groupWait") ?? .zero, spec.duration("repeat"))
+    groupWait = spec.groupWait
+    repeatAfter = spec.repeat
     if let repeatAfter, repeatAfter < .seconds(60) {
       throw .invalid("spec.repeat", "is too short", accepted: "1m or more")
     }
-    if let json = spec["webhook"] { webhook = try Webhook(json) }
-    if let json = spec["mail"] { mail = try Mail(json) }
+    webhook = try spec.webhook.map(Webhook.init)
+    mail = try spec.mail.map(Mail.init)
     guard !channels.isEmpty else { throw .invalid("spec", "has no receiver", accepted: "webhook, mail, or both") }
   }
 
@@ -68,24 +71,4 @@ struct AlertSpec: Sendable {
 }
 
 /// A value of a secret.
-struct SecretReference: Sendable {
-  var secret: String
-  var key: String
-
-  init?(_ json: JSON?) {
-    guard let secret = json?["secret"]?.stringValue, let key = json?["key"]?.stringValue else { return nil }
-    (self.secret, self.key) = (secret, key)
-  }
-}
-
-extension JSON {
-  fileprivate func duration(_ name: String) -> Duration? { quantity(name, .duration).map { .milliseconds($0) } }
-}
-
-extension JSON? {
-  var time: Timestamp? { Timestamp(text) }
-}
-
-extension Timestamp {
-  var json: JSON { .string(description) }
-}
+typealias SecretReference = V1.Alert.Spec.Webhook.Token

@@ -5,6 +5,7 @@ import HTTPClient
 import JSON
 import Model
 import Net
+import OperationsSchema
 
 /// `spec.mail`
 struct Mail: Sendable {
@@ -16,23 +17,24 @@ struct Mail: Sendable {
   var password: SecretReference?
   var path: NetworkPath
 
-  init(_ json: JSON) throws(APIError) {
-    encryption = SMTPMessage.Encryption(rawValue: json["tls"].text) ?? .starttls
+  init(_ spec: V1.Alert.Spec.Mail) throws(APIError) {
+    encryption = SMTPMessage.Encryption(rawValue: spec.tls.rawValue) ?? .starttls
     let port: UInt16 = encryption == .starttls ? 587 : encryption == .implicit ? 465 : 25
-    guard let server = Server(json["server"].text, port: port) else {
+    guard let server = Server(spec.server, port: port) else {
       throw .invalid("spec.mail.server", "is not a server", accepted: "HOST or HOST:PORT, such as smtp.example.org:587")
     }
     self.server = server
-    from = json["from"].text
-    to = json["to"]?.stringValue.map { [$0] } ?? json["to"].words
-    username = json["username"]?.stringValue ?? from
-    (password, path) = (SecretReference(json["password"]), NetworkPath(json))
+    from = spec.from
+    to = spec.to.value ?? [spec.to.text ?? ""]
+    username = spec.username ?? from
+    password = spec.password
+    path = NetworkPath(isPrivate: spec.private, authority: spec.authority)
     for (field, address) in [("from", from)] + to.map({ ("to", $0) }) where !Mail.isAddress(address) {
       throw .invalid(
         "spec.mail.\(field)", "has \"\(address.prefix(80))\"",
         accepted: "plain addresses in ASCII, such as ada@example.org")
     }
-    if password == nil, json["username"] != nil { throw .invalid("spec.mail.username", "needs spec.mail.password") }
+    if password == nil, spec.username != nil { throw .invalid("spec.mail.username", "needs spec.mail.password") }
     if password != nil, encryption == .none {
       throw .invalid("spec.mail.password", "is never sent without encryption", accepted: "tls: starttls or implicit")
     }

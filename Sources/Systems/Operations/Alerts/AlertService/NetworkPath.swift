@@ -31,8 +31,6 @@ struct NetworkPath: Sendable {
   var isPrivate: Bool
   var authority: String?
 
-  init(_ json: JSON) { (isPrivate, authority) = (json["private"] == true, json["authority"]?.stringValue) }
-
   func tls() throws(TLSError) -> TLSContext {
     var configuration = TLSConfiguration()
     configuration.minimumVersion = .tls12

@@ -1,9 +1,10 @@
 import JSON
 import Model
+import OperationsSchema
 
 /// A rule that fires for a resource, or did and a receiver has yet to hear of its end; an item of `status.problems`.
 struct Problem: Sendable, Equatable {
-  enum State: String, Sendable { case firing, resolved }
+  typealias State = V1.Alert.Status.Problem.State
 
   static let messageLengthMax = 300
 
@@ -24,28 +25,22 @@ struct Problem: Sendable, Equatable {
   /// Such as `process shop/web keeps restarting: exited with code 1`.
   var sentence: String { "\(subject.kind.lowercased()) \(subject.name) \(message)" }
 
-  var json: JSON {
-    let told = Channel.allCases.compactMap { channel in
-      self.told[channel].map { (channel.rawValue, JSON.string($0.rawValue)) }
-    }
-    return JSON.object([:]).with([
-      "kind": .string(subject.kind), "name": .string(subject.name), "rule": .string(rule.rawValue),
-      "state": .string(state.rawValue), "message": .string(message), "since": since.json, "changedAt": changedAt.json,
-      "until": until?.json, "told": .object(JSONObject(told)),
-    ])
+  var status: V1.Alert.Status.Problem {
+    var status = V1.Alert.Status.Problem(
+      kind: subject.kind, name: subject.name, rule: rule, state: state, message: message, since: since,
+      changedAt: changedAt, until: until, told: [:])
+    for channel in Channel.allCases { status.told[channel.rawValue] = told[channel] }
+    return status
   }
 }
 
 extension Problem {
-  /// Reads what ``json`` writes.
-  init?(_ json: JSON) {
-    guard let rule = Rule(rawValue: json["rule"].text), let state = State(rawValue: json["state"].text),
-      let since = json["since"].time, let changedAt = json["changedAt"].time
-    else { return nil }
+  init(_ saved: V1.Alert.Status.Problem) {
     self.init(
-      subject: Subject(kind: json["kind"].text, name: json["name"].text), rule: rule, message: json["message"].text,
-      since: since, changedAt: changedAt, state: state, until: json["until"].time)
-    for channel in Channel.allCases { told[channel] = State(rawValue: (json["told"]?[channel.rawValue]).text) }
+      subject: Subject(kind: saved.kind, name: saved.name), rule: saved.rule, message: saved.message,
+      since: saved.since,
+      changedAt: saved.changedAt, state: saved.state, until: saved.until)
+    for channel in Channel.allCases { told[channel] = saved.told[channel.rawValue] }
   }
 }
 

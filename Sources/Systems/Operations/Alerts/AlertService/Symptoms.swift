@@ -1,5 +1,9 @@
+import ClusterSchema
+import CommonSchema
+import ContainersSchema
 import JSON
 import Model
+import OperationsSchema
 
 /// What a resource is called among those of one owner.
 struct Subject: Sendable, Hashable {
@@ -7,17 +11,7 @@ struct Subject: Sendable, Hashable {
   var name: String
 }
 
-enum Rule: String, Sendable, CaseIterable {
-  case failed = "Failed"
-  case notReady = "NotReady"
-  case restarts = "Restarts"
-  case outOfMemory = "OutOfMemory"
-  case rolledBack = "RolledBack"
-  case phase = "Phase"
-  case diskPressure = "DiskPressure"
-  /// Of `aether alert test`.
-  case test = "Test"
-}
+typealias Rule = V1.Alert.Status.Problem.Rule
 
 /// A rule that applies to a resource at present.
 struct Symptom: Sendable, Equatable {
@@ -55,9 +49,9 @@ struct Symptoms: Sendable {
   mutating func observe(_ resource: Resource, isListed: Bool = false, at now: Timestamp) {
     let subject = Subject(kind: resource.kind, name: resource.metadata.name)
     // A job speaks for its runs.
-    let isRun = resource.kind == "Process" && resource.metadata.annotations["aether/job-uid"] != nil
+    let isRun = resource.kind == V1.Process.kind && resource.metadata.annotations["aether/job-uid"] != nil
     guard spec.watches(resource), !isRun else { return forget(subject) }
-    let (status, phase, before) = (resource.status, resource.phase ?? "", all[subject] ?? [:])
+    let (status, phase, before) = (resource.commonStatus, resource.phase ?? "", all[subject] ?? [:])
     var found = before.filter { $0.value.until != nil }
     func note(_ rule: Rule, since: Timestamp? = nil, after delay: Duration = .zero, _ words: String...) {
       let start = min(before[rule]?.since ?? since ?? now, now)
@@ -65,38 +59,37 @@ struct Symptoms: Sendable {
         since: start, firesAt: min(before[rule]?.firesAt ?? start + delay, now + delay),
         message: words.filter { !$0.isEmpty }.joined(separator: ": "))
     }
-    func violated(_ type: String) -> JSON? {
-      status["conditions"].items.first { $0["type"].text == type && $0["status"] == "False" }
-    }
+    func violated(_ type: String) -> V1.Condition? { status.conditions.first { $0.type == type && !$0.isTrue } }
     if spec.failed, let run = violated("Succeeded") {
-      note(.failed, since: run["since"].time, "failed", run["message"].text)
+      note(.failed, since: run.since, "failed", run.message)
     } else if spec.failed, phase == "Failed" || phase == "Error" {
-      note(.failed, "failed", status["message"].text)
+      note(.failed, "failed", status.message ?? "")
     }
     // One notice is enough for what has failed.
     if let delay = spec.notReady, let ready = violated("Ready"), !Symptoms.resting.contains(phase),
-      ready["reason"] != "InProgress",
+      ready.reason != "InProgress",
       found[.failed] == nil || before[.notReady].map({ $0.firesAt <= now }) == true
     {
-      note(.notReady, since: ready["since"].time, after: delay, "is not ready (\(phase))", ready["message"].text)
+      note(.notReady, since: ready.since, after: delay, "is not ready (\(phase))", ready.message)
     }
-    if spec.rolledBack, let updated = violated("Updated"), updated["reason"] == "RolledBack" {
-      note(.rolledBack, since: updated["since"].time, "was rolled back", updated["message"].text)
+    if spec.rolledBack, let updated = violated("Updated"), updated.reason == "RolledBack" {
+      note(.rolledBack, since: updated.since, "was rolled back", updated.message)
     }
     if let rule = spec.phase, rule.names.contains(phase.lowercased()) {
-      note(.phase, after: rule.duration, "is \(phase)", status["message"].text)
+      note(.phase, after: rule.duration, "is \(phase)", status.message ?? "")
     }
-    if spec.outOfMemory,
-      let exit = (status["runs"].items + [status["lastExit"] ?? [:]]).last(where: { $0["reason"] == "OOMKilled" }),
-      let time = exit["finishedAt"].time, now < time + Symptoms.outOfMemoryPeriod
+    // The runs of a job tell their ends as a process does.
+    let exits = resource.jobStatus.runs.map { V1.ProcessExit($0.json) } + [resource.processStatus.lastExit ?? .empty]
+    if spec.outOfMemory, let exit = exits.last(where: { $0.reason == .oomKilled }),
+      now < exit.finishedAt + Symptoms.outOfMemoryPeriod
     {
-      note(.outOfMemory, since: time, "ran out of memory", exit["message"].text)
-      found[.outOfMemory]?.until = time + Symptoms.outOfMemoryPeriod
+      note(.outOfMemory, since: exit.finishedAt, "ran out of memory", exit.message)
+      found[.outOfMemory]?.until = exit.finishedAt + Symptoms.outOfMemoryPeriod
     }
     if let rule = spec.restarts, let times = newRestarts(of: resource, subject, isListed: isListed, at: now),
       times.count(where: { now - $0 <= rule.within }) >= rule.count || before[.restarts] != nil
     {
-      note(.restarts, "keeps restarting", (status["lastExit"]?["message"] ?? status["message"]).text)
+      note(.restarts, "keeps restarting", resource.processStatus.lastExit?.message ?? status.message ?? "")
       found[.restarts]?.until = now + rule.within
     }
     all[subject] = found.isEmpty ? nil : found
@@ -107,8 +100,8 @@ struct Symptoms: Sendable {
     -> [Timestamp]?
   {
     // The number of a cell is the sum of its processes'.
-    guard let kept = spec.restarts?.count, resource.kind != "Cell" else { return nil }
-    let (uid, count) = (resource.metadata.uid, resource.status["restarts"].whole)
+    guard let kept = spec.restarts?.count, resource.kind != V1.Cell.kind else { return nil }
+    let (uid, count) = (resource.metadata.uid, resource.processStatus.restarts)
     var known =
       restarts[subject].flatMap { $0.uid == uid ? $0 : nil } ?? Restarts(uid: uid, count: isListed ? count : 0)
     let added = Int(max(0, min(count - known.count, Int64(kept))))
@@ -121,7 +114,7 @@ struct Symptoms: Sendable {
   /// - Returns: whether that is news.
   @discardableResult
   mutating func observeDisk(of node: String, pressure: String?, at now: Timestamp) -> Bool {
-    let subject = Subject(kind: "Node", name: node)
+    let subject = Subject(kind: V1.Node.kind, name: node)
     let isWatched = spec.failed && spec.watches(Resource(kind: subject.kind, metadata: Metadata(name: node, owner: "")))
     let symptom = pressure.map { Symptom(since: now, firesAt: now, message: "is low on disk space: \($0)") }
     guard isWatched, (symptom == nil) != (all[subject]?[.diskPressure] == nil) else { return false }

@@ -50,7 +50,7 @@ actor Watcher {
     let nodes = ((try? await store.all(kind: NodeRecord.kind, owner: NodeRecord.owner)) ?? []).map(NodeRecord.init)
     var disks = Dictionary(nodes.map { ($0.name, $0.diskPressure) }) { $1 }
     // With a full disk the leader may be unable to store that.
-    let own = nodes.first { $0.resource.status["role"] == "leader" }?.name ?? Courier.hostName
+    let own = nodes.first { $0.role == .leader }?.name ?? Courier.hostName
     disks[own] = .some(DiskSpace.pressure(at: store.path))
     return disks
   }

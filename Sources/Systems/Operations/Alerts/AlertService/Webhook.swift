@@ -2,6 +2,7 @@ import HTTPClient
 import JSON
 import Model
 import Net
+import OperationsSchema
 
 /// `spec.webhook`
 struct Webhook: Sendable {
@@ -36,11 +37,13 @@ struct Webhook: Sendable {
   var isTextOnly: Bool
   var path: NetworkPath
 
-  init(_ json: JSON) throws(APIError) {
-    guard let address = SecretReference(json["url"]).map(Address.secret) ?? URL(json["url"].text).map(Address.url)
+  init(_ spec: V1.Alert.Spec.Webhook) throws(APIError) {
+    guard let address = spec.url.value.map(Address.secret) ?? URL(spec.url.text ?? "").map(Address.url)
     else { throw .invalid("spec.webhook.url", "is not a URL", accepted: URL.accepted) }
     self.address = address
-    (token, isTextOnly, path) = (SecretReference(json["token"]), json["format"] == "text", NetworkPath(json))
+    token = spec.token
+    isTextOnly = spec.format == .text
+    path = NetworkPath(isPrivate: spec.private, authority: spec.authority)
   }
 
   /// Redirects are not followed, and the body of the answer is not read: it may quote the URL.

@@ -1,6 +1,8 @@
 import Arguments
 import Client
+import CommonSchema
 import JSON
+import Model
 
 /// `aether audit`.
 enum AuditCommand {
@@ -24,28 +26,28 @@ enum AuditCommand {
     }
     let path = "/v1/audit?strangers=\(arguments.flag("strangers"))" + filters.joined()
     let client = try APIClient(arguments)
-    var (items, before) = ([JSON](), String?.none)
+    var (items, before) = ([V1.AuditPage.Item](), String?.none)
     repeat {
       let position = before.map { "&before=\(APIClient.segment($0))" } ?? ""
-      let page = try await client.call("GET", "\(path)&limit=\(min(1000, limit - items.count))\(position)")
-      items += page["items"].items
-      before = page["continue"]?.stringValue
+      let page = V1.AuditPage(
+        try await client.call("GET", "\(path)&limit=\(min(1000, limit - items.count))\(position)"))
+      items += page.items
+      before = page.continue
     } while before != nil && items.count < limit
-    let json: JSON = ["items": .array(items)]
+    let json = V1.AuditPage(items: items).json
     try Output.write(arguments.value("output") == "json" ? json.text(.pretty) + "\n" : table(items))
     return 0
   }
 
-  private static func table(_ entries: [JSON]) -> String {
+  private static func table(_ entries: [V1.AuditPage.Item]) -> String {
     var table = Table(["TIME", "USER", "FROM", "STATUS", "WHAT"])
     for entry in entries {
       let what =
-        entry["lost"].map { "\($0.text()) entries were not written" }
-        ?? ["method", "path", "app", "event", "detail", "refusal"].compactMap { entry[$0]?.stringValue }
+        entry.lost.map { "\($0) entries were not written" }
+        ?? [entry.method, entry.path, entry.app, entry.event, entry.detail, entry.refusal].compactMap(\.self)
         .joined(separator: " ")
-      let user = entry["user"].text + (entry["owner"]?.stringValue.map { " for \($0)" } ?? "")
-      table.add(
-        [entry["time"].text, user, entry["remote"].text, entry["status"]?.text() ?? "", what].map(Readable.whole))
+      let user = (entry.user ?? "") + (entry.owner.map { " for \($0)" } ?? "")
+      table.add([entry.time, user, entry.remote ?? "", entry.status.map { "\($0)" } ?? "", what].map(Readable.whole))
     }
     return table.text
   }

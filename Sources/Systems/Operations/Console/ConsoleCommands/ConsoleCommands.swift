@@ -3,6 +3,7 @@ import Client
 import Glibc
 import JSON
 import Model
+import OperationsSchema
 
 /// `aether console` and `aether audit`.
 public enum ConsoleCommands {
@@ -31,8 +32,9 @@ public enum ConsoleCommands {
       || ["https://127.", "https://localhost:", "https://[::1]:"].contains(where: client.context.server.hasPrefix)
     let answer = try await client.call(
       "POST", "/v1/console/tickets", body: ["loopback": .bool(isLocal && !arguments.flag("tls"))])
-    if let notice = answer["notice"]?.stringValue { Output.error("\(notice); this address has TLS instead") }
-    let url = answer["url"].text
+    let ticket = V1.ConsoleTicket(answer)
+    if let notice = ticket.notice { Output.error("\(notice); this address has TLS instead") }
+    let url = ticket.url
     try Output.write(url + "\n")
     if !arguments.flag("no-open"), !Browser.open(url), isatty(STDERR_FILENO) == 1 {
       var advice = "open this address in a browser; it works once, for a minute"
@@ -52,12 +54,11 @@ public enum ConsoleCommands {
   ) { arguments in
     let answer = try await APIClient(arguments).call("GET", "/v1/console/sessions")
     var table = Table(["ID", "USER", "METHOD", "FROM", "AGE", "IDLE", "ENDS IN"])
-    for session in answer["items"].items {
+    for session in V1.ListConsoleSessionsAnswer(answer).items {
       let now = Timestamp.now()
-      func time(_ name: String) -> Timestamp { Timestamp(session[name].text) ?? now }
       table.add(
-        ["id", "user", "method", "remote"].map { Readable.line(session[$0].text) }
-          + [now - time("createdAt"), now - time("usedAt"), time("expiresAt") - now].map {
+        [session.id, session.user, session.method, session.remote].map { Readable.line($0) }
+          + [now - session.createdAt, now - session.usedAt, session.expiresAt - now].map {
             Readable.age(max($0, .zero))
           })
     }

@@ -1,10 +1,11 @@
-import Crypto
-import Packages
-import Client
 import Arguments
+import Client
+import Crypto
 import HostPackages
 import JSON
 import Model
+import OperationsSchema
+import Packages
 import Version
 
 /// Commands to update the machine that a daemon runs on.
@@ -43,12 +44,12 @@ public enum HostCommands {
         if arguments.value("timeout") != "0s" {
           try await Waiting.poll(deadline) {
             status = try await client.call("GET", path)
-            let state = status["state"]?.stringValue ?? ""
+            let state = V1.HostUpdate(status).state
             return (!["receiving", "validating", "installing"].contains(state), "the update is \(text(status))")
           }
         }
         _ = try show(status, arguments)
-        return status["state"] == "failed" ? 1 : 0
+        return V1.HostUpdate(status).state == "failed" ? 1 : 0
       },
       Command("confirm", "Keep the version that is on trial", options: [output]) { arguments in
         try show(try await APIClient(arguments).call("POST", path + "/confirm"), arguments)
@@ -110,22 +111,22 @@ public enum HostCommands {
   }
 
   /// A one-line description.
-  static func text(_ status: JSON) -> String {
-    func word(_ name: String) -> String { status[name]?.stringValue ?? "" }
-    let release = word("release")
-    let running = "running \(word("running"))"
-    let reason = status["reason"]?.stringValue.map { ": \($0)" } ?? ""
-    switch word("state") {
-    case "receiving": return "\(running); downloading an update, \(status["percent"]?.integerValue ?? 0) %"
+  static func text(_ json: JSON) -> String {
+    let status = V1.HostUpdate(json)
+    let release = status.release ?? ""
+    let running = "running \(status.running)"
+    let reason = status.reason.map { ": \($0)" } ?? ""
+    switch status.state {
+    case "receiving": return "\(running); downloading an update, \(status.percent ?? 0) %"
     case "validating": return "\(running); verifying an update"
     case "installing": return "\(running); installing an update"
     case "ready": return "\(running); \(release) is ready for the daemon's next start"
-    case "onTrial": return "\(running), on trial: confirm it, or roll it back to \(word("previous"))"
+    case "onTrial": return "\(running), on trial: confirm it, or roll it back to \(status.previous ?? "")"
     case "confirmed": return "\(running); \(release) is confirmed"
     case "rolledBack": return "\(running); \(release) was rolled back\(reason)"
     case "failed": return "\(running); the update failed\(reason)"
     default:
-      return status["enabled"]?.boolValue == false
+      return status[.enabled] == false
         ? "\(running); updates are disabled: host/keys in the daemon's state directory has no key"
         : "\(running); no update is in progress"
     }

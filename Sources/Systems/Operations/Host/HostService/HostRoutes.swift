@@ -1,9 +1,11 @@
+import DevicesSchema
 import Gateway
 import HTTP
 import HTTPServer
 import HostUpdate
 import JSON
 import Model
+import OperationsSchema
 
 /// Routes for host updates. Everyone can read the state; changes are for administrators.
 struct HostRoutes: Sendable {
@@ -84,29 +86,27 @@ struct HostRoutes: Sendable {
 
 extension HostUpdate.Status {
   var json: JSON {
-    var json: JSONObject = ["state": "idle", "running": .string("\(version)"), "enabled": .bool(isEnabled)]
-    func set(_ word: String, _ release: HostRelease, reason: String? = nil) {
-      json["state"] = .string(word)
-      json["release"] = .string("\(release.version)")
-      json["reason"] = reason.map { .string($0) }
+    var answer = V1.HostUpdate(state: "idle", running: "\(version)", enabled: isEnabled)
+    func set(_ word: String, _ release: HostRelease? = nil, reason: String? = nil) {
+      answer.state = word
+      answer.release = release.map { "\($0.version)" }
+      answer.reason = reason
     }
     switch state {
     case .idle: break
     case .receiving(let percent):
-      json["state"] = "receiving"
-      json["percent"] = .integer(Int64(percent))
-    case .validating: json["state"] = "validating"
-    case .installing: json["state"] = "installing"
+      set("receiving")
+      answer.percent = Int64(percent)
+    case .validating: set("validating")
+    case .installing: set("installing")
     case .ready(let release): set("ready", release)
     case .onTrial(let release): set("onTrial", release)
     case .confirmed(let release): set("confirmed", release)
     case .rolledBack(let release, let reason): set("rolledBack", release, reason: reason)
-    case .failed(let problem):
-      json["state"] = "failed"
-      json["reason"] = .string(problem.reason)
+    case .failed(let problem): set("failed", reason: problem.reason)
     }
-    json["previous"] = previous.map { .string($0.release.map { "\($0.version)" } ?? "installed") }
-    return .object(json)
+    answer.previous = previous.map { $0.release.map { "\($0.version)" } ?? "installed" }
+    return answer.json
   }
 
   /// The state in the terms of AkiraOS: idle, uploading, pending_confirm, error.

@@ -1,7 +1,9 @@
 import BackupFormat
+import CommonSchema
 import Control
 import JSON
 import Model
+import OperationsSchema
 import Schedules
 
 /// The runs of a backup as its status records them, and what follows from them. No I/O or clock.
@@ -20,14 +22,15 @@ struct BackupHistory: Sendable {
       String(startedAt.description.prefix(19).filter { $0 != "-" && $0 != ":" }.replacing("T", with: "-"))
     }
 
-    var json: JSON {
-      [
-        "id": .string(id), "startedAt": .string(startedAt.description), "finishedAt": .string(finishedAt.description),
-        "addedBytes": .integer(addedBytes), "pauseMilliseconds": .integer(pauseMilliseconds),
-        "problems": JSON(texts: problems.prefix(20).map { String($0.prefix(2000)) }),
-        "warnings": JSON(texts: warnings.prefix(20).map { String($0.prefix(2000)) }),
-      ]
+    var status: V1.BackupRun {
+      .init(
+        id: id, startedAt: startedAt, finishedAt: finishedAt, addedBytes: addedBytes,
+        pauseMilliseconds: pauseMilliseconds,
+        problems: problems.prefix(20).map { String($0.prefix(2000)) },
+        warnings: warnings.prefix(20).map { String($0.prefix(2000)) })
     }
+
+    var json: JSON { status.json }
   }
 
   private static let retryDelay = Duration.seconds(3600)
@@ -37,19 +40,18 @@ struct BackupHistory: Sendable {
   private var lastSuccessAt: Timestamp?
   /// Those that have been written to, in a cluster with their nodes.
   var repositories: Set<String>
-  private var conditions: ConditionSet
+  private var conditions: [V1.Condition]
 
-  init(status: JSON) {
-    lastSuccessAt = Timestamp(status["lastSuccessAt"].text)
-    repositories = Set(status["repositories"].words)
-    conditions = ConditionSet(status: status)
-    guard let run = status["lastRun"], let start = Timestamp(run["startedAt"].text),
-      let end = Timestamp(run["finishedAt"].text)
-    else { return }
-    lastRun = Run(
-      startedAt: start, finishedAt: end, addedBytes: run["addedBytes"].whole,
-      pauseMilliseconds: run["pauseMilliseconds"].whole,
-      problems: run["problems"].words, warnings: run["warnings"].words)
+  init(status json: JSON) {
+    let status = V1.Backup.Status(json)
+    lastSuccessAt = status.lastSuccessAt
+    repositories = Set(status.repositories)
+    conditions = status.conditions
+    lastRun = status.lastRun.map {
+      Run(
+        startedAt: $0.startedAt, finishedAt: $0.finishedAt, addedBytes: $0.addedBytes,
+        pauseMilliseconds: $0.pauseMilliseconds, problems: $0.problems, warnings: $0.warnings)
+    }
   }
 
   mutating func note(_ run: Run) {
@@ -78,16 +80,13 @@ struct BackupHistory: Sendable {
     if failure != nil || lastRun != nil {
       conditions.set("Succeeded", failure == nil, reason: failure?.reason ?? "Completed", message: message, at: now)
     } else {
-      conditions.remove("Succeeded")
+      conditions.remove(type: "Succeeded")
     }
-    return JSON.object([:]).with([
-      "phase": activity != nil ? "Running" : failure != nil ? "Degraded" : "Ready",
-      "reason": .string(failure?.reason ?? "Ready"),
-      "message": .string(activity ?? message), "observedGeneration": .integer(backup.metadata.generation),
-      "conditions": conditions.json,
-      "lastRun": lastRun?.json, "lastSuccessAt": lastSuccessAt.map { .string($0.description) },
-      "nextRunAt": activity == nil ? nextRun(spec, of: backup, at: now).map { .string($0.description) } : .none,
-      "repositories": JSON(texts: repositories.sorted()),
-    ])
+    return V1.Backup.Status(
+      phase: activity != nil ? "Running" : failure != nil ? "Degraded" : "Ready",
+      observedGeneration: backup.metadata.generation, reason: failure?.reason ?? "Ready", message: activity ?? message,
+      conditions: conditions, lastRun: lastRun?.status, lastSuccessAt: lastSuccessAt,
+      nextRunAt: activity == nil ? nextRun(spec, of: backup, at: now) : nil, repositories: repositories.sorted()
+    ).json
   }
 }

@@ -1,13 +1,17 @@
+import AgentsSchema
 import BackupFormat
 import ClusterAPI
+import ContainersSchema
 import Control
 import Gateway
 import HTTP
 import HTTPServer
 import JSON
+import MachinesSchema
 import Model
 import Net
 import Node
+import OperationsSchema
 import Synchronization
 
 /// Backups of all nodes.
@@ -26,7 +30,9 @@ public final class BackupService: Service {
   public static let administratorKinds = [BackupSpec.kind]
   public static var contract: [UInt8] { PackageResources.backups_yaml }
 
-  private static let restorableKinds = ["Volume", "Machine", "MachineSnapshot", "Agent", "Cell"]
+  private static let restorableKinds = [
+    V1.Volume.kind, V1.Machine.kind, V1.MachineSnapshot.kind, V1.Agent.kind, V1.Cell.kind,
+  ]
 
   private let nodes: Nodes
   private let runner = Mutex<Runner?>(nil)
@@ -88,7 +94,7 @@ public final class BackupService: Service {
           ?? []
       } catch { problems.append((node.map { "node \($0): " } ?? "") + error.message) }
     }
-    return ["items": .array(items.sorted { $0["id"].text < $1["id"].text }), "problems": JSON(texts: problems)]
+    return V1.BackupRuns(items: items.map { .init($0) }.sorted { $0.id < $1.id }, problems: problems).json
   }
 
   private func restore(from backup: Resource, _ document: JSON, by caller: Caller, _ gateway: Gateway) async throws

@@ -3,15 +3,16 @@ import Calendar
 import Control
 import JSON
 import Model
+import OperationsSchema
 import Schedules
 import TimeZones
 
 /// The specification of a backup, with its defaults (schemas/backup.json).
 struct BackupSpec: Sendable {
-  static let kind = "Backup"
+  static let kind = V1.Backup.kind
   static let definition = KindDefinition.embedded(
     kind, plural: "backups", singular: "backup", shortNames: [],
-    summary: "Encrypted, incremental backups of all nodes, stored by restic.", schema: PackageResources.backup_json,
+    summary: "Encrypted, incremental backups of all nodes, stored by restic.", schema: V1.Backup.schema,
     columns: [
       PrinterColumn("NAME", "metadata.name"), PrinterColumn("PHASE", "status.phase"),
       PrinterColumn("SCHEDULE", "spec.schedule"),
@@ -33,11 +34,11 @@ struct BackupSpec: Sendable {
   let hooks: [Hook]
 
   init(_ declared: JSON) throws(APIError) {
-    let spec = Self.definition.schema.fillingDefaults(declared)
-    json = spec
-    repository = spec["repository"].text
-    secret = spec["secret"].text
-    options = spec["options"].words
+    let spec = V1.Backup.schema.completed(V1.Backup.Spec(declared))
+    json = spec.json
+    repository = spec.repository
+    secret = spec.secret
+    options = spec.options
     guard repository.hasPrefix("/") || Restic.isRemote(repository), !repository.utf8.contains(where: { $0 < 0x20 })
     else {
       throw .invalid(
@@ -48,26 +49,24 @@ struct BackupSpec: Sendable {
         "spec.repository", "has credentials", accepted: "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in the secret")
     }
     let zone: ZoneRule
-    do { zone = try TimeZones.rule(named: spec["timeZone"].text) } catch {
+    do { zone = try TimeZones.rule(named: spec.timeZone) } catch {
       throw APIError(.invalid, "spec.timeZone: \(error)", field: "spec.timeZone")
     }
-    schedule = try (spec["schedule"]?.stringValue).map { text throws(APIError) in try Schedule(text, zone: zone) }
-    retention = (spec["keep"]?.objectValue?.members ?? []).map { "--keep-\($0.name)=\($0.value.integerValue ?? 1)" }
-    verifiedPercent = spec["verifyPercent"].whole
-    pauseLimit = try spec.time("pauseLimit", at: "spec")
-    lateAfter = try spec.time("lateAfter", at: "spec")
-    hooks = try spec["hooks"].items.enumerated().map { (index, json) throws(APIError) in
-      try Hook(json, path: "spec.hooks[\(index)]")
+    schedule = try spec.schedule.map { text throws(APIError) in try Schedule(text, zone: zone) }
+    retention = spec.keep.object.members.map { "--keep-\($0.name)=\($0.value.integerValue ?? 1)" }
+    verifiedPercent = spec.verifyPercent
+    pauseLimit = try spec.pauseLimit.positive(at: "spec.pauseLimit")
+    lateAfter = try spec.lateAfter.positive(at: "spec.lateAfter")
+    hooks = try spec.hooks.enumerated().map { (index, hook) throws(APIError) in
+      try Hook(hook, path: "spec.hooks[\(index)]")
     }
   }
 }
 
-extension JSON {
-  func time(_ name: String, at path: String) throws(APIError) -> Duration {
-    guard let milliseconds = quantity(name, .duration), (1...365 * 86_400_000).contains(milliseconds) else {
-      throw .invalid("\(path).\(name)", "is out of range", accepted: "1ms to 365d")
-    }
-    return .milliseconds(milliseconds)
+extension Duration {
+  func positive(at path: String) throws(APIError) -> Duration {
+    guard self > .zero else { throw .invalid(path, "is out of range", accepted: "1ms to 365d") }
+    return self
   }
 }
 

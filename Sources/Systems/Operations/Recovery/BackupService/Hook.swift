@@ -1,12 +1,14 @@
 import Async
 import Bytes
 import ClusterAPI
+import ContainersSchema
 import Gateway
 import HTTP
 import HTTPServer
 import JSON
 import Model
 import Net
+import OperationsSchema
 import Store
 import Synchronization
 
@@ -19,12 +21,12 @@ struct Hook: Sendable {
   let after: [String]
   private let timeout: Duration
 
-  init(_ json: JSON, path: String) throws(APIError) {
-    target = json["in"].text
-    owner = json["owner"]?.stringValue
-    before = json["before"].words
-    after = json["after"].words
-    timeout = try json.time("timeout", at: path)
+  init(_ spec: V1.Backup.Spec.Hook, path: String) throws(APIError) {
+    target = spec.in
+    owner = spec.owner
+    before = spec.before
+    after = spec.after
+    timeout = try spec.timeout.positive(at: path + ".timeout")
     guard ResourceName.isValid(target) else {
       throw .invalid(path + ".in", "is \"\(target.prefix(80))\"", accepted: ResourceName.accepted)
     }
@@ -43,7 +45,7 @@ struct Hook: Sendable {
 
   private func exec(_ command: [String], owner: String, _ gateway: Gateway, _ loop: EventLoop) async throws {
     func encoded(_ text: String) -> String { text.utf8.map { "%" + Hex.encode([$0]) }.joined() }
-    let name = try cell(among: await gateway.store.all(kind: "Cell", owner: owner))
+    let name = try cell(among: await gateway.store.all(kind: V1.Cell.kind, owner: owner))
     let head = HTTPRequestHead(
       method: .post, path: "/v1/cells/\(name.replacing("/", with: "%2F"))/exec",
       query: command.map { "command=" + encoded($0) }.joined(separator: "&"),

@@ -7,6 +7,7 @@ import JSON
 import Logging
 import Model
 import Net
+import OperationsSchema
 import Store
 import Synchronization
 
@@ -155,12 +156,12 @@ actor Runner {
         let creates = histories[backup.metadata.uid]?.repositories.contains(repository) != true
         do {
           let request = request.with(["run": .string(run.id), "creates": .bool(creates), "problems": failedHooks])
-          let result = try await nodes.backUp(request, on: node, gateway) { tell(prefix + $0) }
+          let result = V1.BackupRun(try await nodes.backUp(request, on: node, gateway) { tell(prefix + $0) })
           histories[backup.metadata.uid]?.repositories.insert(repository)
-          run.problems += result["problems"].words.filter { !run.problems.contains($0) }.map { prefix + $0 }
-          run.warnings += result["warnings"].words.map { prefix + $0 }
-          run.addedBytes &+= result["addedBytes"].whole
-          run.pauseMilliseconds = max(run.pauseMilliseconds, result["pauseMilliseconds"].whole)
+          run.problems += result.problems.filter { !run.problems.contains($0) }.map { prefix + $0 }
+          run.warnings += result.warnings.map { prefix + $0 }
+          run.addedBytes &+= result.addedBytes
+          run.pauseMilliseconds = max(run.pauseMilliseconds, result.pauseMilliseconds)
         } catch { run.problems.append(prefix + error.message) }
       }
     } catch { run.problems.append(error.message) }

@@ -1,4 +1,5 @@
 import ClusterAPI
+import ContainersSchema
 import Control
 import Gateway
 import HTTPServer
@@ -91,7 +92,7 @@ public final class DiskService: Service, DiskMeter, ImageQuota {
         // One with an unreadable record does not run, and must not keep the others from being measured.
         let files = (try? await service.files(of: resource)) ?? [:]
         paths[resource.key] = files.values + service.temporaryFiles(of: resource)
-        if kind == "Cell" {
+        if kind == V1.Cell.kind {
           supervisors[resource.key] = try? await node?.status(cell: resource.metadata.uid).supervisorPid
         }
       }

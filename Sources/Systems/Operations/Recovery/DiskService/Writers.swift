@@ -1,4 +1,7 @@
+import AgentsSchema
+import ContainersSchema
 import JSON
+import MachinesSchema
 import Model
 import Store
 
@@ -6,18 +9,17 @@ extension ResourceStore {
   /// What must be stopped for the files of a resource to stop growing.
   func writers(of key: ResourceKey) async throws -> Set<ResourceKey> {
     var direct = [key]
-    if key.kind == "Volume" {
-      let candidates = try await all(kind: "Cell", owner: key.owner) + all(kind: "Machine", owner: key.owner)
+    if key.kind == V1.Volume.kind {
+      let candidates =
+        try await all(kind: V1.Cell.kind, owner: key.owner) + all(kind: V1.Machine.kind, owner: key.owner)
       direct = candidates.filter { workload in
-        (workload.spec["mounts"].items + workload.spec["disks"].items).contains {
-          $0["volume"].text == key.name && $0["readOnly"] != true && $0["mode"] != "readOnly"
-        }
+        workload.cellSpec.mounts.contains { $0.volume == key.name && $0.mode != .readOnly }
       }.map(\.key)
     }
     var writers: Set<ResourceKey> = []
     for var writer in direct {
       // A replica would be started again.
-      for kind in ["Pod", "Deployment"] where writer.kind == "Cell" {
+      for kind in [V1.Pod.kind, V1.Deployment.kind] where writer.kind == V1.Cell.kind {
         let whole = ResourceKey(owner: key.owner, kind: kind, name: String(writer.name.prefix { $0 != "/" }))
         if try await find(whole) != nil { writer = whole }
       }
@@ -31,11 +33,10 @@ extension Resource {
   /// `nil` for kinds whose files have a small limit of their own, or never grow.
   var stoppedSpec: JSON? {
     switch kind {
-    case "Cell", "Pod", "Deployment": spec.with(["stopped": true])
+    case V1.Cell.kind, V1.Pod.kind, V1.Deployment.kind: spec.with(["stopped": true])
     // Hibernating writes the memory, which a stop would discard.
-    case "Machine", "Agent":
-      spec["state"] ?? "running" == "running" && status["phase"] != "Hibernated"
-        ? spec.with(["state": "stopped"]) : .none
+    case V1.Machine.kind, V1.Agent.kind:
+      machineSpec.state == .running && phase != "Hibernated" ? spec.with(["state": "stopped"]) : .none
     default: .none
     }
   }

@@ -3,6 +3,7 @@ import Client
 import Glibc
 import JSON
 import Model
+import OperationsSchema
 
 enum BackupCommands {
   static let command = Command(
@@ -25,9 +26,10 @@ enum BackupCommands {
     var shownAt = ContinuousClock.now
     var result: JSON?
     defer { try? Output.write(clear ?? "", to: STDERR_FILENO) }
-    try await client.lines("POST", path, body: body) { line in
-      result = line["result"]
-      guard let text = line["progress"]?.stringValue.map(Readable.line), clear != nil || .now - shownAt > .seconds(10)
+    try await client.lines("POST", path, body: body) { json in
+      let line = V1.BackupProgress(json)
+      result = line.result
+      guard let text = line.progress.map(Readable.line), clear != nil || .now - shownAt > .seconds(10)
       else { return }
       shownAt = .now
       try Output.write(clear.map { $0 + text.prefix(79) } ?? text + "\n", to: STDERR_FILENO)
@@ -40,11 +42,11 @@ enum BackupCommands {
     "run", "Back up all nodes now", discussion: "The backup continues if this command is interrupted.",
     operands: [nameOperand]
   ) { arguments in
-    let run = try await follow(path(arguments, "runs"), APIClient(arguments))
-    for text in run["warnings"].words + run["problems"].words { Output.error(Readable.whole(text)) }
-    guard run["problems"].words.isEmpty else { return 1 }
+    let run = V1.BackupRun(try await follow(path(arguments, "runs"), APIClient(arguments)))
+    for text in run.warnings + run.problems { Output.error(Readable.whole(text)) }
+    guard run.problems.isEmpty else { return 1 }
     try Output.write(
-      "backup \(run["id"].text) completed: \(Readable.bytes(run["addedBytes"].whole)) of new data, longest pause \(run["pauseMilliseconds"].whole) ms\n"
+      "backup \(run.id) completed: \(Readable.bytes(run.addedBytes)) of new data, longest pause \(run.pauseMilliseconds) ms\n"
     )
     return 0
   }
@@ -52,16 +54,14 @@ enum BackupCommands {
   private static let list = Command(
     "list", "List the backups in the repository", options: [RecoveryCommands.jsonOption], operands: [nameOperand]
   ) { arguments in
-    let answer = try await APIClient(arguments).call("GET", path(arguments, "runs"))
+    let answer = V1.BackupRuns(try await APIClient(arguments).call("GET", path(arguments, "runs")))
     var table = Table(["ID", "STATE", "NODE"])
-    for item in answer["items"].items {
-      table.add([
-        Readable.line(item["id"].text), item["complete"] == true ? "complete" : "incomplete", item["node"].text,
-      ])
+    for item in answer.items {
+      table.add([Readable.line(item.id), item.complete ? "complete" : "incomplete", item.node ?? ""])
     }
-    try Output.write(arguments.value("output") == "json" ? answer.text() + "\n" : table.text)
-    for text in answer["problems"].words { Output.error(Readable.whole(text)) }
-    return answer["problems"].words.isEmpty ? 0 : 1
+    try Output.write(arguments.value("output") == "json" ? answer.json.text() + "\n" : table.text)
+    for text in answer.problems { Output.error(Readable.whole(text)) }
+    return answer.problems.isEmpty ? 0 : 1
   }
 
   private static let verify = Command("verify", "Read and check all data in the repository", operands: [nameOperand]) {

@@ -1,7 +1,9 @@
 import Arguments
 import Client
+import CommonSchema
 import JSON
 import Model
+import OperationsSchema
 
 /// `aether trash` and `aether backup`.
 public enum RecoveryCommands {
@@ -23,11 +25,11 @@ public enum RecoveryCommands {
     if declared.kind == "Image" { return try Output.write("image \(Readable.line(declared.metadata.name)) restored\n") }
     let kind = try await client.kind(declared.kind)
     try await Waiting.poll(.now + .seconds(120)) {
-      let isBack = try await !client.call("GET", "/v1/trash")["items"].items.contains {
-        $0["id"].text == declared.metadata.uid
+      let isBack = !V1.Trash(try await client.call("GET", "/v1/trash")).items.contains {
+        $0.id == declared.metadata.uid
       }
-      let status = try await client.call("GET", kind.path(declared.metadata.name))["status"]
-      return (isBack && status?["phase"] != nil && status?["reason"] != "Moving", (status?["message"]).text)
+      let status = try await client.resource(kind.path(declared.metadata.name)).commonStatus
+      return (isBack && status.phase != nil && status.reason != "Moving", status.message ?? "")
     }
     try Output.write("\(kind.singular) \(declared.metadata.name) restored\n")
   }

@@ -2,6 +2,7 @@ import Arguments
 import Client
 import JSON
 import Model
+import OperationsSchema
 
 enum TrashCommands {
   static let command = Command(
@@ -10,22 +11,21 @@ enum TrashCommands {
       "Deleted data and images stay for 7 days, while the disk has room. Agents are erased at once.",
     subcommands: [list, restore, purge])
 
-  private static func items(_ client: APIClient) async throws -> [JSON] {
-    let answer = try await client.call("GET", "/v1/trash")
-    for node in answer["unreachable"].words { Output.error("node \(node) does not answer; its trash is left out") }
-    return answer["items"].items
+  private static func items(_ client: APIClient) async throws -> [V1.Trash.Item] {
+    let answer = V1.Trash(try await client.call("GET", "/v1/trash"))
+    for node in answer.unreachable { Output.error("node \(node) does not answer; its trash is left out") }
+    return answer.items
   }
 
-  private static func title(_ item: JSON) -> String {
-    Readable.line("\(item["kind"].text.lowercased())/\(item["name"].text)")
-  }
-  private static func path(_ item: JSON) -> String { "/v1/trash/" + APIClient.segment(item["id"].text) }
+  private static func title(_ item: V1.Trash.Item) -> String { Readable.line("\(item.kind.lowercased())/\(item.name)") }
+  private static func path(_ item: V1.Trash.Item) -> String { "/v1/trash/" + APIClient.segment(item.id) }
 
-  private static func find(_ word: String, among items: [JSON], _ client: APIClient) async throws -> JSON {
+  private static func find(_ word: String, among items: [V1.Trash.Item], _ client: APIClient) async throws
+    -> V1.Trash.Item
+  {
     let target = word.hasPrefix("image/") ? nil : try await RecoveryCommands.target(word, client)
     let found = items.filter {
-      $0["id"].text == word || title($0) == word
-        || $0["kind"].text == target?.kind.kind && $0["name"].text == target?.name
+      $0.id == word || title($0) == word || $0.kind == target?.kind.kind && $0.name == target?.name
     }
     guard found.count == 1 else {
       let problem =
@@ -44,12 +44,11 @@ enum TrashCommands {
     let now = Timestamp.now()
     for item in items {
       table.add([
-        Readable.line(item["id"].text), title(item), Readable.bytes(item["bytes"].whole),
-        Readable.age(now - (Timestamp(item["deletedAt"].text) ?? now)) + " ago",
-        "in " + Readable.age(max(.zero, (Timestamp(item["expiresAt"].text) ?? now) - now)), item["node"].text,
+        Readable.line(item.id), title(item), Readable.bytes(item.bytes), Readable.age(now - item.deletedAt) + " ago",
+        "in " + Readable.age(max(.zero, item.expiresAt - now)), item.node ?? "",
       ])
     }
-    let json: JSON = ["items": .array(items)]
+    let json: JSON = ["items": items.json]
     try Output.write(
       arguments.value("output") == "json" ? json.text() + "\n" : items.isEmpty ? "the trash is empty\n" : table.text)
     return 0
@@ -76,7 +75,7 @@ enum TrashCommands {
     }
     let client = try APIClient(arguments)
     let items = try await items(client)
-    var chosen: [JSON] = []
+    var chosen: [V1.Trash.Item] = []
     for word in words { chosen.append(try await find(word, among: items, client)) }
     for item in items where words.isEmpty || chosen.contains(item) {
       _ = try await client.call("DELETE", path(item))

@@ -1,12 +1,14 @@
 import Archive
 import Async
 import ClusterAPI
+import ContainersSchema
 import Control
 import Gateway
 import Glibc
 import Images
 import JSON
 import Logging
+import MachinesSchema
 import Model
 import Store
 import System
@@ -63,7 +65,7 @@ public actor Trash {
 
   /// Images are on the disk of the files that are written over them.
   private func owner(of resource: Resource) -> (any DataOwner)? {
-    owners[resource.kind == TrashedImages.kind ? "Cell" : resource.kind]
+    owners[resource.kind == TrashedImages.kind ? V1.Cell.kind : resource.kind]
   }
 
   private func folder(of resource: Resource) throws(APIError) -> String {
@@ -78,7 +80,7 @@ public actor Trash {
   func take(_ resource: Resource) async throws -> Bool {
     let uid = resource.metadata.uid
     guard let owner = owners[resource.kind], !owner.skipsTrash, !resource.metadata.skipsTrash, settings.keep > .zero,
-      resource.spec["autoRemove"] != true, kinds[resource.kind]?.keepsData(resource) == true,
+      resource.machineSpec.autoRemove != true, kinds[resource.kind]?.keepsData(resource) == true,
       !membership.wouldRepresent(resource)
     else { return entries[uid] != nil }
     guard busy.insert(uid).inserted else { throw APIError(.conflict, "it is being put back") }

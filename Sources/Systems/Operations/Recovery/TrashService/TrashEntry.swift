@@ -1,3 +1,4 @@
+import ContainersSchema
 import JSON
 import Model
 import System
@@ -15,7 +16,7 @@ struct TrashEntry: Sendable {
   var uid: String { resource.metadata.uid }
   var isImage: Bool { resource.kind == TrashedImages.kind }
   /// The order of erasure when room is needed. Every rollout adds cells, which must not push out a volume.
-  var rank: (Int, Timestamp) { (isImage || resource.kind == "Cell" ? 0 : 1, deletedAt) }
+  var rank: (Int, Timestamp) { (isImage || resource.kind == V1.Cell.kind ? 0 : 1, deletedAt) }
 
   var json: JSON {
     [

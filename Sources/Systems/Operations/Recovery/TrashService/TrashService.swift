@@ -1,4 +1,5 @@
 import ClusterAPI
+import ContainersSchema
 import Control
 import Gateway
 import HTTP
@@ -6,6 +7,7 @@ import HTTPServer
 import JSON
 import Model
 import Net
+import OperationsSchema
 import Synchronization
 
 /// Keeps the data of deleted resources for some days. Each node has its own; the leader answers for all.
@@ -69,27 +71,29 @@ public final class TrashService: Service, DataTrash {
       Route(.delete, "/v1/trash/{id}") { [self] request, context in
         try request.checkQuery([])
         return try await withItem(context, gateway, .delete) { item, _ in
-          try await erasing(item.members("id"), on: item["node"]?.stringValue, gateway)
+          try await erasing(item.only(.id).json, on: item.node, gateway)
           return HTTPResponse(status: .noContent)
         }
       },
     ]
   }
 
-  private func restore(_ item: JSON, as name: String?, _ gateway: Gateway, by caller: Caller) async throws -> Resource {
-    let node = item["node"]?.stringValue
-    let entry = try TrashEntry(await claiming(item.members("id"), on: node, gateway))
+  private func restore(_ item: V1.Trash.Item, as name: String?, _ gateway: Gateway, by caller: Caller) async throws
+    -> Resource
+  {
+    let entry = try TrashEntry(await claiming(item.only(.id).json, on: item.node, gateway))
     var resource = entry.resource
     resource.metadata.owner = caller.user
     if entry.isImage {
       // As for loading one: any cell of the owner may use it.
-      try gateway.authorize(.apply, kind: "Cell", caller.user.isExactly(caller.account) ? .some : .every, by: caller)
-      try await naming(item.members("id").with(["name": name.map(JSON.string)]), on: node, gateway)
+      try gateway.authorize(
+        .apply, kind: V1.Cell.kind, caller.user.isExactly(caller.account) ? .some : .every, by: caller)
+      try await naming(item.only(.id).json.with(["name": name?.json]), on: item.node, gateway)
       resource.metadata.name = name ?? resource.metadata.name
       return resource
     }
     let name = name ?? entry.name ?? resource.metadata.name
-    let declared = try await gateway.redeclare(resource, as: name, on: node, by: caller)
+    let declared = try await gateway.redeclare(resource, as: name, on: item.node, by: caller)
     for var part in try entry.parts.map({ try Resource(json: $0) })
     where gateway.kinds[part.kind]?.parentKind == resource.kind {
       part.metadata = Metadata(name: "\(name)/\(part.metadata.name)", owner: caller.user, labels: part.metadata.labels)
@@ -116,21 +120,23 @@ public final class TrashService: Service, DataTrash {
       }
       items += found.map { $0.with(["node": node.map(JSON.string)]) }
     }
-    items.removeAll { !gateway.allows(.get, kind: $0["kind"].text, name: $0["name"].text, by: caller) }
-    return (items.sorted { $0["deletedAt"].text < $1["deletedAt"].text }, silent)
+    let visible = items.filter {
+      gateway.allows(.get, kind: V1.Trash.Item($0).kind, name: V1.Trash.Item($0).name, by: caller)
+    }
+    return (visible.sorted { V1.Trash.Item($0).deletedAt < V1.Trash.Item($1).deletedAt }, silent)
   }
 
   private func withItem(
     _ context: HTTPContext, _ gateway: Gateway, _ action: AccessAction,
-    _ body: (JSON, Caller) async throws -> HTTPResponse
+    _ body: (V1.Trash.Item, Caller) async throws -> HTTPResponse
   ) async throws -> HTTPResponse {
     let id = context.parameter("id")
     let caller = try context.caller()
-    let items = try await list(for: caller, gateway).items
-    guard let item = items.first(where: { $0["id"].text == id && $0["owner"].text.isExactly(caller.user) }) else {
+    let items = try await list(for: caller, gateway).items.map { V1.Trash.Item($0) }
+    guard let item = items.first(where: { $0.id == id && $0.owner.isExactly(caller.user) }) else {
       throw APIError(.notFound, "\"\(id.prefix(80))\" is not in the trash")
     }
-    try gateway.authorize(action, kind: item["kind"].text, name: item["name"].text, by: caller)
+    try gateway.authorize(action, kind: item.kind, name: item.name, by: caller)
     guard busy.withLock({ $0.insert(id).inserted }) else {
       throw APIError(.conflict, "another request is working on it")
     }

@@ -1,6 +1,9 @@
 import Arguments
 import Client
+import CommonSchema
 import JSON
+import Model
+import OperationsSchema
 import Secrets
 
 /// Commands for secrets, beyond those that every kind has.
@@ -37,7 +40,7 @@ public enum SecretCommands {
     let name = arguments.operand("NAME") ?? ""
     let values = try SecretValues.read(try words(arguments), path: arguments.path)
     let resource: JSON = [
-      "kind": "Secret", "metadata": ["name": .string(name)],
+      "kind": .string(V1.Secret.kind), "metadata": ["name": .string(name)],
       "spec": SecretSpec.declaring(values, registry: arguments.value("registry")),
     ]
     let client = try APIClient(arguments)
@@ -47,7 +50,7 @@ public enum SecretCommands {
       return 0
     }
     let answer = try await client.call("POST", "/v1/apply", body: [resource])
-    try Output.write("secret \(name) \(answer["results"]?.arrayValue?.first?["action"]?.stringValue ?? "")\n")
+    try Output.write("secret \(name) \(V1.ApplyResults(answer).results.first?.action ?? "")\n")
     return 0
   }
 
@@ -75,13 +78,11 @@ public enum SecretCommands {
       """
   ) { arguments in
     let answer = try await APIClient(arguments).call("POST", "/v1/secret-keys")
-    func count(_ name: String) -> String {
-      let count = answer[name]?.integerValue ?? 0
-      return "\(count) \(count == 1 ? "secret" : "secrets")"
-    }
-    try Output.write("\(count("sealed")) encrypted with a new key\n")
-    guard answer["unreadable"] != 0 else { return 0 }
-    Output.error("\(count("unreadable")) cannot be decrypted with any key of the daemon; its log names them")
+    func secrets(_ count: Int64) -> String { "\(count) \(count == 1 ? "secret" : "secrets")" }
+    let rotation = V1.SecretRotation(answer)
+    try Output.write("\(secrets(rotation.sealed)) encrypted with a new key\n")
+    guard rotation.unreadable != 0 else { return 0 }
+    Output.error("\(secrets(rotation.unreadable)) cannot be decrypted with any key of the daemon; its log names them")
     return 1
   }
 }

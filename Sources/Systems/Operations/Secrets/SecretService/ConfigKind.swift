@@ -1,15 +1,15 @@
 import Control
 import Model
+import OperationsSchema
 import Secrets
 
 /// Settings and configuration files: like a secret, but readable.
 enum ConfigKind {
-  static let name = "Config"
 
   static let definition = KindDefinition.embedded(
-    name, plural: "configs", singular: "config", shortNames: [],
+    V1.Config.kind, plural: "configs", singular: "config", shortNames: [],
     summary: "Settings and configuration files, which processes get as variables or files.",
-    schema: PackageResources.config_json,
+    schema: V1.Config.schema,
     columns: [PrinterColumn("NAME", "metadata.name"), PrinterColumn("AGE", "metadata.createdAt", .age)],
     validate: { (resource, _) throws(APIError) in
       try SecretSpec.check(resource.spec)

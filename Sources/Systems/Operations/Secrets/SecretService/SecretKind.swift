@@ -1,16 +1,16 @@
 import Control
 import Model
+import OperationsSchema
 import Secrets
 
 /// Passwords, keys and other confidential values.
 enum SecretKind {
-  static let name = "Secret"
 
   static let definition = {
     var definition = KindDefinition.embedded(
-      name, plural: "secrets", singular: "secret", shortNames: [],
+      V1.Secret.kind, plural: "secrets", singular: "secret", shortNames: [],
       summary: "Passwords, keys and other confidential values: encrypted in the store, and never shown.",
-      schema: PackageResources.secret_json,
+      schema: V1.Secret.schema,
       columns: [
         PrinterColumn("NAME", "metadata.name"),
         PrinterColumn("REGISTRY", "spec.registry"),

@@ -1,19 +1,20 @@
 import Crypto
 import Model
+import OperationsSchema
 import Secrets
 import Store
 
 extension SecretService: SecretSource {
   public func secret(_ name: String, owner: String) async throws(APIError) -> [String: Secret] {
     let resource: Resource
-    do { resource = try await store.get(ResourceKey(owner: owner, kind: SecretKind.name, name: name)) } catch {
+    do { resource = try await store.get(ResourceKey(owner: owner, kind: V1.Secret.kind, name: name)) } catch {
       throw error.apiError
     }
     return try await values(of: resource)
   }
 
   public func config(_ name: String, owner: String) async throws(APIError) -> [String: Secret] {
-    let key = ResourceKey(owner: owner, kind: ConfigKind.name, name: name)
+    let key = ResourceKey(owner: owner, kind: V1.Config.kind, name: name)
     let resource: Resource
     do { resource = try await store.get(key) } catch { throw error.apiError }
     return try SecretSpec.plain(resource.spec, of: key)
@@ -25,7 +26,7 @@ extension SecretService: SecretSource {
     var next: String?
     repeat {
       let page: ResourcePage
-      do { page = try await store.list(kind: SecretKind.name, owner: owner, limit: 100, continue: next) } catch {
+      do { page = try await store.list(kind: V1.Secret.kind, owner: owner, limit: 100, continue: next) } catch {
         throw error.apiError
       }
       if let resource = page.items.first(where: { SecretSpec.isFor(registry, $0.spec) }) {

@@ -4,6 +4,7 @@ import HTTPServer
 import JSON
 import Logging
 import Model
+import OperationsSchema
 import Secrets
 import Store
 
@@ -22,7 +23,7 @@ public struct SecretService: Service, SecretKeeper {
     keys = try SecretKeys(path: path)
     (store, files) = (context.store, context.membership.files)
     files.share("secrets.key") { [keys] in try keys.reload() }
-    if context.membership.isLeader, keys.isNew, try await !store.list(kind: SecretKind.name, limit: 1).items.isEmpty {
+    if context.membership.isLeader, keys.isNew, try await !store.list(kind: V1.Secret.kind, limit: 1).items.isEmpty {
       logger.warning(
         "the stored secrets need the keys of an earlier file: add its lines to this one and restart the daemon",
         ["file": .string(path)])
@@ -30,7 +31,7 @@ public struct SecretService: Service, SecretKeeper {
   }
 
   public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource {
-    guard resource.kind == SecretKind.name else { return resource }
+    guard resource.kind == V1.Secret.kind else { return resource }
     var resource = resource
     resource.spec = try SecretSpec.sealed(resource.spec, of: resource.key, by: keys)
     return resource
@@ -50,7 +51,7 @@ public struct SecretService: Service, SecretKeeper {
     var unreadable = 0
     var next: String?
     repeat {
-      let page = try await store.list(kind: SecretKind.name, limit: 100, continue: next)
+      let page = try await store.list(kind: V1.Secret.kind, limit: 100, continue: next)
       for resource in page.items {
         if try await sealAgain(resource) { sealed += 1 } else { unreadable += 1 }
       }

@@ -48,7 +48,7 @@ import Testing
         world.step(storeFails: pick(8) == 0)
       }
       for process in world.store.values where process.key.name.hasPrefix("once") && process.status["startedAt"] != nil {
-        guard let uid = process.record["uid"] else { continue }
+        guard let uid = process.record[.uid] else { continue }
         #expect(starts.updateValue(uid, forKey: process.metadata.uid) ?? uid == uid, "seed \(seed): it ran twice")
       }
     }
@@ -61,7 +61,7 @@ import Testing
     #expect(world.store.values.allSatisfy { !$0.isDeleting }, "seed \(seed)")
     #expect(lasting.allSatisfy { $0.phase == "Running" }, "seed \(seed)")
     #expect(processes.count { $0.phase == "Completed" || $0.phase == "Failed" } == processes.count - lasting.count)
-    #expect(Set(world.pods.map(\.name)).isSubset(of: processes.map { $0.record["pod"].text }), "seed \(seed)")
+    #expect(Set(world.pods.map(\.name)).isSubset(of: processes.map { $0.record.pod ?? "" }), "seed \(seed)")
     let counts = [ObjectKind.slice, .service, .policy, .secret, .claim].map { world.all($0).count }
     let (count, any) = (lasting.count, min(1, lasting.count))
     #expect(counts == [count, count + any, count + 1, any, 1], "seed \(seed)")

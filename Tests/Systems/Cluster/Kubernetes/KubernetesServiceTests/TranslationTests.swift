@@ -1,3 +1,4 @@
+import CommonSchema
 import Crypto
 import JSON
 import Model
@@ -125,8 +126,8 @@ import Testing
     let containers = ["a", "b"].map {
       JSON.object(["name": .string($0), "usage": ["cpu": "2500000n", "memory": "2Ki"]])
     }
-    let places: [ResourceKey: JSON] = [
-      World.key("Cell/p"): ["pod": "p"], World.key("Cell/p/a"): ["pod": "p", "container": "a"],
+    let places: [ResourceKey: V1.KubernetesPlace] = [
+      World.key("Cell/p"): .init(["pod": "p"]), World.key("Cell/p/a"): .init(["pod": "p", "container": "a"]),
     ]
     let usage = PodUsage.usage([["metadata": ["name": "p"], "containers": .array(containers)]], of: places)
     #expect(usage.sorted { $0.key < $1.key }.map(\.usage.memoryBytes) == [4096, 2048])

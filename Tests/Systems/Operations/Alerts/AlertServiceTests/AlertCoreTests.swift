@@ -107,8 +107,8 @@ private func status(_ phase: String, _ type: String = "Ready", reason: String = 
   ])
   func guardedAddresses(host: String, allowsPrivate: Bool) {
     let addresses = [SocketAddress(literal: host, port: 80)!]
-    #expect((try? Dialer().allowed(addresses, NetworkPath([:]).scope)) == nil)
-    #expect(((try? Dialer().allowed(addresses, NetworkPath(["private": true]).scope)) != nil) == allowsPrivate)
+    #expect((try? Dialer().allowed(addresses, NetworkPath(isPrivate: false).scope)) == nil)
+    #expect(((try? Dialer().allowed(addresses, NetworkPath(isPrivate: true).scope)) != nil) == allowsPrivate)
   }
 
   @Test func damagedTextsAreRefusedOrHarmless() {

@@ -37,7 +37,7 @@ def install(node):
 
 
 def check_contract(node):
-    node.sh(f"{sys.executable} {PROJECT}/scripts/generate-sdk --check")
+    node.sh(f"{sys.executable} {PROJECT}/scripts/generate --check")
     kinds = json.loads(node.sh(f"curl -s --unix-socket {node.root}/run/aetherd.sock localhost/v1/kinds"))["items"]
     declared = re.search(r"interface Kinds \{(.*?)\}", read(f"{PROJECT}/SDK/typescript/src/contract.ts"), re.DOTALL)[1]
     same(dict(re.findall(r"(\w+): (\w+);", declared)), {kind["plural"]: kind["kind"] for kind in kinds})

@@ -1,12 +1,16 @@
+import AgentsSchema
+import AppsSchema
+import ContainersSchema
 import Images
 import JSON
+import MachinesSchema
 import Model
 import Store
 import Synchronization
 
 /// Decides which images and artifacts a worker gets: those that an owner's work on it names.
 final class Entitlements: Sendable {
-  private static let kinds = ["Cell", "App", "Agent", "Machine"]
+  private static let kinds = [V1.Cell.kind, V1.App.kind, V1.Agent.kind, V1.Machine.kind]
   private static let witnessesMax = 10_000
 
   private let store: ResourceStore
@@ -25,7 +29,7 @@ final class Entitlements: Sendable {
     func justifies(_ resource: Resource) -> Bool {
       resource.metadata.owner.isExactly(owner)
         && Self.values(of: field, in: resource.spec).contains {
-          Self.allows(name, $0, ofAgent: resource.kind == "Agent")
+          Self.allows(name, $0, ofAgent: resource.kind == V1.Agent.kind)
         }
     }
     let key = [node, owner, name].map(ExactString.init)

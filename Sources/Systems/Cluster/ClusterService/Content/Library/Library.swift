@@ -61,7 +61,7 @@ final class Library: ImageOrigin {
 
   private func followers() async throws -> [Peer] {
     try await store.all(kind: NodeRecord.kind).map(NodeRecord.init)
-      .filter { $0.isConnected && $0.resource.status["role"] == "follower" }.map { .follower($0.name) }
+      .filter { $0.isConnected && $0.role == .follower }.map { .follower($0.name) }
   }
 
   // MARK: Images

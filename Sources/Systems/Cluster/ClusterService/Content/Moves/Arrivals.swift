@@ -1,4 +1,5 @@
 import ClusterAPI
+import ClusterSchema
 import JSON
 import Model
 import Store
@@ -10,8 +11,6 @@ import System
 /// A restored store gives out the same revisions again, so those of a resource soon hide that it has gone back. The mark in
 /// the Node's status does not: only this daemon raises it, to the revision of its last arrival.
 struct Arrivals {
-  private static let mark = "arrivalRevision"
-
   private let path: String
   /// By uid: a revision at which the resource was placed here.
   private var revisions: [String: Int64] = [:]
@@ -40,15 +39,15 @@ struct Arrivals {
   /// Before `changes` are recorded.
   static func raiseMark(for changes: [String: Int64?], of node: String, in store: ResourceStore) async throws {
     let highest = changes.values.compactMap { $0 }.max() ?? 0
-    guard let status = try await store.find(NodeRecord.key(node))?.status, status[mark]?.integerValue ?? -1 < highest
+    guard let status = try await store.find(NodeRecord.key(node))?.nodeStatus, status.arrivalRevision ?? -1 < highest
     else { return }
-    try await store.report([mark: .integer(highest)], ofNode: node)
+    try await store.report(.init(arrivalRevision: highest), ofNode: node)
   }
 
   /// Places those here again whose arrival the store lacks, and forgets those that are gone.
   mutating func reclaim(kinds: [String], for node: String, in store: ResourceStore) async throws {
     // A Node without one is new. If that is because it was removed, its data has been given up.
-    let mark = try await store.find(NodeRecord.key(node))?.status[Self.mark]?.integerValue ?? .max
+    let mark = try await store.find(NodeRecord.key(node))?.nodeStatus.arrivalRevision ?? .max
     var (changes, lacking) = (revisions.mapValues { _ in Int64?.none }, [Resource]())
     for kind in kinds where !revisions.isEmpty {
       for resource in try await store.all(kind: kind) {

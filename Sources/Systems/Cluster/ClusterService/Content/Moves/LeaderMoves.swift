@@ -1,5 +1,6 @@
 import Async
 import ClusterAPI
+import ClusterSchema
 import Control
 import Gateway
 import JSON
@@ -155,11 +156,11 @@ actor LeaderMoves: Mover {
         try await body(Frames($0))
       }
     }
-    let role = try await store.get(NodeRecord.key(node)).status["role"].text
-    guard role != "kubernetes" else {
+    let role = try await store.get(NodeRecord.key(node)).nodeStatus.role
+    guard role != .kubernetes else {
       throw APIError(.failedPrecondition, "data cannot be copied to or from Kubernetes (node \(node))")
     }
-    try await links.open(purpose, request, to: role == "worker" ? .worker(node) : .follower(node)) {
+    try await links.open(purpose, request, to: role == .worker ? .worker(node) : .follower(node)) {
       try await body(Frames($0))
     }
   }

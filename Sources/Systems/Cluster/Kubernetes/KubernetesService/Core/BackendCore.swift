@@ -1,7 +1,10 @@
+import ContainersSchema
 import Control
 import JSON
 import KubernetesClient
+import MachinesSchema
 import Model
+import OperationsSchema
 import Store
 
 /// Decides, from the resources on the node and the objects in the namespace, what to write to Kubernetes and to the store.
@@ -11,9 +14,9 @@ import Store
 struct BackendCore {
   /// How each kind of outermost resource is planned.
   static let planners: [String: @Sendable (inout Family) -> Void] = [
-    "Cell": { $0.planCell() }, "Volume": { $0.planVolume() }, "Machine": { $0.planMachine() },
+    V1.Cell.kind: { $0.planCell() }, V1.Volume.kind: { $0.planVolume() }, V1.Machine.kind: { $0.planMachine() },
   ]
-  static var kinds: [String] { planners.keys.sorted() + ["Process"] }
+  static var kinds: [String] { planners.keys.sorted() + [V1.Process.kind] }
   /// Stands for the family of what is wanted also while nothing runs.
   private static let installation = ResourceKey(owner: "", kind: "", name: "")
   private static let resyncInterval = Duration.seconds(120)
@@ -66,7 +69,7 @@ struct BackendCore {
     let (before, after) = (old?.references ?? [], resource?.references ?? [])
     for reference in before.symmetricDifference(after) {
       Self.set(key, isMember: after.contains(reference), of: &users[reference])
-      if reference.kind == "Volume" {
+      if reference.kind == V1.Volume.kind {
         changed.insert(reference)
       } else if users[reference] == nil {
         supplies[reference] = nil
@@ -81,7 +84,7 @@ struct BackendCore {
   mutating func invalidate(_ key: ResourceKey?) {
     guard let key else { return unread.formUnion(supplies.keys) }
     if supplies[key] != nil { unread.insert(key) }
-    guard key.kind == "Secret" else { return }
+    guard key.kind == V1.Secret.kind else { return }
     unread.formUnion(supplies.keys.filter { $0.kind == Supply.registry && $0.owner == key.owner })
   }
 
@@ -152,13 +155,13 @@ struct BackendCore {
   }
 
   private func root(of key: ResourceKey) -> ResourceKey {
-    guard let parent = Self.parent(of: key), key.kind == "Process" || resources[parent] != nil else { return key }
+    guard let parent = Self.parent(of: key), key.kind == V1.Process.kind || resources[parent] != nil else { return key }
     return root(of: parent)
   }
 
   private static func parent(of key: ResourceKey) -> ResourceKey? {
-    guard key.kind == "Cell" || key.kind == "Process" else { return nil }
-    return ResourceName.parent(key.name).map { ResourceKey(owner: key.owner, kind: "Cell", name: $0) }
+    guard key.kind == V1.Cell.kind || key.kind == V1.Process.kind else { return nil }
+    return ResourceName.parent(key.name).map { ResourceKey(owner: key.owner, kind: V1.Cell.kind, name: $0) }
   }
 
   private static func set(_ key: ResourceKey, isMember: Bool, of members: inout Set<ResourceKey>?) {

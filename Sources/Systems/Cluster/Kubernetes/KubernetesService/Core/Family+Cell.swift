@@ -1,3 +1,5 @@
+import CommonSchema
+import ContainersSchema
 import Control
 import JSON
 import KubernetesClient
@@ -18,7 +20,7 @@ extension Family {
       settle(cell, pod: pod, isLeaving: false, reports, obstacle)
     } else {
       let missing = Progress(pending: "CellMissing", "cell \(key.name) is not declared")
-      for process in children(of: key) where process.kind == "Process" {
+      for process in children(of: key) where process.kind == V1.Process.kind {
         settle(process, pod: nil, isLeaving: false, reports, missing)
       }
     }
@@ -28,7 +30,7 @@ extension Family {
   struct Reports {
     var processes: [ResourceKey: ProcessReport] = [:]
     /// Members of the statuses of cells.
-    var cells: [ResourceKey: JSON] = [:]
+    var cells: [ResourceKey: V1.Cell.Status] = [:]
     /// Why nothing in the family can run.
     var obstacle: Progress?
     /// What is wrong although it runs.
@@ -43,11 +45,11 @@ extension Family {
     try cell.checkCell()
     var networks: [String: JSON] = [:]
     for name in cell.networkNames {
-      if case .network(let spec) = core.supplies[cell.sibling("Network", name)] { networks[name] = spec }
+      if case .network(let spec) = core.supplies[cell.sibling(V1.Network.kind, name)] { networks[name] = spec }
     }
     let networking = try Networking(cell, networks: networks, core.tenancy)
     let workloads = cell.isPod ? try whole(cell, &reports).map { [$0] } ?? [] : singles(cell)
-    let holdsClients = !workloads.flatMap(\.containers).contains { $0.process.spec["probes"]?["holdClients"] == false }
+    let holdsClients = !workloads.flatMap(\.containers).contains { $0.process.processSpec.probes?.holdClients == false }
     let services = networking.services(holdsClients: holdsClients)
     for manifest in services + networking.zones + [networking.policy].compactMap({ $0 }) {
       want(manifest)
@@ -62,25 +64,25 @@ extension Family {
       let phase = workload.containers.first.flatMap { reports.processes[$0.process.key]?.progress.phase }
       if !["Completed", "Failed", "Stopped"].contains(phase) { active = active ?? workload }
     }
-    let names = services.map { JSON.string("\($0.key.name).\(core.tenancy.namespace)") }
-    let members = reports.cells[key] ?? [:]
-    reports.cells[key] = members.with(["kubernetes": (members["kubernetes"] ?? [:]).with(["services": .list(names)])])
+    var record = reports.cells[key]?.kubernetes ?? .empty
+    record[.services] = services.nonEmpty?.map { "\($0.key.name).\(core.tenancy.namespace)" }.json
+    reports.cells[key, default: .empty].kubernetes = record
   }
 
   private func singles(_ cell: Resource) -> [Workload] {
-    children(of: key).filter { $0.kind == "Process" }.map {
+    children(of: key).filter { $0.kind == V1.Process.kind }.map {
       Workload(cell: cell, containers: [Workload.Container("main", cell: cell, process: $0)])
     }
   }
 
   /// - Returns: `nil` while a part is missing.
   private func whole(_ cell: Resource, _ reports: inout Reports) throws(Refusal) -> Workload? {
-    let (initial, main) = (cell.spec["initContainers"].words, cell.spec["containers"].words)
+    let (initial, main) = (cell.cellSpec.initContainers, cell.cellSpec.containers)
     guard !main.isEmpty else { throw cell.fields["containers"].refusal("is missing", "use the kind Pod") }
     var containers: [Workload.Container] = []
     for name in initial + main {
-      guard let inner = core.resources[cell.sibling("Cell", "\(key.name)/\(name)")], !inner.isDeleting,
-        let process = core.resources[cell.sibling("Process", "\(key.name)/\(name)/main")], !process.isDeleting
+      guard let inner = core.resources[cell.sibling(V1.Cell.kind, "\(key.name)/\(name)")], !inner.isDeleting,
+        let process = core.resources[cell.sibling(V1.Process.kind, "\(key.name)/\(name)/main")], !process.isDeleting
       else {
         reports.obstacle = Progress(pending: "Waiting", "waits for container \(name)")
         return nil
@@ -99,11 +101,11 @@ extension Family {
   private mutating func settle(
     _ resource: Resource, pod: ObjectKey?, isLeaving: Bool, _ reports: Reports, _ obstacle: Progress?
   ) -> Bool {
-    let inner = resource.kind == "Cell" ? children(of: resource.key) : []
+    let inner = resource.kind == V1.Cell.kind ? children(of: resource.key) : []
     let left = inner.filter { !settle($0, pod: pod, isLeaving: resource.isDeleting || isLeaving, reports, obstacle) }
     let own = pod ?? Workload.key(ofPod: resource)
-    let ended = resource.kind == "Process" && Workload.Container("", cell: resource, process: resource).hasEnded
-    if pod != nil || resource.kind == "Process" {
+    let ended = resource.kind == V1.Process.kind && Workload.Container("", cell: resource, process: resource).hasEnded
+    if pod != nil || resource.kind == V1.Process.kind {
       remove(own)
       let uses = core.ledger.objects[own].flatMap { $0.isFinished ? nil : $0.annotation(PodManifest.usesAnnotation) }
       for key in (uses ?? "").split(separator: ",").compactMap(ObjectKey.init) { keep(key) }
@@ -115,11 +117,12 @@ extension Family {
         return true
       }
       let progress = Progress(phase: "Terminating", reason: "Deleted", message: departure(of: own))
-      let record = resource.record.members("pod", "container")
-      report(resource, progress, members: resource.status.members("restarts", "lastExit").with(["kubernetes": record]))
+      var status = resource.processStatus.only(.restarts, .lastExit)
+      status.kubernetes = resource.record.only(.pod, .container)
+      report(resource, progress, members: status)
     } else if isLeaving {
       delete(resource)
-    } else if resource.kind == "Cell" {
+    } else if resource.kind == V1.Cell.kind {
       settle(cell: resource, inner, reports, obstacle)
     } else if let found = reports.processes[resource.key] {
       report(resource, found.progress, isReady: found.progress.phase == "Running", members: found.members)
@@ -127,16 +130,17 @@ extension Family {
       write(resource.status.with(["observedGeneration": .integer(resource.metadata.generation)]), of: resource)
     } else {
       let misplaced = Refusal(resource.key, "metadata.name", advice: "put it into an outermost cell of its own")
-      report(resource, obstacle ?? Progress(misplaced), members: ["kubernetes": resource.record.members("turn")])
+      report(
+        resource, obstacle ?? Progress(misplaced), members: V1.ResourceStatus(kubernetes: resource.record.only(.turn)))
     }
     return false
   }
 
   private mutating func settle(cell: Resource, _ inner: [Resource], _ reports: Reports, _ obstacle: Progress?) {
     let isRoot = cell.key == key
-    let processes = inner.filter { $0.kind == "Process" }
+    let processes = inner.filter { $0.kind == V1.Process.kind }
     let hasEnded = processes.allSatisfy { Workload.Container("", cell: cell, process: $0).hasEnded }
-    if cell.spec["autoRemove"] == true, !processes.isEmpty, hasEnded, cell.metadata.annotations["aether/run"] == nil {
+    if cell.cellSpec.autoRemove == true, !processes.isEmpty, hasEnded, cell.metadata.annotations["aether/run"] == nil {
       return delete(cell)
     }
     var progress = obstacle ?? (isRoot ? reports.flaw : nil) ?? Progress(phase: "Running", reason: "Running")
@@ -147,11 +151,11 @@ extension Family {
     let isReady = ["Running", "Degraded"].contains(progress.phase)
     let running = processes.count { reports.processes[$0.key]?.isRunning == true }
     let restarts = reports.processes.filter { $0.key.name.hasPrefix(cell.key.name + "/") }
-      .reduce(0) { $0 + $1.value.members["restarts"].whole }
-    let members = (reports.cells[cell.key] ?? [:]).with([
-      "readyAt": isReady ? cell.status["readyAt"] ?? .string(now.description) : .none, "restarts": .integer(restarts),
-      "processes": ["total": .integer(Int64(processes.count)), "running": .integer(Int64(running))],
-    ])
+      .reduce(0) { $0 + $1.value.members.restarts }
+    var members = reports.cells[cell.key] ?? .empty
+    members.readyAt = isReady ? cell.cellStatus.readyAt ?? now : nil
+    members.restarts = restarts
+    members.processes = .init(total: Int64(processes.count), running: Int64(running))
     report(cell, progress, isReady: isReady, members: members)
   }
 

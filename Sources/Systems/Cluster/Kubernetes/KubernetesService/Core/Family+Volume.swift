@@ -1,3 +1,4 @@
+import ContainersSchema
 import Control
 import JSON
 import KubernetesClient
@@ -9,10 +10,9 @@ extension Family {
     guard let volume = core.resources[key] else { return }
     let name = ObjectKey(claimOf: volume)
     let claim = core.ledger.objects[name]
-    let uid = claim.map { JSON.string($0.objectUID) } ?? volume.record["uid"]
-    let size = volume.spec["size"] == nil ? nil : claim.map { JSON.integer($0.claimedBytes) }
-    let record = JSON.object(["claim": .string(name.name)]).with(["uid": uid])
-    let members = JSON.object(["kubernetes": record]).with(["size": size])
+    let uid = claim?.objectUID ?? volume.record.uid
+    let members = V1.Volume.Status(
+      kubernetes: .init(claim: name.name, uid: uid), size: volume.volumeSpec.size == nil ? nil : claim?.claimedBytes)
     if volume.isDeleting {
       if let user = core.users[key]?.min() {
         keep(name)
@@ -49,7 +49,7 @@ extension Family {
 
   func manifest(of volume: Resource) -> Manifest {
     let settings = core.tenancy.settings
-    let bytes = volume.spec.quantity("size", .bytes) ?? settings.volumeSize
+    let bytes = volume.volumeSpec.size ?? settings.volumeSize
     let spec: JSON = [
       "accessModes": [.string(settings.accessMode)], "resources": ["requests": ["storage": .string("\(bytes)")]],
     ]

@@ -1,3 +1,4 @@
+import ContainersSchema
 import Control
 import Crypto
 import JSON
@@ -23,7 +24,7 @@ extension Family {
     _ reports: inout Reports
   ) {
     let pod = core.ledger.objects[workload.key]
-    for container in workload.containers where container.cell.key != key { reports.cells[container.cell.key] = [:] }
+    for container in workload.containers where container.cell.key != key { reports.cells[container.cell.key] = .empty }
     func reportAll(_ progress: (Workload.Container) -> Progress) {
       for container in workload.containers {
         reports.processes[container.process.key] = ProcessReport(container, progress(container))
@@ -39,7 +40,7 @@ extension Family {
     }
     guard !workload.hasEnded else {
       // For its logs. After an end that Kubernetes has not seen, it must not go on.
-      let isKnown = workload.containers.contains { $0.process.record["uid"].text == pod?.objectUID }
+      let isKnown = workload.containers.contains { $0.process.record.uid ?? "" == pod?.objectUID }
       if isKnown || pod?.isFinished == true { keep(workload.key) }
       for container in workload.containers {
         reports.processes[container.process.key] = ProcessReport(ended: container)
@@ -117,22 +118,21 @@ extension Family {
       !working.isEmpty
       && working.allSatisfy { container, report in
         report.progress.phase == "Running"
-          || (report.isRunning && container.process.spec["probes"]?["holdClients"] == false)
+          || (report.isRunning && container.process.processSpec.probes?.holdClients == false)
       }
     for slice in networking.slices(of: pod, isReady: isServing) {
       want(slice)
       reports.flaw =
         reports.flaw ?? refusal(of: slice.key, phase: "Degraded").flatMap { $0.phase == "Degraded" ? $0 : nil }
     }
-    let record = JSON.object(["pod": .string(workload.key.name)])
     for container in workload.containers {
-      reports.cells[container.cell.key] = ["kubernetes": record.with(["container": .string(container.name)])]
+      reports.cells[container.cell.key] = .init(kubernetes: .init(pod: workload.key.name, container: container.name))
     }
-    let addresses = (pod["status"]?["podIPs"]).items.compactMap { $0["ip"] }
-    let own = reports.cells[key]?["kubernetes"] ?? record
-    reports.cells[key] = JSON.object([
-      "kubernetes": own.with(["serving": .bool(isServing), "node": pod["spec"]?["nodeName"]])
-    ]).with(["addresses": .list(addresses)])
+    var own = reports.cells[key]?.kubernetes ?? .init(pod: workload.key.name)
+    own.serving = isServing
+    own.node = pod["spec"]?["nodeName"]?.stringValue
+    let addresses = (pod["status"]?["podIPs"]).items.compactMap { $0["ip"]?.stringValue }
+    reports.cells[key] = .init(kubernetes: own, addresses: addresses.nonEmpty)
   }
 
   private func placement(of cell: Resource) -> Placement {
@@ -153,14 +153,14 @@ extension Family {
         let name = ObjectKey(values: registry).name
         if !needs.pullSecrets.contains(name) { needs.pullSecrets.append(name) }
       }
-      let variables = container.process.spec["environment"].fields.sorted { $0.name < $1.name }.map(\.value)
-      for (index, use) in (variables + container.cell.spec["mounts"].items).enumerated() {
+      let variables = container.process.variables.map(\.use)
+      for (index, use) in (variables + container.cell.cellSpec.mounts).enumerated() {
         guard let source = container.cell.source(of: use) else { continue }
-        if source.kind == "Volume", let claim = workload.ownClaim {
+        if source.kind == V1.Volume.kind, let claim = workload.ownClaim {
           needs.claims[source] = claim
           continue
         }
-        if source.kind == "Volume" {
+        if source.kind == V1.Volume.kind {
           let volume = core.resources[source]
           needs.claims[source] = volume.map { ObjectKey(claimOf: $0).name } ?? "missing"
           guard volume.map({ $0.isDeleting || !["Ready", "Degraded"].contains($0.phase) }) ?? true else { continue }
@@ -170,7 +170,7 @@ extension Family {
           continue
         }
         add(source)
-        let (name, noun) = (use["key"]?.stringValue, "\(source.kind.lowercased()) \(source.name)")
+        let (name, noun) = (use.key, "\(source.kind.lowercased()) \(source.name)")
         guard case .values(let all, let salt) = core.supplies[source] else {
           needs.missing = Progress(pending: "No" + source.kind, "\(noun) does not exist, or cannot be read")
           continue
@@ -181,7 +181,7 @@ extension Family {
         } else if index < variables.count, !values.values.allSatisfy(\.isText) {
           needs.missing = Progress(pending: "No" + source.kind, "\(name ?? "") of \(noun) is not text; mount it")
         }
-        guard container.process.spec["onChange"] == "restart" else { continue }
+        guard container.process.processSpec.onChange == .restart else { continue }
         let key = Secret(salt.utf8)
         needs.digests.append(JSON(strings: values.mapValues { "\(hmacSHA256($0.exposed(), key: key))" }))
       }
@@ -191,12 +191,12 @@ extension Family {
 }
 
 extension Workload.Container {
-  var isStopped: Bool { process.spec["stopped"] == true }
+  var isStopped: Bool { process.processSpec.stopped == true }
 
   /// Whether it has started in a pod that is gone or going.
   fileprivate func isLost(run: String, in pod: JSON?) -> Bool {
-    let isRecorded = process.record["run"].text == run && process.status["startedAt"] != nil
-    guard let pod, pod.isDisrupted else { return isRecorded && process.record["uid"].text != pod?.objectUID }
+    let isRecorded = process.record.run == run && process.processStatus.startedAt != nil
+    guard let pod, pod.isDisrupted else { return isRecorded && process.record.uid ?? "" != pod?.objectUID }
     // The daemon may have been away for all of its life.
     let state = (pod["status"]?["containerStatuses"]).items.first { $0["name"].text == name }?["state"]
     return isRecorded || state?["running"] != nil || state?["terminated"]?["startedAt"]?.stringValue != nil

@@ -1,3 +1,5 @@
+import CommonSchema
+import ContainersSchema
 import Control
 import JSON
 import KubernetesClient
@@ -31,23 +33,26 @@ struct Family {
   mutating func remove(_ key: ObjectKey) { outcome.wants[key] = outcome.wants[key] ?? .absent }
 
   /// Writes a status in the form of ``Declared/status(_:isReady:tellsUpdated:_:members:)``, if it has changed.
-  mutating func report(_ resource: Resource, _ progress: Progress, isReady: Bool = false, members: JSON = [:]) {
+  mutating func report(
+    _ resource: Resource, _ progress: Progress, isReady: Bool = false, members: some Document = V1.ResourceStatus()
+  ) {
     let message = String(decoding: progress.message.utf8.prefix(1000), as: UTF8.self)
-    var conditions = ConditionSet(status: resource.status)
+    var conditions = resource.commonStatus.conditions
     conditions.set(
       "Ready", isReady, reason: isReady ? "Running" : progress.reason, message: isReady ? "" : message, at: now)
-    if resource.kind != "Process" {
+    if resource.kind != V1.Process.kind {
       conditions.set(
         "Updated", progress.isUpdated, reason: progress.isUpdated ? "UpToDate" : progress.reason,
         message: progress.isUpdated ? "the specification is in effect" : message, at: now)
     }
     let isExplained = !isReady || !message.isEmpty
-    let status = members.with([
-      "phase": .string(progress.phase), "observedGeneration": .integer(resource.metadata.generation),
-      "reason": isExplained ? .string(progress.reason) : .none, "message": isExplained ? .string(message) : .none,
-      "conditions": conditions.json,
-    ])
-    guard write(status, of: resource), progress.phase != resource.phase else { return }
+    var status = V1.ResourceStatus(members.json)
+    status.phase = progress.phase
+    status.observedGeneration = resource.metadata.generation
+    status.reason = isExplained ? progress.reason : nil
+    status.message = isExplained ? message : nil
+    status.conditions = conditions
+    guard write(status.json, of: resource), progress.phase != resource.phase else { return }
     outcome.events.append(
       EventRecord(
         at: now, key: resource.key, workload: resource.metadata.uid,

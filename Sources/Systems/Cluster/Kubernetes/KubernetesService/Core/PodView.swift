@@ -1,3 +1,5 @@
+import CommonSchema
+import ContainersSchema
 import Control
 import JSON
 import KubernetesClient
@@ -6,7 +8,7 @@ import Model
 /// The status of a process, in the form that the control loop of a daemon writes.
 struct ProcessReport {
   var progress: Progress
-  var members: JSON
+  var members: V1.Process.Status
 
   var isRunning: Bool { progress.phase == "Running" || progress.phase == "Unready" }
 
@@ -14,15 +16,15 @@ struct ProcessReport {
   init(_ container: Workload.Container, _ progress: Progress) {
     let process = container.process
     self.progress = progress
-    members = process.status.members("lastExit").with([
-      "restarts": .integer(process.status["restarts"].whole), "kubernetes": process.record.members("turn"),
-    ])
+    members = .init(
+      kubernetes: process.record.only(.turn), restarts: process.processStatus.restarts,
+      lastExit: process.processStatus.lastExit)
   }
 
   /// As it is stored.
   init(ended container: Workload.Container) {
-    members = container.process.status
-    progress = Progress(phase: members["phase"].text, reason: members["reason"].text, message: members["message"].text)
+    members = container.process.processStatus
+    progress = Progress(phase: members.phase ?? "", reason: members.reason ?? "", message: members.message ?? "")
   }
 }
 
@@ -44,35 +46,38 @@ struct PodView {
   let replacement: String?
 
   func report(on container: Workload.Container) -> ProcessReport {
-    let (status, record) = (container.process.status, container.process.record)
-    let isSameRun = record["run"].text == run
-    if isSameRun, container.hasEnded, isLost || record["uid"].text == pod?.objectUID {
+    let (status, record) = (container.process.processStatus, container.process.record)
+    let isSameRun = record.run == run
+    if isSameRun, container.hasEnded, isLost || record.uid ?? "" == pod?.objectUID {
       return ProcessReport(ended: container)
     }
     var report = ProcessReport(container, obstacle ?? starting("waits for its pod"))
-    var new = record.members("turn").with([
-      "pod": .string(workload.key.name), "container": .string(container.name), "run": .string(run),
-      "fingerprint": .string(container.fingerprint),
-    ])
-    var restarts = isSameRun ? status["restarts"].whole : 0
+    var new = V1.KubernetesPlace(
+      pod: workload.key.name, container: container.name, run: run, fingerprint: container.fingerprint)
+    new[.turn] = record[.turn]
+    var restarts = isSameRun ? status.restarts : 0
     if isLost {
       let message = "its pod is gone" + (pod?.disruption.map { ": \($0)" } ?? "; how it ended is unknown")
-      let exit = JSON.object(["reason": "Lost", "summary": "Lost", "message": .string(message)])
-      end(&report, "Failed", exit.with(["finishedAt": .string(now.description), "startedAt": status["startedAt"]]))
+      end(
+        &report, "Failed",
+        .init(reason: .lost, summary: "Lost", startedAt: status.startedAt, finishedAt: now, message: message))
     } else if let pod {
       let all = (pod["status"]?["initContainerStatuses"]).items + (pod["status"]?["containerStatuses"]).items
       let own = all.first { $0["name"].text == container.name }
-      let earlier =
-        record["uid"].text == pod.objectUID
-        ? record["earlierRestarts"].whole : isSameRun && record["uid"] != nil ? restarts + 1 : 0
-      restarts = earlier + (own?["restartCount"]).whole
-      new = new.with(["uid": .string(pod.objectUID), "earlierRestarts": .integer(earlier)])
+      new.uid = pod.objectUID
+      new.earlierRestarts =
+        record.uid == new.uid ? record.earlierRestarts : isSameRun && record.uid != nil ? restarts + 1 : 0
+      restarts = new.earlierRestarts + (own?["restartCount"]).whole
       read(own, of: container, in: pod, &report)
     } else {
-      if isSameRun { new = new.with(["uid": record["uid"], "earlierRestarts": record["earlierRestarts"]]) }
+      if isSameRun {
+        new.uid = record.uid
+        new[.earlierRestarts] = record[.earlierRestarts]
+      }
       if let replacement { report.progress = Progress(phase: "Starting", reason: "SpecChanged", message: replacement) }
     }
-    report.members = report.members.with(["restarts": .integer(restarts), "kubernetes": new])
+    report.members.restarts = restarts
+    report.members.kubernetes = new
     return report
   }
 
@@ -84,13 +89,13 @@ struct PodView {
     let state = status?["state"]
     let ended: JSON? = state?["terminated"] ?? status?["lastState"]?["terminated"]
     let exit = ended.map { self.exit($0, of: container, in: pod) }
-    if let exit { report.members = report.members.with(["lastExit": exit]) }
+    if let exit { report.members.lastExit = exit }
     // The pod of an init container that has failed is deleted by us, to run that again.
     let isRepeated = container.isInit && container.policy != "never" && (state?["terminated"]?["exitCode"]).whole != 0
     if let disruption = pod.disruption, !isRepeated {
       report.progress = Progress(phase: "Starting", reason: "Evicted", message: "\(disruption); " + (replacement ?? ""))
     } else if let running = state?["running"] {
-      report.members = report.members.with(["startedAt": Self.time(running["startedAt"])])
+      report.members.startedAt = Self.time(running["startedAt"])
       report.progress =
         if container.isInit {
           Progress(phase: "Running", reason: "Running")
@@ -104,13 +109,13 @@ struct PodView {
             message: warning?["reason"] == "Unhealthy" ? (warning?["message"]).text : "its probes have not passed yet")
         }
     } else if let exit, state?["terminated"] != nil || state?["waiting"]?["reason"] == "CrashLoopBackOff" {
-      let isSuccess = exit["reason"] == "Completed"
+      let isSuccess = exit.reason == .completed
       let repeats = container.policy == "always" || (container.policy == "onFailure" && !isSuccess)
       let states = (pod["status"]?["containerStatuses"]).items
       if !repeats, !container.isInit, !pod.isFinished, states.allSatisfy({ $0["state"]?["terminated"] != nil }) {
         // Whether it was evicted is told only with the end of the pod.
-        report.members = report.members.with(["startedAt": exit["startedAt"]])
-        return report.progress = Progress(phase: "Unready", reason: "Ending", message: exit["message"].text)
+        report.members.startedAt = exit.startedAt
+        return report.progress = Progress(phase: "Unready", reason: "Ending", message: exit.message)
       }
       end(&report, repeats ? "BackOff" : isSuccess ? "Completed" : "Failed", exit)
     } else if obstacle == nil {
@@ -121,7 +126,7 @@ struct PodView {
   private func waiting(_ state: JSON?, of container: Workload.Container) -> Progress {
     let (reason, message) = ((state?["reason"]).text, (state?["message"]).text)
     if Self.pullProblems.contains(reason) {
-      let image = (container.cell.spec["root"]?["image"]).text
+      let image = container.cell.cellSpec.root.image ?? ""
       return Progress(
         pending: "ImageUnavailable",
         "Kubernetes cannot pull \(image), which must be in a registry: \(reason): \(message)")
@@ -132,43 +137,47 @@ struct PodView {
     return starting("Kubernetes is starting it" + (hint ?? ""))
   }
 
-  private func end(_ report: inout ProcessReport, _ phase: String, _ exit: JSON) {
-    report.progress = Progress(phase: phase, reason: exit["reason"].text, message: exit["message"].text)
-    report.members = report.members.with([
-      "lastExit": exit, "startedAt": exit["startedAt"], "finishedAt": exit["finishedAt"], "exitCode": exit["exitCode"],
-      "signal": exit["signal"], "limit": exit["limit"],
-    ])
+  private func end(_ report: inout ProcessReport, _ phase: String, _ exit: V1.ProcessExit) {
+    report.progress = Progress(phase: phase, reason: exit.reason.rawValue, message: exit.message)
+    report.members.lastExit = exit
+    report.members.startedAt = exit.startedAt
+    report.members.finishedAt = exit.finishedAt
+    report.members.exitCode = exit.exitCode
+    report.members.signal = exit.signal
+    report.members.limit = exit.limit
   }
 
-  /// `status.lastExit`.
-  private func exit(_ state: JSON, of container: Workload.Container, in pod: JSON) -> JSON {
+  private func exit(_ state: JSON, of container: Workload.Container, in pod: JSON) -> V1.ProcessExit {
     let code = state["exitCode"].whole
-    func record(_ reason: String, _ message: String) -> JSON {
+    func record(_ reason: V1.ProcessExit.Reason, _ message: String) -> V1.ProcessExit {
       let finishedAt = Self.time(state["finishedAt"]) ?? Self.time(pod["metadata"]?["creationTimestamp"])
-      return JSON.object(["reason": .string(reason), "summary": .string(reason), "message": .string(message)])
-        .with(["startedAt": Self.time(state["startedAt"]), "finishedAt": finishedAt])
+      return .init(
+        reason: reason, summary: reason.rawValue, signal: reason == .oomKilled ? "SIGKILL" : nil,
+        startedAt: Self.time(state["startedAt"]), finishedAt: finishedAt ?? .empty, message: message)
     }
     switch state["reason"].text {
     // With 0 only a child was killed, and for Kubernetes the container has succeeded.
     case "OOMKilled" where code != 0:
       // Limits that cannot be divided have been refused before there was a pod.
       guard let bytes = (try? workload.limits(of: container))?.memoryBytes else {
-        return record("OOMKilled", "killed because its node ran out of memory").with(["signal": "SIGKILL"])
+        return record(.oomKilled, "killed because its node ran out of memory")
       }
-      let limit: JSON = ["kind": "process", "field": "spec.limits.memory", "bytes": .integer(bytes)]
-      return record("OOMKilled", "killed for reaching limits.memory of \(bytes) bytes")
-        .with(["signal": "SIGKILL", "limit": limit])
-    case "StartError", "ContainerCannotRun": return record("StartFailed", String(state["message"].text.prefix(1000)))
-    case "ContainerStatusUnknown": return record("Lost", "its container is gone; how it ended is unknown")
+      var exit = record(.oomKilled, "killed for reaching limits.memory of \(bytes) bytes")
+      exit.limit = .init(kind: "process", field: "spec.limits.memory", bytes: bytes)
+      return exit
+    case "StartError", "ContainerCannotRun": return record(.startFailed, String(state["message"].text.prefix(1000)))
+    case "ContainerStatusUnknown": return record(.lost, "its container is gone; how it ended is unknown")
     default:
-      return record(code == 0 ? "Completed" : "Error", "exited with code \(code)")
-        .with(["summary": .string("\(code)"), "exitCode": .integer(code)])
+      var exit = record(code == 0 ? .completed : .error, "exited with code \(code)")
+      exit.summary = "\(code)"
+      exit.exitCode = code
+      return exit
     }
   }
 
   /// A container that has never run has the time 0.
-  private static func time(_ json: JSON?) -> JSON? {
-    Timestamp(json.text).flatMap { $0.milliseconds > 0 ? .string($0.description) : .none }
+  private static func time(_ json: JSON?) -> Timestamp? {
+    Timestamp(json.text).flatMap { $0.milliseconds > 0 ? $0 : nil }
   }
 }
 

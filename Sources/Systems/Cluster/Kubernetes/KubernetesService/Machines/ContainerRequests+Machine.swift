@@ -1,8 +1,10 @@
+import CommonSchema
 import Gateway
 import HTTP
 import HTTPServer
 import JSON
 import KubernetesClient
+import MachinesSchema
 import Model
 import Node
 import NodeAPI
@@ -23,7 +25,7 @@ extension ContainerRequests {
   private func machineLogs() throws -> HTTPResponse {
     let log = try LogRequest(request, further: ["console"])
     guard log.query.stream == nil else { throw APIError.notOnKubernetes("stream", "its logs mix both") }
-    guard try !request.queryFlag("console"), resource.spec["process"] != nil else {
+    guard try !request.queryFlag("console"), resource.machineSpec.process != nil else {
       throw APIError.notOnKubernetes("console", "a machine there has only the log of its spec.process")
     }
     return log.response(ContainerLog(of: resource, log.query, client, store)) { [self] in
@@ -55,8 +57,9 @@ extension ContainerRequests {
       try await Task.sleep(for: .milliseconds(100))
       machine = try await store.get(resource.key)
     }
-    guard machine.status["booted"] != nil else {
-      let reason = [machine.phase ?? "", machine.status["message"].text].filter { !$0.isEmpty }.joined(separator: ": ")
+    guard machine.machineStatus.booted != nil else {
+      let reason = [machine.phase ?? "", machine.commonStatus.message ?? ""].filter { !$0.isEmpty }.joined(
+        separator: ": ")
       throw APIError(.failedPrecondition, "machine \(machine.metadata.name) is not running: \(reason)")
     }
     return machine

@@ -1,6 +1,9 @@
+import CommonSchema
+import ContainersSchema
 import Control
 import JSON
 import KubernetesClient
+import MachinesSchema
 import Model
 
 extension Family {
@@ -14,7 +17,7 @@ extension Family {
       remove(claim)
       if core.ledger.isGone(pod), core.ledger.isGone(claim) { return release(machine) }
       let progress = Progress(phase: "Terminating", reason: "Deleted", message: departure(of: pod))
-      return report(machine, progress, members: machine.status.members("restarts", "kubernetes"))
+      return report(machine, progress, members: machine.machineStatus.only(.restarts, .kubernetes))
     }
     do throws(Refusal) { try run(parts) } catch {
       // A mistake in a change does not end what runs.
@@ -22,7 +25,7 @@ extension Family {
       for key in (uses ?? "").split(separator: ",").compactMap(ObjectKey.init) + [pod] { keep(key) }
       var progress = Progress(error)
       if core.ledger.objects[pod]?.isFinished == false { progress.phase = "Degraded" }
-      report(machine, progress, members: machine.status.members("restarts", "booted", "process", "kubernetes"))
+      report(machine, progress, members: machine.machineStatus.only(.restarts, .booted, .process, .kubernetes))
     }
   }
 
@@ -30,13 +33,13 @@ extension Family {
     let (machine, workload) = (parts.machine, try parts.workload(core.tenancy.settings))
     var networks: [String: JSON] = [:]
     for name in machine.networkNames {
-      if case .network(let spec) = core.supplies[machine.sibling("Network", name)] { networks[name] = spec }
+      if case .network(let spec) = core.supplies[machine.sibling(V1.Network.kind, name)] { networks[name] = spec }
     }
     let networking = try Networking(workload.cell, networks: networks, core.tenancy)
     let services = networking.services(holdsClients: false)
     var reports = Reports()
     let claim = ObjectKey(claimOf: machine)
-    let claimUID = core.ledger.objects[claim].map { JSON.string($0.objectUID) } ?? machine.record["claim"]
+    let claimUID = core.ledger.objects[claim]?.objectUID ?? machine.record.claim
     if claimUID != nil, core.ledger.objects[claim] == nil {
       // An empty one in its place would hide the loss.
       keep(claim)
@@ -48,12 +51,13 @@ extension Family {
     }
     run(workload, networking, services: (services + networking.zones).map(\.key), after: nil, &reports)
     guard let found = reports.processes[key] else { return }
-    let (stored, own) = (machine.status, reports.cells[key] ?? [:])
-    var process = found.members.with([
-      "phase": .string(found.progress.phase), "reason": .string(found.progress.reason),
-      "message": .string(found.progress.message), "observedGeneration": .integer(machine.metadata.generation),
-    ])
-    var (progress, loss) = (Self.progress(found.progress, flaw: reports.flaw), stored["lastLoss"])
+    let own = reports.cells[key] ?? .empty
+    var process = found.members
+    process.phase = found.progress.phase
+    process.reason = found.progress.reason
+    process.message = found.progress.message
+    process.observedGeneration = machine.metadata.generation
+    var (progress, loss) = (Self.progress(found.progress, flaw: reports.flaw), machine.machineStatus.lastLoss)
     if let installer = reports.processes[workload.containers[0].process.key]?.progress,
       installer.reason == "ImageUnavailable" || ["Failed", "BackOff"].contains(installer.phase),
       installer.reason != "Lost"
@@ -62,25 +66,26 @@ extension Family {
         phase: "Failed", reason: installer.reason, message: "kubernetes.image: " + installer.message, isUpdated: false)
     } else if found.progress.phase == "Failed", found.progress.reason == "Lost" {
       // Its process runs at each boot. Another turn needs another pod.
-      process = ["kubernetes": ["turn": .integer((process["kubernetes"]?["turn"]).whole + 1)]]
-      loss = ["at": .string(now.description), "message": .string(found.progress.message)]
+      process = .init(kubernetes: .init(turn: (process.kubernetes?.turn ?? 0) + 1))
+      loss = .init(at: now, message: found.progress.message)
       progress = Progress(phase: "Starting", reason: "Lost", message: found.progress.message, isUpdated: false)
-    } else if process["finishedAt"] != nil, machine.spec["autoRemove"] == true {
+    } else if process.finishedAt != nil, machine.machineSpec.autoRemove == true {
       return delete(machine)
     }
-    let run = process.members("startedAt", "finishedAt", "exitCode")
-      .with(["message": process["finishedAt"] == nil ? .none : process["message"]])
-    let booted = JSON.object(["memory": .integer(parts.memoryBytes), "cpus": .integer(parts.cpus)])
-    let record = JSON.object(["pod": .string(parts.podKey.name), "container": .string(MachineParts.container)]).with([
-      "node": own["kubernetes"]?["node"], "claim": claimUID, "process": process,
-      "services": .list(services.map { .string("\($0.key.name).\(core.tenancy.namespace)") }),
-    ])
-    let members = own.members("addresses").with([
-      "driver": .string(core.tenancy.settings.runtimeClass), "lastLoss": loss, "kubernetes": record,
-      "restarts": .integer(process["restarts"].whole + (process["kubernetes"]?["turn"]).whole),
-      "booted": found.isRunning ? booted.with(["at": process["startedAt"]]) : .none,
-      "process": parts.hasProcess && run["startedAt"] != nil ? run : .none,
-    ])
+    let run = process.startedAt.map {
+      V1.Machine.Status.Process(
+        startedAt: $0, finishedAt: process.finishedAt, message: process.finishedAt == nil ? nil : process.message,
+        exitCode: process.exitCode)
+    }
+    let record = V1.KubernetesPlace(
+      pod: parts.podKey.name, container: MachineParts.container, node: own.kubernetes?.node,
+      services: services.nonEmpty?.map { "\($0.key.name).\(core.tenancy.namespace)" }, claim: claimUID,
+      process: process.json)
+    let members = V1.Machine.Status(
+      kubernetes: record, driver: core.tenancy.settings.runtimeClass,
+      restarts: process.restarts + (process.kubernetes?.turn ?? 0), lastLoss: loss, addresses: own.addresses.nonEmpty,
+      booted: found.isRunning ? .init(at: process.startedAt, memory: parts.memoryBytes, cpus: parts.cpus) : nil,
+      process: parts.hasProcess ? run : nil)
     report(machine, progress, isReady: progress.phase == "Running", members: members)
   }
 

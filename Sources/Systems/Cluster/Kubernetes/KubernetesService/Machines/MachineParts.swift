@@ -1,4 +1,6 @@
+import ContainersSchema
 import JSON
+import MachinesSchema
 import Model
 import NodeAPI
 
@@ -11,9 +13,10 @@ struct MachineParts {
 
   let machine: Resource
 
-  var hasProcess: Bool { machine.spec["process"] != nil }
-  var memoryBytes: Int64 { machine.spec.quantity("memory", .bytes) ?? 512 << 20 }
-  var cpus: Int64 { machine.spec["cpus"]?.integerValue ?? 1 }
+  private var spec: V1.Machine.Spec { machine.machineSpec }
+  var hasProcess: Bool { spec.process != nil }
+  var memoryBytes: Int64 { spec.memory ?? 512 << 20 }
+  var cpus: Int64 { spec.cpus ?? 1 }
 
   private func part(_ kind: String? = nil, _ spec: JSON, status: JSON = [:]) -> Resource {
     var part = machine
@@ -23,8 +26,7 @@ struct MachineParts {
 
   /// `nil` for one that goes with its process, unless it asks for a disk.
   var volume: Resource? {
-    machine.spec["autoRemove"] == true && machine.spec["disk"] == nil
-      ? nil : part(nil, JSON.object([:]).with(["size": machine.spec["disk"]]))
+    spec.autoRemove == true && spec.disk == nil ? nil : part(nil, V1.Volume.Spec(size: spec[.disk]).json)
   }
 
   /// The pod's name follows from this one, as from the first process of any workload.
@@ -36,30 +38,28 @@ struct MachineParts {
       throw Refusal(
         machine.key, "the pod", "needs aether-agent from Aether's image", "set kubernetes.image of the daemon")
     }
-    let spec = machine.spec
-    let shared: JSON = ["emptyDir": "aether", "target": .string(Toolbox.folder)]
-    let disk: [JSON] = volume == nil ? [] : [["volume": "disk", "target": .string(Self.diskPath)]]
-    let root = JSON.object(["image": spec["image"] ?? .string(toolbox)]).with(["pull": spec["pull"]])
-    let cell = part(
-      nil,
-      spec.members("ports", "network").with([
-        "isolation": "machine", "root": root, "limits": ["memory": .integer(memoryBytes), "cpu": .integer(cpus)],
-        "mounts": .array(spec["mounts"].items + disk + [shared.with(["mode": "readOnly"])]),
-        "hostname": .string(Names.label(machine.metadata.name)),
-      ]))
+    let shared = V1.Cell.Spec.Mount(target: Toolbox.folder, emptyDir: "aether")
+    var own = V1.Cell.Spec(spec.only(.ports, .network, .mounts).json)
+    own.isolation = .machine
+    own.root.image = spec.image ?? toolbox
+    own.root[.pull] = spec[.pull]
+    own.limits = .init(cpu: cpus.json, memory: memoryBytes.json)
+    own.mounts += volume == nil ? [] : [.init(target: Self.diskPath, volume: "disk")]
+    own.mounts.append(.init(target: Toolbox.folder, mode: .readOnly, emptyDir: "aether"))
+    own.hostname = Names.label(machine.metadata.name)
+    let cell = part(nil, own.json)
     try cell.checkCell()
-    let restart: JSON = ["policy": hasProcess ? "never" : "always"]
-    let process = (spec["process"] ?? ["command": [.string(Sandbox.runtime), "idle"]]).with([
-      "restart": restart, "stopped": .bool(spec["state"] == "stopped"),
-      "stop": ["gracePeriod": spec["stop"]?["gracePeriod"] ?? "30s"],
-    ])
+    var process = spec.process.map { V1.Process.Spec($0.json) } ?? .init(command: [Sandbox.runtime, "idle"])
+    process.restart.policy = hasProcess ? .never : .always
+    process.stopped = spec.state == .stopped
+    process.stop[.gracePeriod] = spec.stop?[.gracePeriod] ?? "30s"
     let installer = Workload.Container(
-      "aether", cell: part("Toolbox", ["root": ["image": .string(toolbox)], "mounts": [shared]]),
+      "aether", cell: part("Toolbox", V1.Cell.Spec(root: .init(image: toolbox), mounts: [shared]).json),
       process: part(
         "Toolbox", ["command": Toolbox.install, "restart": ["policy": hasProcess ? "never" : "onFailure"]]),
       isInit: true)
     let main = Workload.Container(
-      Self.container, cell: cell, process: part(nil, process, status: machine.record["process"] ?? [:]))
+      Self.container, cell: cell, process: part(nil, process.json, status: machine.record.process ?? [:]))
     return Workload(cell: cell, containers: [installer, main], ownClaim: volume.map { ObjectKey(claimOf: $0).name })
   }
 

@@ -1,3 +1,5 @@
+import CommonSchema
+import ContainersSchema
 import Gateway
 import JSON
 import KubernetesClient
@@ -24,7 +26,8 @@ actor AttachedRun: CommandSession {
     _ gateway: Gateway
   ) async throws {
     var process = process
-    process.spec = process.spec.with(["restart": ["policy": "never"], "tty": terminal.map { _ in true }])
+    process.processSpec.restart = .init(policy: .never)
+    process.processSpec[.tty] = terminal.map { _ in true }
     process.metadata.finalizers = [KindDefinition.nodeFinalizer]
     if hasInput { process.metadata.annotations[Workload.Container.inputAnnotation] = "attached" }
     let quota = gateway.storeQuota(of: process.metadata.owner)
@@ -40,11 +43,11 @@ actor AttachedRun: CommandSession {
 
   private func open() async throws -> (command: PodCommand?, log: ContainerLog?) {
     let started = try await store.wait(for: process) {
-      $0.status["startedAt"] != nil || $0.phase == "Failed"
-        || ($0.phase == "Pending" && !["", "Unschedulable", "Unavailable"].contains($0.status["reason"].text))
+      $0.processStatus.startedAt != nil || $0.phase == "Failed"
+        || ($0.phase == "Pending" && !["", "Unschedulable", "Unavailable"].contains($0.processStatus.reason ?? ""))
     }
-    guard let started, started.status["startedAt"] != nil else {
-      throw APIError(.failedPrecondition, started?.status["message"]?.stringValue ?? "the process was deleted")
+    guard let started, started.processStatus.startedAt != nil else {
+      throw APIError(.failedPrecondition, started?.processStatus.message ?? "the process was deleted")
     }
     let address = try ContainerAddress(started, client)
     var command: PodCommand?
@@ -87,9 +90,9 @@ actor AttachedRun: CommandSession {
       if log == nil, let piece = try? await command?.read() { return .output(piece) }
       let ended = try await untilEnded()
       command?.close()
-      guard let code = ended?.status["exitCode"]?.integerValue else {
-        ending.set(ended?.status["reason"] == "OOMKilled" ? .signal(9) : .code(125))
-        return .errors(Array("aether: \(ended?.status["message"]?.stringValue ?? "the process was deleted")\n".utf8))
+      guard let code = ended?.processStatus.exitCode else {
+        ending.set(ended?.commonStatus.reason == "OOMKilled" ? .signal(9) : .code(125))
+        return .errors(Array("aether: \(ended?.commonStatus.message ?? "the process was deleted")\n".utf8))
       }
       ending.set(.code(Int32(clamping: code)))
       return nil

@@ -1,6 +1,8 @@
 import Async
+import ContainersSchema
 import HTTPClient
 import JSON
+import Model
 
 import KubernetesClient
 import Model
@@ -30,7 +32,7 @@ actor ContainerLog: LogSource {
 
   init(of process: Resource, _ query: LogQuery, _ client: KubernetesClient, _ store: ResourceStore) {
     (self.process, self.query, self.client, self.store) = (process, query, client, store)
-    wantsPrevious = query.tail == nil && process.status["restarts"].whole > 0
+    wantsPrevious = query.tail == nil && process.processStatus.restarts > 0
     isFinishing = !query.follow
   }
 
@@ -88,11 +90,11 @@ actor ContainerLog: LogSource {
     isLastRequest = isFinishing && !isPrevious
     time.known = time.last
     let record = try await store.find(process.key).flatMap { $0.metadata.uid == process.metadata.uid ? $0.record : nil }
-    guard let pod = record?["pod"]?.stringValue else { return }
+    guard let pod = record?.pod else { return }
     let since = max(query.since, time.known)
     do {
       body = try await client.logs(
-        pod: pod, container: record?["container"]?.stringValue, follow: !isFinishing && !isPrevious,
+        pod: pod, container: record?.container, follow: !isFinishing && !isPrevious,
         tailLines: time.known == 0 ? query.tail : nil,
         since: since == 0 ? nil : Timestamp(milliseconds: Int64(min(since / 1_000_000, 1 << 44))), timestamps: true,
         previous: isPrevious)

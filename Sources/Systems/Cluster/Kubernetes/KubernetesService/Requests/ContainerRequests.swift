@@ -1,3 +1,5 @@
+import CommonSchema
+import ContainersSchema
 import Gateway
 import HTTP
 import HTTPServer
@@ -18,12 +20,12 @@ struct ContainerAddress: Sendable {
   let container: String?
 
   init(_ resource: Resource, _ client: KubernetesClient) throws(APIError) {
-    guard let pod = resource.record["pod"]?.stringValue else {
-      let message = resource.status["message"]?.stringValue ?? "on Kubernetes it exists only while a process runs in it"
+    guard let pod = resource.record.pod else {
+      let message = resource.commonStatus.message ?? "on Kubernetes it exists only while a process runs in it"
       throw APIError(
         .failedPrecondition, "\(resource.kind.lowercased()) \(resource.metadata.name) is not running: \(message)")
     }
-    (self.client, self.pod, container) = (client, pod, resource.record["container"]?.stringValue)
+    (self.client, self.pod, container) = (client, pod, resource.record.container)
   }
 
   init(pod: String, container: String, _ client: KubernetesClient) {
@@ -98,11 +100,17 @@ struct ContainerRequests: Sendable {
     for _ in 0..<20 {
       let process = try await store.get(resource.key)
       // In the store, so that the request outlasts this daemon.
-      let record = process.record.with(["turn": .integer(process.record["turn"].whole + 1)])
-      var status = process.status.with(["kubernetes": record])
-      if process.spec["stopped"] != true { status = status.with(["phase": "Starting", "conditions": nil]) }
+      var record = process.record
+      record.turn += 1
+      var status = process.processStatus
+      status.kubernetes = record
+      if process.processSpec.stopped != true {
+        status.phase = "Starting"
+        status[.conditions] = nil
+      }
       do throws(StoreError) {
-        return .resource(try await store.updateStatus(process.key, expected: process.metadata.revision, status: status))
+        return .resource(
+          try await store.updateStatus(process.key, expected: process.metadata.revision, status: status.json))
       } catch .conflict {}
     }
     throw APIError(.conflict, "process \(resource.metadata.name) keeps changing")

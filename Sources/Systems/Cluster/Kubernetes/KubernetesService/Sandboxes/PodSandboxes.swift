@@ -1,6 +1,7 @@
+import AgentsSchema
 import Gateway
-import Images
 import HTTPClient
+import Images
 import JSON
 import JSONRPC
 import KubernetesClient
@@ -16,7 +17,7 @@ import Synchronization
 ///
 /// The lifecycle of an agent does one thing at a time and repeats what fails, so these calls need no queue or ledger.
 final class PodSandboxes: RemoteSandboxHost {
-  static let kind = "Agent"
+  static let kind = V1.Agent.kind
   /// Less than the lifecycle's bounds, at which it would kill a pod that is only slow to start.
   private static let startTime = Duration.seconds(240)
   private static let stopTime = Duration.seconds(80)

@@ -1,3 +1,4 @@
+import ContainersSchema
 import JSON
 import Model
 
@@ -18,12 +19,13 @@ struct Limits: Equatable {
 extension Workload {
   /// Kubernetes limits containers, not pods: those without a limit of their own divide what the others leave.
   func limits(of container: Container) throws(Refusal) -> Limits {
-    func share(_ field: String, _ unit: Quantity.Unit, least: Int64) throws(Refusal) -> Int64? {
-      let own = container.process.spec["limits"]?.quantity(field, unit)
-      let whole = [cell, container.cell].compactMap { $0.spec["limits"]?.quantity(field, unit) }.min()
+    func share(_ field: String, least: Int64, _ amount: (V1.Cell.Spec.Limits) -> Int64?) throws(Refusal) -> Int64? {
+      // A process has these limits of a cell, too.
+      let own = amount(container.process.cellSpec.limits)
+      let whole = [cell, container.cell].compactMap { amount($0.cellSpec.limits) }.min()
       guard let whole else { return own }
       guard !container.isInit, main.count > 1 else { return min(own ?? whole, whole) }
-      let declared = main.compactMap { $0.process.spec["limits"]?.quantity(field, unit) }
+      let declared = main.compactMap { amount($0.process.cellSpec.limits) }
       let (left, others) = (declared.reduce(whole) { max(-1, $0 - $1) }, Int64(main.count - declared.count))
       guard left >= others * least else {
         throw cell.fields["limits"][field].refusal(
@@ -32,7 +34,7 @@ extension Workload {
       return own ?? left / others
     }
     return Limits(
-      millicores: try share("cpu", .cpu, least: 1), memoryBytes: try share("memory", .bytes, least: 1 << 20))
+      millicores: try share("cpu", least: 1, \.cpu), memoryBytes: try share("memory", least: 1 << 20, \.memory))
   }
 }
 
@@ -49,30 +51,30 @@ extension Workload.Container {
     if user == 0, isRestricted {
       throw field.refusal("is root, which kubernetes.podSecurity: restricted forbids", "use another, such as 1000")
     }
-    return (user, ids.dropFirst().first ?? process.spec["group"]?.integerValue ?? user)
+    return (user, ids.dropFirst().first ?? process.processSpec.group ?? user)
   }
 
   /// An item of `containers`, without its limits and mounts.
   func manifest(_ settings: KubernetesSettings) throws(Refusal) -> JSON {
-    let (spec, root) = (process.spec, cell.spec["root"])
+    let (spec, root) = (process.processSpec, cell.cellSpec.root)
     let (user, group) = try identity(settings)
-    let pull = ["always": "Always", "never": "Never"][(root?["pull"]).text] ?? "IfNotPresent"
-    let variables = spec["environment"].fields.sorted { $0.name < $1.name }.map { variable -> JSON in
-      guard let source = process.source(of: variable.value) else {
-        return ["name": .string(variable.name), "value": Names.literal(variable.value.stringValue ?? "")]
+    let pull = root.pull == .always ? "Always" : root.pull == .never ? "Never" : "IfNotPresent"
+    let variables = process.variables.map { name, text, use -> JSON in
+      guard let source = process.source(of: use) else {
+        return ["name": .string(name), "value": Names.literal(text ?? "")]
       }
-      let reference: JSON = ["name": .string(ObjectKey(values: source).name), "key": variable.value["key"] ?? ""]
-      return ["name": .string(variable.name), "valueFrom": ["secretKeyRef": reference]]
+      let reference: JSON = ["name": .string(ObjectKey(values: source).name), "key": .string(use.key ?? "")]
+      return ["name": .string(name), "valueFrom": ["secretKeyRef": reference]]
     }
     let context = Hardening.container(
-      user: user, group: group, isReadOnly: root?["mode"] == "readOnly", capabilities: try capabilities(settings))
-    let (hasTerminal, hasInput) = (spec["tty"] == true, process.metadata.annotations[Self.inputAnnotation] != nil)
+      user: user, group: group, isReadOnly: root.mode == .readOnly, capabilities: try capabilities(settings))
+    let (hasTerminal, hasInput) = (spec.tty, process.metadata.annotations[Self.inputAnnotation] != nil)
     func flag(_ isSet: Bool) -> JSON? { isSet ? .bool(true) : .none }
     return JSON.object(["name": .string(name), "imagePullPolicy": .string(pull), "securityContext": context]).with([
-      "image": root?["image"], "command": .list(spec["command"].words.map(Names.literal)),
-      "args": .list(spec["args"].words.map(Names.literal)), "workingDir": spec["directory"], "env": .list(variables),
+      "image": root[.image], "command": .list(spec.command.map(Names.literal)),
+      "args": .list(spec.args.map(Names.literal)), "workingDir": spec[.directory], "env": .list(variables),
       "tty": flag(hasTerminal), "stdin": flag(hasTerminal || hasInput), "stdinOnce": flag(hasInput),
-      "startupProbe": probe("startup"), "readinessProbe": probe("readiness"), "livenessProbe": probe("liveness"),
+      "startupProbe": probe(.startup), "readinessProbe": probe(.readiness), "livenessProbe": probe(.liveness),
     ])
   }
 
@@ -81,7 +83,7 @@ extension Workload.Container {
 
   private func capabilities(_ settings: KubernetesSettings) throws(Refusal) -> [String] {
     let allowed = settings.podSecurity == .restricted ? ["NET_BIND_SERVICE"] : Hardening.baselineCapabilities
-    guard process.spec["capabilities"] != nil else {
+    guard process.processSpec.has(.capabilities) else {
       // Entry points of images expect them, to prepare files and become another user.
       return settings.podSecurity == .baseline ? allowed : []
     }
@@ -95,26 +97,25 @@ extension Workload.Container {
     }
   }
 
-  private func probe(_ role: String) -> JSON? {
-    guard let probe = process.spec["probes"]?[role] else { return nil }
-    var (period, failures) = (probe.seconds("interval", or: 5), probe["failures"]?.integerValue)
+  private func probe(_ role: V1.Process.Spec.Probes.Field) -> JSON? {
+    guard let json = process.processSpec.probes?[role] else { return nil }
+    let probe = V1.Process.Spec.Probes.Readiness(json)
+    var (period, failures) = (probe.interval.wholeSeconds, probe.failures)
     // As on our own nodes, a start is noticed soon, and it is the time that counts.
-    if role == "startup" { (period, failures) = (1, period * (failures ?? 60)) }
-    let port = probe["port"] ?? 0
+    if role == .startup { (period, failures) = (1, period * V1.Process.Spec.Probes.Startup(json).failures) }
+    let port = probe[.port] ?? 0
     return JSON.object([
-      "periodSeconds": .integer(period), "timeoutSeconds": .integer(probe.seconds("timeout", or: 2)),
-      "failureThreshold": .integer(failures ?? 3),
+      "periodSeconds": .integer(period), "timeoutSeconds": .integer(probe.timeout.wholeSeconds),
+      "failureThreshold": .integer(failures),
     ]).with([
-      "httpGet": probe["http"].map { ["path": $0, "port": port] }, "tcpSocket": probe["tcp"].map { ["port": $0] },
-      "grpc": probe["grpc"].map { ["service": $0, "port": port] },
-      "exec": probe["exec"].map { _ in ["command": .array(probe["exec"].words.map(Names.literal))] },
+      "httpGet": probe[.http].map { ["path": $0, "port": port] }, "tcpSocket": probe[.tcp].map { ["port": $0] },
+      "grpc": probe[.grpc].map { ["service": $0, "port": port] },
+      "exec": probe.exec.nonEmpty.map { ["command": .array($0.map(Names.literal))] },
     ])
   }
 }
 
-extension JSON {
-  /// A duration, rounded up.
-  func seconds(_ name: String, or absent: Int64) -> Int64 {
-    quantity(name, .duration).map { ($0 + 999) / 1000 } ?? absent
-  }
+extension Duration {
+  /// Rounded up.
+  var wholeSeconds: Int64 { (self + .milliseconds(999)).components.seconds }
 }

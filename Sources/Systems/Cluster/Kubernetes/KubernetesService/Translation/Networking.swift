@@ -1,3 +1,4 @@
+import ContainersSchema
 import Dialer
 import JSON
 import KubernetesClient
@@ -19,7 +20,7 @@ struct Networking {
   private(set) var labels: [String: String] = [:]
 
   private var owner: String { cell.metadata.owner }
-  private var group: ResourceKey { cell.sibling("Cell", cell.group) }
+  private var group: ResourceKey { cell.sibling(V1.Cell.kind, cell.group) }
 
   /// Selects the pods of agents and machines, too.
   static func denial(_ tenancy: Tenancy) -> Manifest {
@@ -36,13 +37,14 @@ struct Networking {
     try check()
     labels[Self.groupLabel] = Names.digest(owner, cell.group)
     for name in cell.networkNames { labels[Self.label("network", owner, name)] = "member" }
-    if cell.spec["network"] != nil {
+    if cell.cellSpec.network != nil {
       for name in names() { labels[Self.label("name", owner, name)] = "named" }
       for (name, value) in cell.metadata.labels { labels[Self.label("label", name, value)] = "labelled" }
     }
     var ingress = publishedRules
     for name in cell.networkNames { ingress += try rules(of: name, networks[name]) }
-    let isInternal = !cell.memberships.isEmpty && cell.networkNames.allSatisfy { networks[$0]?["internal"] == true }
+    let isInternal =
+      !cell.memberships.isEmpty && cell.networkNames.allSatisfy { V1.Network.Spec(networks[$0]).internal == true }
     let egress = try egressRules(isInternal: isInternal)
     guard !ingress.isEmpty || !egress.isEmpty else { return }
     // Named by its content, so that replicas share one, also while two revisions differ.
@@ -69,12 +71,12 @@ struct Networking {
     }
   }
 
-  var hasClients: Bool { !cell.spec["ports"].items.isEmpty || !cell.memberships.isEmpty }
+  var hasClients: Bool { !cell.cellSpec.ports.isEmpty || !cell.memberships.isEmpty }
 
   // MARK: Published ports
 
-  private static func isPublic(_ port: JSON) -> Bool {
-    port["hostAddress"].map { $0 != "::1" && $0.stringValue?.hasPrefix("127.") != true } ?? false
+  private static func isPublic(_ port: V1.Cell.Spec.Port) -> Bool {
+    port.hostAddress != "::1" && !port.hostAddress.hasPrefix("127.")
   }
 
   /// One for the ports on a loopback address, which stay inside the cluster, and one for the others.
@@ -83,11 +85,11 @@ struct Networking {
   func services(holdsClients: Bool) -> [Manifest] {
     [false, true].compactMap { isPublic in
       var ports: [JSON] = []
-      for port in cell.spec["ports"].items where Self.isPublic(port) == isPublic {
-        let (transport, number) = (port["protocol"] == "udp" ? "UDP" : "TCP", port["hostPort"] ?? port["port"] ?? 0)
+      for port in cell.cellSpec.ports where Self.isPublic(port) == isPublic {
+        let (transport, number) = (port.protocol == .udp ? "UDP" : "TCP", port[.hostPort] ?? port.port.json)
         let name = JSON.string("\(transport.lowercased())-\(number.text())")
         guard !ports.contains(where: { $0["name"] == name }) else { continue }
-        ports.append(["name": name, "protocol": .string(transport), "port": number, "targetPort": port["port"] ?? 0])
+        ports.append(["name": name, "protocol": .string(transport), "port": number, "targetPort": port.port.json])
       }
       guard !ports.isEmpty else { return nil }
       let spec: JSON = [
@@ -103,8 +105,8 @@ struct Networking {
   private var publishedRules: [JSON] {
     let foreign: JSON = ["key": .string(Tenancy.installationLabel), "operator": "DoesNotExist"]
     let cluster: JSON = [["namespaceSelector": [:], "podSelector": ["matchExpressions": [foreign]]]]
-    return cell.spec["ports"].items.map { port in
-      let rule: JSON = ["ports": [["protocol": port["protocol"] == "udp" ? "UDP" : "TCP", "port": port["port"] ?? 0]]]
+    return cell.cellSpec.ports.map { port in
+      let rule: JSON = ["ports": [["protocol": port.protocol == .udp ? "UDP" : "TCP", "port": port.port.json]]]
       return Self.isPublic(port) ? rule : rule.with(["from": cluster])
     }
   }
@@ -112,8 +114,8 @@ struct Networking {
   // MARK: Names
 
   /// In one of its networks, or in all.
-  private func names(in membership: JSON? = nil) -> [String] {
-    [cell.metadata.name, cell.group] + (membership.map { [$0] } ?? cell.memberships).flatMap { $0["aliases"].words }
+  private func names(in membership: V1.Cell.Spec.Network.Other? = nil) -> [String] {
+    [cell.metadata.name, cell.group] + (membership.map { [$0] } ?? cell.memberships).flatMap(\.aliases)
   }
 
   private func zone(_ network: String) -> String { Names.object(network, owner, "network", network) }
@@ -121,7 +123,7 @@ struct Networking {
   /// A headless service for each network, below whose name the cluster's DNS answers the host names of endpoints.
   var zones: [Manifest] {
     cell.networkNames.map {
-      let metadata = tenancy.metadata(zone($0), part: Manifest.part, of: cell.sibling("Network", $0))
+      let metadata = tenancy.metadata(zone($0), part: Manifest.part, of: cell.sibling(V1.Network.kind, $0))
       return Manifest(.service, metadata: metadata, ["spec": ["clusterIP": "None"]])
     }
   }
@@ -132,7 +134,7 @@ struct Networking {
   }
 
   var hosts: [JSON] {
-    (cell.spec["network"]?["hosts"]).fields.map { ["ip": $0.value, "hostnames": [.string($0.name.lowercased())]] }
+    (cell.cellSpec.network?.hosts ?? [:]).map { ["ip": $0.value.json, "hostnames": [.string($0.name.lowercased())]] }
   }
 
   /// The names of a pod that has an address. The garbage collector removes them with the pod.
@@ -141,11 +143,11 @@ struct Networking {
     return cell.memberships.compactMap { membership in
       let endpoints = Set(names(in: membership).map { $0.lowercased() }).filter(Names.isLabel).sorted().map { name in
         // The name of a deployment stands for its ready replicas.
-        let conditions: JSON = ["ready": .bool(isReady || cell.spec["replica"] != true)]
+        let conditions: JSON = ["ready": .bool(isReady || cell.cellSpec.replica != true)]
         return JSON.object(["addresses": [.string(address)], "hostname": .string(name), "conditions": conditions])
       }
       guard !endpoints.isEmpty else { return nil }
-      let service = zone(membership["name"].text)
+      let service = zone(membership.name)
       let metadata = tenancy.metadata(
         Names.object(cell.metadata.name, pod.objectUID, service), part: Manifest.part, of: cell.key,
         labels: ["kubernetes.io/service-name": service, "endpointslice.kubernetes.io/managed-by": "aether"])
@@ -170,33 +172,32 @@ struct Networking {
 
   /// Who may connect to it in one network.
   private func rules(of network: String, _ spec: JSON?) throws(Refusal) -> [JSON] {
-    let fields = Fields(cell.sibling("Network", network), spec)
+    let fields = Fields(cell.sibling(V1.Network.kind, network), spec)
     try fields.allow("internal", "policy", only: ["ipv6": false])
     var rules: [JSON] = []
-    for rule in fields["policy"]["rules"].items where isSelected(by: rule.json?["to"]) {
-      guard rule.json?["action"] != "deny" else {
-        throw rule["action"].refusal("is deny, and Kubernetes has only rules that allow", "use policy.default: deny")
+    for field in fields["policy"]["rules"].items {
+      let rule = V1.Network.Spec.Policy.Rule(field.json)
+      guard isSelected(by: rule.to ?? .empty) else { continue }
+      guard rule.action != .deny else {
+        throw field["action"].refusal("is deny, and Kubernetes has only rules that allow", "use policy.default: deny")
       }
-      let from = rule.json?["from"]
-      let sender = from?["owner"]?.stringValue ?? owner
+      let from = rule.from ?? .empty
+      let sender = from.owner ?? owner
       var labels = [Tenancy.ownerLabel: Names.digest(sender)]
-      if let name = from?["network"]?.stringValue ?? (from?["owner"] == nil ? network : nil) {
+      if let name = from.network ?? (from.owner == nil ? network : nil) {
         labels[Self.label("network", sender, name)] = "member"
       }
-      for label in (from?["labels"]).fields {
-        labels[Self.label("label", label.name, label.value.stringValue ?? "")] = "labelled"
-      }
-      let named = (from?["names"]).words.map { labels.merging([Self.label("name", sender, $0): "named"]) { $1 } }
+      for label in from.labels { labels[Self.label("label", label.name, label.value)] = "labelled" }
+      let named = from.names.map { labels.merging([Self.label("name", sender, $0): "named"]) { $1 } }
       let peers = (named.isEmpty ? [labels] : named).map { JSON.object(["podSelector": Self.selector($0)]) }
-      rules.append(JSON.object(["from": .array(peers)]).with(["ports": Self.ports(rule.json)]))
+      rules.append(JSON.object(["from": .array(peers)]).with(["ports": Self.ports(rule.ports, rule.protocol)]))
     }
-    return spec?["policy"]?["default"] == "deny" ? rules : rules + [["from": [members(of: network)]]]
+    return V1.Network.Spec(spec).policy?.default == .deny ? rules : rules + [["from": [members(of: network)]]]
   }
 
-  private func isSelected(by selection: JSON?) -> Bool {
-    let wanted = (selection?["names"]).words
-    return (wanted.isEmpty || wanted.contains(where: names().contains))
-      && (selection?["labels"]).fields.allSatisfy { cell.metadata.labels[$0.name] == $0.value.stringValue }
+  private func isSelected(by selection: V1.Network.Spec.Policy.Rule.To) -> Bool {
+    (selection.names.isEmpty || selection.names.contains(where: names().contains))
+      && selection.labels.allSatisfy { cell.metadata.labels[$0.name] == $0.value }
   }
 
   private func egressRules(isInternal: Bool) throws(Refusal) -> [JSON] {
@@ -209,19 +210,20 @@ struct Networking {
       rules.append(["to": .array(world.map { Self.block($0, except: IPNetwork.private + IPNetwork.guarded) } + [ours])])
     }
     for destination in egress.items where !isInternal {
-      guard let network = IPNetwork((destination.json?["to"]).text) else {
+      let declared = V1.Cell.Spec.Network.EgressItem(destination.json)
+      guard let network = IPNetwork(declared.to) else {
         throw destination["to"].refusal(
           "is a name, and policies of Kubernetes know only addresses", "use those, or all")
       }
       let rule: JSON = ["to": [Self.block(network, except: IPNetwork.guarded)]]
-      rules.append(rule.with(["ports": Self.ports(destination.json)]))
+      rules.append(rule.with(["ports": Self.ports(declared.ports, declared.protocol)]))
     }
     guard !rules.isEmpty else { return [] }
     let server: JSON = [
       "namespaceSelector": Self.selector(["kubernetes.io/metadata.name": "kube-system"]),
       "podSelector": Self.selector(["k8s-app": "kube-dns"]),
     ]
-    return rules + [JSON.object(["to": [server]]).with(["ports": Self.ports(["ports": [53]])])]
+    return rules + [JSON.object(["to": [server]]).with(["ports": Self.ports([.value(53)], nil)])]
   }
 
   private static func block(_ network: IPNetwork, except: [IPNetwork]) -> JSON {
@@ -231,13 +233,13 @@ struct Networking {
   }
 
   /// - Returns: `nil` for all ports of all protocols.
-  private static func ports(_ rule: JSON?) -> JSON? {
-    let (ports, transport) = ((rule?["ports"]).items, rule?["protocol"]?.stringValue?.uppercased())
+  private static func ports(_ ports: [TextOr<Int64>], _ only: V1.Cell.Spec.Service.ProtocolValue?) -> JSON? {
+    let transport = only?.rawValue.uppercased()
     guard !ports.isEmpty else { return transport.map { [["protocol": .string($0)]] } }
     return .array(
       (transport.map { [$0] } ?? ["TCP", "UDP"]).flatMap { transport in
         ports.map { port in
-          let ends = (port.stringValue ?? port.text()).split(separator: "-").map { JSON.integer(Int64($0) ?? 0) }
+          let ends = (port.text ?? port.json.text()).split(separator: "-").map { JSON.integer(Int64($0) ?? 0) }
           return JSON.object(["protocol": .string(transport)])
             .with(["port": ends.first, "endPort": ends.dropFirst().first])
         }

@@ -1,3 +1,4 @@
+import ContainersSchema
 import JSON
 import Model
 
@@ -25,7 +26,7 @@ struct PodManifest {
   /// `nil`: it waits for its node, since two that write to one volume would damage it.
   var patience: Int64? {
 
-    let hasVolumes = workload.containers.contains { $0.cell.spec["mounts"].items.contains { $0["volume"] != nil } }
+    let hasVolumes = workload.containers.contains { $0.cell.cellSpec.mounts.contains { $0.volume != nil } }
     return placement.onNodeLoss ?? (hasVolumes ? .wait : .move) == .move ? placement.moveAfter.components.seconds : nil
   }
 
@@ -46,7 +47,7 @@ struct PodManifest {
     var (initial, main): ([JSON], [JSON]) = ([], [])
     let drain =
       networking.hasClients && tenancy.minorVersion >= 30
-      ? workload.containers.last?.stop.seconds("drainPeriod", or: 5) ?? 0 : 0
+      ? workload.containers.last?.process.processSpec.stop.drainPeriod.wholeSeconds ?? 0 : 0
     for (index, container) in workload.containers.enumerated() {
       let json = try container.manifest(settings).with([
         "resources": try workload.limits(of: container).json, "volumeMounts": .list(mounts(of: container, &volumes)),
@@ -64,15 +65,15 @@ struct PodManifest {
         main.append(json)
       }
     }
-    let grace = workload.main.reduce(drain) { $0 + $1.stop.seconds("gracePeriod", or: 5) }
-    let hostname = (cell.spec["hostname"]?.stringValue ?? ResourceName.leaf(cell.metadata.name)).lowercased()
+    let grace = workload.main.reduce(drain) { $0 + $1.process.processSpec.stop.gracePeriod.wholeSeconds }
+    let hostname = (cell.cellSpec.hostname ?? ResourceName.leaf(cell.metadata.name)).lowercased()
     return try hardened().with([
       "initContainers": .list(initial), "containers": .array(main), "hostname": .string(hostname),
       "volumes": .list(volumes.members.map { $0.value.with(["name": .string($0.name)]) }),
       "restartPolicy": .string(["always": "Always", "never": "Never"][workload.policy] ?? "OnFailure"),
       // With 0, Kubernetes forgets a pod before its containers have ended.
       "terminationGracePeriodSeconds": .integer(max(1, grace)),
-      "runtimeClassName": cell.spec["isolation"] == "machine" ? .string(settings.runtimeClass) : .none,
+      "runtimeClassName": cell.cellSpec.isolation == .machine ? .string(settings.runtimeClass) : .none,
       "imagePullSecrets": .list(pullSecrets.map { ["name": .string($0)] }),
       "tolerations": Self.tolerations(patience: patience),
       "affinity": affinity, "dnsConfig": networking.resolver, "hostAliases": .list(networking.hosts),
@@ -96,15 +97,17 @@ struct PodManifest {
   }
 
   private func hardened() throws(Refusal) -> JSON {
-    let groups = workload.containers.first?.process.spec["supplementaryGroups"].items ?? []
-    if let other = workload.containers.first(where: { $0.process.spec["supplementaryGroups"].items != groups }) {
+    let groups = workload.containers.first?.process.processSpec.supplementaryGroups ?? []
+    if let other = workload.containers.first(where: { $0.process.processSpec.supplementaryGroups != groups }) {
       throw other.process.fields["supplementaryGroups"].refusal(
         "differs from that of the first container, and Kubernetes has one list for a pod", "use the same in all")
     }
     let group = claims.isEmpty ? nil : try workload.main.first?.identity(settings).group
     let spec = Hardening.pod(volumeGroup: group, mayBeRoot: settings.podSecurity == .baseline)
-    let sysctls = cell.spec["sysctls"].fields.map { JSON.object(["name": .string($0.name), "value": $0.value]) }
-    let context = spec["securityContext"]?.with(["supplementalGroups": .list(groups), "sysctls": .list(sysctls)])
+    let sysctls = cell.cellSpec.sysctls.map { JSON.object(["name": .string($0.name), "value": $0.value.json]) }
+    let context = spec["securityContext"]?.with([
+      "supplementalGroups": groups.nonEmpty?.json, "sysctls": .list(sysctls),
+    ])
     return spec.with(["securityContext": context])
   }
 
@@ -114,30 +117,30 @@ struct PodManifest {
       return ["emptyDir": JSON.object(inMemory ? ["medium": "Memory"] : [:]).with(["sizeLimit": limit])]
     }
     var mounts: [JSON] = []
-    for mount in container.cell.spec["mounts"].items {
-      var (name, volume) = (Names.object("mount", container.name, mount["target"].text), JSON.null)
-      var (subPath, isReadOnly) = (mount["subPath"], mount["mode"] == "readOnly")
-      if let source = container.cell.source(of: mount), source.kind == "Volume" {
+    for mount in container.cell.cellSpec.mounts {
+      var (name, volume) = (Names.object("mount", container.name, mount.target), JSON.null)
+      var (subPath, isReadOnly) = (mount[.subPath], mount.mode == .readOnly)
+      if let source = container.cell.source(of: mount), source.kind == V1.Volume.kind {
         (name, volume) = (Names.object("volume", source.name), ["claimName": .string(claims[source] ?? "")])
         volume = ["persistentVolumeClaim": volume]
       } else if let source = container.cell.source(of: mount) {
-        let mode = JSON.integer(Int64(mount["permissions"].text, radix: 8) ?? 0o444)
+        let mode = JSON.integer(Int64(mount.permissions ?? "", radix: 8) ?? 0o444)
         let secret: JSON = ["secretName": .string(ObjectKey(values: source).name), "defaultMode": mode]
-        volume = ["secret": secret.with(["items": mount["key"].map { [["key": $0, "path": $0]] }])]
-        (subPath, isReadOnly) = (mount["key"], true)
-      } else if let shared = mount["emptyDir"] {
-        let declared = cell.spec["emptyDirs"].items.first { $0["name"] == shared }
-        name = Names.object("shared", mount["emptyDir"].text)
-        volume = directory(inMemory: declared?["medium"] == "memory", bytes: declared?.quantity("size", .bytes))
+        volume = ["secret": secret.with(["items": mount[.key].map { [["key": $0, "path": $0]] }])]
+        (subPath, isReadOnly) = (mount[.key], true)
+      } else if let shared = mount.emptyDir {
+        let declared = cell.cellSpec.emptyDirs.first { $0.name == shared }
+        name = Names.object("shared", shared)
+        volume = directory(inMemory: declared?.medium == .memory, bytes: declared?.size)
       } else {
-        volume = directory(inMemory: true, bytes: mount.quantity("tmpfs", .bytes))
+        volume = directory(inMemory: true, bytes: mount.tmpfs)
       }
       volumes[name] = volume
       mounts.append(
         JSON.object(["name": .string(name), "readOnly": .bool(isReadOnly)])
-          .with(["mountPath": mount["target"], "subPath": subPath]))
+          .with(["mountPath": mount[.target], "subPath": subPath]))
     }
-    if let bytes = cell.spec.quantity("shmSize", .bytes), !mounts.contains(where: { $0["mountPath"] == "/dev/shm" }) {
+    if let bytes = cell.cellSpec.shmSize, !mounts.contains(where: { $0["mountPath"] == "/dev/shm" }) {
       volumes["shm"] = directory(inMemory: true, bytes: bytes)
       mounts.append(["name": "shm", "mountPath": "/dev/shm"])
     }
@@ -165,8 +168,4 @@ struct PodManifest {
   }
 
   private static func label(claim: String) -> String { "volume.aether/" + claim }
-}
-
-extension Workload.Container {
-  fileprivate var stop: JSON { process.spec["stop"] ?? [:] }
 }

@@ -1,3 +1,4 @@
+import ContainersSchema
 import JSON
 import Model
 
@@ -60,14 +61,14 @@ extension Resource {
         "port", "hostPort", "hostAddress", "protocol", "direct", only: ["clientAddress": "hidden", "loopback": false])
     }
     for mount in fields["mounts"].items {
-      if mount.json?["source"] != nil {
+      if V1.Cell.Spec.Mount(mount.json).source != nil {
         throw mount["source"].refusal("is a path of a node, which pods cannot mount", "use a volume or a config")
       }
       try mount.allow(
         "target", "mode", "volume", "subPath", "secret", "config", "key", "permissions", "emptyDir", "tmpfs",
         only: ["copy": false, "user": 0, "group": 0])
     }
-    if let name = spec["hostname"]?.stringValue, !Names.isLabel(name.lowercased()) {
+    if let name = cellSpec.hostname, !Names.isLabel(name.lowercased()) {
       throw fields["hostname"].refusal("is not a host name for Kubernetes", "use up to 63 of a-z, 0-9 and -")
     }
     guard !isPod else { return }
@@ -85,7 +86,7 @@ extension Resource {
       "command", "args", "environment", "directory", "user", "group", "supplementaryGroups", "tty", "limits",
       "capabilities", "restart", "stop", "stopped", "probes", "onChange",
       only: ["seccomp": "default", "keepDescendants": false])
-    if spec["onChange"] == "reload" {
+    if processSpec.onChange == .reload {
       throw fields["onChange"].refusal("is reload, but Kubernetes sends no signals", "use restart or ignore")
     }
     try fields["limits"].allow("cpu", "memory", only: ["coreSize": 0])

@@ -1,6 +1,10 @@
+import CommonSchema
+import ContainersSchema
 import Images
 import JSON
+import MachinesSchema
 import Model
+import OperationsSchema
 
 /// What becomes one pod: the cell of a replica with its containers, or any other cell with one of its processes.
 struct Workload {
@@ -15,21 +19,21 @@ struct Workload {
       (self.name, self.cell, self.process, self.isInit) = (Names.label(name), cell, process, isInit)
     }
 
-    var policy: String { process.spec["restart"]?["policy"]?.stringValue ?? "always" }
+    var policy: String { process.processSpec.restart.policy.rawValue }
 
     /// Of what makes a process that has ended run again: its own specification, and requests to restart it.
     var fingerprint: String {
-      Names.digest([process.spec.with(["stopped": nil, "onChange": nil]), .integer(process.record["turn"].whole)])
+      Names.digest([process.processSpec.without(.stopped, .onChange).json, .integer(process.record.turn)])
     }
 
     /// Its status says that it has ended for good, which holds also when its pod is gone.
     var hasEnded: Bool {
       guard ["Completed", "Failed"].contains(process.phase) else { return false }
       // Without a record it has ended on another node.
-      guard process.status["kubernetes"] != nil else {
+      guard process.commonStatus.kubernetes != nil else {
         return process.observedGeneration == process.metadata.generation
       }
-      return process.record["fingerprint"].text == fingerprint
+      return process.record.fingerprint == fingerprint
     }
   }
 
@@ -56,56 +60,58 @@ struct Workload {
   /// Changes with all that needs a new pod. It is made from what users declare, so that neither an upgrade nor a changed
   /// setting replaces running pods.
   var fingerprint: String {
-    let network = cell.spec["network"]
     var parts: [JSON] = [
-      cell.spec.members("limits", "hostname", "sysctls", "emptyDirs", "shmSize", "isolation"),
-      .array(cell.networkNames.map(JSON.string)), network?["hosts"] ?? [:],
+      cell.cellSpec.only(.limits, .hostname, .sysctls, .emptyDirs, .shmSize, .isolation).json, cell.networkNames.json,
+      cell.cellSpec.network?[.hosts] ?? [:],
     ]
     for container in containers {
-      parts += [container.cell.spec.members("root", "mounts"), .string(container.fingerprint)]
+      parts += [container.cell.cellSpec.only(.root, .mounts).json, .string(container.fingerprint)]
     }
     return Names.digest(.array(parts))
   }
 }
 
 extension Resource {
-  var isPod: Bool { kind == "Cell" && spec["pod"] == true }
+  var isPod: Bool { kind == V1.Cell.kind && cellSpec.pod == true }
   /// The member of a status in which we keep what must outlast the daemon.
-  var record: JSON { status["kubernetes"] ?? [:] }
+  var record: V1.KubernetesPlace { commonStatus.kubernetes ?? .empty }
 
   /// The deployment or pod that this cell is a replica of, or else the cell itself.
-  var group: String { spec["replica"] == true ? ResourceName.parent(metadata.name) ?? metadata.name : metadata.name }
+  var group: String { cellSpec.replica == true ? ResourceName.parent(metadata.name) ?? metadata.name : metadata.name }
 
-  var maker: ResourceKey? { spec["replica"] == true ? sibling(isPod ? "Pod" : "Deployment", group) : nil }
+  var maker: ResourceKey? { cellSpec.replica == true ? sibling(isPod ? V1.Pod.kind : V1.Deployment.kind, group) : nil }
 
-  /// Items with `name` and `aliases`.
-  var memberships: [JSON] {
-    ([spec["network"] ?? [:]] + (spec["network"]?["others"]).items).filter { $0["name"] != nil }
+  var memberships: [V1.Cell.Spec.Network.Other] {
+    guard let network = cellSpec.network else { return [] }
+    return (network.name == nil ? [] : [.init(network.json)]) + network.others
   }
-  var networkNames: [String] { memberships.map { $0["name"].text } }
+  var networkNames: [String] { memberships.map(\.name) }
+
+  /// Of a process, by name. One that refers to a secret or config has the fields of a mount that does.
+  var variables: [(name: String, text: String?, use: V1.Cell.Spec.Mount)] {
+    processSpec.environment.sorted { $0.name < $1.name }.map { ($0, $1.text, .init($1.json)) }
+  }
 
   func sibling(_ kind: String, _ name: String) -> ResourceKey {
     ResourceKey(owner: metadata.owner, kind: kind, name: name)
   }
 
   /// The secret, config or volume that a mount or a variable names.
-  func source(of json: JSON) -> ResourceKey? {
-    for (field, kind) in [("secret", "Secret"), ("config", "Config"), ("volume", "Volume")] {
-      if let name = json[field]?.stringValue { return sibling(kind, name) }
-    }
-    return nil
+  func source(of use: V1.Cell.Spec.Mount) -> ResourceKey? {
+    use.secret.map { sibling(V1.Secret.kind, $0) } ?? use.config.map { sibling(V1.Config.kind, $0) }
+      ?? use.volume.map { sibling(V1.Volume.kind, $0) }
   }
 
   var registry: ResourceKey? {
     // An image without a valid name is refused elsewhere.
-    ((spec["root"]?["image"] ?? spec["image"])?.stringValue).flatMap { try? ImageReference($0) }.map {
+    (cellSpec.root.image ?? machineSpec.image).flatMap { try? ImageReference($0) }.map {
       sibling(Supply.registry, $0.registry)
     }
   }
 
   /// All that a cell or process refers to.
   var references: Set<ResourceKey> {
-    let named = (spec["mounts"].items + spec["environment"].fields.map(\.value)).compactMap(source)
-    return Set(named + networkNames.map { sibling("Network", $0) } + [registry, maker].compactMap { $0 })
+    let named = (cellSpec.mounts + variables.map(\.use)).compactMap(source)
+    return Set(named + networkNames.map { sibling(V1.Network.kind, $0) } + [registry, maker].compactMap { $0 })
   }
 }

@@ -1,3 +1,4 @@
+import ContainersSchema
 import Control
 import Gateway
 import JSON
@@ -26,8 +27,8 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
 
   init(resource: Resource) {
     declared = Declared(resource)
-    revisions = Revisions(status: resource.status)
-    restartCount = resource.status["restartCount"]?.integerValue ?? 0
+    revisions = Revisions(resource.deploymentStatus)
+    restartCount = resource.deploymentStatus.restartCount
     ports = CellPortRecord(resource)
   }
 
@@ -64,25 +65,22 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     }
     let live = replicas.filter { !$0.isDeleting }
     let ready = live.count { $0.readySince != nil }
-    var members: JSONObject = [
-      "replicas": [
-        "wanted": .integer(Int64(wanted)), "ready": .integer(Int64(ready)),
-        "updated": .integer(Int64(live.count { $0.version == revisions.target?.version })),
-        "summary": .string("\(ready)/\(wanted)"), "cells": .array(replicas.map { .string($0.key.name) }),
-      ]
-    ]
-    members["revision"] = revisions.target.map { .integer($0.number) }
-    if restartCount > 0 { members["restartCount"] = .integer(restartCount) }
-    if !ports.claims.isEmpty { members["ports"] = ports.json }
-    for member in Template.status(of: replicas).members { members[member.name] = member.value }
+    let counts = V1.ReplicaCounts(
+      wanted: Int64(wanted), ready: Int64(ready),
+      updated: Int64(live.count { $0.version == revisions.target?.version }),
+      summary: "\(ready)/\(wanted)", cells: replicas.map(\.key.name))
+    var status = V1.Deployment.Status(
+      replicas: counts, revision: revisions.target?.number, restartCount: restartCount > 0 ? restartCount : nil,
+      ports: ports.status)
+    for member in Template.status(of: replicas).members { status.object[member.name] = member.value }
     if progress.phase == "Completed" || progress.reason == "ContainerFailed" {
       declared.conditions.set("Ended", true, reason: progress.reason, message: progress.message, at: view.now)
     } else {
-      declared.conditions.remove("Ended")
+      declared.conditions.remove(type: "Ended")
     }
-    members["history"] = revisions.history
-    members["templates"] = revisions.templates
-    plan.status = declared.status(progress, isReady: wanted > 0 && ready >= wanted, view, members: members)
+    status.history = revisions.history
+    status.templates = revisions.templates
+    plan.status = declared.status(progress, isReady: wanted > 0 && ready >= wanted, view, members: status.object)
     return plan
   }
 
@@ -226,7 +224,7 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
       return removal
     }
     let starts = fitting.filter(\.isAtRest).map {
-      ($0, parts(of: $0.key.name, target, view).filter { $0.kind == "Process" })
+      ($0, parts(of: $0.key.name, target, view).filter { $0.kind == V1.Process.kind })
     }
     return starts.isEmpty ? nil : command(.start(starts))
   }

@@ -1,5 +1,6 @@
 import Async
 import ClusterAPI
+import ContainersSchema
 import Control
 import Gateway
 import JSON
@@ -91,7 +92,7 @@ final class DeploymentDriver: Driver {
       try await servingGateway().backend(of: cell) == nil
     else { return try await remove(replica, purges: false) }
     guard let change = try await change(replica, { $0.spec = $0.spec.with(["stopped": true]) }) else { return }
-    let processes = try await store.keys(of: "Process", inside: replica.key)
+    let processes = try await store.keys(of: V1.Process.kind, inside: replica.key)
     _ = try await store.transaction([change] + processes.map { .delete($0) })
   }
 
@@ -153,8 +154,8 @@ final class DeploymentDriver: Driver {
     guard ResourceName.isValid(key.name), let resource = try await store.find(key) else { return nil }
     func byName(_ all: [Resource]) -> [String: Resource] { all.reduce(into: [:]) { $0[$1.metadata.name] = $1 } }
     // Cells first: they are created together with their processes.
-    let all = try await store.all(kind: "Cell", inside: key)
-    let (cells, processes) = (byName(all), byName(try await store.all(kind: "Process", inside: key)))
+    let all = try await store.all(kind: V1.Cell.kind, inside: key)
+    let (cells, processes) = (byName(all), byName(try await store.all(kind: V1.Process.kind, inside: key)))
     let replicas = all.filter { ResourceName.parent($0.metadata.name) == key.name && $0.replicated == key }
       .map { Replica($0, cells: cells, processes: processes) }
     samples.withLock { $0[resource.metadata.uid] = replicas.last?.uid }

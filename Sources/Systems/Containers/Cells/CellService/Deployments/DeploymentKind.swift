@@ -1,16 +1,16 @@
+import ContainersSchema
 import Control
 import JSON
 import Model
 
 /// Replicas of a program behind the same ports, each a cell with one process.
 enum DeploymentKind {
-  static let name = "Deployment"
 
   static let definition = {
     var definition = KindDefinition.embedded(
-      name, plural: "deployments", singular: "deployment", shortNames: ["deploy"],
+      V1.Deployment.kind, plural: "deployments", singular: "deployment", shortNames: ["deploy"],
       summary: "Replicas of a program behind the same ports, each in a cell. A change replaces them one by one.",
-      schema: schema,
+      schema: V1.Deployment.schema,
       columns: [
         PrinterColumn("NAME", "metadata.name"),
         PrinterColumn("PHASE", "status.phase"),
@@ -24,24 +24,9 @@ enum DeploymentKind {
     return definition
   }()
 
-  /// With the schemas of cells and processes, without the fields that make no sense for a replica.
-  private static var schema: [UInt8] {
-    var schema = (try? JSON.parse(PackageResources.deployment_json))?.objectValue ?? [:]
-    var properties = schema["properties"]?.objectValue ?? [:]
-    for kind in [CellKind.definition, ProcessKind.definition] {
-      var (part, fields) = (properties[kind.singular]?.objectValue, kind.schemaJSON["properties"]?.objectValue ?? [:])
-      for field in ["replica", "pod", "autoRemove", "paused", "stopped"] + PodCell.ownFields { fields[field] = nil }
-      part?["additionalProperties"] = false
-      part?["properties"] = .object(fields)
-      properties[kind.singular] = part.map { .object($0) }
-    }
-    schema["properties"] = .object(properties)
-    return JSON.object(schema).bytes()
-  }
-
   @Sendable private static func validate(_ resource: Resource, _ previous: Resource?) throws(APIError) {
     try DeploymentTemplate.validate(resource, previous)
-    try PodCell.check(mounts: resource.spec["cell"]?["mounts"], path: "spec.cell.mounts", of: nil)
+    try PodCell.check(mounts: resource.deploymentSpec.cell?.mounts ?? [], path: "spec.cell.mounts", of: nil)
   }
 }
 
@@ -54,16 +39,19 @@ struct DeploymentTemplate: ReplicaTemplate {
   let fingerprint: String
 
   init(_ spec: JSON) {
-    json = ["cell": spec["cell"] ?? [:], "process": spec["process"] ?? [:]]
+    let spec = V1.Deployment.Spec(spec)
+    json = V1.Deployment.Spec(cell: spec.cell ?? .empty, process: spec.process ?? .empty).json
     fingerprint = Fingerprint(json).text
   }
 
   var mayEnd: Bool { false }
 
   func parts(_ metadata: Metadata) -> [ReplicaPart] {
-    var (cell, process) = (json["cell"]?.objectValue ?? [:], json["process"]?.objectValue ?? [:])
-    cell["replica"] = true
-    process.probeFirst(of: cell["ports"])
+    let template = V1.Deployment.Spec(json)
+    var cell = V1.Cell.Spec(template[.cell])
+    var process = V1.Process.Spec(template[.process])
+    cell.replica = true
+    process.probeFirst(of: cell.ports)
     return ReplicaPart.pair(metadata, cell: cell, process: process, paths: (Self.cellPath, "spec.process"))
   }
 

@@ -1,3 +1,4 @@
+import ContainersSchema
 import Control
 import Gateway
 import HTTPServer
@@ -31,7 +32,7 @@ public struct DeploymentService: Service {
 
   public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource {
     if previous == nil {
-      try await replicas.store.refuse(resource, ifNamedLike: ["Cell", DeploymentKind.name, PodKind.name])
+      try await replicas.store.refuse(resource, ifNamedLike: [V1.Cell.kind, V1.Deployment.kind, V1.Pod.kind])
     }
     return resource
   }
@@ -62,8 +63,8 @@ extension ResourceStore {
 
   /// The right to add a replica is checked for the kind that its form suggests, so it must not join the other.
   func refuse(ifForeignReplica cell: Resource) async throws(APIError) {
-    guard cell.spec["replica"] == true, let name = ResourceName.parent(cell.metadata.name) else { return }
-    let kind = cell.spec["pod"] == true ? DeploymentKind.name : PodKind.name
+    guard cell.cellSpec.replica == true, let name = ResourceName.parent(cell.metadata.name) else { return }
+    let kind = cell.cellSpec.pod == true ? V1.Deployment.kind : V1.Pod.kind
     guard try await has(ResourceKey(owner: cell.metadata.owner, kind: kind, name: name)) else { return }
     throw .invalid("spec.pod", "differs from that of the other replicas of \(kind.lowercased()) \(name)")
   }

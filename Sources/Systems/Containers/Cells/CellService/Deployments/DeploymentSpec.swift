@@ -1,3 +1,4 @@
+import ContainersSchema
 import Control
 import Gateway
 import JSON
@@ -23,24 +24,24 @@ struct DeploymentSpec<Template: ReplicaTemplate>: WorkloadSpec {
   var rollsBack: Bool
 
   init(_ json: JSON) throws(APIError) {
-    let schema = Template.definition.schema
-    try schema.validate(json, path: "spec")
-    let spec = schema.fillingDefaults(json.members("replicas", "stopped", "rollout"))
-    replicas = Int(spec["replicas"]?.integerValue ?? 1)
-    isStopped = spec.flag("stopped") ?? false
+    try Template.definition.schema.validate(json, path: "spec")
+    // A pod has the same fields.
+    let spec = V1.Deployment.Spec(json)
+    replicas = Int(spec.replicas)
+    isStopped = spec.stopped == true
     template = Template(json)
     let parts = template.parts(Metadata(name: "replica", owner: ""))
-    ports = (parts.first?.resource.spec["ports"]).items.map(PublishedPort.init(spec:))
+    ports = (parts.first?.resource.cellSpec.ports ?? []).map(PublishedPort.init(spec:))
     references = parts.flatMap(\.references)
-    let rollout = spec["rollout"] ?? [:]
+    let rollout = spec.rollout
     // Two versions of a database on the same files destroy them.
-    let sharesFiles = parts.flatMap { $0.resource.spec["mounts"].items }.contains { mount in
-      VolumeMount(mount)?.isWritable ?? (mount["source"] != nil && mount["mode"] == "readWrite")
+    let sharesFiles = parts.flatMap { $0.resource.cellSpec.mounts }.contains { mount in
+      VolumeMount(mount)?.isWritable ?? (mount.source != nil && mount.mode == .readWrite)
     }
-    surge = Int(rollout["surge"]?.integerValue ?? (sharesFiles ? 0 : 1))
-    minReady = .milliseconds(rollout.quantity("minReady", .duration) ?? 0)
-    timeout = .milliseconds(rollout.quantity("timeout", .duration) ?? 0)
-    rollsBack = rollout["onFailure"] == "rollback" && !template.mayEnd
+    surge = Int(rollout.surge ?? (sharesFiles ? 0 : 1))
+    minReady = rollout.minReady
+    timeout = rollout.timeout
+    rollsBack = rollout.onFailure == .rollback && !template.mayEnd
   }
 }
 
@@ -54,7 +55,7 @@ extension ReplicaTemplate {
         part.resource.metadata.name.utf8.count <= StoreLimits.keyComponentBytesMax
       else { throw .invalid("metadata.name", "is too long for the names of its replicas", accepted: "a shorter name") }
       do throws(APIError) {
-        if part.resource.kind == "Cell" {
+        if part.resource.kind == V1.Cell.kind {
           try CellKind.validate(part.resource, nil)
           cell = part.resource.spec
         } else {
@@ -87,7 +88,8 @@ extension ReplicaTemplate {
 
   @Sendable static func rights(_ resource: Resource) -> [NodeRight.Request] {
     parts(of: resource).flatMap { part in
-      let requests = part.resource.kind == "Cell" ? CellKind.rights(part.resource) : ProcessKind.rights(part.resource)
+      let requests =
+        part.resource.kind == V1.Cell.kind ? CellKind.rights(part.resource) : ProcessKind.rights(part.resource)
       // Containers have the namespaces of their pod.
       return requests.filter { part.path == cellPath || !$0.field.hasPrefix("spec.namespaces") }
         .map { NodeRight.Request(part.placed($0.field), $0.right) }
@@ -97,7 +99,7 @@ extension ReplicaTemplate {
   /// What its replicas use beyond themselves, such as secrets and volumes.
   static func accesses(of resource: Resource) -> [ResourceAccess] {
     parts(of: resource).flatMap { CellService.accesses(of: $0.resource, previous: nil) }
-      .filter { $0.kind != "Cell" && $0.kind != definition.kind }
+      .filter { $0.kind != V1.Cell.kind && $0.kind != definition.kind }
   }
 
   @Sendable static func hasOwnFiles(_ resource: Resource) -> Bool {

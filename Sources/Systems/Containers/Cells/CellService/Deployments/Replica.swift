@@ -1,3 +1,5 @@
+import CommonSchema
+import ContainersSchema
 import Control
 import JSON
 import Model
@@ -25,11 +27,11 @@ struct Replica: Sendable {
     init(_ name: String, cell: Resource?, process: Resource?) {
       self.name = name
       self.process = process?.isDeleting == false ? process : nil
-      let ready = process?.status["conditions"]?.arrayValue?.first { $0["type"] == "Ready" && $0["status"] == "True" }
+      let ready = process?.commonStatus.conditions.first { $0.type == "Ready" && $0.isTrue }
       let isCellReady = cell?.isRunningCell == true
-      readySince = self.process != nil && isCellReady ? ready?["since"]?.stringValue.flatMap(Timestamp.init) : nil
-      let exit = process?.status["lastExit"]?["message"]?.stringValue
-      let message = (isCellReady ? process : cell)?.status["message"]?.stringValue ?? ""
+      readySince = self.process != nil && isCellReady ? ready?.since : nil
+      let exit = process?.processStatus.lastExit?.message
+      let message = (isCellReady ? process : cell)?.commonStatus.message ?? ""
       problem = exit.map { $0 == message || message.isEmpty ? $0 : "\(message) (last run: \($0))" } ?? message
     }
   }
@@ -42,7 +44,7 @@ struct Replica: Sendable {
   var version: String?
   var createdAt: Timestamp
   var isDeleting: Bool
-  var addresses: [JSON]
+  var addresses: [String]
   var containers: [Container]
   /// `nil`: it is not ready.
   var readySince: Timestamp?
@@ -70,18 +72,18 @@ struct Replica: Sendable {
   init(_ cell: Resource, cells: [String: Resource], processes: [String: Resource]) {
     (key, uid, createdAt, isDeleting) = (cell.key, cell.metadata.uid, cell.metadata.createdAt, cell.isDeleting)
     version = cell.metadata.labels[Replica.versionLabel]
-    addresses = cell.status["addresses"].items
-    let reason = cell.status["reason"]?.stringValue
+    addresses = cell.cellStatus.addresses
+    let reason = cell.cellStatus.reason
     nodeProblem = reason == "Unschedulable" || cell.phase == "Unknown" ? reason : nil
     node = nodeProblem == nil ? cell.metadata.node : nil
-    let names = ContainerOrder(cell.spec)?.all.map { "\(cell.metadata.name)/\($0)" } ?? [cell.metadata.name]
+    let names = ContainerOrder(cell.cellSpec)?.all.map { "\(cell.metadata.name)/\($0)" } ?? [cell.metadata.name]
     hasFiles = names.contains { cells[$0].map(CellKind.hasOwnFiles) == true }
     hasAllCells = names.allSatisfy { cells[$0]?.isDeleting == false }
-    isStopped = cell.spec["stopped"] == true
+    isStopped = cell.cellSpec.stopped == true
     isAtRest =
       isStopped && !isDeleting && (["Stopped", "Failed"].contains(cell.phase) || nodeProblem != nil)
       && names.allSatisfy { processes["\($0)/\(Replica.processName)"] == nil }
-    guard let order = ContainerOrder(cell.spec) else {
+    guard let order = ContainerOrder(cell.cellSpec) else {
       let only = Container("", cell: cell, process: processes["\(cell.metadata.name)/\(Replica.processName)"])
       (containers, readySince, hasFailed, problem) = ([only], only.readySince, only.hasEnded, only.problem)
       return
@@ -102,7 +104,7 @@ struct Replica: Sendable {
     problem =
       cell.isRunningCell
       ? cause.map { "container \($0.name)" + ($0.problem.isEmpty ? " is \($0.phase)" : ": \($0.problem)") } ?? ""
-      : cell.status["message"].text
+      : cell.cellStatus.message ?? ""
   }
 
   /// False if somebody has deleted a part of it.

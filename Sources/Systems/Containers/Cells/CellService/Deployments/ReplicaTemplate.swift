@@ -1,3 +1,4 @@
+import ContainersSchema
 import Control
 import JSON
 import Model
@@ -34,20 +35,22 @@ struct ReplicaPart {
   var references: [ValueReference] = []
 
   /// A cell and the process in it. They are replaced with their replica when a value changes, instead of restarted.
-  static func pair(_ metadata: Metadata, cell: JSONObject, process: JSONObject, paths: (cell: String, process: String))
+  static func pair(
+    _ metadata: Metadata, cell: V1.Cell.Spec, process: V1.Process.Spec, paths: (cell: String, process: String)
+  )
     -> [ReplicaPart]
   {
     var (process, inside) = (process, metadata)
-    let onChange = process["onChange"] ?? "restart"
-    if onChange == "restart" { process["onChange"] = nil }
+    let onChange = process.onChange ?? .restart
+    if onChange == .restart { process.onChange = nil }
     inside.name += "/" + Replica.processName
-    let variables = (process["environment"]?.objectValue?.members ?? []).sorted { $0.name < $1.name }
-    let values = variables.map(\.value) + (onChange == "reload" ? [] : cell["mounts"].items)
+    let variables = process.environment.sorted { $0.name < $1.name }.compactMap { ValueReference($0.value) }
+    let files = onChange == .reload ? [] : cell.mounts.compactMap(ValueReference.init)
     return [
-      ReplicaPart(resource: Resource(kind: "Cell", metadata: metadata, spec: .object(cell)), path: paths.cell),
+      ReplicaPart(resource: Resource(kind: V1.Cell.kind, metadata: metadata, spec: cell.json), path: paths.cell),
       ReplicaPart(
-        resource: Resource(kind: "Process", metadata: inside, spec: .object(process)), path: paths.process,
-        references: onChange == "ignore" ? [] : values.compactMap(ValueReference.init)),
+        resource: Resource(kind: V1.Process.kind, metadata: inside, spec: process.json), path: paths.process,
+        references: onChange == .ignore ? [] : variables + files),
     ]
   }
 
@@ -70,19 +73,18 @@ extension ReplicaTemplate {
   }
 }
 
-extension JSONObject {
+extension V1.Process.Spec {
   /// Makes a process without a probe of its readiness ready when the first published TCP port accepts connections.
-  mutating func probeFirst(of ports: JSON?) {
-    guard !decidesReadiness, let port = ports.items.first(where: { $0["protocol"] != "udp" })?["port"] else { return }
-    var probes = self["probes"]?.objectValue ?? [:]
-    probes["readiness"] = ["tcp": port]
-    self["probes"] = .object(probes)
+  mutating func probeFirst(of ports: [V1.Cell.Spec.Port]) {
+    guard !decidesReadiness, let port = ports.first(where: { $0.protocol != .udp })?.port else { return }
+    var probes = probes ?? .empty
+    probes.readiness = .init(tcp: port)
+    self.probes = probes
   }
 
   /// Whether a process says itself when it takes clients.
   var decidesReadiness: Bool {
-    let probes = self["probes"]
-    return probes?["startup"] != nil || probes?["readiness"] != nil || probes?["holdClients"] == false
+    probes?.startup != nil || probes?.readiness != nil || probes?.holdClients == false
   }
 }
 

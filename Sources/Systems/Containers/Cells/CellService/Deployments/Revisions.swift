@@ -1,3 +1,4 @@
+import ContainersSchema
 import Control
 import JSON
 import Model
@@ -8,13 +9,7 @@ struct Revisions<Template: ReplicaTemplate>: Sendable {
   private static var templatesBytesMax: Int { 512 << 10 }
 
   struct Revision: Sendable {
-    enum Outcome: String, Sendable {
-      case rollingOut = "RollingOut"
-      case complete = "Complete"
-      case rolledBack = "RolledBack"
-      /// A later one came before it was complete.
-      case superseded = "Superseded"
-    }
+    typealias Outcome = V1.Revision.Outcome
 
     var number: Int64
     /// Identifies all that its replicas are made from. An earlier revision may have the same.
@@ -39,7 +34,7 @@ struct Revisions<Template: ReplicaTemplate>: Sendable {
     if latest?.outcome == .rollingOut { endLatest(.superseded) }
     all.append(
       Revision(number: (latest?.number ?? 0) + 1, version: version, template: template, createdAt: now, cause: cause))
-    while all.count > Self.countMax || templates.bytes().count > Self.templatesBytesMax,
+    while all.count > Self.countMax || templates.json.bytes().count > Self.templatesBytesMax,
       let oldest = all.dropLast().firstIndex(where: { $0.number != lastComplete?.number })
     {
       all.remove(at: oldest)
@@ -51,33 +46,24 @@ struct Revisions<Template: ReplicaTemplate>: Sendable {
     (all[last].outcome, all[last].message) = (outcome, message)
   }
 
-  init(status: JSON) {
-    all = (status["history"]?.arrayValue ?? []).compactMap { json in
-      guard let number = json["revision"]?.integerValue, let version = json["version"]?.stringValue,
-        let template = json["template"]?.stringValue.flatMap({ status["templates"]?[$0] }),
-        let createdAt = json["createdAt"]?.stringValue.flatMap(Timestamp.init),
-        let outcome = json["outcome"]?.stringValue.flatMap(Revision.Outcome.init)
-      else { return nil }
-      return Revision(
-        number: number, version: version, template: Template(template), createdAt: createdAt,
-        cause: json["cause"]?.stringValue ?? "", outcome: outcome, message: json["message"]?.stringValue ?? "")
+  /// - Parameter status: of a deployment or a pod.
+  init(_ status: V1.Deployment.Status) {
+    all = status.history.compactMap { saved in
+      status.templates[saved.template].map {
+        Revision(
+          number: saved.revision, version: saved.version, template: Template($0), createdAt: saved.createdAt,
+          cause: saved.cause, outcome: saved.outcome, message: saved.message ?? "")
+      }
     }
   }
 
-  /// `status.history`
-  var history: JSON {
-    .array(
-      all.map { revision in
-        var json: JSONObject = [
-          "revision": .integer(revision.number), "createdAt": .string(revision.createdAt.description),
-          "cause": .string(revision.cause), "outcome": .string(revision.outcome.rawValue),
-          "version": .string(revision.version), "template": .string(revision.template.fingerprint),
-        ]
-        if !revision.message.isEmpty { json["message"] = .string(revision.message) }
-        return .object(json)
-      })
+  var history: [V1.Revision] {
+    all.map {
+      V1.Revision(
+        revision: $0.number, createdAt: $0.createdAt, cause: $0.cause, outcome: $0.outcome, version: $0.version,
+        template: $0.template.fingerprint, message: $0.message.nonEmpty)
+    }
   }
 
-  /// `status.templates`
-  var templates: JSON { .object(all.reduce(into: [:]) { $0[$1.template.fingerprint] = $1.template.json }) }
+  var templates: Members<JSON> { all.reduce(into: [:]) { $0[$1.template.fingerprint] = $1.template.json } }
 }

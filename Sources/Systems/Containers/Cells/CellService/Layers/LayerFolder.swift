@@ -1,4 +1,5 @@
 import Archive
+import ContainersSchema
 import Control
 import Glibc
 import Images
@@ -56,12 +57,13 @@ public struct LayerFolder: Sendable {
       $0.metadata.createdAt > $1.metadata.createdAt ? $0 : $1
     }
     return latest.map { name, process in
-      let isServer = process.spec["restart"]?["policy"] ?? "always" == "always"
+      let isServer = process.processSpec.restart.policy == .always
       let metadata = Metadata(
         name: name, owner: process.metadata.owner, labels: process.metadata.labels,
         finalizers: process.metadata.finalizers)
-      return Resource(
-        kind: process.kind, metadata: metadata, spec: process.spec.with(isServer ? [:] : ["stopped": true]))
+      var spec = process.processSpec
+      if !isServer { spec.stopped = true }
+      return Resource(kind: process.kind, metadata: metadata, spec: spec.json)
     }
   }
 
@@ -91,7 +93,7 @@ extension LayerFolder {
 
 extension Resource {
   /// Whether this cell is a part of a pod or deployment.
-  public var isPartOfReplica: Bool { replicated != nil || spec["mounts"].items.contains { $0["emptyDir"] != nil } }
+  public var isPartOfReplica: Bool { replicated != nil || cellSpec.mounts.contains { $0.emptyDir != nil } }
 
   /// A cell that has only the root of this one, so that it can exist beside its successor.
   public var bareCell: Resource {
@@ -99,8 +101,9 @@ extension Resource {
       name: metadata.name, owner: metadata.owner, uid: metadata.uid, generation: 1, createdAt: metadata.createdAt,
       finalizers: CellKind.definition.finalizers)
     own.approval = metadata.approval
-    let root = spec.members("root", "isolation", "limits").with(["namespaces": spec["namespaces"]?.members("user")])
-    return Resource(kind: kind, metadata: own, spec: root)
+    var root = cellSpec.only(.root, .isolation, .limits)
+    if cellSpec.has(.namespaces) { root.namespaces = cellSpec.namespaces.only(.user) }
+    return Resource(kind: kind, metadata: own, spec: root.json)
   }
 
   /// For ``bareCell``: `db/v1-1/main` becomes `db-v1-1-main-files`.

@@ -1,5 +1,7 @@
 import Async
 import ClusterAPI
+import CommonSchema
+import ContainersSchema
 import Control
 import Gateway
 import Images
@@ -44,7 +46,7 @@ final class WritableLayers: Sendable {
   func reopen(_ cell: CellConfiguration, _ spec: CellSpec) async throws -> StoredImage? {
     try await exclusively(cell.id) {
       if !folder(cell.id).isKept, Files.exists(folder(cell.id).path),
-        let stored = try await store.find(ResourceKey(owner: cell.owner, kind: "Cell", name: cell.name))
+        let stored = try await store.find(ResourceKey(owner: cell.owner, kind: V1.Cell.kind, name: cell.name))
       {
         try await recover(stored)
       }
@@ -75,8 +77,8 @@ final class WritableLayers: Sendable {
     else { return }
     let earlier = try folder(cell.id).read()
     guard earlier?.fingerprint != fingerprint || earlier?.cell.metadata.name != cell.name,
-      var resource = try await store.find(ResourceKey(owner: cell.owner, kind: "Cell", name: cell.name)),
-      resource.metadata.uid == cell.id, resource.spec["autoRemove"] != true
+      var resource = try await store.find(ResourceKey(owner: cell.owner, kind: V1.Cell.kind, name: cell.name)),
+      resource.metadata.uid == cell.id, resource.cellSpec.autoRemove != true
     else { return }
     resource.status = [:]
     try await write(LayerFolder.Record(cell: resource, image: image, fingerprint: fingerprint), to: folder(cell.id))
@@ -95,7 +97,7 @@ final class WritableLayers: Sendable {
   private func recover(_ cell: Resource) async throws {
     let folder = folder(cell.metadata.uid)
     guard !folder.isKept, Files.exists(folder.path), try !Files.names(in: folder.path).isEmpty,
-      let image = images.heldImage(of: cell.metadata.uid), cell.spec["autoRemove"] != true
+      let image = images.heldImage(of: cell.metadata.uid), cell.cellSpec.autoRemove != true
     else { return }
     let spec = try CellSpec(cell.spec)
     var record = LayerFolder.Record(cell: cell, image: image, fingerprint: "")
@@ -153,7 +155,7 @@ final class WritableLayers: Sendable {
         let removal = removed.withLock { $0.removeValue(forKey: id) }
         guard let last = stored ?? removal, stored == nil || last.isDeleting || isElsewhere(last) else { return }
         // They were missing when it was deleted, and their disk has come back.
-        guard last.status["reason"].text != DataLocation.missingReason || last.metadata.skipsTrash else { return }
+        guard last.commonStatus.reason ?? "" != DataLocation.missingReason || last.metadata.skipsTrash else { return }
         try await discard(id, record, deleted: last.isDeleting ? last : nil, purges: isPurged(last))
       }
     }
@@ -162,7 +164,7 @@ final class WritableLayers: Sendable {
   private func isElsewhere(_ cell: Resource) -> Bool { cell.metadata.node != nil && !membership.hosts(cell) }
 
   private func isPurged(_ cell: Resource) async throws -> Bool {
-    if cell.metadata.skipsTrash || cell.spec["autoRemove"] == true { return true }
+    if cell.metadata.skipsTrash || cell.cellSpec.autoRemove == true { return true }
     guard let name = ResourceName.parent(cell.metadata.name),
       let outer = try await store.find(ResourceKey(owner: cell.metadata.owner, kind: cell.kind, name: name))
     else { return false }
@@ -191,9 +193,9 @@ final class WritableLayers: Sendable {
   /// For cells that are stopped or wait, and so have nothing on the node that the control loop would remove. Until the task
   /// is cancelled.
   func follow() async {
-    await store.follow(ChangeFilter(kind: "Cell"), logger: logger) {
+    await store.follow(ChangeFilter(kind: V1.Cell.kind), logger: logger) {
       let kept = images.holders.filter { folder($0).isKept }
-      let unknown = try await kept.subtracting(store.all(kind: "Cell").map(\.metadata.uid))
+      let unknown = try await kept.subtracting(store.all(kind: V1.Cell.kind).map(\.metadata.uid))
       let removals = unknown.isEmpty ? [:] : try await store.lastRemovals(of: unknown)
       removed.withLock { $0.merge(removals) { $1 } }
       for id in kept { await review(id) }

@@ -1,3 +1,4 @@
+import ContainersSchema
 import Control
 import Dialer
 import JSON
@@ -6,16 +7,16 @@ import Node
 
 extension CellSpec {
   /// Refuses what networks and direct ports cannot do for this cell.
-  func checkNetwork(_ json: JSON) throws(APIError) {
+  func checkNetwork(_ declared: V1.Cell.Spec) throws(APIError) {
     if isInMachine, let network, network.networkCount > 1 {
       throw .invalid("spec.network.others", "is not possible in a machine, which has one link", accepted: "one network")
     }
     for (index, port) in publishedPorts.enumerated() where port.isDirect {
       let address = IPNetwork(port.hostAddress)
-      let clientAddress = json["ports"].items[index]["clientAddress"]
+      let clientAddress = declared.ports[index].clientAddress
       let problems = [
         (port.transport == .udp || port.isHTTP, "needs protocol: tcp"),
-        (clientAddress != nil && clientAddress != "keep", "always keeps the address of clients"),
+        (clientAddress != nil && clientAddress != .keep, "always keeps the address of clients"),
         (
           address == IPNetwork("::1") || (address?.isIPv6 == false && address?.address.first == 127),
           "needs a hostAddress other than loopback, such as 0.0.0.0"

@@ -1,3 +1,4 @@
+import ContainersSchema
 import Control
 import Dialer
 import JSON
@@ -7,13 +8,12 @@ import NodeAPI
 
 /// A bridge with its own addresses and policy.
 enum NetworkKind {
-  static let name = "Network"
 
   static let definition = {
     var definition = KindDefinition.embedded(
-      name, plural: "networks", singular: "network", shortNames: ["net"],
+      V1.Network.kind, plural: "networks", singular: "network", shortNames: ["net"],
       summary: "A bridge with its own addresses and policy, for the cells of its owner that name it in spec.network.",
-      schema: PackageResources.network_json,
+      schema: V1.Network.schema,
       columns: [
         PrinterColumn("NAME", "metadata.name"),
         PrinterColumn("PHASE", "status.phase"),
@@ -31,7 +31,7 @@ enum NetworkKind {
         _ = try NetworkDefinition(resource)
       },
       rights: { resource in
-        ["range", "range6"].filter { resource.spec[$0] != nil }.map { .init("spec.\($0)", .networkRange) }
+        resource.networkSpec.only(.range, .range6).object.names.map { .init("spec.\($0)", .networkRange) }
       }
     ).at(.withUsers)
     // As in Compose's `shop_default`.
@@ -41,14 +41,13 @@ enum NetworkKind {
 
   /// The networks that the `network` of a cell, a pod, a deployment or a machine names.
   static func names(in spec: JSON) -> [String] {
-    guard let network = spec["network"] ?? spec["cell"]?["network"] else { return [] }
-    return ([network] + network["others"].items).compactMap { $0["name"]?.stringValue }
+    (V1.Cell.Spec(spec).network ?? V1.Deployment.Spec(spec).cell?.network)?.names ?? []
   }
 }
 
 extension NetworkDefinition {
   init(_ resource: Resource) throws(APIError) {
-    let bandwidth = try Bandwidth(spec: resource.spec["bandwidth"], path: "spec.bandwidth")
+    let bandwidth = try Bandwidth(spec: resource.networkSpec.bandwidth.map { .init($0.json) }, path: "spec.bandwidth")
     do throws(NodeError) {
       try self.init(NetworkKey(resource.key), spec: resource.spec.with(["bandwidth": bandwidth.json]))
     } catch { throw APIError(invalid: error) }
@@ -58,21 +57,20 @@ extension NetworkDefinition {
 extension NetworkKey {
   init(_ key: ResourceKey) { self.init(owner: key.owner, name: key.name) }
 
-  var resource: ResourceKey { ResourceKey(owner: owner, kind: NetworkKind.name, name: name) }
+  var resource: ResourceKey { ResourceKey(owner: owner, kind: V1.Network.kind, name: name) }
 }
 
 extension NetworkStatus {
   /// Its part of the resource's status.
   var json: JSON {
-    func text(_ addresses: [IPNetwork], _ isIPv6: Bool) -> JSON? {
-      addresses.first { $0.isIPv6 == isIPv6 }.map { .string("\($0)") }
+    func text(_ addresses: [IPNetwork], _ isIPv6: Bool) -> String? {
+      addresses.first { $0.isIPv6 == isIPv6 }.map { "\($0)" }
     }
-    let list = members.map { name, addresses in
-      JSON.object(["name": .string(name)]).with(["address": text(addresses, false), "address6": text(addresses, true)])
-    }
-    return JSON.object([:]).with([
-      "range": text(ranges, false), "gateway": text(gateways, false), "range6": text(ranges, true),
-      "gateway6": text(gateways, true), "memberCount": .integer(Int64(list.count)), "members": .array(list),
-    ])
+    return V1.Network.Status(
+      range: text(ranges, false), gateway: text(gateways, false), range6: text(ranges, true),
+      gateway6: text(gateways, true),
+      memberCount: Int64(members.count),
+      members: members.map { .init(name: $0, address: text($1, false), address6: text($1, true)) }
+    ).json
   }
 }

@@ -1,8 +1,11 @@
 import Async
+import CommonSchema
+import ContainersSchema
 import Control
 import Dialer
 import JSON
 import Logging
+import MachinesSchema
 import Model
 import Node
 import Store
@@ -70,8 +73,8 @@ actor NetworkReconciler: NetworkSource {
   }
 
   private func followChanges() async {
-    await store.follow(ChangeFilter(kind: NetworkKind.name), logger: logger) {
-      changed.add(try await store.all(kind: NetworkKind.name).map { NetworkKey($0.key) } + networks.keys)
+    await store.follow(ChangeFilter(kind: V1.Network.kind), logger: logger) {
+      changed.add(try await store.all(kind: V1.Network.kind).map { NetworkKey($0.key) } + networks.keys)
     } take: { changes in
       for change in changes {
         let network = change.resource
@@ -121,16 +124,16 @@ actor NetworkReconciler: NetworkSource {
       let list = users.prefix(3).joined(separator: ", ") + (users.count > 3 ? " and \(users.count - 3) more" : "")
       (phase, message) = ("Terminating", users.isEmpty ? "waits for its members to end" : "is in use by \(list)")
     }
-    var conditions = ConditionSet(status: resource.status)
-    conditions.set("Ready", phase == "Ready", reason: phase, message: message, at: .now())
     // Each node chooses its own ranges, and only those of the node with the members mean something.
     let local = networks.status(of: key).flatMap { membership.node == nil || !$0.members.isEmpty ? $0 : nil }
-    let status = (local?.json ?? [:]).with([
-      "phase": .string(phase), "message": message.isEmpty ? nil : .string(message), "conditions": conditions.json,
-      "observedGeneration": .integer(resource.metadata.generation),
-    ])
-    if status != resource.status {
-      try await store.updateStatus(key.resource, uid: resource.metadata.uid, status: status)
+    var status = V1.Network.Status(local?.json)
+    status.phase = phase
+    status.message = message.nonEmpty
+    status.conditions = resource.commonStatus.conditions
+    status.conditions.set("Ready", phase == "Ready", reason: phase, message: message, at: .now())
+    status.observedGeneration = resource.metadata.generation
+    if status != resource.networkStatus {
+      try await store.updateStatus(key.resource, uid: resource.metadata.uid, status: status.json)
     }
     return phase == "Ready"
   }
@@ -138,7 +141,7 @@ actor NetworkReconciler: NetworkSource {
   /// What names the network, whether it runs or not: it would come back without the network's policy.
   private func users(of key: NetworkKey) async throws(StoreError) -> [String] {
     var users: [String] = []
-    for kind in ["Pod", DeploymentKind.name, "Machine", "Cell"] {
+    for kind in [V1.Pod.kind, V1.Deployment.kind, V1.Machine.kind, V1.Cell.kind] {
       users += try await store.all(kind: kind, owner: key.owner)
         .filter { NetworkKind.names(in: $0.spec).contains(key.name) }.map { "\(kind.lowercased()) \($0.metadata.name)" }
     }

@@ -1,8 +1,10 @@
+import ContainersSchema
 import Crypto
 import Gateway
 import JSON
 import Logging
 import Model
+import OperationsSchema
 import Secrets
 import Store
 import System
@@ -82,10 +84,10 @@ actor Certificates {
     guard state.source == .acme else { return entry }
     entry.state.served = await acme?.stored(state.host)
     // A daemon that starts again and again must not ask each time.
-    if route.observedGeneration == route.metadata.generation, let earlier = route.status["certificate"] {
-      entry.state.failure = earlier["message"]?.stringValue
-      entry.state.failures = Int(earlier["failures"].whole)
-      entry.state.retryAt = earlier["retryAt"]?.stringValue.flatMap(Timestamp.init)
+    if route.observedGeneration == route.metadata.generation, let earlier = route.routeStatus.certificate {
+      entry.state.failure = earlier.message
+      entry.state.failures = Int(earlier.failures)
+      entry.state.retryAt = earlier.retryAt
     }
     return entry
   }
@@ -102,7 +104,8 @@ actor Certificates {
       entry.state.served = try authority.issue(for: host, now: .now())
       entry.state.authority = authority.certificate.pem
     case .secret(let name):
-      guard let secrets, let secret = try await store.find(ResourceKey(owner: entry.owner, kind: "Secret", name: name))
+      guard let secrets,
+        let secret = try await store.find(ResourceKey(owner: entry.owner, kind: V1.Secret.kind, name: name))
       else { throw CertificateProblem("the secret \(name) does not exist") }
       let version = Array(String(secret.metadata.revision).utf8)
       guard version != entry.version else { return }

@@ -1,3 +1,4 @@
+import ContainersSchema
 import Crypto
 import HTTPServer
 import JSON
@@ -76,19 +77,14 @@ struct CertificateState: Sendable {
     return "the certificate is valid from \(served.notBefore) to \(served.notAfter)"
   }
 
-  func json(at now: Timestamp) -> JSON {
-    let state =
-      if let served { now > served.notAfter ? "Expired" : isValid(at: now) ? "Valid" : "Pending" } else {
-        failure == nil ? "Pending" : "Failed"
+  func status(at now: Timestamp) -> V1.Route.Status.Certificate {
+    let state: V1.Route.Status.Certificate.State =
+      if let served { now > served.notAfter ? .expired : isValid(at: now) ? .valid : .pending } else {
+        failure == nil ? .pending : .failed
       }
-    var json: JSONObject = ["source": .string(source.name), "state": .string(state)]
-    json["issuer"] = served.map { .string($0.issuer) }
-    json["notAfter"] = served.map { .string($0.notAfter.description) }
-    if source == .node || source == .acme { json["renewAt"] = served.map { .string($0.renewAt.description) } }
-    if failures > 0 { json["failures"] = .integer(Int64(failures)) }
-    json["retryAt"] = retryAt.map { .string($0.description) }
-    json["message"] = failure.map { .string($0) }
-    json["authority"] = authority.map { .string($0) }
-    return .object(json)
+    return .init(
+      source: source.name, state: state, issuer: served?.issuer, notAfter: served?.notAfter,
+      renewAt: source == .node || source == .acme ? served?.renewAt : nil,
+      failures: failures > 0 ? Int64(failures) : nil, retryAt: retryAt, message: failure, authority: authority)
   }
 }

@@ -1,0 +1,319 @@
+// Written by scripts/generate from schemas/; do not edit.
+// swift-format-ignore-file
+import CommonSchema
+import JSON
+import Model
+
+extension V1 {
+  public enum Automaton {
+    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Automaton","title":"Automaton","description":"A state machine that runs on a node or on devices.","type":"object","additionalProperties":false,"required":["source"],"properties":{"source":{"description":"The automaton: the text of its document, the document itself, or an object with text or artifact (the output of aether automaton compile, in Base64), and file, the file name for error messages. With file alone, aether apply sends the contents of that file, relative to the manifest. onChange says what an edit keeps.","oneOf":[{"type":"string","minLength":1,"maxLength":1048576},{"type":"object","minProperties":1,"maxProperties":32}]},"onChange":{"description":"What the running automaton keeps when an edit changes its behaviour. keep: states, timers and variables, where they still exist. restart: variables; it starts again in its initial state. reset: only its inputs.","type":"string","enum":["keep","restart","reset"],"default":"keep"},"lockstep":{"description":"Ticks together with other automata in lockstep that have the same tick, and every connection to it takes exactly one tick. Set for the automata of a system.","type":"boolean"},"inputs":{"description":"Initial values of inputs, by name.","type":"object","default":{},"maxProperties":1024,"additionalProperties":{"oneOf":[{"type":"boolean"},{"type":"number"},{"type":"string","maxLength":65535}]}},"semantics":{"description":"Execution semantics. Default: those of the document, or strict.","type":"string","enum":["strict","compat"]},"tick":{"description":"Time between two ticks, from 1ms to 1h.","type":["string","number"],"format":"duration","default":"100ms"},"seed":{"description":"Seed of all random numbers.","type":"integer","default":0},"node":{"description":"Where it runs: local is the node of this daemon.","type":"string","enum":["local"],"default":"local"},"device":{"description":"Runs it on devices instead of on the node: on the one with this name, or on all whose labels match.","type":"object","additionalProperties":false,"properties":{"name":{"description":"The name of a device.","type":"string","minLength":1,"maxLength":253},"label":{"description":"A label selector, such as site=a.","type":"string","minLength":1,"maxLength":1024}}},"suspended":{"description":"Pauses the automaton and stops its clock.","type":"boolean","default":false},"budget":{"description":"Limits of its scripts; exceeding one is a script error.","type":"object","additionalProperties":false,"default":{},"properties":{"instructions":{"description":"Instructions in one run of a script.","type":"integer","minimum":100,"maximum":1000000000,"default":100000},"memory":{"description":"Memory of all its scripts.","type":["string","integer"],"format":"bytes","default":"256Ki"}}},"errorPolicy":{"description":"What happens after a script error. Overrides the policy of the document.","type":"object","additionalProperties":false,"required":["action"],"properties":{"action":{"description":"continue: the error is only counted. faultState: the automaton enters the given state. stop: the automaton stops.","type":"string","enum":["continue","faultState","stop"]},"state":{"description":"For faultState: the state to enter.","type":"string","minLength":1,"maxLength":1024}}},"restart":{"description":"What happens after a script error has stopped the automaton (errorPolicy stop).","type":"object","additionalProperties":false,"default":{},"properties":{"policy":{"description":"never: it stays stopped. onFailure: it restarts in its initial state and keeps the values of its variables.","type":"string","enum":["never","onFailure"],"default":"never"},"backoffMin":{"description":"Delay before the first restart.","type":["string","number"],"format":"duration","default":"100ms"},"backoffMax":{"description":"Maximum delay; the delay doubles with every restart up to this.","type":["string","number"],"format":"duration","default":"30s"},"resetAfter":{"description":"Running this long without an error resets the delay.","type":["string","number"],"format":"duration","default":"60s"},"limit":{"description":"Maximum number of restarts, after which the automaton stays failed. Default: no limit.","type":"integer","minimum":0,"maximum":1000000}}},"trace":{"description":"Retention of its trace on disk.","type":"object","additionalProperties":false,"default":{},"properties":{"enabled":{"description":"If false, only the latest 16 KiB are kept, in memory.","type":"boolean","default":true},"maxSize":{"description":"Maximum size of one trace file, from 16Ki to 1Gi.","type":["string","integer"],"format":"bytes","default":"1Mi"},"maxFiles":{"description":"Maximum number of trace files, including the current one and those of earlier runs.","type":"integer","minimum":1,"maximum":100,"default":4}}},"connections":{"description":"Connections from outputs of other automata to inputs of this one.","type":"array","default":[],"maxItems":256,"items":{"type":"object","additionalProperties":false,"required":["from","to"],"properties":{"from":{"description":"AUTOMATON/OUTPUT","type":"string","minLength":3,"maxLength":1024},"to":{"description":"An input of this automaton.","type":"string","minLength":1,"maxLength":256},"transform":{"description":"Conversion of the value.","type":"string","enum":["none","negate","invert","double","half","to_string","scale","offset"],"default":"none"},"amount":{"description":"For scale the factor, for offset the summand.","type":"number"},"delayed":{"description":"Values arrive one tick later; every cycle of connections needs at least one delayed connection.","type":"boolean","default":false}}}}}}"##)
+    /// A state machine that runs on a node or on devices.
+    public struct Spec: Fields {
+      public var object: JSONObject
+      public init(object: JSONObject) { self.object = object }
+      public init(source: JSON, onChange: V1.Automaton.Spec.OnChange? = nil, lockstep: Bool? = nil, inputs: Members<JSON>? = nil, semantics: V1.Automaton.Spec.Semantics? = nil, tick: JSON? = nil, seed: Int64? = nil, node: V1.Automaton.Spec.Node? = nil, device: V1.Automaton.Spec.Device? = nil, suspended: Bool? = nil, budget: V1.Automaton.Spec.Budget? = nil, errorPolicy: V1.Automaton.Spec.ErrorPolicy? = nil, restart: V1.Automaton.Spec.Restart? = nil, trace: V1.Automaton.Spec.Trace? = nil, connections: [V1.Automaton.Spec.Connection]? = nil) {
+        object = [:]
+        object.add("source", source)
+        object.add("onChange", onChange)
+        object.add("lockstep", lockstep)
+        object.add("inputs", inputs)
+        object.add("semantics", semantics)
+        object.add("tick", tick)
+        object.add("seed", seed)
+        object.add("node", node)
+        object.add("device", device)
+        object.add("suspended", suspended)
+        object.add("budget", budget)
+        object.add("errorPolicy", errorPolicy)
+        object.add("restart", restart)
+        object.add("trace", trace)
+        object.add("connections", connections)
+      }
+      public enum Field: String, CaseIterable, Sendable { case source, onChange, lockstep, inputs, semantics, tick, seed, node, device, suspended, budget, errorPolicy, restart, trace, connections }
+      /// The automaton: the text of its document, the document itself, or an object with text or artifact (the output of aether automaton compile, in Base64), and file, the file name for error messages. With file alone, aether apply sends the contents of that file, relative to the manifest. onChange says what an edit keeps.
+      public var source: JSON { get { object.value("source", or: nil) } set { object.set("source", newValue) } }
+      /// What the running automaton keeps when an edit changes its behaviour. keep: states, timers and variables, where they still exist. restart: variables; it starts again in its initial state. reset: only its inputs.
+      public var onChange: V1.Automaton.Spec.OnChange { get { object.value("onChange", or: "keep") } set { object.set("onChange", newValue) } }
+      /// Ticks together with other automata in lockstep that have the same tick, and every connection to it takes exactly one tick. Set for the automata of a system.
+      public var lockstep: Bool? { get { object.value("lockstep") } set { object.set("lockstep", newValue) } }
+      /// Initial values of inputs, by name.
+      public var inputs: Members<JSON> { get { object.value("inputs", or: [:]) } set { object.set("inputs", newValue) } }
+      /// Execution semantics. Default: those of the document, or strict.
+      public var semantics: V1.Automaton.Spec.Semantics? { get { object.value("semantics") } set { object.set("semantics", newValue) } }
+      /// Time between two ticks, from 1ms to 1h.
+      public var tick: Duration { object.value("tick", or: "100ms") }
+      /// Seed of all random numbers.
+      public var seed: Int64 { get { object.value("seed", or: 0) } set { object.set("seed", newValue) } }
+      /// Where it runs: local is the node of this daemon.
+      public var node: V1.Automaton.Spec.Node { get { object.value("node", or: "local") } set { object.set("node", newValue) } }
+      /// Runs it on devices instead of on the node: on the one with this name, or on all whose labels match.
+      public var device: V1.Automaton.Spec.Device? { get { object.value("device") } set { object.set("device", newValue) } }
+      /// Pauses the automaton and stops its clock.
+      public var suspended: Bool { get { object.value("suspended", or: false) } set { object.set("suspended", newValue) } }
+      /// Limits of its scripts; exceeding one is a script error.
+      public var budget: V1.Automaton.Spec.Budget { get { object.value("budget", or: [:]) } set { object.set("budget", newValue) } }
+      /// What happens after a script error. Overrides the policy of the document.
+      public var errorPolicy: V1.Automaton.Spec.ErrorPolicy? { get { object.value("errorPolicy") } set { object.set("errorPolicy", newValue) } }
+      /// What happens after a script error has stopped the automaton (errorPolicy stop).
+      public var restart: V1.Automaton.Spec.Restart { get { object.value("restart", or: [:]) } set { object.set("restart", newValue) } }
+      /// Retention of its trace on disk.
+      public var trace: V1.Automaton.Spec.Trace { get { object.value("trace", or: [:]) } set { object.set("trace", newValue) } }
+      /// Connections from outputs of other automata to inputs of this one.
+      public var connections: [V1.Automaton.Spec.Connection] { get { object.value("connections", or: []) } set { object.set("connections", newValue) } }
+      public enum OnChange: String, Word {
+        case keep = "keep"
+        case restart = "restart"
+        case reset = "reset"
+      }
+      public enum Semantics: String, Word {
+        case strict = "strict"
+        case compat = "compat"
+      }
+      public enum Node: String, Word {
+        case local = "local"
+      }
+      public struct Device: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(name: String? = nil, label: String? = nil) {
+          object = [:]
+          object.add("name", name)
+          object.add("label", label)
+        }
+        public enum Field: String, CaseIterable, Sendable { case name, label }
+        /// The name of a device.
+        public var name: String? { get { object.value("name") } set { object.set("name", newValue) } }
+        /// A label selector, such as site=a.
+        public var label: String? { get { object.value("label") } set { object.set("label", newValue) } }
+      }
+      public struct Budget: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(instructions: Int64? = nil, memory: JSON? = nil) {
+          object = [:]
+          object.add("instructions", instructions)
+          object.add("memory", memory)
+        }
+        public enum Field: String, CaseIterable, Sendable { case instructions, memory }
+        /// Instructions in one run of a script.
+        public var instructions: Int64 { get { object.value("instructions", or: 100000) } set { object.set("instructions", newValue) } }
+        /// Memory of all its scripts. In bytes.
+        public var memory: Int64 { object.quantity("memory", .bytes, or: "256Ki") }
+      }
+      public struct ErrorPolicy: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(action: V1.Automaton.Spec.ErrorPolicy.Action, state: String? = nil) {
+          object = [:]
+          object.add("action", action)
+          object.add("state", state)
+        }
+        public enum Field: String, CaseIterable, Sendable { case action, state }
+        /// continue: the error is only counted. faultState: the automaton enters the given state. stop: the automaton stops.
+        public var action: V1.Automaton.Spec.ErrorPolicy.Action { get { object.value("action", or: nil) } set { object.set("action", newValue) } }
+        /// For faultState: the state to enter.
+        public var state: String? { get { object.value("state") } set { object.set("state", newValue) } }
+        public enum Action: String, Word {
+          case `continue` = "continue"
+          case faultState = "faultState"
+          case stop = "stop"
+        }
+      }
+      public struct Restart: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(policy: V1.Automaton.Spec.Restart.Policy? = nil, backoffMin: JSON? = nil, backoffMax: JSON? = nil, resetAfter: JSON? = nil, limit: Int64? = nil) {
+          object = [:]
+          object.add("policy", policy)
+          object.add("backoffMin", backoffMin)
+          object.add("backoffMax", backoffMax)
+          object.add("resetAfter", resetAfter)
+          object.add("limit", limit)
+        }
+        public enum Field: String, CaseIterable, Sendable { case policy, backoffMin, backoffMax, resetAfter, limit }
+        /// never: it stays stopped. onFailure: it restarts in its initial state and keeps the values of its variables.
+        public var policy: V1.Automaton.Spec.Restart.Policy { get { object.value("policy", or: "never") } set { object.set("policy", newValue) } }
+        /// Delay before the first restart.
+        public var backoffMin: Duration { object.value("backoffMin", or: "100ms") }
+        /// Maximum delay; the delay doubles with every restart up to this.
+        public var backoffMax: Duration { object.value("backoffMax", or: "30s") }
+        /// Running this long without an error resets the delay.
+        public var resetAfter: Duration { object.value("resetAfter", or: "60s") }
+        /// Maximum number of restarts, after which the automaton stays failed. Default: no limit.
+        public var limit: Int64? { get { object.value("limit") } set { object.set("limit", newValue) } }
+        public enum Policy: String, Word {
+          case never = "never"
+          case onFailure = "onFailure"
+        }
+      }
+      public struct Trace: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(enabled: Bool? = nil, maxSize: JSON? = nil, maxFiles: Int64? = nil) {
+          object = [:]
+          object.add("enabled", enabled)
+          object.add("maxSize", maxSize)
+          object.add("maxFiles", maxFiles)
+        }
+        public enum Field: String, CaseIterable, Sendable { case enabled, maxSize, maxFiles }
+        /// If false, only the latest 16 KiB are kept, in memory.
+        public var enabled: Bool { get { object.value("enabled", or: true) } set { object.set("enabled", newValue) } }
+        /// Maximum size of one trace file, from 16Ki to 1Gi. In bytes.
+        public var maxSize: Int64 { object.quantity("maxSize", .bytes, or: "1Mi") }
+        /// Maximum number of trace files, including the current one and those of earlier runs.
+        public var maxFiles: Int64 { get { object.value("maxFiles", or: 4) } set { object.set("maxFiles", newValue) } }
+      }
+      public struct Connection: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(from: String, to: String, transform: V1.Automaton.Spec.Connection.Transform? = nil, amount: Double? = nil, delayed: Bool? = nil) {
+          object = [:]
+          object.add("from", from)
+          object.add("to", to)
+          object.add("transform", transform)
+          object.add("amount", amount)
+          object.add("delayed", delayed)
+        }
+        public enum Field: String, CaseIterable, Sendable { case from, to, transform, amount, delayed }
+        /// AUTOMATON/OUTPUT
+        public var from: String { get { object.value("from", or: nil) } set { object.set("from", newValue) } }
+        /// An input of this automaton.
+        public var to: String { get { object.value("to", or: nil) } set { object.set("to", newValue) } }
+        /// Conversion of the value.
+        public var transform: V1.Automaton.Spec.Connection.Transform { get { object.value("transform", or: "none") } set { object.set("transform", newValue) } }
+        /// For scale the factor, for offset the summand.
+        public var amount: Double? { get { object.value("amount") } set { object.set("amount", newValue) } }
+        /// Values arrive one tick later; every cycle of connections needs at least one delayed connection.
+        public var delayed: Bool { get { object.value("delayed", or: false) } set { object.set("delayed", newValue) } }
+        public enum Transform: String, Word {
+          case none = "none"
+          case negate = "negate"
+          case invert = "invert"
+          case double = "double"
+          case half = "half"
+          case toString = "to_string"
+          case scale = "scale"
+          case offset = "offset"
+        }
+      }
+    }
+    public static let kind = "Automaton"
+    public struct Status: Fields {
+      public var object: JSONObject
+      public init(object: JSONObject) { self.object = object }
+      public init(phase: String? = nil, observedGeneration: Int64? = nil, reason: String? = nil, message: String? = nil, notice: String? = nil, nextRetryAt: Timestamp? = nil, dataOn: String? = nil, usage: V1.Automaton.Status.Usage? = nil, kubernetes: V1.KubernetesPlace? = nil, conditions: [V1.Condition]? = nil, startedAt: Timestamp? = nil, state: String? = nil, states: [String]? = nil, outputs: JSON? = nil, ticks: Int64? = nil, transitions: Int64? = nil, errors: Int64? = nil, lastError: String? = nil, restarts: Int64? = nil, nextRestartAt: Timestamp? = nil, history: V1.Automaton.Status.History? = nil, devices: Members<Int64>? = nil, placements: [V1.Automaton.Status.Placement]? = nil) {
+        object = [:]
+        object.add("phase", phase)
+        object.add("observedGeneration", observedGeneration)
+        object.add("reason", reason)
+        object.add("message", message)
+        object.add("notice", notice)
+        object.add("nextRetryAt", nextRetryAt)
+        object.add("dataOn", dataOn)
+        object.add("usage", usage)
+        object.add("kubernetes", kubernetes)
+        object.add("conditions", conditions)
+        object.add("startedAt", startedAt)
+        object.add("state", state)
+        object.add("states", states)
+        object.add("outputs", outputs)
+        object.add("ticks", ticks)
+        object.add("transitions", transitions)
+        object.add("errors", errors)
+        object.add("lastError", lastError)
+        object.add("restarts", restarts)
+        object.add("nextRestartAt", nextRestartAt)
+        object.add("history", history)
+        object.add("devices", devices)
+        object.add("placements", placements)
+      }
+      public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, nextRetryAt, dataOn, usage, kubernetes, conditions, startedAt, state, states, outputs, ticks, transitions, errors, lastError, restarts, nextRestartAt, history, devices, placements }
+      /// Such as Pending, Running, Failed, Terminating
+      public var phase: String? { get { object.value("phase") } set { object.set("phase", newValue) } }
+      /// The `metadata.generation` that this status is about
+      public var observedGeneration: Int64? { get { object.value("observedGeneration") } set { object.set("observedGeneration", newValue) } }
+      /// One word in CamelCase, for programs
+      public var reason: String? { get { object.value("reason") } set { object.set("reason", newValue) } }
+      public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }
+      public var notice: String? { get { object.value("notice") } set { object.set("notice", newValue) } }
+      /// When a command that has failed on the node is tried again
+      public var nextRetryAt: Timestamp? { get { object.value("nextRetryAt") } set { object.set("nextRetryAt", newValue) } }
+      /// The node on which its data has been created
+      public var dataOn: String? { get { object.value("dataOn") } set { object.set("dataOn", newValue) } }
+      /// While it runs; not in watches
+      public var usage: V1.Automaton.Status.Usage? { get { object.value("usage") } set { object.set("usage", newValue) } }
+      public var kubernetes: V1.KubernetesPlace? { get { object.value("kubernetes") } set { object.set("kubernetes", newValue) } }
+      public var conditions: [V1.Condition] { get { object.value("conditions", or: nil) } set { object.set("conditions", newValue) } }
+      public var startedAt: Timestamp? { get { object.value("startedAt") } set { object.set("startedAt", newValue) } }
+      public var state: String? { get { object.value("state") } set { object.set("state", newValue) } }
+      /// With parallel states
+      public var states: [String] { get { object.value("states", or: nil) } set { object.set("states", newValue) } }
+      public var outputs: JSON? { get { object.value("outputs") } set { object.set("outputs", newValue) } }
+      public var ticks: Int64? { get { object.value("ticks") } set { object.set("ticks", newValue) } }
+      public var transitions: Int64? { get { object.value("transitions") } set { object.set("transitions", newValue) } }
+      public var errors: Int64? { get { object.value("errors") } set { object.set("errors", newValue) } }
+      public var lastError: String? { get { object.value("lastError") } set { object.set("lastError", newValue) } }
+      public var restarts: Int64 { get { object.value("restarts", or: 0) } set { object.set("restarts", newValue) } }
+      public var nextRestartAt: Timestamp? { get { object.value("nextRestartAt") } set { object.set("nextRestartAt", newValue) } }
+      /// What a restarted daemon continues from
+      public var history: V1.Automaton.Status.History? { get { object.value("history") } set { object.set("history", newValue) } }
+      /// On devices: their numbers, in all and by phase
+      public var devices: Members<Int64> { get { object.value("devices", or: nil) } set { object.set("devices", newValue) } }
+      /// On devices: the first few, troubled ones first
+      public var placements: [V1.Automaton.Status.Placement] { get { object.value("placements", or: nil) } set { object.set("placements", newValue) } }
+      public struct Usage: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(memory: Int64, cpu: Int64? = nil, pressure: Members<Double>? = nil) {
+          object = [:]
+          object.add("memory", memory)
+          object.add("cpu", cpu)
+          object.add("pressure", pressure)
+        }
+        public enum Field: String, CaseIterable, Sendable { case memory, cpu, pressure }
+        /// Bytes
+        public var memory: Int64 { get { object.value("memory", or: nil) } set { object.set("memory", newValue) } }
+        /// Thousandths of a core
+        public var cpu: Int64? { get { object.value("cpu") } set { object.set("cpu", newValue) } }
+        /// Percent of the last ten seconds in which some process waited for cpu, memory or io
+        public var pressure: Members<Double> { get { object.value("pressure", or: nil) } set { object.set("pressure", newValue) } }
+      }
+      public struct History: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(quickEnds: Int64, failedAt: Timestamp? = nil, fingerprint: String? = nil) {
+          object = [:]
+          object.add("quickEnds", quickEnds)
+          object.add("failedAt", failedAt)
+          object.add("fingerprint", fingerprint)
+        }
+        public enum Field: String, CaseIterable, Sendable { case quickEnds, failedAt, fingerprint }
+        public var quickEnds: Int64 { get { object.value("quickEnds", or: nil) } set { object.set("quickEnds", newValue) } }
+        public var failedAt: Timestamp? { get { object.value("failedAt") } set { object.set("failedAt", newValue) } }
+        public var fingerprint: String? { get { object.value("fingerprint") } set { object.set("fingerprint", newValue) } }
+      }
+      public struct Placement: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(device: String, phase: String, updated: Bool, state: String? = nil, message: String? = nil) {
+          object = [:]
+          object.add("device", device)
+          object.add("phase", phase)
+          object.add("updated", updated)
+          object.add("state", state)
+          object.add("message", message)
+        }
+        public enum Field: String, CaseIterable, Sendable { case device, phase, updated, state, message }
+        public var device: String { get { object.value("device", or: nil) } set { object.set("device", newValue) } }
+        public var phase: String { get { object.value("phase", or: nil) } set { object.set("phase", newValue) } }
+        public var updated: Bool { get { object.value("updated", or: nil) } set { object.set("updated", newValue) } }
+        public var state: String? { get { object.value("state") } set { object.set("state", newValue) } }
+        public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }
+      }
+    }
+  }
+}
+extension ResourceParts {
+  public var automatonSpec: V1.Automaton.Spec { get { .init(spec) } set { spec = newValue.json } }
+  public var automatonStatus: V1.Automaton.Status { get { .init(status) } set { status = newValue.json } }
+}

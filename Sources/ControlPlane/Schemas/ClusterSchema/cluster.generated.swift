@@ -1,0 +1,173 @@
+// Written by scripts/generate from schemas/; do not edit.
+// swift-format-ignore-file
+import CommonSchema
+import JSON
+import Model
+
+extension V1 {
+  public struct ClusterPlace: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(clustered: Bool, role: String, node: String? = nil, leader: String? = nil, connected: Bool? = nil, problem: String? = nil) {
+      object = [:]
+      object.add("clustered", clustered)
+      object.add("role", role)
+      object.add("node", node)
+      object.add("leader", leader)
+      object.add("connected", connected)
+      object.add("problem", problem)
+    }
+    public enum Field: String, CaseIterable, Sendable { case clustered, role, node, leader, connected, problem }
+    public var clustered: Bool { get { object.value("clustered", or: nil) } set { object.set("clustered", newValue) } }
+    public var role: String { get { object.value("role", or: nil) } set { object.set("role", newValue) } }
+    /// The name of this node
+    public var node: String? { get { object.value("node") } set { object.set("node", newValue) } }
+    /// Absent while it is not connected
+    public var leader: String? { get { object.value("leader") } set { object.set("leader", newValue) } }
+    /// It leads, or has a session with the leader
+    public var connected: Bool? { get { object.value("connected") } set { object.set("connected", newValue) } }
+    /// Why it is not connected
+    public var problem: String? { get { object.value("problem") } set { object.set("problem", newValue) } }
+  }
+  public struct JoinTokenRequest: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(lifetimeSeconds: Int64? = nil, uses: Int64? = nil, labels: Members<String>? = nil, controlPlane: Bool? = nil) {
+      object = [:]
+      object.add("lifetimeSeconds", lifetimeSeconds)
+      object.add("uses", uses)
+      object.add("labels", labels)
+      object.add("controlPlane", controlPlane)
+    }
+    public enum Field: String, CaseIterable, Sendable { case lifetimeSeconds, uses, labels, controlPlane }
+    /// Default 3600
+    public var lifetimeSeconds: Int64? { get { object.value("lifetimeSeconds") } set { object.set("lifetimeSeconds", newValue) } }
+    /// How many machines may join; default 1
+    public var uses: Int64? { get { object.value("uses") } set { object.set("uses", newValue) } }
+    /// For the nodes that join with it
+    public var labels: Members<String> { get { object.value("labels", or: nil) } set { object.set("labels", newValue) } }
+    /// For further control planes; needs etcd
+    public var controlPlane: Bool? { get { object.value("controlPlane") } set { object.set("controlPlane", newValue) } }
+  }
+  public struct JoinToken: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(id: String, token: String? = nil, uses: Int64, expiresAt: Timestamp, labels: V1.Labels, controlPlane: Bool, createdBy: String) {
+      object = [:]
+      object.add("id", id)
+      object.add("token", token)
+      object.add("uses", uses)
+      object.add("expiresAt", expiresAt)
+      object.add("labels", labels)
+      object.add("controlPlane", controlPlane)
+      object.add("createdBy", createdBy)
+    }
+    public enum Field: String, CaseIterable, Sendable { case id, token, uses, expiresAt, labels, controlPlane, createdBy }
+    public var id: String { get { object.value("id", or: nil) } set { object.set("id", newValue) } }
+    public var token: String? { get { object.value("token") } set { object.set("token", newValue) } }
+    /// How many are left
+    public var uses: Int64 { get { object.value("uses", or: nil) } set { object.set("uses", newValue) } }
+    public var expiresAt: Timestamp { get { object.value("expiresAt", or: nil) } set { object.set("expiresAt", newValue) } }
+    public var labels: V1.Labels { get { object.value("labels", or: nil) } set { object.set("labels", newValue) } }
+    public var controlPlane: Bool { get { object.value("controlPlane", or: nil) } set { object.set("controlPlane", newValue) } }
+    public var createdBy: String { get { object.value("createdBy", or: nil) } set { object.set("createdBy", newValue) } }
+  }
+  public struct ClusterJoin: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(token: String, name: String? = nil, labels: Members<String>? = nil, through: [String]? = nil, listen: String? = nil) {
+      object = [:]
+      object.add("token", token)
+      object.add("name", name)
+      object.add("labels", labels)
+      object.add("through", through)
+      object.add("listen", listen)
+    }
+    public enum Field: String, CaseIterable, Sendable { case token, name, labels, through, listen }
+    public var token: String { get { object.value("token", or: nil) } set { object.set("token", newValue) } }
+    /// Of the node; default: the host name
+    public var name: String? { get { object.value("name") } set { object.set("name", newValue) } }
+    public var labels: Members<String> { get { object.value("labels", or: nil) } set { object.set("labels", newValue) } }
+    /// HOST:PORT, used instead of the addresses that the control planes advertise
+    public var through: [String] { get { object.value("through", or: nil) } set { object.set("through", newValue) } }
+    /// Of a control plane: ADDRESS:PORT of its Node API
+    public var listen: String? { get { object.value("listen") } set { object.set("listen", newValue) } }
+  }
+  public struct ClusterChange: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(node: String, removed: Bool? = nil) {
+      object = [:]
+      object.add("node", node)
+      object.add("removed", removed)
+    }
+    public enum Field: String, CaseIterable, Sendable { case node, removed }
+    public var node: String { get { object.value("node", or: nil) } set { object.set("node", newValue) } }
+    /// After leaving: whether the cluster has removed the Node
+    public var removed: Bool? { get { object.value("removed") } set { object.set("removed", newValue) } }
+  }
+  public struct ClusterRecovery: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(nodes: [String], items: [V1.ClusterRecovery.Item]) {
+      object = [:]
+      object.add("nodes", nodes)
+      object.add("items", items)
+    }
+    public enum Field: String, CaseIterable, Sendable { case nodes, items }
+    /// The workers that were waiting
+    public var nodes: [String] { get { object.value("nodes", or: nil) } set { object.set("nodes", newValue) } }
+    public var items: [V1.ClusterRecovery.Item] { get { object.value("items", or: nil) } set { object.set("items", newValue) } }
+    public struct Item: Fields {
+      public var object: JSONObject
+      public init(object: JSONObject) { self.object = object }
+      public init(owner: String, kind: String, name: String, node: String, change: String, rivals: [String], kept: Bool) {
+        object = [:]
+        object.add("owner", owner)
+        object.add("kind", kind)
+        object.add("name", name)
+        object.add("node", node)
+        object.add("change", change)
+        object.add("rivals", rivals)
+        object.add("kept", kept)
+      }
+      public enum Field: String, CaseIterable, Sendable { case owner, kind, name, node, change, rivals, kept }
+      public var owner: String { get { object.value("owner", or: nil) } set { object.set("owner", newValue) } }
+      public var kind: String { get { object.value("kind", or: nil) } set { object.set("kind", newValue) } }
+      public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
+      public var node: String { get { object.value("node", or: nil) } set { object.set("node", newValue) } }
+      /// Since the backup
+      public var change: String { get { object.value("change", or: nil) } set { object.set("change", newValue) } }
+      /// Other nodes with data under its name
+      public var rivals: [String] { get { object.value("rivals", or: nil) } set { object.set("rivals", newValue) } }
+      /// Otherwise the node deletes it
+      public var kept: Bool { get { object.value("kept", or: nil) } set { object.set("kept", newValue) } }
+    }
+  }
+  public struct NodeAmounts: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(cpu: Int64, memory: Int64, workloads: Int64) {
+      object = [:]
+      object.add("cpu", cpu)
+      object.add("memory", memory)
+      object.add("workloads", workloads)
+    }
+    public enum Field: String, CaseIterable, Sendable { case cpu, memory, workloads }
+    /// Thousandths of a core
+    public var cpu: Int64 { get { object.value("cpu", or: nil) } set { object.set("cpu", newValue) } }
+    /// Bytes
+    public var memory: Int64 { get { object.value("memory", or: nil) } set { object.set("memory", newValue) } }
+    public var workloads: Int64 { get { object.value("workloads", or: nil) } set { object.set("workloads", newValue) } }
+  }
+  public struct ListJoinTokensAnswer: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(items: [V1.JoinToken]) {
+      object = [:]
+      object.add("items", items)
+    }
+    public enum Field: String, CaseIterable, Sendable { case items }
+    public var items: [V1.JoinToken] { get { object.value("items", or: nil) } set { object.set("items", newValue) } }
+  }
+}

@@ -1,0 +1,397 @@
+// Written by scripts/generate from schemas/; do not edit.
+// swift-format-ignore-file
+import CommonSchema
+import JSON
+import Model
+
+extension V1 {
+  public enum Pod {
+    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Pod","title":"Pod","description":"Containers that share a network, IPC and a host name.","type":"object","additionalProperties":false,"required":["containers"],"properties":{"initContainers":{"description":"They run one after the other, each until it succeeds, before the containers start. Fields as in containers, without probes; restart.policy is onFailure or never.","type":"array","maxItems":8,"items":{"type":"object","additionalProperties":false,"properties":{"name":{"description":"Unique in the pod. Commands take POD/NAME.","type":"string","minLength":1,"maxLength":63},"image":{"description":"Container image, such as debian:12. Absent: the root of the node.","type":"string","minLength":1,"maxLength":512},"pull":{"description":"When to fetch the image from its registry.","type":"string","enum":["missing","always","never"]},"readOnly":{"description":"Nobody can write to its root. False: writes go to a layer that lasts as long as the replica. Absent: false with an image, else true.","type":"boolean"},"mounts":{"description":"Directories and files mounted into the root in this order, but each before those inside it.","type":"array","default":[],"maxItems":64,"items":{"oneOf":[{"type":"object","additionalProperties":false,"required":["source","target"],"properties":{"source":{"description":"Directory or file on the node.","type":"string","format":"absolute-path"},"target":{"description":"Mount point inside the cell.","type":"string","format":"absolute-path"},"mode":{"type":"string","enum":["readOnly","readWrite"],"default":"readOnly"},"keepOwners":{"description":"User N of the cell owns what user N of the node owns. False: the cell accesses it like an unprivileged account of the node. Absent: true with readWrite.","type":"boolean"}}},{"type":"object","additionalProperties":false,"required":["volume","target"],"properties":{"volume":{"description":"Name of a volume.","type":"string","format":"resource-name"},"target":{"description":"Mount point inside the cell.","type":"string","format":"absolute-path"},"mode":{"type":"string","enum":["readOnly","readWrite"],"default":"readWrite"},"subPath":{"description":"Directory or file in the volume to mount instead of all of it. A missing one is created as a directory.","type":"string","minLength":1,"maxLength":1024},"copy":{"description":"An empty volume first gets what the cell's image has at the target, with its owner and mode. Absent: true without subPath.","type":"boolean"}}},{"type":"object","additionalProperties":false,"required":["secret","target"],"properties":{"secret":{"description":"Name of a secret, whose values become files in memory.","type":"string","format":"resource-name"},"target":{"description":"Directory inside the cell; with key, a file.","type":"string","format":"absolute-path"},"key":{"description":"Only this value, as the file target.","type":"string","minLength":1,"maxLength":253},"permissions":{"description":"With key: of the file, in octal. Absent: \"444\".","type":"string","minLength":3,"maxLength":4},"user":{"description":"With key: the owner of the file. Absent: 0.","type":"integer","minimum":0,"maximum":65535},"group":{"description":"With key: the group of the file. Absent: 0.","type":"integer","minimum":0,"maximum":65535}}},{"type":"object","additionalProperties":false,"required":["config","target"],"properties":{"config":{"description":"Name of a config, whose values become files in memory.","type":"string","format":"resource-name"},"target":{"description":"Directory inside the cell; with key, a file.","type":"string","format":"absolute-path"},"key":{"description":"Only this value, as the file target.","type":"string","minLength":1,"maxLength":253},"permissions":{"description":"With key: of the file, in octal. Absent: \"444\".","type":"string","minLength":3,"maxLength":4},"user":{"description":"With key: the owner of the file. Absent: 0.","type":"integer","minimum":0,"maximum":65535},"group":{"description":"With key: the group of the file. Absent: 0.","type":"integer","minimum":0,"maximum":65535}}},{"type":"object","additionalProperties":false,"required":["emptyDir","target"],"properties":{"emptyDir":{"description":"Name of a directory that the containers of the pod share.","type":"string","minLength":1,"maxLength":63},"target":{"description":"Mount point inside the container.","type":"string","format":"absolute-path"},"mode":{"type":"string","enum":["readOnly","readWrite"],"default":"readWrite"}}},{"type":"object","additionalProperties":false,"required":["tmpfs","target"],"properties":{"tmpfs":{"description":"Size of an in-memory file system, empty at the start.","type":["string","integer"],"format":"bytes"},"target":{"description":"Mount point inside the cell.","type":"string","format":"absolute-path"}}}]}},"devices":{"description":"Devices of the node that the cell may read and write, as far as their modes allow.","type":"array","maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["source"],"properties":{"source":{"description":"Device file on the node.","type":"string","format":"absolute-path"},"target":{"description":"Where it appears in the cell. Absent: as on the node.","type":"string","format":"absolute-path"}}}},"command":{"description":"Program and arguments. A program without a slash is looked up in PATH. Absent: the entry point of the cell's image.","type":"array","minItems":1,"maxItems":1024,"items":{"type":"string","maxLength":65536}},"args":{"description":"Further arguments. Without command they replace the default arguments of the image.","type":"array","maxItems":1024,"items":{"type":"string","maxLength":65536}},"environment":{"description":"Environment variables, in addition to those of the image. PATH, HOME and TERM have defaults.","type":"object","default":{},"additionalProperties":{"oneOf":[{"type":"string","maxLength":65536},{"type":"object","additionalProperties":false,"required":["secret","key"],"properties":{"secret":{"description":"Name of a secret.","type":"string","format":"resource-name"},"key":{"description":"Which of its values.","type":"string","minLength":1,"maxLength":253}}},{"type":"object","additionalProperties":false,"required":["config","key"],"properties":{"config":{"description":"Name of a config.","type":"string","format":"resource-name"},"key":{"description":"Which of its values.","type":"string","minLength":1,"maxLength":253}}}]}},"directory":{"description":"Working directory. Absent: that of the image, or /.","type":"string","format":"absolute-path"},"user":{"description":"User id; or USER or USER:GROUP with names of the cell's /etc/passwd and /etc/group. Absent: that of the image, or 0.","oneOf":[{"type":"integer","minimum":0,"maximum":4294967294},{"type":"string","minLength":1,"maxLength":255}]},"group":{"description":"Group id. Absent: the user's group in the cell's /etc/passwd, or the same number as the user id.","type":"integer","minimum":0,"maximum":4294967294},"supplementaryGroups":{"description":"Supplementary group ids.","type":"array","default":[],"maxItems":64,"items":{"type":"integer","minimum":0,"maximum":4294967294}},"stdin":{"description":"Text passed on standard input, followed by end of file. Absent: empty input.","type":"string"},"tty":{"description":"Allocate a terminal.","type":"boolean","default":false},"keepDescendants":{"description":"What it leaves in the background runs until the process is deleted or restarted. Absent: it is killed when the process ends.","type":"boolean"},"limits":{"description":"Limits for this process and its children, within those of the cell.","type":"object","additionalProperties":false,"default":{},"properties":{"cpu":{"description":"CPU time in cores, such as 0.5 or 500m.","type":["string","number"],"format":"cpu"},"cpuWeight":{"description":"Relative share of CPU time when the cores are busy.","type":"integer","minimum":1,"maximum":10000},"memory":{"description":"Maximum memory. Above it the kernel kills the process (OOM).","type":["string","integer"],"format":"bytes"},"swap":{"description":"Swap in addition to limits.memory, which must be set. Absent: none.","type":["string","integer"],"format":"bytes"},"processes":{"description":"Maximum number of processes and threads.","type":"integer","minimum":1,"maximum":4194304},"openFiles":{"description":"Maximum number of open file descriptors (RLIMIT_NOFILE).","type":"integer","minimum":3,"maximum":1048576},"fileSize":{"description":"Maximum size of a written file (RLIMIT_FSIZE).","type":["string","integer"],"format":"bytes"},"coreSize":{"description":"Maximum size of a core dump (RLIMIT_CORE).","type":["string","integer"],"format":"bytes","default":0},"ulimits":{"description":"Resource limits by their names in getrlimit(2), such as memlock or nproc, in the kernel's units. They come before openFiles, fileSize and coreSize.","type":"object","maxProperties":16,"additionalProperties":{"type":"object","additionalProperties":false,"required":["soft","hard"],"properties":{"soft":{"description":"The limit in effect; -1: unlimited.","type":"integer","minimum":-1},"hard":{"description":"How far the process may raise it; -1: unlimited.","type":"integer","minimum":-1}}}}}},"capabilities":{"description":"Linux capabilities that the process keeps, such as NET_BIND_SERVICE. All others are dropped.","type":"array","default":[],"maxItems":64,"items":{"type":"string","minLength":1,"maxLength":64}},"seccomp":{"description":"Seccomp filter. default: allows the system calls that ordinary programs need. unconfined: no filter.","type":"string","enum":["default","unconfined"],"default":"default"},"restart":{"description":"What happens when the process ends.","type":"object","additionalProperties":false,"default":{},"properties":{"policy":{"description":"onFailure: run it again until it succeeds. never: the pod fails with it.","type":"string","enum":["onFailure","never"],"default":"onFailure"},"backoffMin":{"description":"Delay before the first restart.","type":["string","number"],"format":"duration","default":"100ms"},"backoffMax":{"description":"Maximum delay; the delay doubles with each restart up to this value.","type":["string","number"],"format":"duration","default":"30s"},"resetAfter":{"description":"After running this long, the delay starts again at backoffMin.","type":["string","number"],"format":"duration","default":"60s"},"limit":{"description":"Restarts before the process is given up as failed. Absent: no limit.","type":"integer","minimum":0,"maximum":1000000}}},"stop":{"description":"How the process is stopped.","type":"object","additionalProperties":false,"default":{},"properties":{"signal":{"description":"Signal that is sent first.","type":"string","format":"signal","default":"SIGTERM"},"gracePeriod":{"description":"Time between the signal and SIGKILL.","type":["string","number"],"format":"duration","default":"5s"},"drainPeriod":{"description":"With a startup or readiness probe, or in a replica: how long open connections of the cell's ports may take to end before the signal.","type":["string","number"],"format":"duration","default":"5s"}}},"reload":{"description":"How the process is told to read its configuration again.","type":"object","additionalProperties":false,"properties":{"signal":{"description":"Sent to the process itself, not to its children.","type":"string","format":"signal","default":"SIGHUP"}}},"onChange":{"description":"What happens when a secret or config changes that it has as a variable, or its cell as files. reload restarts it for variables. Absent: ignore; in a deployment or pod restart.","type":"string","enum":["ignore","reload","restart"]},"log":{"description":"How much of its output is kept.","type":"object","additionalProperties":false,"default":{},"properties":{"maxSize":{"description":"Size of one log file.","type":["string","integer"],"format":"bytes","default":"4Mi"},"maxFiles":{"description":"Number of log files, including the current one.","type":"integer","minimum":1,"maximum":100,"default":4}}}},"required":["name"]}},"containers":{"description":"They start in this order, each when the one before runs and has passed its startup probe, and end in reverse.","type":"array","minItems":1,"maxItems":16,"items":{"type":"object","additionalProperties":false,"properties":{"name":{"description":"Unique in the pod. Commands take POD/NAME.","type":"string","minLength":1,"maxLength":63},"image":{"description":"Container image, such as debian:12. Absent: the root of the node.","type":"string","minLength":1,"maxLength":512},"pull":{"description":"When to fetch the image from its registry.","type":"string","enum":["missing","always","never"]},"readOnly":{"description":"Nobody can write to its root. False: writes go to a layer that lasts as long as the replica. Absent: false with an image, else true.","type":"boolean"},"mounts":{"description":"Directories and files mounted into the root in this order, but each before those inside it.","type":"array","default":[],"maxItems":64,"items":{"oneOf":[{"type":"object","additionalProperties":false,"required":["source","target"],"properties":{"source":{"description":"Directory or file on the node.","type":"string","format":"absolute-path"},"target":{"description":"Mount point inside the cell.","type":"string","format":"absolute-path"},"mode":{"type":"string","enum":["readOnly","readWrite"],"default":"readOnly"},"keepOwners":{"description":"User N of the cell owns what user N of the node owns. False: the cell accesses it like an unprivileged account of the node. Absent: true with readWrite.","type":"boolean"}}},{"type":"object","additionalProperties":false,"required":["volume","target"],"properties":{"volume":{"description":"Name of a volume.","type":"string","format":"resource-name"},"target":{"description":"Mount point inside the cell.","type":"string","format":"absolute-path"},"mode":{"type":"string","enum":["readOnly","readWrite"],"default":"readWrite"},"subPath":{"description":"Directory or file in the volume to mount instead of all of it. A missing one is created as a directory.","type":"string","minLength":1,"maxLength":1024},"copy":{"description":"An empty volume first gets what the cell's image has at the target, with its owner and mode. Absent: true without subPath.","type":"boolean"}}},{"type":"object","additionalProperties":false,"required":["secret","target"],"properties":{"secret":{"description":"Name of a secret, whose values become files in memory.","type":"string","format":"resource-name"},"target":{"description":"Directory inside the cell; with key, a file.","type":"string","format":"absolute-path"},"key":{"description":"Only this value, as the file target.","type":"string","minLength":1,"maxLength":253},"permissions":{"description":"With key: of the file, in octal. Absent: \"444\".","type":"string","minLength":3,"maxLength":4},"user":{"description":"With key: the owner of the file. Absent: 0.","type":"integer","minimum":0,"maximum":65535},"group":{"description":"With key: the group of the file. Absent: 0.","type":"integer","minimum":0,"maximum":65535}}},{"type":"object","additionalProperties":false,"required":["config","target"],"properties":{"config":{"description":"Name of a config, whose values become files in memory.","type":"string","format":"resource-name"},"target":{"description":"Directory inside the cell; with key, a file.","type":"string","format":"absolute-path"},"key":{"description":"Only this value, as the file target.","type":"string","minLength":1,"maxLength":253},"permissions":{"description":"With key: of the file, in octal. Absent: \"444\".","type":"string","minLength":3,"maxLength":4},"user":{"description":"With key: the owner of the file. Absent: 0.","type":"integer","minimum":0,"maximum":65535},"group":{"description":"With key: the group of the file. Absent: 0.","type":"integer","minimum":0,"maximum":65535}}},{"type":"object","additionalProperties":false,"required":["emptyDir","target"],"properties":{"emptyDir":{"description":"Name of a directory that the containers of the pod share.","type":"string","minLength":1,"maxLength":63},"target":{"description":"Mount point inside the container.","type":"string","format":"absolute-path"},"mode":{"type":"string","enum":["readOnly","readWrite"],"default":"readWrite"}}},{"type":"object","additionalProperties":false,"required":["tmpfs","target"],"properties":{"tmpfs":{"description":"Size of an in-memory file system, empty at the start.","type":["string","integer"],"format":"bytes"},"target":{"description":"Mount point inside the cell.","type":"string","format":"absolute-path"}}}]}},"devices":{"description":"Devices of the node that the cell may read and write, as far as their modes allow.","type":"array","maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["source"],"properties":{"source":{"description":"Device file on the node.","type":"string","format":"absolute-path"},"target":{"description":"Where it appears in the cell. Absent: as on the node.","type":"string","format":"absolute-path"}}}},"command":{"description":"Program and arguments. A program without a slash is looked up in PATH. Absent: the entry point of the cell's image.","type":"array","minItems":1,"maxItems":1024,"items":{"type":"string","maxLength":65536}},"args":{"description":"Further arguments. Without command they replace the default arguments of the image.","type":"array","maxItems":1024,"items":{"type":"string","maxLength":65536}},"environment":{"description":"Environment variables, in addition to those of the image. PATH, HOME and TERM have defaults.","type":"object","default":{},"additionalProperties":{"oneOf":[{"type":"string","maxLength":65536},{"type":"object","additionalProperties":false,"required":["secret","key"],"properties":{"secret":{"description":"Name of a secret.","type":"string","format":"resource-name"},"key":{"description":"Which of its values.","type":"string","minLength":1,"maxLength":253}}},{"type":"object","additionalProperties":false,"required":["config","key"],"properties":{"config":{"description":"Name of a config.","type":"string","format":"resource-name"},"key":{"description":"Which of its values.","type":"string","minLength":1,"maxLength":253}}}]}},"directory":{"description":"Working directory. Absent: that of the image, or /.","type":"string","format":"absolute-path"},"user":{"description":"User id; or USER or USER:GROUP with names of the cell's /etc/passwd and /etc/group. Absent: that of the image, or 0.","oneOf":[{"type":"integer","minimum":0,"maximum":4294967294},{"type":"string","minLength":1,"maxLength":255}]},"group":{"description":"Group id. Absent: the user's group in the cell's /etc/passwd, or the same number as the user id.","type":"integer","minimum":0,"maximum":4294967294},"supplementaryGroups":{"description":"Supplementary group ids.","type":"array","default":[],"maxItems":64,"items":{"type":"integer","minimum":0,"maximum":4294967294}},"stdin":{"description":"Text passed on standard input, followed by end of file. Absent: empty input.","type":"string"},"tty":{"description":"Allocate a terminal.","type":"boolean","default":false},"keepDescendants":{"description":"What it leaves in the background runs until the process is deleted or restarted. Absent: it is killed when the process ends.","type":"boolean"},"limits":{"description":"Limits for this process and its children, within those of the cell.","type":"object","additionalProperties":false,"default":{},"properties":{"cpu":{"description":"CPU time in cores, such as 0.5 or 500m.","type":["string","number"],"format":"cpu"},"cpuWeight":{"description":"Relative share of CPU time when the cores are busy.","type":"integer","minimum":1,"maximum":10000},"memory":{"description":"Maximum memory. Above it the kernel kills the process (OOM).","type":["string","integer"],"format":"bytes"},"swap":{"description":"Swap in addition to limits.memory, which must be set. Absent: none.","type":["string","integer"],"format":"bytes"},"processes":{"description":"Maximum number of processes and threads.","type":"integer","minimum":1,"maximum":4194304},"openFiles":{"description":"Maximum number of open file descriptors (RLIMIT_NOFILE).","type":"integer","minimum":3,"maximum":1048576},"fileSize":{"description":"Maximum size of a written file (RLIMIT_FSIZE).","type":["string","integer"],"format":"bytes"},"coreSize":{"description":"Maximum size of a core dump (RLIMIT_CORE).","type":["string","integer"],"format":"bytes","default":0},"ulimits":{"description":"Resource limits by their names in getrlimit(2), such as memlock or nproc, in the kernel's units. They come before openFiles, fileSize and coreSize.","type":"object","maxProperties":16,"additionalProperties":{"type":"object","additionalProperties":false,"required":["soft","hard"],"properties":{"soft":{"description":"The limit in effect; -1: unlimited.","type":"integer","minimum":-1},"hard":{"description":"How far the process may raise it; -1: unlimited.","type":"integer","minimum":-1}}}}}},"capabilities":{"description":"Linux capabilities that the process keeps, such as NET_BIND_SERVICE. All others are dropped.","type":"array","default":[],"maxItems":64,"items":{"type":"string","minLength":1,"maxLength":64}},"seccomp":{"description":"Seccomp filter. default: allows the system calls that ordinary programs need. unconfined: no filter.","type":"string","enum":["default","unconfined"],"default":"default"},"restart":{"description":"What happens when the process ends.","type":"object","additionalProperties":false,"default":{},"properties":{"policy":{"description":"always: restart it. onFailure: restart it only after a failure. never: do not restart it.","type":"string","enum":["always","onFailure","never"],"default":"always"},"backoffMin":{"description":"Delay before the first restart.","type":["string","number"],"format":"duration","default":"100ms"},"backoffMax":{"description":"Maximum delay; the delay doubles with each restart up to this value.","type":["string","number"],"format":"duration","default":"30s"},"resetAfter":{"description":"After running this long, the delay starts again at backoffMin.","type":["string","number"],"format":"duration","default":"60s"},"limit":{"description":"Restarts before the process is given up as failed. Absent: no limit.","type":"integer","minimum":0,"maximum":1000000}}},"stop":{"description":"How the process is stopped.","type":"object","additionalProperties":false,"default":{},"properties":{"signal":{"description":"Signal that is sent first.","type":"string","format":"signal","default":"SIGTERM"},"gracePeriod":{"description":"Time between the signal and SIGKILL.","type":["string","number"],"format":"duration","default":"5s"},"drainPeriod":{"description":"With a startup or readiness probe, or in a replica: how long open connections of the cell's ports may take to end before the signal.","type":["string","number"],"format":"duration","default":"5s"}}},"reload":{"description":"How the process is told to read its configuration again.","type":"object","additionalProperties":false,"properties":{"signal":{"description":"Sent to the process itself, not to its children.","type":"string","format":"signal","default":"SIGHUP"}}},"onChange":{"description":"What happens when a secret or config changes that it has as a variable, or its cell as files. reload restarts it for variables. Absent: ignore; in a deployment or pod restart.","type":"string","enum":["ignore","reload","restart"]},"probes":{"description":"Checks of its health, each with one of http, tcp, grpc and exec.","type":"object","additionalProperties":false,"properties":{"startup":{"description":"Must pass once before the others begin. The process is restarted if it has not within failures times interval.","type":"object","additionalProperties":false,"properties":{"http":{"description":"GET of this path at port must have a status from 200 to 399.","type":"string","maxLength":2048},"tcp":{"description":"This port must accept a connection.","type":"integer","minimum":1,"maximum":65535},"grpc":{"description":"grpc.health.v1 at port must report this service as serving; empty: the whole server.","type":"string","maxLength":512},"exec":{"description":"This command must exit with 0. It runs with the user and environment of the process.","type":"array","minItems":1,"maxItems":256,"items":{"type":"string","maxLength":65536}},"port":{"description":"The port of http and grpc, on the loopback of the cell.","type":"integer","minimum":1,"maximum":65535},"interval":{"description":"Time between two checks.","type":["string","number"],"format":"duration","default":"5s"},"timeout":{"description":"A check that takes longer has failed.","type":["string","number"],"format":"duration","default":"2s"},"failures":{"description":"How many checks in a row must fail.","type":"integer","minimum":1,"maximum":1000,"default":60}}},"holdClients":{"description":"False: the probes only report. Ports and names of the cell lead to the process whether it is ready or not. Absent: true.","type":"boolean"},"readiness":{"description":"While it fails, the ports of the cell take no new clients.","type":"object","additionalProperties":false,"properties":{"http":{"description":"GET of this path at port must have a status from 200 to 399.","type":"string","maxLength":2048},"tcp":{"description":"This port must accept a connection.","type":"integer","minimum":1,"maximum":65535},"grpc":{"description":"grpc.health.v1 at port must report this service as serving; empty: the whole server.","type":"string","maxLength":512},"exec":{"description":"This command must exit with 0. It runs with the user and environment of the process.","type":"array","minItems":1,"maxItems":256,"items":{"type":"string","maxLength":65536}},"port":{"description":"The port of http and grpc, on the loopback of the cell.","type":"integer","minimum":1,"maximum":65535},"interval":{"description":"Time between two checks.","type":["string","number"],"format":"duration","default":"5s"},"timeout":{"description":"A check that takes longer has failed.","type":["string","number"],"format":"duration","default":"2s"},"failures":{"description":"How many checks in a row must fail.","type":"integer","minimum":1,"maximum":1000,"default":3}}},"liveness":{"description":"When it fails, the process is restarted.","type":"object","additionalProperties":false,"properties":{"http":{"description":"GET of this path at port must have a status from 200 to 399.","type":"string","maxLength":2048},"tcp":{"description":"This port must accept a connection.","type":"integer","minimum":1,"maximum":65535},"grpc":{"description":"grpc.health.v1 at port must report this service as serving; empty: the whole server.","type":"string","maxLength":512},"exec":{"description":"This command must exit with 0. It runs with the user and environment of the process.","type":"array","minItems":1,"maxItems":256,"items":{"type":"string","maxLength":65536}},"port":{"description":"The port of http and grpc, on the loopback of the cell.","type":"integer","minimum":1,"maximum":65535},"interval":{"description":"Time between two checks.","type":["string","number"],"format":"duration","default":"5s"},"timeout":{"description":"A check that takes longer has failed.","type":["string","number"],"format":"duration","default":"2s"},"failures":{"description":"How many checks in a row must fail.","type":"integer","minimum":1,"maximum":1000,"default":3}}}}},"log":{"description":"How much of its output is kept.","type":"object","additionalProperties":false,"default":{},"properties":{"maxSize":{"description":"Size of one log file.","type":["string","integer"],"format":"bytes","default":"4Mi"},"maxFiles":{"description":"Number of log files, including the current one.","type":"integer","minimum":1,"maximum":100,"default":4}}}},"required":["name"]}},"namespaces":{"description":"Which kernel namespaces the cell has of its own. False: it shares the node's.","type":"object","additionalProperties":false,"default":{},"properties":{"mount":{"type":"boolean","default":true,"description":"File system mounts."},"pid":{"type":"boolean","default":true,"description":"Process ids."},"network":{"type":"boolean","default":true,"description":"Network interfaces, addresses and ports."},"ipc":{"type":"boolean","default":true,"description":"System V IPC and message queues."},"uts":{"type":"boolean","default":true,"description":"Hostname."},"cgroup":{"type":"boolean","default":true,"description":"View of control groups."},"user":{"type":"boolean","default":true,"description":"User and group ids: user 0 inside owns nothing outside. False: user 0 is the node's root."}}},"limits":{"description":"Limits for all processes of the cell together. Absent: no limits.","type":"object","additionalProperties":false,"default":{},"properties":{"cpu":{"description":"CPU time in cores, such as 0.5 or 500m.","type":["string","number"],"format":"cpu"},"cpuQuota":{"description":"CPU time in microseconds per cpuPeriod, as in cpu.max; instead of cpu.","type":"integer","minimum":1000,"maximum":4096000000},"cpuPeriod":{"description":"Length of a period in microseconds. Absent: 100000.","type":"integer","minimum":1000,"maximum":1000000},"cpuWeight":{"description":"Relative share of CPU time when the cores are busy.","type":"integer","minimum":1,"maximum":10000},"cpus":{"description":"The cores that it may use, such as 0-3,6. Absent: all.","type":"string","minLength":1,"maxLength":1024},"memoryNodes":{"description":"The memory nodes (NUMA) that it may use, such as 0. Absent: all.","type":"string","minLength":1,"maxLength":1024},"memory":{"description":"Maximum memory. Above it the kernel kills a process (OOM).","type":["string","integer"],"format":"bytes"},"memoryHigh":{"description":"Above it processes are slowed down and their memory is reclaimed.","type":["string","integer"],"format":"bytes"},"memoryLow":{"description":"Memory that is reclaimed only when others have none left to give.","type":["string","integer"],"format":"bytes"},"memoryMin":{"description":"Memory that is never reclaimed.","type":["string","integer"],"format":"bytes"},"swap":{"description":"Swap in addition to limits.memory, which must be set. Absent: none.","type":["string","integer"],"format":"bytes"},"hugePages":{"description":"Memory in huge pages, by page size: {2Mi: 64Mi}. Absent: no limit.","type":"object","maxProperties":8,"additionalProperties":{"type":["string","integer"],"format":"bytes"}},"ioWeight":{"description":"Relative share of disk time when disks are busy.","type":"integer","minimum":1,"maximum":10000},"io":{"description":"Limits for single disks.","type":"array","maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["device"],"properties":{"device":{"description":"Its numbers, such as 8:0 (lsblk).","type":"string","minLength":3,"maxLength":21},"readBytes":{"description":"Per second.","type":["string","integer"],"format":"bytes"},"writeBytes":{"description":"Per second.","type":["string","integer"],"format":"bytes"},"reads":{"description":"Operations per second.","type":"integer","minimum":1,"maximum":4294967295},"writes":{"description":"Operations per second.","type":"integer","minimum":1,"maximum":4294967295}}}},"processes":{"description":"Maximum number of processes and threads.","type":"integer","minimum":1,"maximum":4194304}}},"emptyDirs":{"description":"Directories that the containers of a pod can mount. They are empty at first, and last as long as the replica.","type":"array","maxItems":32,"items":{"type":"object","additionalProperties":false,"required":["name"],"properties":{"name":{"type":"string","minLength":1,"maxLength":63},"medium":{"description":"memory counts towards the limits of whoever writes, and is empty again after a reboot.","type":"string","enum":["disk","memory"],"default":"disk"},"size":{"description":"Writes beyond it fail. Needed with memory; on disk at least 16Mi, and absent: no limit.","type":["string","integer"],"format":"bytes"}}}},"isolation":{"description":"namespaces (the default) shares the node's kernel; machine runs the cell in a virtual machine of its own.","type":"string","enum":["namespaces","machine"]},"hostname":{"description":"Hostname inside the cell. Absent: the last component of the name.","type":"string","minLength":1,"maxLength":64},"domainname":{"description":"NIS domain name inside the cell. Absent: that of the node.","type":"string","minLength":1,"maxLength":64},"ports":{"description":"Ports of the cell that are published on the node.","type":"array","default":[],"maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["port","hostPort"],"properties":{"protocol":{"description":"http: TCP with HTTP/1, whose clients are asked to reconnect before a process is stopped.","type":"string","enum":["tcp","udp","http"],"default":"tcp"},"clientAddress":{"description":"Absent, keep: connections come from the client's address. hidden: those of other machines come from 192.0.0.6. proxyProtocol: likewise, and they begin with a line of the PROXY protocol.","type":"string","enum":["hidden","keep","proxyProtocol"]},"loopback":{"description":"Whether clients reach a program that listens only on loopback. Absent: they do. With false, clients on the node do not come from loopback either.","type":"boolean"},"direct":{"description":"The kernel forwards TCP clients (DNAT) to the cell's address in its network, which is faster. The program must listen on all addresses.","type":"boolean"},"port":{"description":"Port inside the cell.","type":"integer","minimum":1,"maximum":65535},"hostPort":{"description":"Port on the node.","type":"integer","minimum":1,"maximum":65535},"hostAddress":{"description":"Address on the node.","type":"string","format":"ip","default":"127.0.0.1"}}}},"network":{"description":"Network access beyond the cell's loopback. Absent: none.","type":"object","additionalProperties":false,"properties":{"name":{"description":"A private network of the owner. Its cells reach each other by name; cells of other owners cannot join it.","type":"string","minLength":1,"maxLength":63},"aliases":{"description":"Further names under which the network's members find it.","type":"array","maxItems":32,"items":{"type":"string","minLength":1,"maxLength":253}},"address":{"description":"Its IPv4 address in the range of a declared Network. Absent: the node chooses one.","type":"string","format":"ip"},"address6":{"description":"Its IPv6 address, likewise.","type":"string","format":"ip"},"others":{"description":"Further networks, each a declared Network.","type":"array","maxItems":15,"items":{"type":"object","additionalProperties":false,"required":["name"],"properties":{"name":{"type":"string","minLength":1,"maxLength":63},"aliases":{"description":"Further names under which the network's members find it.","type":"array","maxItems":32,"items":{"type":"string","minLength":1,"maxLength":253}},"address":{"description":"Its IPv4 address in the range of a declared Network. Absent: the node chooses one.","type":"string","format":"ip"},"address6":{"description":"Its IPv6 address, likewise.","type":"string","format":"ip"}}}},"hosts":{"description":"Names that it alone resolves, each to an address, or to gateway: the node's address in its declared Network.","type":"object","maxProperties":256,"additionalProperties":{"type":"string","minLength":1,"maxLength":45}},"bandwidth":{"description":"Limits for each of its links.","type":"object","additionalProperties":false,"properties":{"ingress":{"description":"Bytes per second that it receives, such as 10Mi.","type":["string","integer"],"format":"bytes"},"egress":{"description":"Bytes per second that it sends.","type":["string","integer"],"format":"bytes"}}},"egress":{"description":"Outside destinations that processes may connect to: all, none, or a list.","default":"none","oneOf":[{"type":"string","enum":["none","all"]},{"type":"array","maxItems":256,"items":{"type":"object","additionalProperties":false,"required":["to"],"properties":{"to":{"description":"A hostname (*.example.org: all its subdomains), an address, or a network such as 10.1.0.0/16.","type":"string","minLength":1,"maxLength":253},"ports":{"description":"Ports such as 443 or 8000-8100. Absent: all.","type":"array","maxItems":64,"items":{"oneOf":[{"type":"integer","minimum":1,"maximum":65535},{"type":"string","minLength":1,"maxLength":11}]}},"protocol":{"description":"Absent: TCP and UDP.","type":"string","enum":["tcp","udp"]}}}}]}}},"services":{"description":"Services that the cell announces. While one is healthy, cells of the same network find it as NAME.service.","type":"array","maxItems":32,"items":{"type":"object","additionalProperties":false,"required":["name","port"],"properties":{"name":{"description":"Several cells may announce the same name.","type":"string","minLength":1,"maxLength":62},"port":{"description":"Port inside the cell.","type":"integer","minimum":1,"maximum":65535},"protocol":{"type":"string","enum":["tcp","udp"],"default":"tcp"},"check":{"description":"The health check. Without http, grpc and exec, a TCP port must accept a connection.","type":"object","additionalProperties":false,"default":{},"properties":{"http":{"description":"GET of this path must have a status from 200 to 399.","type":"string","maxLength":2048},"grpc":{"description":"grpc.health.v1 must report this service as serving; empty: the whole server.","type":"string","maxLength":512},"exec":{"description":"This command must exit with 0.","type":"array","minItems":1,"maxItems":256,"items":{"type":"string","maxLength":65536}},"port":{"description":"The TCP port to check. Absent: that of the service.","type":"integer","minimum":1,"maximum":65535},"interval":{"description":"Time between two checks.","type":["string","number"],"format":"duration","default":"5s"},"timeout":{"description":"A check that takes longer has failed.","type":["string","number"],"format":"duration","default":"2s"},"failures":{"description":"Failed checks in a row that make a healthy service unhealthy.","type":"integer","minimum":1,"maximum":100,"default":2}}}}}},"shmSize":{"description":"Size of /dev/shm, which the containers of a pod share. Absent: 64Mi.","type":["string","integer"],"format":"bytes"},"sysctls":{"description":"Kernel settings of the cell's own namespaces, such as net.core.somaxconn.","type":"object","maxProperties":64,"additionalProperties":{"type":"string","minLength":1,"maxLength":1024}},"replicas":{"description":"How many run.","type":"integer","minimum":0,"maximum":100,"default":1},"stopped":{"description":"None runs. The commands stop and start set this.","type":"boolean"},"rollout":{"description":"How a new revision replaces the one before.","type":"object","additionalProperties":false,"default":{},"properties":{"surge":{"description":"How many more than replicas may exist meanwhile. 0: an old one ends before a new one starts. Absent: 0 if a replica can write to a volume or a folder of the node, otherwise 1.","type":"integer","minimum":0,"maximum":100},"minReady":{"description":"How long a new replica must stay ready before it replaces an old one.","type":["string","number"],"format":"duration","default":"1s"},"timeout":{"description":"How long a new replica may take to get ready.","type":["string","number"],"format":"duration","default":"2m"},"onFailure":{"description":"rollback: return to the last revision that was complete. wait: keep trying.","type":"string","enum":["rollback","wait"],"default":"rollback"}}}}}"##)
+    /// Containers that share a network, IPC and a host name.
+    public struct Spec: Fields {
+      public var object: JSONObject
+      public init(object: JSONObject) { self.object = object }
+      public init(initContainers: [V1.Pod.Spec.InitContainer]? = nil, containers: [V1.Pod.Spec.Container], namespaces: V1.Pod.Spec.Namespaces? = nil, limits: V1.Pod.Spec.Limits? = nil, emptyDirs: [V1.Pod.Spec.EmptyDir]? = nil, isolation: V1.Pod.Spec.Isolation? = nil, hostname: String? = nil, domainname: String? = nil, ports: [V1.Pod.Spec.Port]? = nil, network: V1.Pod.Spec.Network? = nil, services: [V1.Pod.Spec.Service]? = nil, shmSize: JSON? = nil, sysctls: Members<String>? = nil, replicas: Int64? = nil, stopped: Bool? = nil, rollout: V1.Pod.Spec.Rollout? = nil) {
+        object = [:]
+        object.add("initContainers", initContainers)
+        object.add("containers", containers)
+        object.add("namespaces", namespaces)
+        object.add("limits", limits)
+        object.add("emptyDirs", emptyDirs)
+        object.add("isolation", isolation)
+        object.add("hostname", hostname)
+        object.add("domainname", domainname)
+        object.add("ports", ports)
+        object.add("network", network)
+        object.add("services", services)
+        object.add("shmSize", shmSize)
+        object.add("sysctls", sysctls)
+        object.add("replicas", replicas)
+        object.add("stopped", stopped)
+        object.add("rollout", rollout)
+      }
+      public enum Field: String, CaseIterable, Sendable { case initContainers, containers, namespaces, limits, emptyDirs, isolation, hostname, domainname, ports, network, services, shmSize, sysctls, replicas, stopped, rollout }
+      /// They run one after the other, each until it succeeds, before the containers start. Fields as in containers, without probes; restart.policy is onFailure or never.
+      public var initContainers: [V1.Pod.Spec.InitContainer] { get { object.value("initContainers", or: nil) } set { object.set("initContainers", newValue) } }
+      /// They start in this order, each when the one before runs and has passed its startup probe, and end in reverse.
+      public var containers: [V1.Pod.Spec.Container] { get { object.value("containers", or: nil) } set { object.set("containers", newValue) } }
+      /// Which kernel namespaces the cell has of its own. False: it shares the node's.
+      public var namespaces: V1.Pod.Spec.Namespaces { get { object.value("namespaces", or: [:]) } set { object.set("namespaces", newValue) } }
+      /// Limits for all processes of the cell together. Absent: no limits.
+      public var limits: V1.Pod.Spec.Limits { get { object.value("limits", or: [:]) } set { object.set("limits", newValue) } }
+      /// Directories that the containers of a pod can mount. They are empty at first, and last as long as the replica.
+      public var emptyDirs: [V1.Pod.Spec.EmptyDir] { get { object.value("emptyDirs", or: nil) } set { object.set("emptyDirs", newValue) } }
+      /// namespaces (the default) shares the node's kernel; machine runs the cell in a virtual machine of its own.
+      public var isolation: V1.Pod.Spec.Isolation? { get { object.value("isolation") } set { object.set("isolation", newValue) } }
+      /// Hostname inside the cell. Absent: the last component of the name.
+      public var hostname: String? { get { object.value("hostname") } set { object.set("hostname", newValue) } }
+      /// NIS domain name inside the cell. Absent: that of the node.
+      public var domainname: String? { get { object.value("domainname") } set { object.set("domainname", newValue) } }
+      /// Ports of the cell that are published on the node.
+      public var ports: [V1.Pod.Spec.Port] { get { object.value("ports", or: []) } set { object.set("ports", newValue) } }
+      /// Network access beyond the cell's loopback. Absent: none.
+      public var network: V1.Pod.Spec.Network? { get { object.value("network") } set { object.set("network", newValue) } }
+      /// Services that the cell announces. While one is healthy, cells of the same network find it as NAME.service.
+      public var services: [V1.Pod.Spec.Service] { get { object.value("services", or: nil) } set { object.set("services", newValue) } }
+      /// Size of /dev/shm, which the containers of a pod share. Absent: 64Mi. In bytes.
+      public var shmSize: Int64? { object.quantity("shmSize", .bytes) }
+      /// Kernel settings of the cell's own namespaces, such as net.core.somaxconn.
+      public var sysctls: Members<String> { get { object.value("sysctls", or: nil) } set { object.set("sysctls", newValue) } }
+      /// How many run.
+      public var replicas: Int64 { get { object.value("replicas", or: 1) } set { object.set("replicas", newValue) } }
+      /// None runs. The commands stop and start set this.
+      public var stopped: Bool? { get { object.value("stopped") } set { object.set("stopped", newValue) } }
+      /// How a new revision replaces the one before.
+      public var rollout: V1.Pod.Spec.Rollout { get { object.value("rollout", or: [:]) } set { object.set("rollout", newValue) } }
+      public struct InitContainer: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(name: String, image: String? = nil, pull: V1.Pod.Spec.InitContainer.Pull? = nil, readOnly: Bool? = nil, mounts: [V1.Pod.Spec.InitContainer.Mount]? = nil, devices: [V1.Pod.Spec.InitContainer.Device]? = nil, command: [String]? = nil, args: [String]? = nil, environment: Members<TextOr<V1.Pod.Spec.InitContainer.EnvironmentValue>>? = nil, directory: String? = nil, user: TextOr<Int64>? = nil, group: Int64? = nil, supplementaryGroups: [Int64]? = nil, stdin: String? = nil, tty: Bool? = nil, keepDescendants: Bool? = nil, limits: V1.Pod.Spec.InitContainer.Limits? = nil, capabilities: [String]? = nil, seccomp: V1.Pod.Spec.InitContainer.Seccomp? = nil, restart: V1.Pod.Spec.InitContainer.Restart? = nil, stop: V1.Pod.Spec.InitContainer.Stop? = nil, reload: V1.Pod.Spec.InitContainer.Reload? = nil, onChange: V1.Pod.Spec.InitContainer.OnChange? = nil, log: V1.Pod.Spec.InitContainer.Log? = nil) {
+          object = [:]
+          object.add("name", name)
+          object.add("image", image)
+          object.add("pull", pull)
+          object.add("readOnly", readOnly)
+          object.add("mounts", mounts)
+          object.add("devices", devices)
+          object.add("command", command)
+          object.add("args", args)
+          object.add("environment", environment)
+          object.add("directory", directory)
+          object.add("user", user)
+          object.add("group", group)
+          object.add("supplementaryGroups", supplementaryGroups)
+          object.add("stdin", stdin)
+          object.add("tty", tty)
+          object.add("keepDescendants", keepDescendants)
+          object.add("limits", limits)
+          object.add("capabilities", capabilities)
+          object.add("seccomp", seccomp)
+          object.add("restart", restart)
+          object.add("stop", stop)
+          object.add("reload", reload)
+          object.add("onChange", onChange)
+          object.add("log", log)
+        }
+        public enum Field: String, CaseIterable, Sendable { case name, image, pull, readOnly, mounts, devices, command, args, environment, directory, user, group, supplementaryGroups, stdin, tty, keepDescendants, limits, capabilities, seccomp, restart, stop, reload, onChange, log }
+        /// Unique in the pod. Commands take POD/NAME.
+        public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
+        /// Container image, such as debian:12. Absent: the root of the node.
+        public var image: String? { get { object.value("image") } set { object.set("image", newValue) } }
+        /// When to fetch the image from its registry.
+        public var pull: V1.Pod.Spec.InitContainer.Pull? { get { object.value("pull") } set { object.set("pull", newValue) } }
+        /// Nobody can write to its root. False: writes go to a layer that lasts as long as the replica. Absent: false with an image, else true.
+        public var readOnly: Bool? { get { object.value("readOnly") } set { object.set("readOnly", newValue) } }
+        /// Directories and files mounted into the root in this order, but each before those inside it.
+        public var mounts: [V1.Pod.Spec.InitContainer.Mount] { get { object.value("mounts", or: []) } set { object.set("mounts", newValue) } }
+        /// Devices of the node that the cell may read and write, as far as their modes allow.
+        public var devices: [V1.Pod.Spec.InitContainer.Device] { get { object.value("devices", or: nil) } set { object.set("devices", newValue) } }
+        /// Program and arguments. A program without a slash is looked up in PATH. Absent: the entry point of the cell's image.
+        public var command: [String] { get { object.value("command", or: nil) } set { object.set("command", newValue) } }
+        /// Further arguments. Without command they replace the default arguments of the image.
+        public var args: [String] { get { object.value("args", or: nil) } set { object.set("args", newValue) } }
+        /// Environment variables, in addition to those of the image. PATH, HOME and TERM have defaults.
+        public var environment: Members<TextOr<V1.Pod.Spec.InitContainer.EnvironmentValue>> { get { object.value("environment", or: [:]) } set { object.set("environment", newValue) } }
+        /// Working directory. Absent: that of the image, or /.
+        public var directory: String? { get { object.value("directory") } set { object.set("directory", newValue) } }
+        /// User id; or USER or USER:GROUP with names of the cell's /etc/passwd and /etc/group. Absent: that of the image, or 0.
+        public var user: TextOr<Int64>? { get { object.value("user") } set { object.set("user", newValue) } }
+        /// Group id. Absent: the user's group in the cell's /etc/passwd, or the same number as the user id.
+        public var group: Int64? { get { object.value("group") } set { object.set("group", newValue) } }
+        /// Supplementary group ids.
+        public var supplementaryGroups: [Int64] { get { object.value("supplementaryGroups", or: []) } set { object.set("supplementaryGroups", newValue) } }
+        /// Text passed on standard input, followed by end of file. Absent: empty input.
+        public var stdin: String? { get { object.value("stdin") } set { object.set("stdin", newValue) } }
+        /// Allocate a terminal.
+        public var tty: Bool { get { object.value("tty", or: false) } set { object.set("tty", newValue) } }
+        /// What it leaves in the background runs until the process is deleted or restarted. Absent: it is killed when the process ends.
+        public var keepDescendants: Bool? { get { object.value("keepDescendants") } set { object.set("keepDescendants", newValue) } }
+        /// Limits for this process and its children, within those of the cell.
+        public var limits: V1.Pod.Spec.InitContainer.Limits { get { object.value("limits", or: [:]) } set { object.set("limits", newValue) } }
+        /// Linux capabilities that the process keeps, such as NET_BIND_SERVICE. All others are dropped.
+        public var capabilities: [String] { get { object.value("capabilities", or: []) } set { object.set("capabilities", newValue) } }
+        /// Seccomp filter. default: allows the system calls that ordinary programs need. unconfined: no filter.
+        public var seccomp: V1.Pod.Spec.InitContainer.Seccomp { get { object.value("seccomp", or: "default") } set { object.set("seccomp", newValue) } }
+        /// What happens when the process ends.
+        public var restart: V1.Pod.Spec.InitContainer.Restart { get { object.value("restart", or: [:]) } set { object.set("restart", newValue) } }
+        /// How the process is stopped.
+        public var stop: V1.Pod.Spec.InitContainer.Stop { get { object.value("stop", or: [:]) } set { object.set("stop", newValue) } }
+        /// How the process is told to read its configuration again.
+        public var reload: V1.Pod.Spec.InitContainer.Reload? { get { object.value("reload") } set { object.set("reload", newValue) } }
+        /// What happens when a secret or config changes that it has as a variable, or its cell as files. reload restarts it for variables. Absent: ignore; in a deployment or pod restart.
+        public var onChange: V1.Pod.Spec.InitContainer.OnChange? { get { object.value("onChange") } set { object.set("onChange", newValue) } }
+        /// How much of its output is kept.
+        public var log: V1.Pod.Spec.InitContainer.Log { get { object.value("log", or: [:]) } set { object.set("log", newValue) } }
+        public typealias Pull = V1.Cell.Spec.Root.Pull
+        public typealias Mount = V1.Cell.Spec.Mount
+        public typealias Device = V1.Cell.Spec.Device
+        public typealias EnvironmentValue = V1.Process.Spec.EnvironmentValue
+        public typealias Limits = V1.Process.Spec.Limits
+        public typealias Seccomp = V1.Process.Spec.Seccomp
+        public struct Restart: Fields {
+          public var object: JSONObject
+          public init(object: JSONObject) { self.object = object }
+          public init(policy: V1.Pod.Spec.InitContainer.Restart.Policy? = nil, backoffMin: JSON? = nil, backoffMax: JSON? = nil, resetAfter: JSON? = nil, limit: Int64? = nil) {
+            object = [:]
+            object.add("policy", policy)
+            object.add("backoffMin", backoffMin)
+            object.add("backoffMax", backoffMax)
+            object.add("resetAfter", resetAfter)
+            object.add("limit", limit)
+          }
+          public enum Field: String, CaseIterable, Sendable { case policy, backoffMin, backoffMax, resetAfter, limit }
+          /// onFailure: run it again until it succeeds. never: the pod fails with it.
+          public var policy: V1.Pod.Spec.InitContainer.Restart.Policy { get { object.value("policy", or: "onFailure") } set { object.set("policy", newValue) } }
+          /// Delay before the first restart.
+          public var backoffMin: Duration { object.value("backoffMin", or: "100ms") }
+          /// Maximum delay; the delay doubles with each restart up to this value.
+          public var backoffMax: Duration { object.value("backoffMax", or: "30s") }
+          /// After running this long, the delay starts again at backoffMin.
+          public var resetAfter: Duration { object.value("resetAfter", or: "60s") }
+          /// Restarts before the process is given up as failed. Absent: no limit.
+          public var limit: Int64? { get { object.value("limit") } set { object.set("limit", newValue) } }
+          public enum Policy: String, Word {
+            case onFailure = "onFailure"
+            case never = "never"
+          }
+        }
+        public typealias Stop = V1.Process.Spec.Stop
+        public typealias Reload = V1.Process.Spec.Reload
+        public typealias OnChange = V1.Process.Spec.OnChange
+        public typealias Log = V1.Process.Spec.Log
+      }
+      public struct Container: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(name: String, image: String? = nil, pull: V1.Pod.Spec.Container.Pull? = nil, readOnly: Bool? = nil, mounts: [V1.Pod.Spec.Container.Mount]? = nil, devices: [V1.Pod.Spec.Container.Device]? = nil, command: [String]? = nil, args: [String]? = nil, environment: Members<TextOr<V1.Pod.Spec.Container.EnvironmentValue>>? = nil, directory: String? = nil, user: TextOr<Int64>? = nil, group: Int64? = nil, supplementaryGroups: [Int64]? = nil, stdin: String? = nil, tty: Bool? = nil, keepDescendants: Bool? = nil, limits: V1.Pod.Spec.Container.Limits? = nil, capabilities: [String]? = nil, seccomp: V1.Pod.Spec.Container.Seccomp? = nil, restart: V1.Pod.Spec.Container.Restart? = nil, stop: V1.Pod.Spec.Container.Stop? = nil, reload: V1.Pod.Spec.Container.Reload? = nil, onChange: V1.Pod.Spec.Container.OnChange? = nil, probes: V1.Pod.Spec.Container.Probes? = nil, log: V1.Pod.Spec.Container.Log? = nil) {
+          object = [:]
+          object.add("name", name)
+          object.add("image", image)
+          object.add("pull", pull)
+          object.add("readOnly", readOnly)
+          object.add("mounts", mounts)
+          object.add("devices", devices)
+          object.add("command", command)
+          object.add("args", args)
+          object.add("environment", environment)
+          object.add("directory", directory)
+          object.add("user", user)
+          object.add("group", group)
+          object.add("supplementaryGroups", supplementaryGroups)
+          object.add("stdin", stdin)
+          object.add("tty", tty)
+          object.add("keepDescendants", keepDescendants)
+          object.add("limits", limits)
+          object.add("capabilities", capabilities)
+          object.add("seccomp", seccomp)
+          object.add("restart", restart)
+          object.add("stop", stop)
+          object.add("reload", reload)
+          object.add("onChange", onChange)
+          object.add("probes", probes)
+          object.add("log", log)
+        }
+        public enum Field: String, CaseIterable, Sendable { case name, image, pull, readOnly, mounts, devices, command, args, environment, directory, user, group, supplementaryGroups, stdin, tty, keepDescendants, limits, capabilities, seccomp, restart, stop, reload, onChange, probes, log }
+        /// Unique in the pod. Commands take POD/NAME.
+        public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
+        /// Container image, such as debian:12. Absent: the root of the node.
+        public var image: String? { get { object.value("image") } set { object.set("image", newValue) } }
+        /// When to fetch the image from its registry.
+        public var pull: V1.Pod.Spec.Container.Pull? { get { object.value("pull") } set { object.set("pull", newValue) } }
+        /// Nobody can write to its root. False: writes go to a layer that lasts as long as the replica. Absent: false with an image, else true.
+        public var readOnly: Bool? { get { object.value("readOnly") } set { object.set("readOnly", newValue) } }
+        /// Directories and files mounted into the root in this order, but each before those inside it.
+        public var mounts: [V1.Pod.Spec.Container.Mount] { get { object.value("mounts", or: []) } set { object.set("mounts", newValue) } }
+        /// Devices of the node that the cell may read and write, as far as their modes allow.
+        public var devices: [V1.Pod.Spec.Container.Device] { get { object.value("devices", or: nil) } set { object.set("devices", newValue) } }
+        /// Program and arguments. A program without a slash is looked up in PATH. Absent: the entry point of the cell's image.
+        public var command: [String] { get { object.value("command", or: nil) } set { object.set("command", newValue) } }
+        /// Further arguments. Without command they replace the default arguments of the image.
+        public var args: [String] { get { object.value("args", or: nil) } set { object.set("args", newValue) } }
+        /// Environment variables, in addition to those of the image. PATH, HOME and TERM have defaults.
+        public var environment: Members<TextOr<V1.Pod.Spec.Container.EnvironmentValue>> { get { object.value("environment", or: [:]) } set { object.set("environment", newValue) } }
+        /// Working directory. Absent: that of the image, or /.
+        public var directory: String? { get { object.value("directory") } set { object.set("directory", newValue) } }
+        /// User id; or USER or USER:GROUP with names of the cell's /etc/passwd and /etc/group. Absent: that of the image, or 0.
+        public var user: TextOr<Int64>? { get { object.value("user") } set { object.set("user", newValue) } }
+        /// Group id. Absent: the user's group in the cell's /etc/passwd, or the same number as the user id.
+        public var group: Int64? { get { object.value("group") } set { object.set("group", newValue) } }
+        /// Supplementary group ids.
+        public var supplementaryGroups: [Int64] { get { object.value("supplementaryGroups", or: []) } set { object.set("supplementaryGroups", newValue) } }
+        /// Text passed on standard input, followed by end of file. Absent: empty input.
+        public var stdin: String? { get { object.value("stdin") } set { object.set("stdin", newValue) } }
+        /// Allocate a terminal.
+        public var tty: Bool { get { object.value("tty", or: false) } set { object.set("tty", newValue) } }
+        /// What it leaves in the background runs until the process is deleted or restarted. Absent: it is killed when the process ends.
+        public var keepDescendants: Bool? { get { object.value("keepDescendants") } set { object.set("keepDescendants", newValue) } }
+        /// Limits for this process and its children, within those of the cell.
+        public var limits: V1.Pod.Spec.Container.Limits { get { object.value("limits", or: [:]) } set { object.set("limits", newValue) } }
+        /// Linux capabilities that the process keeps, such as NET_BIND_SERVICE. All others are dropped.
+        public var capabilities: [String] { get { object.value("capabilities", or: []) } set { object.set("capabilities", newValue) } }
+        /// Seccomp filter. default: allows the system calls that ordinary programs need. unconfined: no filter.
+        public var seccomp: V1.Pod.Spec.Container.Seccomp { get { object.value("seccomp", or: "default") } set { object.set("seccomp", newValue) } }
+        /// What happens when the process ends.
+        public var restart: V1.Pod.Spec.Container.Restart { get { object.value("restart", or: [:]) } set { object.set("restart", newValue) } }
+        /// How the process is stopped.
+        public var stop: V1.Pod.Spec.Container.Stop { get { object.value("stop", or: [:]) } set { object.set("stop", newValue) } }
+        /// How the process is told to read its configuration again.
+        public var reload: V1.Pod.Spec.Container.Reload? { get { object.value("reload") } set { object.set("reload", newValue) } }
+        /// What happens when a secret or config changes that it has as a variable, or its cell as files. reload restarts it for variables. Absent: ignore; in a deployment or pod restart.
+        public var onChange: V1.Pod.Spec.Container.OnChange? { get { object.value("onChange") } set { object.set("onChange", newValue) } }
+        /// Checks of its health, each with one of http, tcp, grpc and exec.
+        public var probes: V1.Pod.Spec.Container.Probes? { get { object.value("probes") } set { object.set("probes", newValue) } }
+        /// How much of its output is kept.
+        public var log: V1.Pod.Spec.Container.Log { get { object.value("log", or: [:]) } set { object.set("log", newValue) } }
+        public typealias Pull = V1.Cell.Spec.Root.Pull
+        public typealias Mount = V1.Cell.Spec.Mount
+        public typealias Device = V1.Cell.Spec.Device
+        public typealias EnvironmentValue = V1.Process.Spec.EnvironmentValue
+        public typealias Limits = V1.Process.Spec.Limits
+        public typealias Seccomp = V1.Process.Spec.Seccomp
+        public typealias Restart = V1.Process.Spec.Restart
+        public typealias Stop = V1.Process.Spec.Stop
+        public typealias Reload = V1.Process.Spec.Reload
+        public typealias OnChange = V1.Process.Spec.OnChange
+        public typealias Probes = V1.Process.Spec.Probes
+        public typealias Log = V1.Process.Spec.Log
+      }
+      public typealias Namespaces = V1.Cell.Spec.Namespaces
+      public typealias Limits = V1.Cell.Spec.Limits
+      public typealias EmptyDir = V1.Cell.Spec.EmptyDir
+      public typealias Isolation = V1.Cell.Spec.Isolation
+      public typealias Port = V1.Cell.Spec.Port
+      public typealias Network = V1.Cell.Spec.Network
+      public typealias Service = V1.Cell.Spec.Service
+      public typealias Rollout = V1.Deployment.Spec.Rollout
+    }
+    public static let kind = "Pod"
+    /// Phases as for a deployment, and Completed
+    public struct Status: Fields {
+      public var object: JSONObject
+      public init(object: JSONObject) { self.object = object }
+      public init(phase: String? = nil, observedGeneration: Int64? = nil, reason: String? = nil, message: String? = nil, notice: String? = nil, nextRetryAt: Timestamp? = nil, dataOn: String? = nil, usage: V1.Pod.Status.Usage? = nil, kubernetes: V1.KubernetesPlace? = nil, conditions: [V1.Condition]? = nil, replicas: V1.ReplicaCounts? = nil, revision: Int64? = nil, restartCount: Int64? = nil, ports: [V1.PortClaim]? = nil, restarts: Int64? = nil, addresses: [String]? = nil, instances: Members<V1.Pod.Status.InstancesValue>? = nil, history: [V1.Revision]? = nil, templates: Members<JSON>? = nil) {
+        object = [:]
+        object.add("phase", phase)
+        object.add("observedGeneration", observedGeneration)
+        object.add("reason", reason)
+        object.add("message", message)
+        object.add("notice", notice)
+        object.add("nextRetryAt", nextRetryAt)
+        object.add("dataOn", dataOn)
+        object.add("usage", usage)
+        object.add("kubernetes", kubernetes)
+        object.add("conditions", conditions)
+        object.add("replicas", replicas)
+        object.add("revision", revision)
+        object.add("restartCount", restartCount)
+        object.add("ports", ports)
+        object.add("restarts", restarts)
+        object.add("addresses", addresses)
+        object.add("instances", instances)
+        object.add("history", history)
+        object.add("templates", templates)
+      }
+      public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, nextRetryAt, dataOn, usage, kubernetes, conditions, replicas, revision, restartCount, ports, restarts, addresses, instances, history, templates }
+      /// Such as Pending, Running, Failed, Terminating
+      public var phase: String? { get { object.value("phase") } set { object.set("phase", newValue) } }
+      /// The `metadata.generation` that this status is about
+      public var observedGeneration: Int64? { get { object.value("observedGeneration") } set { object.set("observedGeneration", newValue) } }
+      /// One word in CamelCase, for programs
+      public var reason: String? { get { object.value("reason") } set { object.set("reason", newValue) } }
+      public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }
+      public var notice: String? { get { object.value("notice") } set { object.set("notice", newValue) } }
+      /// When a command that has failed on the node is tried again
+      public var nextRetryAt: Timestamp? { get { object.value("nextRetryAt") } set { object.set("nextRetryAt", newValue) } }
+      /// The node on which its data has been created
+      public var dataOn: String? { get { object.value("dataOn") } set { object.set("dataOn", newValue) } }
+      /// While it runs; not in watches
+      public var usage: V1.Pod.Status.Usage? { get { object.value("usage") } set { object.set("usage", newValue) } }
+      public var kubernetes: V1.KubernetesPlace? { get { object.value("kubernetes") } set { object.set("kubernetes", newValue) } }
+      public var conditions: [V1.Condition] { get { object.value("conditions", or: nil) } set { object.set("conditions", newValue) } }
+      public var replicas: V1.ReplicaCounts? { get { object.value("replicas") } set { object.set("replicas", newValue) } }
+      /// That of the replicas that are wanted
+      public var revision: Int64? { get { object.value("revision") } set { object.set("revision", newValue) } }
+      /// Restarts on request
+      public var restartCount: Int64 { get { object.value("restartCount", or: 0) } set { object.set("restartCount", newValue) } }
+      public var ports: [V1.PortClaim] { get { object.value("ports", or: nil) } set { object.set("ports", newValue) } }
+      /// Of all containers
+      public var restarts: Int64 { get { object.value("restarts", or: 0) } set { object.set("restarts", newValue) } }
+      public var addresses: [String] { get { object.value("addresses", or: nil) } set { object.set("addresses", newValue) } }
+      /// The replicas, by name
+      public var instances: Members<V1.Pod.Status.InstancesValue> { get { object.value("instances", or: nil) } set { object.set("instances", newValue) } }
+      /// Oldest first
+      public var history: [V1.Revision] { get { object.value("history", or: nil) } set { object.set("history", newValue) } }
+      /// What the revisions have declared
+      public var templates: Members<JSON> { get { object.value("templates", or: nil) } set { object.set("templates", newValue) } }
+      public typealias Usage = V1.Cell.Status.Usage
+      public struct InstancesValue: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(ready: Bool, addresses: [String], containers: Members<V1.Pod.Status.InstancesValue.ContainersValue>) {
+          object = [:]
+          object.add("ready", ready)
+          object.add("addresses", addresses)
+          object.add("containers", containers)
+        }
+        public enum Field: String, CaseIterable, Sendable { case ready, addresses, containers }
+        public var ready: Bool { get { object.value("ready", or: nil) } set { object.set("ready", newValue) } }
+        public var addresses: [String] { get { object.value("addresses", or: nil) } set { object.set("addresses", newValue) } }
+        public var containers: Members<V1.Pod.Status.InstancesValue.ContainersValue> { get { object.value("containers", or: nil) } set { object.set("containers", newValue) } }
+        public struct ContainersValue: Fields {
+          public var object: JSONObject
+          public init(object: JSONObject) { self.object = object }
+          public init(phase: String, restarts: Int64, message: String? = nil, lastExit: V1.Pod.Status.InstancesValue.ContainersValue.LastExit? = nil) {
+            object = [:]
+            object.add("phase", phase)
+            object.add("restarts", restarts)
+            object.add("message", message)
+            object.add("lastExit", lastExit)
+          }
+          public enum Field: String, CaseIterable, Sendable { case phase, restarts, message, lastExit }
+          public var phase: String { get { object.value("phase", or: nil) } set { object.set("phase", newValue) } }
+          public var restarts: Int64 { get { object.value("restarts", or: nil) } set { object.set("restarts", newValue) } }
+          public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }
+          public var lastExit: V1.Pod.Status.InstancesValue.ContainersValue.LastExit? { get { object.value("lastExit") } set { object.set("lastExit", newValue) } }
+          public struct LastExit: Fields {
+            public var object: JSONObject
+            public init(object: JSONObject) { self.object = object }
+            public init(summary: String? = nil, exitCode: Int64? = nil, finishedAt: Timestamp? = nil) {
+              object = [:]
+              object.add("summary", summary)
+              object.add("exitCode", exitCode)
+              object.add("finishedAt", finishedAt)
+            }
+            public enum Field: String, CaseIterable, Sendable { case summary, exitCode, finishedAt }
+            public var summary: String? { get { object.value("summary") } set { object.set("summary", newValue) } }
+            public var exitCode: Int64? { get { object.value("exitCode") } set { object.set("exitCode", newValue) } }
+            public var finishedAt: Timestamp? { get { object.value("finishedAt") } set { object.set("finishedAt", newValue) } }
+          }
+        }
+      }
+    }
+  }
+}
+extension ResourceParts {
+  public var podSpec: V1.Pod.Spec { get { .init(spec) } set { spec = newValue.json } }
+  public var podStatus: V1.Pod.Status { get { .init(status) } set { status = newValue.json } }
+}

@@ -1,0 +1,395 @@
+// Written by scripts/generate from schemas/; do not edit.
+// swift-format-ignore-file
+import CommonSchema
+import JSON
+import Model
+
+extension V1 {
+  public enum Process {
+    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Process","title":"Process","description":"A program that runs in a cell. The cell is the name without its last component.","type":"object","additionalProperties":false,"properties":{"command":{"description":"Program and arguments. A program without a slash is looked up in PATH. Absent: the entry point of the cell's image.","type":"array","minItems":1,"maxItems":1024,"items":{"type":"string","maxLength":65536}},"args":{"description":"Further arguments. Without command they replace the default arguments of the image.","type":"array","maxItems":1024,"items":{"type":"string","maxLength":65536}},"environment":{"description":"Environment variables, in addition to those of the image. PATH, HOME and TERM have defaults.","type":"object","default":{},"additionalProperties":{"oneOf":[{"type":"string","maxLength":65536},{"type":"object","additionalProperties":false,"required":["secret","key"],"properties":{"secret":{"description":"Name of a secret.","type":"string","format":"resource-name"},"key":{"description":"Which of its values.","type":"string","minLength":1,"maxLength":253}}},{"type":"object","additionalProperties":false,"required":["config","key"],"properties":{"config":{"description":"Name of a config.","type":"string","format":"resource-name"},"key":{"description":"Which of its values.","type":"string","minLength":1,"maxLength":253}}}]}},"directory":{"description":"Working directory. Absent: that of the image, or /.","type":"string","format":"absolute-path"},"user":{"description":"User id; or USER or USER:GROUP with names of the cell's /etc/passwd and /etc/group. Absent: that of the image, or 0.","oneOf":[{"type":"integer","minimum":0,"maximum":4294967294},{"type":"string","minLength":1,"maxLength":255}]},"group":{"description":"Group id. Absent: the user's group in the cell's /etc/passwd, or the same number as the user id.","type":"integer","minimum":0,"maximum":4294967294},"supplementaryGroups":{"description":"Supplementary group ids.","type":"array","default":[],"maxItems":64,"items":{"type":"integer","minimum":0,"maximum":4294967294}},"stdin":{"description":"Text passed on standard input, followed by end of file. Absent: empty input.","type":"string"},"tty":{"description":"Allocate a terminal.","type":"boolean","default":false},"keepDescendants":{"description":"What it leaves in the background runs until the process is deleted or restarted. Absent: it is killed when the process ends.","type":"boolean"},"limits":{"description":"Limits for this process and its children, within those of the cell.","type":"object","additionalProperties":false,"default":{},"properties":{"cpu":{"description":"CPU time in cores, such as 0.5 or 500m.","type":["string","number"],"format":"cpu"},"cpuWeight":{"description":"Relative share of CPU time when the cores are busy.","type":"integer","minimum":1,"maximum":10000},"memory":{"description":"Maximum memory. Above it the kernel kills the process (OOM).","type":["string","integer"],"format":"bytes"},"swap":{"description":"Swap in addition to limits.memory, which must be set. Absent: none.","type":["string","integer"],"format":"bytes"},"processes":{"description":"Maximum number of processes and threads.","type":"integer","minimum":1,"maximum":4194304},"openFiles":{"description":"Maximum number of open file descriptors (RLIMIT_NOFILE).","type":"integer","minimum":3,"maximum":1048576},"fileSize":{"description":"Maximum size of a written file (RLIMIT_FSIZE).","type":["string","integer"],"format":"bytes"},"coreSize":{"description":"Maximum size of a core dump (RLIMIT_CORE).","type":["string","integer"],"format":"bytes","default":0},"ulimits":{"description":"Resource limits by their names in getrlimit(2), such as memlock or nproc, in the kernel's units. They come before openFiles, fileSize and coreSize.","type":"object","maxProperties":16,"additionalProperties":{"type":"object","additionalProperties":false,"required":["soft","hard"],"properties":{"soft":{"description":"The limit in effect; -1: unlimited.","type":"integer","minimum":-1},"hard":{"description":"How far the process may raise it; -1: unlimited.","type":"integer","minimum":-1}}}}}},"capabilities":{"description":"Linux capabilities that the process keeps, such as NET_BIND_SERVICE. All others are dropped.","type":"array","default":[],"maxItems":64,"items":{"type":"string","minLength":1,"maxLength":64}},"seccomp":{"description":"Seccomp filter. default: allows the system calls that ordinary programs need. unconfined: no filter.","type":"string","enum":["default","unconfined"],"default":"default"},"restart":{"description":"What happens when the process ends.","type":"object","additionalProperties":false,"default":{},"properties":{"policy":{"description":"always: restart it. onFailure: restart it only after a failure. never: do not restart it.","type":"string","enum":["always","onFailure","never"],"default":"always"},"backoffMin":{"description":"Delay before the first restart.","type":["string","number"],"format":"duration","default":"100ms"},"backoffMax":{"description":"Maximum delay; the delay doubles with each restart up to this value.","type":["string","number"],"format":"duration","default":"30s"},"resetAfter":{"description":"After running this long, the delay starts again at backoffMin.","type":["string","number"],"format":"duration","default":"60s"},"limit":{"description":"Restarts before the process is given up as failed. Absent: no limit.","type":"integer","minimum":0,"maximum":1000000}}},"stop":{"description":"How the process is stopped.","type":"object","additionalProperties":false,"default":{},"properties":{"signal":{"description":"Signal that is sent first.","type":"string","format":"signal","default":"SIGTERM"},"gracePeriod":{"description":"Time between the signal and SIGKILL.","type":["string","number"],"format":"duration","default":"5s"},"drainPeriod":{"description":"With a startup or readiness probe, or in a replica: how long open connections of the cell's ports may take to end before the signal.","type":["string","number"],"format":"duration","default":"5s"}}},"stopped":{"description":"It does not run. The commands stop and start set this.","type":"boolean"},"reload":{"description":"How the process is told to read its configuration again.","type":"object","additionalProperties":false,"properties":{"signal":{"description":"Sent to the process itself, not to its children.","type":"string","format":"signal","default":"SIGHUP"}}},"onChange":{"description":"What happens when a secret or config changes that it has as a variable, or its cell as files. reload restarts it for variables. Absent: ignore; in a deployment or pod restart.","type":"string","enum":["ignore","reload","restart"]},"probes":{"description":"Checks of its health, each with one of http, tcp, grpc and exec.","type":"object","additionalProperties":false,"properties":{"startup":{"description":"Must pass once before the others begin. The process is restarted if it has not within failures times interval.","type":"object","additionalProperties":false,"properties":{"http":{"description":"GET of this path at port must have a status from 200 to 399.","type":"string","maxLength":2048},"tcp":{"description":"This port must accept a connection.","type":"integer","minimum":1,"maximum":65535},"grpc":{"description":"grpc.health.v1 at port must report this service as serving; empty: the whole server.","type":"string","maxLength":512},"exec":{"description":"This command must exit with 0. It runs with the user and environment of the process.","type":"array","minItems":1,"maxItems":256,"items":{"type":"string","maxLength":65536}},"port":{"description":"The port of http and grpc, on the loopback of the cell.","type":"integer","minimum":1,"maximum":65535},"interval":{"description":"Time between two checks.","type":["string","number"],"format":"duration","default":"5s"},"timeout":{"description":"A check that takes longer has failed.","type":["string","number"],"format":"duration","default":"2s"},"failures":{"description":"How many checks in a row must fail.","type":"integer","minimum":1,"maximum":1000,"default":60}}},"holdClients":{"description":"False: the probes only report. Ports and names of the cell lead to the process whether it is ready or not. Absent: true.","type":"boolean"},"readiness":{"description":"While it fails, the ports of the cell take no new clients.","type":"object","additionalProperties":false,"properties":{"http":{"description":"GET of this path at port must have a status from 200 to 399.","type":"string","maxLength":2048},"tcp":{"description":"This port must accept a connection.","type":"integer","minimum":1,"maximum":65535},"grpc":{"description":"grpc.health.v1 at port must report this service as serving; empty: the whole server.","type":"string","maxLength":512},"exec":{"description":"This command must exit with 0. It runs with the user and environment of the process.","type":"array","minItems":1,"maxItems":256,"items":{"type":"string","maxLength":65536}},"port":{"description":"The port of http and grpc, on the loopback of the cell.","type":"integer","minimum":1,"maximum":65535},"interval":{"description":"Time between two checks.","type":["string","number"],"format":"duration","default":"5s"},"timeout":{"description":"A check that takes longer has failed.","type":["string","number"],"format":"duration","default":"2s"},"failures":{"description":"How many checks in a row must fail.","type":"integer","minimum":1,"maximum":1000,"default":3}}},"liveness":{"description":"When it fails, the process is restarted.","type":"object","additionalProperties":false,"properties":{"http":{"description":"GET of this path at port must have a status from 200 to 399.","type":"string","maxLength":2048},"tcp":{"description":"This port must accept a connection.","type":"integer","minimum":1,"maximum":65535},"grpc":{"description":"grpc.health.v1 at port must report this service as serving; empty: the whole server.","type":"string","maxLength":512},"exec":{"description":"This command must exit with 0. It runs with the user and environment of the process.","type":"array","minItems":1,"maxItems":256,"items":{"type":"string","maxLength":65536}},"port":{"description":"The port of http and grpc, on the loopback of the cell.","type":"integer","minimum":1,"maximum":65535},"interval":{"description":"Time between two checks.","type":["string","number"],"format":"duration","default":"5s"},"timeout":{"description":"A check that takes longer has failed.","type":["string","number"],"format":"duration","default":"2s"},"failures":{"description":"How many checks in a row must fail.","type":"integer","minimum":1,"maximum":1000,"default":3}}}}},"log":{"description":"How much of its output is kept.","type":"object","additionalProperties":false,"default":{},"properties":{"maxSize":{"description":"Size of one log file.","type":["string","integer"],"format":"bytes","default":"4Mi"},"maxFiles":{"description":"Number of log files, including the current one.","type":"integer","minimum":1,"maximum":100,"default":4}}}}}"##)
+    /// A program that runs in a cell. The cell is the name without its last component.
+    public struct Spec: Fields {
+      public var object: JSONObject
+      public init(object: JSONObject) { self.object = object }
+      public init(command: [String]? = nil, args: [String]? = nil, environment: Members<TextOr<V1.Process.Spec.EnvironmentValue>>? = nil, directory: String? = nil, user: TextOr<Int64>? = nil, group: Int64? = nil, supplementaryGroups: [Int64]? = nil, stdin: String? = nil, tty: Bool? = nil, keepDescendants: Bool? = nil, limits: V1.Process.Spec.Limits? = nil, capabilities: [String]? = nil, seccomp: V1.Process.Spec.Seccomp? = nil, restart: V1.Process.Spec.Restart? = nil, stop: V1.Process.Spec.Stop? = nil, stopped: Bool? = nil, reload: V1.Process.Spec.Reload? = nil, onChange: V1.Process.Spec.OnChange? = nil, probes: V1.Process.Spec.Probes? = nil, log: V1.Process.Spec.Log? = nil) {
+        object = [:]
+        object.add("command", command)
+        object.add("args", args)
+        object.add("environment", environment)
+        object.add("directory", directory)
+        object.add("user", user)
+        object.add("group", group)
+        object.add("supplementaryGroups", supplementaryGroups)
+        object.add("stdin", stdin)
+        object.add("tty", tty)
+        object.add("keepDescendants", keepDescendants)
+        object.add("limits", limits)
+        object.add("capabilities", capabilities)
+        object.add("seccomp", seccomp)
+        object.add("restart", restart)
+        object.add("stop", stop)
+        object.add("stopped", stopped)
+        object.add("reload", reload)
+        object.add("onChange", onChange)
+        object.add("probes", probes)
+        object.add("log", log)
+      }
+      public enum Field: String, CaseIterable, Sendable { case command, args, environment, directory, user, group, supplementaryGroups, stdin, tty, keepDescendants, limits, capabilities, seccomp, restart, stop, stopped, reload, onChange, probes, log }
+      /// Program and arguments. A program without a slash is looked up in PATH. Absent: the entry point of the cell's image.
+      public var command: [String] { get { object.value("command", or: nil) } set { object.set("command", newValue) } }
+      /// Further arguments. Without command they replace the default arguments of the image.
+      public var args: [String] { get { object.value("args", or: nil) } set { object.set("args", newValue) } }
+      /// Environment variables, in addition to those of the image. PATH, HOME and TERM have defaults.
+      public var environment: Members<TextOr<V1.Process.Spec.EnvironmentValue>> { get { object.value("environment", or: [:]) } set { object.set("environment", newValue) } }
+      /// Working directory. Absent: that of the image, or /.
+      public var directory: String? { get { object.value("directory") } set { object.set("directory", newValue) } }
+      /// User id; or USER or USER:GROUP with names of the cell's /etc/passwd and /etc/group. Absent: that of the image, or 0.
+      public var user: TextOr<Int64>? { get { object.value("user") } set { object.set("user", newValue) } }
+      /// Group id. Absent: the user's group in the cell's /etc/passwd, or the same number as the user id.
+      public var group: Int64? { get { object.value("group") } set { object.set("group", newValue) } }
+      /// Supplementary group ids.
+      public var supplementaryGroups: [Int64] { get { object.value("supplementaryGroups", or: []) } set { object.set("supplementaryGroups", newValue) } }
+      /// Text passed on standard input, followed by end of file. Absent: empty input.
+      public var stdin: String? { get { object.value("stdin") } set { object.set("stdin", newValue) } }
+      /// Allocate a terminal.
+      public var tty: Bool { get { object.value("tty", or: false) } set { object.set("tty", newValue) } }
+      /// What it leaves in the background runs until the process is deleted or restarted. Absent: it is killed when the process ends.
+      public var keepDescendants: Bool? { get { object.value("keepDescendants") } set { object.set("keepDescendants", newValue) } }
+      /// Limits for this process and its children, within those of the cell.
+      public var limits: V1.Process.Spec.Limits { get { object.value("limits", or: [:]) } set { object.set("limits", newValue) } }
+      /// Linux capabilities that the process keeps, such as NET_BIND_SERVICE. All others are dropped.
+      public var capabilities: [String] { get { object.value("capabilities", or: []) } set { object.set("capabilities", newValue) } }
+      /// Seccomp filter. default: allows the system calls that ordinary programs need. unconfined: no filter.
+      public var seccomp: V1.Process.Spec.Seccomp { get { object.value("seccomp", or: "default") } set { object.set("seccomp", newValue) } }
+      /// What happens when the process ends.
+      public var restart: V1.Process.Spec.Restart { get { object.value("restart", or: [:]) } set { object.set("restart", newValue) } }
+      /// How the process is stopped.
+      public var stop: V1.Process.Spec.Stop { get { object.value("stop", or: [:]) } set { object.set("stop", newValue) } }
+      /// It does not run. The commands stop and start set this.
+      public var stopped: Bool? { get { object.value("stopped") } set { object.set("stopped", newValue) } }
+      /// How the process is told to read its configuration again.
+      public var reload: V1.Process.Spec.Reload? { get { object.value("reload") } set { object.set("reload", newValue) } }
+      /// What happens when a secret or config changes that it has as a variable, or its cell as files. reload restarts it for variables. Absent: ignore; in a deployment or pod restart.
+      public var onChange: V1.Process.Spec.OnChange? { get { object.value("onChange") } set { object.set("onChange", newValue) } }
+      /// Checks of its health, each with one of http, tcp, grpc and exec.
+      public var probes: V1.Process.Spec.Probes? { get { object.value("probes") } set { object.set("probes", newValue) } }
+      /// How much of its output is kept.
+      public var log: V1.Process.Spec.Log { get { object.value("log", or: [:]) } set { object.set("log", newValue) } }
+      public struct EnvironmentValue: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(secret: String? = nil, key: String, config: String? = nil) {
+          object = [:]
+          object.add("secret", secret)
+          object.add("key", key)
+          object.add("config", config)
+        }
+        public enum Field: String, CaseIterable, Sendable { case secret, key, config }
+        /// Name of a secret.
+        public var secret: String? { get { object.value("secret") } set { object.set("secret", newValue) } }
+        /// Which of its values.
+        public var key: String { get { object.value("key", or: nil) } set { object.set("key", newValue) } }
+        /// Name of a config.
+        public var config: String? { get { object.value("config") } set { object.set("config", newValue) } }
+      }
+      public struct Limits: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(cpu: JSON? = nil, cpuWeight: Int64? = nil, memory: JSON? = nil, swap: JSON? = nil, processes: Int64? = nil, openFiles: Int64? = nil, fileSize: JSON? = nil, coreSize: JSON? = nil, ulimits: Members<V1.Process.Spec.Limits.UlimitsValue>? = nil) {
+          object = [:]
+          object.add("cpu", cpu)
+          object.add("cpuWeight", cpuWeight)
+          object.add("memory", memory)
+          object.add("swap", swap)
+          object.add("processes", processes)
+          object.add("openFiles", openFiles)
+          object.add("fileSize", fileSize)
+          object.add("coreSize", coreSize)
+          object.add("ulimits", ulimits)
+        }
+        public enum Field: String, CaseIterable, Sendable { case cpu, cpuWeight, memory, swap, processes, openFiles, fileSize, coreSize, ulimits }
+        /// CPU time in cores, such as 0.5 or 500m. In thousandths of a core.
+        public var cpu: Int64? { object.quantity("cpu", .cpu) }
+        /// Relative share of CPU time when the cores are busy.
+        public var cpuWeight: Int64? { get { object.value("cpuWeight") } set { object.set("cpuWeight", newValue) } }
+        /// Maximum memory. Above it the kernel kills the process (OOM). In bytes.
+        public var memory: Int64? { object.quantity("memory", .bytes) }
+        /// Swap in addition to limits.memory, which must be set. Absent: none. In bytes.
+        public var swap: Int64? { object.quantity("swap", .bytes) }
+        /// Maximum number of processes and threads.
+        public var processes: Int64? { get { object.value("processes") } set { object.set("processes", newValue) } }
+        /// Maximum number of open file descriptors (RLIMIT_NOFILE).
+        public var openFiles: Int64? { get { object.value("openFiles") } set { object.set("openFiles", newValue) } }
+        /// Maximum size of a written file (RLIMIT_FSIZE). In bytes.
+        public var fileSize: Int64? { object.quantity("fileSize", .bytes) }
+        /// Maximum size of a core dump (RLIMIT_CORE). In bytes.
+        public var coreSize: Int64 { object.quantity("coreSize", .bytes, or: 0) }
+        /// Resource limits by their names in getrlimit(2), such as memlock or nproc, in the kernel's units. They come before openFiles, fileSize and coreSize.
+        public var ulimits: Members<V1.Process.Spec.Limits.UlimitsValue> { get { object.value("ulimits", or: nil) } set { object.set("ulimits", newValue) } }
+        public struct UlimitsValue: Fields {
+          public var object: JSONObject
+          public init(object: JSONObject) { self.object = object }
+          public init(soft: Int64, hard: Int64) {
+            object = [:]
+            object.add("soft", soft)
+            object.add("hard", hard)
+          }
+          public enum Field: String, CaseIterable, Sendable { case soft, hard }
+          /// The limit in effect; -1: unlimited.
+          public var soft: Int64 { get { object.value("soft", or: nil) } set { object.set("soft", newValue) } }
+          /// How far the process may raise it; -1: unlimited.
+          public var hard: Int64 { get { object.value("hard", or: nil) } set { object.set("hard", newValue) } }
+        }
+      }
+      public enum Seccomp: String, Word {
+        case `default` = "default"
+        case unconfined = "unconfined"
+      }
+      public struct Restart: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(policy: V1.Process.Spec.Restart.Policy? = nil, backoffMin: JSON? = nil, backoffMax: JSON? = nil, resetAfter: JSON? = nil, limit: Int64? = nil) {
+          object = [:]
+          object.add("policy", policy)
+          object.add("backoffMin", backoffMin)
+          object.add("backoffMax", backoffMax)
+          object.add("resetAfter", resetAfter)
+          object.add("limit", limit)
+        }
+        public enum Field: String, CaseIterable, Sendable { case policy, backoffMin, backoffMax, resetAfter, limit }
+        /// always: restart it. onFailure: restart it only after a failure. never: do not restart it.
+        public var policy: V1.Process.Spec.Restart.Policy { get { object.value("policy", or: "always") } set { object.set("policy", newValue) } }
+        /// Delay before the first restart.
+        public var backoffMin: Duration { object.value("backoffMin", or: "100ms") }
+        /// Maximum delay; the delay doubles with each restart up to this value.
+        public var backoffMax: Duration { object.value("backoffMax", or: "30s") }
+        /// After running this long, the delay starts again at backoffMin.
+        public var resetAfter: Duration { object.value("resetAfter", or: "60s") }
+        /// Restarts before the process is given up as failed. Absent: no limit.
+        public var limit: Int64? { get { object.value("limit") } set { object.set("limit", newValue) } }
+        public enum Policy: String, Word {
+          case always = "always"
+          case onFailure = "onFailure"
+          case never = "never"
+        }
+      }
+      public struct Stop: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(signal: String? = nil, gracePeriod: JSON? = nil, drainPeriod: JSON? = nil) {
+          object = [:]
+          object.add("signal", signal)
+          object.add("gracePeriod", gracePeriod)
+          object.add("drainPeriod", drainPeriod)
+        }
+        public enum Field: String, CaseIterable, Sendable { case signal, gracePeriod, drainPeriod }
+        /// Signal that is sent first.
+        public var signal: String { get { object.value("signal", or: "SIGTERM") } set { object.set("signal", newValue) } }
+        /// Time between the signal and SIGKILL.
+        public var gracePeriod: Duration { object.value("gracePeriod", or: "5s") }
+        /// With a startup or readiness probe, or in a replica: how long open connections of the cell's ports may take to end before the signal.
+        public var drainPeriod: Duration { object.value("drainPeriod", or: "5s") }
+      }
+      public struct Reload: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(signal: String? = nil) {
+          object = [:]
+          object.add("signal", signal)
+        }
+        public enum Field: String, CaseIterable, Sendable { case signal }
+        /// Sent to the process itself, not to its children.
+        public var signal: String { get { object.value("signal", or: "SIGHUP") } set { object.set("signal", newValue) } }
+      }
+      public enum OnChange: String, Word {
+        case ignore = "ignore"
+        case reload = "reload"
+        case restart = "restart"
+      }
+      public struct Probes: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(startup: V1.Process.Spec.Probes.Startup? = nil, holdClients: Bool? = nil, readiness: V1.Process.Spec.Probes.Readiness? = nil, liveness: V1.Process.Spec.Probes.Liveness? = nil) {
+          object = [:]
+          object.add("startup", startup)
+          object.add("holdClients", holdClients)
+          object.add("readiness", readiness)
+          object.add("liveness", liveness)
+        }
+        public enum Field: String, CaseIterable, Sendable { case startup, holdClients, readiness, liveness }
+        /// Must pass once before the others begin. The process is restarted if it has not within failures times interval.
+        public var startup: V1.Process.Spec.Probes.Startup? { get { object.value("startup") } set { object.set("startup", newValue) } }
+        /// False: the probes only report. Ports and names of the cell lead to the process whether it is ready or not. Absent: true.
+        public var holdClients: Bool? { get { object.value("holdClients") } set { object.set("holdClients", newValue) } }
+        /// While it fails, the ports of the cell take no new clients.
+        public var readiness: V1.Process.Spec.Probes.Readiness? { get { object.value("readiness") } set { object.set("readiness", newValue) } }
+        /// When it fails, the process is restarted.
+        public var liveness: V1.Process.Spec.Probes.Liveness? { get { object.value("liveness") } set { object.set("liveness", newValue) } }
+        public struct Startup: Fields {
+          public var object: JSONObject
+          public init(object: JSONObject) { self.object = object }
+          public init(http: String? = nil, tcp: Int64? = nil, grpc: String? = nil, exec: [String]? = nil, port: Int64? = nil, interval: JSON? = nil, timeout: JSON? = nil, failures: Int64? = nil) {
+            object = [:]
+            object.add("http", http)
+            object.add("tcp", tcp)
+            object.add("grpc", grpc)
+            object.add("exec", exec)
+            object.add("port", port)
+            object.add("interval", interval)
+            object.add("timeout", timeout)
+            object.add("failures", failures)
+          }
+          public enum Field: String, CaseIterable, Sendable { case http, tcp, grpc, exec, port, interval, timeout, failures }
+          /// GET of this path at port must have a status from 200 to 399.
+          public var http: String? { get { object.value("http") } set { object.set("http", newValue) } }
+          /// This port must accept a connection.
+          public var tcp: Int64? { get { object.value("tcp") } set { object.set("tcp", newValue) } }
+          /// grpc.health.v1 at port must report this service as serving; empty: the whole server.
+          public var grpc: String? { get { object.value("grpc") } set { object.set("grpc", newValue) } }
+          /// This command must exit with 0. It runs with the user and environment of the process.
+          public var exec: [String] { get { object.value("exec", or: nil) } set { object.set("exec", newValue) } }
+          /// The port of http and grpc, on the loopback of the cell.
+          public var port: Int64? { get { object.value("port") } set { object.set("port", newValue) } }
+          /// Time between two checks.
+          public var interval: Duration { object.value("interval", or: "5s") }
+          /// A check that takes longer has failed.
+          public var timeout: Duration { object.value("timeout", or: "2s") }
+          /// How many checks in a row must fail.
+          public var failures: Int64 { get { object.value("failures", or: 60) } set { object.set("failures", newValue) } }
+        }
+        public struct Readiness: Fields {
+          public var object: JSONObject
+          public init(object: JSONObject) { self.object = object }
+          public init(http: String? = nil, tcp: Int64? = nil, grpc: String? = nil, exec: [String]? = nil, port: Int64? = nil, interval: JSON? = nil, timeout: JSON? = nil, failures: Int64? = nil) {
+            object = [:]
+            object.add("http", http)
+            object.add("tcp", tcp)
+            object.add("grpc", grpc)
+            object.add("exec", exec)
+            object.add("port", port)
+            object.add("interval", interval)
+            object.add("timeout", timeout)
+            object.add("failures", failures)
+          }
+          public enum Field: String, CaseIterable, Sendable { case http, tcp, grpc, exec, port, interval, timeout, failures }
+          /// GET of this path at port must have a status from 200 to 399.
+          public var http: String? { get { object.value("http") } set { object.set("http", newValue) } }
+          /// This port must accept a connection.
+          public var tcp: Int64? { get { object.value("tcp") } set { object.set("tcp", newValue) } }
+          /// grpc.health.v1 at port must report this service as serving; empty: the whole server.
+          public var grpc: String? { get { object.value("grpc") } set { object.set("grpc", newValue) } }
+          /// This command must exit with 0. It runs with the user and environment of the process.
+          public var exec: [String] { get { object.value("exec", or: nil) } set { object.set("exec", newValue) } }
+          /// The port of http and grpc, on the loopback of the cell.
+          public var port: Int64? { get { object.value("port") } set { object.set("port", newValue) } }
+          /// Time between two checks.
+          public var interval: Duration { object.value("interval", or: "5s") }
+          /// A check that takes longer has failed.
+          public var timeout: Duration { object.value("timeout", or: "2s") }
+          /// How many checks in a row must fail.
+          public var failures: Int64 { get { object.value("failures", or: 3) } set { object.set("failures", newValue) } }
+        }
+        public typealias Liveness = V1.Process.Spec.Probes.Readiness
+      }
+      public struct Log: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(maxSize: JSON? = nil, maxFiles: Int64? = nil) {
+          object = [:]
+          object.add("maxSize", maxSize)
+          object.add("maxFiles", maxFiles)
+        }
+        public enum Field: String, CaseIterable, Sendable { case maxSize, maxFiles }
+        /// Size of one log file. In bytes.
+        public var maxSize: Int64 { object.quantity("maxSize", .bytes, or: "4Mi") }
+        /// Number of log files, including the current one.
+        public var maxFiles: Int64 { get { object.value("maxFiles", or: 4) } set { object.set("maxFiles", newValue) } }
+      }
+    }
+    public static let kind = "Process"
+    /// Phases: Pending, Starting, Unready, Running, BackOff, Stopping, Stopped, Completed, Failed, Terminating
+    public struct Status: Fields {
+      public var object: JSONObject
+      public init(object: JSONObject) { self.object = object }
+      public init(phase: String? = nil, observedGeneration: Int64? = nil, reason: String? = nil, message: String? = nil, notice: String? = nil, nextRetryAt: Timestamp? = nil, dataOn: String? = nil, usage: V1.Process.Status.Usage? = nil, kubernetes: V1.KubernetesPlace? = nil, conditions: [V1.Condition]? = nil, pid: Int64? = nil, startedAt: Timestamp? = nil, finishedAt: Timestamp? = nil, exitCode: Int64? = nil, signal: String? = nil, limit: V1.ReachedLimit? = nil, droppedOutputBytes: Int64? = nil, restarts: Int64? = nil, outOfMemoryKills: Int64? = nil, nextRestartAt: Timestamp? = nil, lastExit: V1.ProcessExit? = nil, history: V1.Process.Status.History? = nil) {
+        object = [:]
+        object.add("phase", phase)
+        object.add("observedGeneration", observedGeneration)
+        object.add("reason", reason)
+        object.add("message", message)
+        object.add("notice", notice)
+        object.add("nextRetryAt", nextRetryAt)
+        object.add("dataOn", dataOn)
+        object.add("usage", usage)
+        object.add("kubernetes", kubernetes)
+        object.add("conditions", conditions)
+        object.add("pid", pid)
+        object.add("startedAt", startedAt)
+        object.add("finishedAt", finishedAt)
+        object.add("exitCode", exitCode)
+        object.add("signal", signal)
+        object.add("limit", limit)
+        object.add("droppedOutputBytes", droppedOutputBytes)
+        object.add("restarts", restarts)
+        object.add("outOfMemoryKills", outOfMemoryKills)
+        object.add("nextRestartAt", nextRestartAt)
+        object.add("lastExit", lastExit)
+        object.add("history", history)
+      }
+      public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, nextRetryAt, dataOn, usage, kubernetes, conditions, pid, startedAt, finishedAt, exitCode, signal, limit, droppedOutputBytes, restarts, outOfMemoryKills, nextRestartAt, lastExit, history }
+      /// Such as Pending, Running, Failed, Terminating
+      public var phase: String? { get { object.value("phase") } set { object.set("phase", newValue) } }
+      /// The `metadata.generation` that this status is about
+      public var observedGeneration: Int64? { get { object.value("observedGeneration") } set { object.set("observedGeneration", newValue) } }
+      /// One word in CamelCase, for programs
+      public var reason: String? { get { object.value("reason") } set { object.set("reason", newValue) } }
+      public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }
+      public var notice: String? { get { object.value("notice") } set { object.set("notice", newValue) } }
+      /// When a command that has failed on the node is tried again
+      public var nextRetryAt: Timestamp? { get { object.value("nextRetryAt") } set { object.set("nextRetryAt", newValue) } }
+      /// The node on which its data has been created
+      public var dataOn: String? { get { object.value("dataOn") } set { object.set("dataOn", newValue) } }
+      /// While it runs; not in watches
+      public var usage: V1.Process.Status.Usage? { get { object.value("usage") } set { object.set("usage", newValue) } }
+      public var kubernetes: V1.KubernetesPlace? { get { object.value("kubernetes") } set { object.set("kubernetes", newValue) } }
+      public var conditions: [V1.Condition] { get { object.value("conditions", or: nil) } set { object.set("conditions", newValue) } }
+      /// While it runs
+      public var pid: Int64? { get { object.value("pid") } set { object.set("pid", newValue) } }
+      public var startedAt: Timestamp? { get { object.value("startedAt") } set { object.set("startedAt", newValue) } }
+      public var finishedAt: Timestamp? { get { object.value("finishedAt") } set { object.set("finishedAt", newValue) } }
+      public var exitCode: Int64? { get { object.value("exitCode") } set { object.set("exitCode", newValue) } }
+      public var signal: String? { get { object.value("signal") } set { object.set("signal", newValue) } }
+      public var limit: V1.ReachedLimit? { get { object.value("limit") } set { object.set("limit", newValue) } }
+      /// Lost because the log could not be written
+      public var droppedOutputBytes: Int64 { get { object.value("droppedOutputBytes", or: 0) } set { object.set("droppedOutputBytes", newValue) } }
+      /// Since its specification last changed
+      public var restarts: Int64 { get { object.value("restarts", or: 0) } set { object.set("restarts", newValue) } }
+      public var outOfMemoryKills: Int64 { get { object.value("outOfMemoryKills", or: 0) } set { object.set("outOfMemoryKills", newValue) } }
+      public var nextRestartAt: Timestamp? { get { object.value("nextRestartAt") } set { object.set("nextRestartAt", newValue) } }
+      public var lastExit: V1.ProcessExit? { get { object.value("lastExit") } set { object.set("lastExit", newValue) } }
+      /// What a restarted daemon continues from
+      public var history: V1.Process.Status.History? { get { object.value("history") } set { object.set("history", newValue) } }
+      public typealias Usage = V1.Cell.Status.Usage
+      public struct History: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(quickEnds: Int64, fingerprint: String? = nil, variables: String? = nil, files: String? = nil) {
+          object = [:]
+          object.add("quickEnds", quickEnds)
+          object.add("fingerprint", fingerprint)
+          object.add("variables", variables)
+          object.add("files", files)
+        }
+        public enum Field: String, CaseIterable, Sendable { case quickEnds, fingerprint, variables, files }
+        public var quickEnds: Int64 { get { object.value("quickEnds", or: nil) } set { object.set("quickEnds", newValue) } }
+        public var fingerprint: String? { get { object.value("fingerprint") } set { object.set("fingerprint", newValue) } }
+        public var variables: String? { get { object.value("variables") } set { object.set("variables", newValue) } }
+        public var files: String? { get { object.value("files") } set { object.set("files", newValue) } }
+      }
+    }
+  }
+}
+extension ResourceParts {
+  public var processSpec: V1.Process.Spec { get { .init(spec) } set { spec = newValue.json } }
+  public var processStatus: V1.Process.Status { get { .init(status) } set { status = newValue.json } }
+}

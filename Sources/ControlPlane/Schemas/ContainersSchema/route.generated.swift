@@ -1,0 +1,201 @@
+// Written by scripts/generate from schemas/; do not edit.
+// swift-format-ignore-file
+import CommonSchema
+import JSON
+import Model
+
+extension V1 {
+  public enum Route {
+    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Route","title":"Route","description":"Leads HTTP requests for a host name and its paths to ports of pods, deployments or cells of the same owner.","type":"object","additionalProperties":false,"required":["host","paths"],"properties":{"host":{"description":"A name in lower case, such as shop.example.com. *.example.com stands for every name with one more label.","type":"string","minLength":1,"maxLength":253},"paths":{"description":"Where requests go. An exact path comes first, then the longest prefix.","type":"array","minItems":1,"maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["port"],"properties":{"path":{"description":"Begins with /.","type":"string","minLength":1,"maxLength":1024,"default":"/"},"match":{"description":"prefix: the path and everything below it, by whole segments. exact: only the path.","type":"string","enum":["prefix","exact"],"default":"prefix"},"strip":{"description":"Removes the path from the request, and sends it as X-Forwarded-Prefix.","type":"boolean","default":false},"pod":{"description":"Name of a pod. Exactly one of pod, deployment and cell is given.","type":"string","format":"resource-name"},"deployment":{"description":"Name of a deployment.","type":"string","format":"resource-name"},"cell":{"description":"Name of a cell.","type":"string","format":"resource-name"},"port":{"description":"The port inside, which speaks HTTP/1.1. It need not be published.","type":"integer","minimum":1,"maximum":65535}}}},"tls":{"description":"Serves HTTPS, with a certificate from exactly one of issuer, secret and files. Absent: only HTTP.","type":"object","additionalProperties":false,"properties":{"issuer":{"description":"node: the node's authority for routes. acme: the authority in the daemon's settings.","type":"string","enum":["node","acme"]},"secret":{"description":"Name of a secret with the values tls.crt and tls.key, in PEM.","type":"string","format":"resource-name"},"files":{"description":"Files of the node in PEM, which are read again when they change. Needs the right to these paths.","type":"object","additionalProperties":false,"required":["certificate","key"],"properties":{"certificate":{"description":"The certificate, followed by its intermediate certificates.","type":"string","minLength":1,"maxLength":4096},"key":{"description":"The private key, not encrypted.","type":"string","minLength":1,"maxLength":4096}}},"redirect":{"description":"Answers HTTP with a redirect to HTTPS. false: serves both.","type":"boolean","default":true}}},"timeout":{"description":"How long the target may take to begin its response, or to take more of a request's content.","type":["string","number"],"format":"duration","default":"60s"},"idleTimeout":{"description":"How long a response that has begun, or a WebSocket, may be silent.","type":["string","number"],"format":"duration","default":"1h"}}}"##)
+    /// Leads HTTP requests for a host name and its paths to ports of pods, deployments or cells of the same owner.
+    public struct Spec: Fields {
+      public var object: JSONObject
+      public init(object: JSONObject) { self.object = object }
+      public init(host: String, paths: [V1.Route.Spec.Path], tls: V1.Route.Spec.Tls? = nil, timeout: JSON? = nil, idleTimeout: JSON? = nil) {
+        object = [:]
+        object.add("host", host)
+        object.add("paths", paths)
+        object.add("tls", tls)
+        object.add("timeout", timeout)
+        object.add("idleTimeout", idleTimeout)
+      }
+      public enum Field: String, CaseIterable, Sendable { case host, paths, tls, timeout, idleTimeout }
+      /// A name in lower case, such as shop.example.com. *.example.com stands for every name with one more label.
+      public var host: String { get { object.value("host", or: nil) } set { object.set("host", newValue) } }
+      /// Where requests go. An exact path comes first, then the longest prefix.
+      public var paths: [V1.Route.Spec.Path] { get { object.value("paths", or: nil) } set { object.set("paths", newValue) } }
+      /// Serves HTTPS, with a certificate from exactly one of issuer, secret and files. Absent: only HTTP.
+      public var tls: V1.Route.Spec.Tls? { get { object.value("tls") } set { object.set("tls", newValue) } }
+      /// How long the target may take to begin its response, or to take more of a request's content.
+      public var timeout: Duration { object.value("timeout", or: "60s") }
+      /// How long a response that has begun, or a WebSocket, may be silent.
+      public var idleTimeout: Duration { object.value("idleTimeout", or: "1h") }
+      public struct Path: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(path: String? = nil, match: V1.Route.Spec.Path.Match? = nil, strip: Bool? = nil, pod: String? = nil, deployment: String? = nil, cell: String? = nil, port: Int64) {
+          object = [:]
+          object.add("path", path)
+          object.add("match", match)
+          object.add("strip", strip)
+          object.add("pod", pod)
+          object.add("deployment", deployment)
+          object.add("cell", cell)
+          object.add("port", port)
+        }
+        public enum Field: String, CaseIterable, Sendable { case path, match, strip, pod, deployment, cell, port }
+        /// Begins with /.
+        public var path: String { get { object.value("path", or: "/") } set { object.set("path", newValue) } }
+        /// prefix: the path and everything below it, by whole segments. exact: only the path.
+        public var match: V1.Route.Spec.Path.Match { get { object.value("match", or: "prefix") } set { object.set("match", newValue) } }
+        /// Removes the path from the request, and sends it as X-Forwarded-Prefix.
+        public var strip: Bool { get { object.value("strip", or: false) } set { object.set("strip", newValue) } }
+        /// Name of a pod. Exactly one of pod, deployment and cell is given.
+        public var pod: String? { get { object.value("pod") } set { object.set("pod", newValue) } }
+        /// Name of a deployment.
+        public var deployment: String? { get { object.value("deployment") } set { object.set("deployment", newValue) } }
+        /// Name of a cell.
+        public var cell: String? { get { object.value("cell") } set { object.set("cell", newValue) } }
+        /// The port inside, which speaks HTTP/1.1. It need not be published.
+        public var port: Int64 { get { object.value("port", or: nil) } set { object.set("port", newValue) } }
+        public enum Match: String, Word {
+          case prefix = "prefix"
+          case exact = "exact"
+        }
+      }
+      public struct Tls: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(issuer: V1.Route.Spec.Tls.Issuer? = nil, secret: String? = nil, files: V1.Route.Spec.Tls.Files? = nil, redirect: Bool? = nil) {
+          object = [:]
+          object.add("issuer", issuer)
+          object.add("secret", secret)
+          object.add("files", files)
+          object.add("redirect", redirect)
+        }
+        public enum Field: String, CaseIterable, Sendable { case issuer, secret, files, redirect }
+        /// node: the node's authority for routes. acme: the authority in the daemon's settings.
+        public var issuer: V1.Route.Spec.Tls.Issuer? { get { object.value("issuer") } set { object.set("issuer", newValue) } }
+        /// Name of a secret with the values tls.crt and tls.key, in PEM.
+        public var secret: String? { get { object.value("secret") } set { object.set("secret", newValue) } }
+        /// Files of the node in PEM, which are read again when they change. Needs the right to these paths.
+        public var files: V1.Route.Spec.Tls.Files? { get { object.value("files") } set { object.set("files", newValue) } }
+        /// Answers HTTP with a redirect to HTTPS. false: serves both.
+        public var redirect: Bool { get { object.value("redirect", or: true) } set { object.set("redirect", newValue) } }
+        public enum Issuer: String, Word {
+          case node = "node"
+          case acme = "acme"
+        }
+        public struct Files: Fields {
+          public var object: JSONObject
+          public init(object: JSONObject) { self.object = object }
+          public init(certificate: String, key: String) {
+            object = [:]
+            object.add("certificate", certificate)
+            object.add("key", key)
+          }
+          public enum Field: String, CaseIterable, Sendable { case certificate, key }
+          /// The certificate, followed by its intermediate certificates.
+          public var certificate: String { get { object.value("certificate", or: nil) } set { object.set("certificate", newValue) } }
+          /// The private key, not encrypted.
+          public var key: String { get { object.value("key", or: nil) } set { object.set("key", newValue) } }
+        }
+      }
+    }
+    public static let kind = "Route"
+    public struct Status: Fields {
+      public var object: JSONObject
+      public init(object: JSONObject) { self.object = object }
+      public init(phase: String? = nil, observedGeneration: Int64? = nil, reason: String? = nil, message: String? = nil, notice: String? = nil, nextRetryAt: Timestamp? = nil, dataOn: String? = nil, usage: V1.Route.Status.Usage? = nil, kubernetes: V1.KubernetesPlace? = nil, conditions: [V1.Condition]? = nil, url: String? = nil, ready: String? = nil, paths: [V1.Route.Status.Path]? = nil, certificate: V1.Route.Status.Certificate? = nil) {
+        object = [:]
+        object.add("phase", phase)
+        object.add("observedGeneration", observedGeneration)
+        object.add("reason", reason)
+        object.add("message", message)
+        object.add("notice", notice)
+        object.add("nextRetryAt", nextRetryAt)
+        object.add("dataOn", dataOn)
+        object.add("usage", usage)
+        object.add("kubernetes", kubernetes)
+        object.add("conditions", conditions)
+        object.add("url", url)
+        object.add("ready", ready)
+        object.add("paths", paths)
+        object.add("certificate", certificate)
+      }
+      public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, nextRetryAt, dataOn, usage, kubernetes, conditions, url, ready, paths, certificate }
+      /// Such as Pending, Running, Failed, Terminating
+      public var phase: String? { get { object.value("phase") } set { object.set("phase", newValue) } }
+      /// The `metadata.generation` that this status is about
+      public var observedGeneration: Int64? { get { object.value("observedGeneration") } set { object.set("observedGeneration", newValue) } }
+      /// One word in CamelCase, for programs
+      public var reason: String? { get { object.value("reason") } set { object.set("reason", newValue) } }
+      public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }
+      public var notice: String? { get { object.value("notice") } set { object.set("notice", newValue) } }
+      /// When a command that has failed on the node is tried again
+      public var nextRetryAt: Timestamp? { get { object.value("nextRetryAt") } set { object.set("nextRetryAt", newValue) } }
+      /// The node on which its data has been created
+      public var dataOn: String? { get { object.value("dataOn") } set { object.set("dataOn", newValue) } }
+      /// While it runs; not in watches
+      public var usage: V1.Route.Status.Usage? { get { object.value("usage") } set { object.set("usage", newValue) } }
+      public var kubernetes: V1.KubernetesPlace? { get { object.value("kubernetes") } set { object.set("kubernetes", newValue) } }
+      public var conditions: [V1.Condition] { get { object.value("conditions", or: nil) } set { object.set("conditions", newValue) } }
+      public var url: String? { get { object.value("url") } set { object.set("url", newValue) } }
+      /// How many of its paths have a replica, such as 1/2
+      public var ready: String? { get { object.value("ready") } set { object.set("ready", newValue) } }
+      public var paths: [V1.Route.Status.Path] { get { object.value("paths", or: nil) } set { object.set("paths", newValue) } }
+      public var certificate: V1.Route.Status.Certificate? { get { object.value("certificate") } set { object.set("certificate", newValue) } }
+      public typealias Usage = V1.Cell.Status.Usage
+      public struct Path: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(path: String, target: String, replicas: Int64) {
+          object = [:]
+          object.add("path", path)
+          object.add("target", target)
+          object.add("replicas", replicas)
+        }
+        public enum Field: String, CaseIterable, Sendable { case path, target, replicas }
+        public var path: String { get { object.value("path", or: nil) } set { object.set("path", newValue) } }
+        public var target: String { get { object.value("target", or: nil) } set { object.set("target", newValue) } }
+        public var replicas: Int64 { get { object.value("replicas", or: nil) } set { object.set("replicas", newValue) } }
+      }
+      public struct Certificate: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(source: String, state: V1.Route.Status.Certificate.State, issuer: String? = nil, notAfter: Timestamp? = nil, renewAt: Timestamp? = nil, failures: Int64? = nil, retryAt: Timestamp? = nil, message: String? = nil, authority: String? = nil) {
+          object = [:]
+          object.add("source", source)
+          object.add("state", state)
+          object.add("issuer", issuer)
+          object.add("notAfter", notAfter)
+          object.add("renewAt", renewAt)
+          object.add("failures", failures)
+          object.add("retryAt", retryAt)
+          object.add("message", message)
+          object.add("authority", authority)
+        }
+        public enum Field: String, CaseIterable, Sendable { case source, state, issuer, notAfter, renewAt, failures, retryAt, message, authority }
+        public var source: String { get { object.value("source", or: nil) } set { object.set("source", newValue) } }
+        public var state: V1.Route.Status.Certificate.State { get { object.value("state", or: nil) } set { object.set("state", newValue) } }
+        public var issuer: String? { get { object.value("issuer") } set { object.set("issuer", newValue) } }
+        public var notAfter: Timestamp? { get { object.value("notAfter") } set { object.set("notAfter", newValue) } }
+        public var renewAt: Timestamp? { get { object.value("renewAt") } set { object.set("renewAt", newValue) } }
+        public var failures: Int64 { get { object.value("failures", or: 0) } set { object.set("failures", newValue) } }
+        public var retryAt: Timestamp? { get { object.value("retryAt") } set { object.set("retryAt", newValue) } }
+        public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }
+        public var authority: String? { get { object.value("authority") } set { object.set("authority", newValue) } }
+        public enum State: String, Word {
+          case pending = "Pending"
+          case valid = "Valid"
+          case expired = "Expired"
+          case failed = "Failed"
+        }
+      }
+    }
+  }
+}
+extension ResourceParts {
+  public var routeSpec: V1.Route.Spec { get { .init(spec) } set { spec = newValue.json } }
+  public var routeStatus: V1.Route.Status { get { .init(status) } set { status = newValue.json } }
+}

@@ -1,0 +1,140 @@
+// Written by scripts/generate from schemas/; do not edit.
+// swift-format-ignore-file
+import CommonSchema
+import JSON
+import Model
+
+extension V1 {
+  public enum Rollout {
+    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Rollout","title":"Rollout","description":"Brings firmware to devices in stages, stops when too many fail, and then brings back those that were updated. Its status has phase (Pending, Running, Paused, Completed, Withdrawing, Withdrawn, Failed), reason, message, version, stage (from 1), progress, startedAt, finishedAt, devices (counts by state, total and failed) and stages (size, updating, updated, failed and reverted of each).","type":"object","additionalProperties":false,"required":["firmware"],"properties":{"firmware":{"description":"The name of a Firmware. Cannot change.","type":"string","minLength":1,"maxLength":512},"artifact":{"description":"The source.artifact that the firmware must have, so that an approval covers its bytes. Filled in if the firmware exists. Cannot change.","type":"string","maxLength":80},"device":{"description":"Which devices, among those that exist at its start. Absent: all of the owner's. Cannot change.","type":"object","additionalProperties":false,"minProperties":1,"maxProperties":1,"properties":{"name":{"description":"One device.","type":"string","minLength":1,"maxLength":63},"label":{"description":"Labels, such as site=a,!canary.","type":"string","minLength":1,"maxLength":4096}}},"stages":{"description":"How many devices are updated by the end of each stage: rising percentages or counts. Cannot change.","type":"array","minItems":1,"maxItems":16,"default":["100%"],"items":{"oneOf":[{"type":"string","maxLength":16},{"type":"integer","minimum":1,"maximum":1000000}]}},"maxFailures":{"description":"Failures that are tolerated: a count, or a percentage of the devices up to the present stage, rounded down.","default":"5%","oneOf":[{"type":"string","maxLength":16},{"type":"integer","minimum":0,"maximum":1000000}]},"deadline":{"description":"The time for a device to receive, start and confirm the firmware. After it, silence is a failure.","type":["string","number"],"format":"duration","default":"15m"},"soak":{"description":"How long a device must then stay online and healthy, without a reset.","type":["string","number"],"format":"duration","default":"1m"},"concurrency":{"description":"Devices that receive or install at a time.","type":"integer","minimum":1,"maximum":1000,"default":100},"paused":{"description":"No further device is started.","type":"boolean","default":false},"aborted":{"description":"It is withdrawn. Cannot be undone.","type":"boolean","default":false}}}"##)
+    /// Brings firmware to devices in stages, stops when too many fail, and then brings back those that were updated. Its status has phase (Pending, Running, Paused, Completed, Withdrawing, Withdrawn, Failed), reason, message, version, stage (from 1), progress, startedAt, finishedAt, devices (counts by state, total and failed) and stages (size, updating, updated, failed and reverted of each).
+    public struct Spec: Fields {
+      public var object: JSONObject
+      public init(object: JSONObject) { self.object = object }
+      public init(firmware: String, artifact: String? = nil, device: V1.Rollout.Spec.Device? = nil, stages: [TextOr<Int64>]? = nil, maxFailures: TextOr<Int64>? = nil, deadline: JSON? = nil, soak: JSON? = nil, concurrency: Int64? = nil, paused: Bool? = nil, aborted: Bool? = nil) {
+        object = [:]
+        object.add("firmware", firmware)
+        object.add("artifact", artifact)
+        object.add("device", device)
+        object.add("stages", stages)
+        object.add("maxFailures", maxFailures)
+        object.add("deadline", deadline)
+        object.add("soak", soak)
+        object.add("concurrency", concurrency)
+        object.add("paused", paused)
+        object.add("aborted", aborted)
+      }
+      public enum Field: String, CaseIterable, Sendable { case firmware, artifact, device, stages, maxFailures, deadline, soak, concurrency, paused, aborted }
+      /// The name of a Firmware. Cannot change.
+      public var firmware: String { get { object.value("firmware", or: nil) } set { object.set("firmware", newValue) } }
+      /// The source.artifact that the firmware must have, so that an approval covers its bytes. Filled in if the firmware exists. Cannot change.
+      public var artifact: String? { get { object.value("artifact") } set { object.set("artifact", newValue) } }
+      /// Which devices, among those that exist at its start. Absent: all of the owner's. Cannot change.
+      public var device: V1.Rollout.Spec.Device? { get { object.value("device") } set { object.set("device", newValue) } }
+      /// How many devices are updated by the end of each stage: rising percentages or counts. Cannot change.
+      public var stages: [TextOr<Int64>] { get { object.value("stages", or: ["100%"]) } set { object.set("stages", newValue) } }
+      /// Failures that are tolerated: a count, or a percentage of the devices up to the present stage, rounded down.
+      public var maxFailures: TextOr<Int64> { get { object.value("maxFailures", or: "5%") } set { object.set("maxFailures", newValue) } }
+      /// The time for a device to receive, start and confirm the firmware. After it, silence is a failure.
+      public var deadline: Duration { object.value("deadline", or: "15m") }
+      /// How long a device must then stay online and healthy, without a reset.
+      public var soak: Duration { object.value("soak", or: "1m") }
+      /// Devices that receive or install at a time.
+      public var concurrency: Int64 { get { object.value("concurrency", or: 100) } set { object.set("concurrency", newValue) } }
+      /// No further device is started.
+      public var paused: Bool { get { object.value("paused", or: false) } set { object.set("paused", newValue) } }
+      /// It is withdrawn. Cannot be undone.
+      public var aborted: Bool { get { object.value("aborted", or: false) } set { object.set("aborted", newValue) } }
+      public struct Device: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(name: String? = nil, label: String? = nil) {
+          object = [:]
+          object.add("name", name)
+          object.add("label", label)
+        }
+        public enum Field: String, CaseIterable, Sendable { case name, label }
+        /// One device.
+        public var name: String? { get { object.value("name") } set { object.set("name", newValue) } }
+        /// Labels, such as site=a,!canary.
+        public var label: String? { get { object.value("label") } set { object.set("label", newValue) } }
+      }
+    }
+    public static let kind = "Rollout"
+    /// Phases: Pending, Running, Paused, Completed, Withdrawing, Withdrawn, Failed
+    public struct Status: Fields {
+      public var object: JSONObject
+      public init(object: JSONObject) { self.object = object }
+      public init(phase: String? = nil, observedGeneration: Int64? = nil, reason: String? = nil, message: String? = nil, notice: String? = nil, nextRetryAt: Timestamp? = nil, dataOn: String? = nil, usage: V1.Rollout.Status.Usage? = nil, kubernetes: V1.KubernetesPlace? = nil, conditions: [V1.Condition]? = nil, version: String? = nil, stage: Int64? = nil, progress: String? = nil, devices: Members<Int64>? = nil, stages: [V1.Rollout.Status.Stage]? = nil, startedAt: Timestamp? = nil, finishedAt: Timestamp? = nil) {
+        object = [:]
+        object.add("phase", phase)
+        object.add("observedGeneration", observedGeneration)
+        object.add("reason", reason)
+        object.add("message", message)
+        object.add("notice", notice)
+        object.add("nextRetryAt", nextRetryAt)
+        object.add("dataOn", dataOn)
+        object.add("usage", usage)
+        object.add("kubernetes", kubernetes)
+        object.add("conditions", conditions)
+        object.add("version", version)
+        object.add("stage", stage)
+        object.add("progress", progress)
+        object.add("devices", devices)
+        object.add("stages", stages)
+        object.add("startedAt", startedAt)
+        object.add("finishedAt", finishedAt)
+      }
+      public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, nextRetryAt, dataOn, usage, kubernetes, conditions, version, stage, progress, devices, stages, startedAt, finishedAt }
+      /// Such as Pending, Running, Failed, Terminating
+      public var phase: String? { get { object.value("phase") } set { object.set("phase", newValue) } }
+      /// The `metadata.generation` that this status is about
+      public var observedGeneration: Int64? { get { object.value("observedGeneration") } set { object.set("observedGeneration", newValue) } }
+      /// One word in CamelCase, for programs
+      public var reason: String? { get { object.value("reason") } set { object.set("reason", newValue) } }
+      public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }
+      public var notice: String? { get { object.value("notice") } set { object.set("notice", newValue) } }
+      /// When a command that has failed on the node is tried again
+      public var nextRetryAt: Timestamp? { get { object.value("nextRetryAt") } set { object.set("nextRetryAt", newValue) } }
+      /// The node on which its data has been created
+      public var dataOn: String? { get { object.value("dataOn") } set { object.set("dataOn", newValue) } }
+      /// While it runs; not in watches
+      public var usage: V1.Rollout.Status.Usage? { get { object.value("usage") } set { object.set("usage", newValue) } }
+      public var kubernetes: V1.KubernetesPlace? { get { object.value("kubernetes") } set { object.set("kubernetes", newValue) } }
+      public var conditions: [V1.Condition] { get { object.value("conditions", or: nil) } set { object.set("conditions", newValue) } }
+      public var version: String? { get { object.value("version") } set { object.set("version", newValue) } }
+      /// From 1
+      public var stage: Int64? { get { object.value("stage") } set { object.set("stage", newValue) } }
+      /// Updated devices, such as 3/10
+      public var progress: String? { get { object.value("progress") } set { object.set("progress", newValue) } }
+      /// Their numbers: total, failed, and by state
+      public var devices: Members<Int64> { get { object.value("devices", or: nil) } set { object.set("devices", newValue) } }
+      public var stages: [V1.Rollout.Status.Stage] { get { object.value("stages", or: nil) } set { object.set("stages", newValue) } }
+      public var startedAt: Timestamp? { get { object.value("startedAt") } set { object.set("startedAt", newValue) } }
+      public var finishedAt: Timestamp? { get { object.value("finishedAt") } set { object.set("finishedAt", newValue) } }
+      public typealias Usage = V1.Device.Status.Usage
+      public struct Stage: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(size: Int64, updating: Int64, updated: Int64, failed: Int64, reverted: Int64) {
+          object = [:]
+          object.add("size", size)
+          object.add("updating", updating)
+          object.add("updated", updated)
+          object.add("failed", failed)
+          object.add("reverted", reverted)
+        }
+        public enum Field: String, CaseIterable, Sendable { case size, updating, updated, failed, reverted }
+        public var size: Int64 { get { object.value("size", or: nil) } set { object.set("size", newValue) } }
+        public var updating: Int64 { get { object.value("updating", or: nil) } set { object.set("updating", newValue) } }
+        public var updated: Int64 { get { object.value("updated", or: nil) } set { object.set("updated", newValue) } }
+        public var failed: Int64 { get { object.value("failed", or: nil) } set { object.set("failed", newValue) } }
+        public var reverted: Int64 { get { object.value("reverted", or: nil) } set { object.set("reverted", newValue) } }
+      }
+    }
+  }
+}
+extension ResourceParts {
+  public var rolloutSpec: V1.Rollout.Spec { get { .init(spec) } set { spec = newValue.json } }
+  public var rolloutStatus: V1.Rollout.Status { get { .init(status) } set { status = newValue.json } }
+}

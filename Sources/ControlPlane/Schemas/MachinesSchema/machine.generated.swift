@@ -1,0 +1,399 @@
+// Written by scripts/generate from schemas/; do not edit.
+// swift-format-ignore-file
+import CommonSchema
+import JSON
+import Model
+
+extension V1 {
+  public enum Machine {
+    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Machine","title":"Machine","description":"A microVM: a kernel of its own around an image, with a disk that lasts until it is deleted.","type":"object","additionalProperties":false,"properties":{"image":{"description":"Its root file system. Absent, like from and kernel: the guest's own, with BusyBox.","type":"string","minLength":1,"maxLength":512},"pull":{"description":"Whether creating the machine fetches the image. Absent: missing.","type":"string","enum":["missing","always","never"]},"from":{"description":"A MachineSnapshot of which it is a clone. That gives memory, cpus and process unless they are set.","type":"string","format":"resource-name"},"kernel":{"description":"Boots this instead of Aether's guest, with disks as its only disks.","type":"object","additionalProperties":false,"required":["path"],"properties":{"path":{"description":"A kernel on the node: ELF with a PVH entry, or bzImage.","type":"string","format":"absolute-path"},"initrd":{"description":"An initial RAM disk on the node.","type":"string","format":"absolute-path"},"args":{"description":"Words of its command line.","type":"array","maxItems":128,"items":{"type":"string","maxLength":1024}}}},"memory":{"description":"From 128Mi. Absent: 512Mi. More than it booted with needs a reboot.","type":["string","integer"],"format":"bytes"},"cpus":{"description":"Virtual processors. Absent: 1. More than it booted with need a reboot.","type":"integer","minimum":1,"maximum":64},"disk":{"description":"Room for what it writes, 256Mi to 4Ti; only what is written takes space on the node. Absent: 16Gi.","type":["string","integer"],"format":"bytes"},"driver":{"description":"The hypervisor. Absent: machines.driver of the daemon.","type":"string","enum":["qemu","firecracker","cloud-hypervisor"]},"state":{"description":"What it should be.","type":"string","enum":["running","paused","hibernated","stopped"],"default":"running"},"process":{"description":"A program that is started at each boot; {} for that of the image.","type":"object","additionalProperties":false,"properties":{"command":{"description":"Program and arguments. A program without a slash is looked up in PATH. Absent: the entry point of the machine's image.","type":"array","minItems":1,"maxItems":1024,"items":{"type":"string","maxLength":65536}},"args":{"description":"Further arguments. Without command they replace the default arguments of the image.","type":"array","maxItems":1024,"items":{"type":"string","maxLength":65536}},"environment":{"description":"Environment variables, in addition to those of the image. PATH, HOME and TERM have defaults.","type":"object","additionalProperties":{"type":"string","maxLength":65536}},"directory":{"description":"Working directory. Absent: that of the image, or /.","type":"string","format":"absolute-path"},"user":{"description":"User id; or USER or USER:GROUP with names of the machine's /etc/passwd and /etc/group. Absent: that of the image, or 0.","oneOf":[{"type":"integer","minimum":0,"maximum":4294967294},{"type":"string","minLength":1,"maxLength":255}]},"tty":{"description":"Gives it a terminal.","type":"boolean"}}},"stop":{"description":"How the machine is stopped. A change applies from its next boot.","type":"object","additionalProperties":false,"properties":{"gracePeriod":{"description":"Time for the guest to power off before it is killed, up to 1h. Absent: 30s, with a process 40s.","type":["string","number"],"format":"duration"}}},"autoRemove":{"description":"Delete the machine when its process has ended.","type":"boolean"},"mounts":{"description":"Directories and files of the node, shared by virtio-fs, and file systems in memory.","type":"array","default":[],"maxItems":64,"items":{"oneOf":[{"type":"object","additionalProperties":false,"required":["source","target"],"properties":{"source":{"description":"Directory or file on the node.","type":"string","format":"absolute-path"},"target":{"description":"Mount point inside the machine.","type":"string","format":"absolute-path"},"mode":{"type":"string","enum":["readOnly","readWrite"],"default":"readOnly"},"keepOwners":{"description":"User N of the machine owns what user N of the node owns. False: the machine accesses it like an unprivileged account of the node. Absent: true with readWrite.","type":"boolean"}}},{"type":"object","additionalProperties":false,"required":["tmpfs","target"],"properties":{"tmpfs":{"description":"Size of an in-memory file system, empty at the start.","type":["string","integer"],"format":"bytes"},"target":{"description":"Mount point inside the machine.","type":"string","format":"absolute-path"}}}]}},"disks":{"description":"Raw disk files of the node as block devices.","type":"array","default":[],"maxItems":16,"items":{"type":"object","additionalProperties":false,"required":["source"],"properties":{"source":{"description":"A file on the node.","type":"string","format":"absolute-path"},"target":{"description":"Where its file system is mounted; / makes it the root. Absent: nowhere.","type":"string","format":"absolute-path"},"format":{"description":"Its file system. Absent: whichever fits.","type":"string","enum":["ext4","xfs","vfat"]},"mode":{"type":"string","enum":["readOnly","readWrite"],"default":"readOnly"}}}},"ports":{"description":"Ports of the machine that are published on the node.","type":"array","default":[],"maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["port","hostPort"],"properties":{"protocol":{"type":"string","enum":["tcp","udp"],"default":"tcp"},"port":{"description":"Port inside the machine.","type":"integer","minimum":1,"maximum":65535},"loopback":{"description":"Whether clients reach a program that listens only on loopback. Absent: they do. With false, clients on the node do not come from loopback either.","type":"boolean"},"hostPort":{"description":"Port on the node.","type":"integer","minimum":1,"maximum":65535},"hostAddress":{"description":"Address on the node.","type":"string","format":"ip","default":"127.0.0.1"}}}},"network":{"description":"Network access beyond the machine's loopback. Absent: none.","type":"object","additionalProperties":false,"properties":{"name":{"description":"A private network of the owner. Its cells and machines reach each other by name; cells of other owners cannot join it.","type":"string","minLength":1,"maxLength":63},"aliases":{"description":"Further names under which the network's members find it.","type":"array","maxItems":32,"items":{"type":"string","minLength":1,"maxLength":253}},"address":{"description":"Its IPv4 address in the range of a declared Network. Absent: the node chooses one.","type":"string","format":"ip"},"address6":{"description":"Its IPv6 address, likewise.","type":"string","format":"ip"},"hosts":{"description":"Names that it alone resolves, each to an address, or to gateway: the node's address in its declared Network.","type":"object","maxProperties":256,"additionalProperties":{"type":"string","minLength":1,"maxLength":45}},"bandwidth":{"description":"Limits for each of its links.","type":"object","additionalProperties":false,"properties":{"ingress":{"description":"Bytes per second that it receives, such as 10Mi.","type":["string","integer"],"format":"bytes"},"egress":{"description":"Bytes per second that it sends.","type":["string","integer"],"format":"bytes"}}},"egress":{"description":"Outside destinations that processes may connect to: all, none, or a list.","default":"none","oneOf":[{"type":"string","enum":["none","all"]},{"type":"array","maxItems":256,"items":{"type":"object","additionalProperties":false,"required":["to"],"properties":{"to":{"description":"A hostname (*.example.org: all its subdomains), an address, or a network such as 10.1.0.0/16.","type":"string","minLength":1,"maxLength":253},"ports":{"description":"Ports such as 443 or 8000-8100. Absent: all.","type":"array","maxItems":64,"items":{"oneOf":[{"type":"integer","minimum":1,"maximum":65535},{"type":"string","minLength":1,"maxLength":11}]}},"protocol":{"description":"Absent: TCP and UDP.","type":"string","enum":["tcp","udp"]}}}}]}}}}}"##)
+    /// A microVM: a kernel of its own around an image, with a disk that lasts until it is deleted.
+    public struct Spec: Fields {
+      public var object: JSONObject
+      public init(object: JSONObject) { self.object = object }
+      public init(image: String? = nil, pull: V1.Machine.Spec.Pull? = nil, from: String? = nil, kernel: V1.Machine.Spec.Kernel? = nil, memory: JSON? = nil, cpus: Int64? = nil, disk: JSON? = nil, driver: V1.Machine.Spec.Driver? = nil, state: V1.Machine.Spec.State? = nil, process: V1.Machine.Spec.Process? = nil, stop: V1.Machine.Spec.Stop? = nil, autoRemove: Bool? = nil, mounts: [V1.Machine.Spec.Mount]? = nil, disks: [V1.Machine.Spec.Disk]? = nil, ports: [V1.Machine.Spec.Port]? = nil, network: V1.Machine.Spec.Network? = nil) {
+        object = [:]
+        object.add("image", image)
+        object.add("pull", pull)
+        object.add("from", from)
+        object.add("kernel", kernel)
+        object.add("memory", memory)
+        object.add("cpus", cpus)
+        object.add("disk", disk)
+        object.add("driver", driver)
+        object.add("state", state)
+        object.add("process", process)
+        object.add("stop", stop)
+        object.add("autoRemove", autoRemove)
+        object.add("mounts", mounts)
+        object.add("disks", disks)
+        object.add("ports", ports)
+        object.add("network", network)
+      }
+      public enum Field: String, CaseIterable, Sendable { case image, pull, from, kernel, memory, cpus, disk, driver, state, process, stop, autoRemove, mounts, disks, ports, network }
+      /// Its root file system. Absent, like from and kernel: the guest's own, with BusyBox.
+      public var image: String? { get { object.value("image") } set { object.set("image", newValue) } }
+      /// Whether creating the machine fetches the image. Absent: missing.
+      public var pull: V1.Machine.Spec.Pull? { get { object.value("pull") } set { object.set("pull", newValue) } }
+      /// A MachineSnapshot of which it is a clone. That gives memory, cpus and process unless they are set.
+      public var from: String? { get { object.value("from") } set { object.set("from", newValue) } }
+      /// Boots this instead of Aether's guest, with disks as its only disks.
+      public var kernel: V1.Machine.Spec.Kernel? { get { object.value("kernel") } set { object.set("kernel", newValue) } }
+      /// From 128Mi. Absent: 512Mi. More than it booted with needs a reboot. In bytes.
+      public var memory: Int64? { object.quantity("memory", .bytes) }
+      /// Virtual processors. Absent: 1. More than it booted with need a reboot.
+      public var cpus: Int64? { get { object.value("cpus") } set { object.set("cpus", newValue) } }
+      /// Room for what it writes, 256Mi to 4Ti; only what is written takes space on the node. Absent: 16Gi. In bytes.
+      public var disk: Int64? { object.quantity("disk", .bytes) }
+      /// The hypervisor. Absent: machines.driver of the daemon.
+      public var driver: V1.Machine.Spec.Driver? { get { object.value("driver") } set { object.set("driver", newValue) } }
+      /// What it should be.
+      public var state: V1.Machine.Spec.State { get { object.value("state", or: "running") } set { object.set("state", newValue) } }
+      /// A program that is started at each boot; {} for that of the image.
+      public var process: V1.Machine.Spec.Process? { get { object.value("process") } set { object.set("process", newValue) } }
+      /// How the machine is stopped. A change applies from its next boot.
+      public var stop: V1.Machine.Spec.Stop? { get { object.value("stop") } set { object.set("stop", newValue) } }
+      /// Delete the machine when its process has ended.
+      public var autoRemove: Bool? { get { object.value("autoRemove") } set { object.set("autoRemove", newValue) } }
+      /// Directories and files of the node, shared by virtio-fs, and file systems in memory.
+      public var mounts: [V1.Machine.Spec.Mount] { get { object.value("mounts", or: []) } set { object.set("mounts", newValue) } }
+      /// Raw disk files of the node as block devices.
+      public var disks: [V1.Machine.Spec.Disk] { get { object.value("disks", or: []) } set { object.set("disks", newValue) } }
+      /// Ports of the machine that are published on the node.
+      public var ports: [V1.Machine.Spec.Port] { get { object.value("ports", or: []) } set { object.set("ports", newValue) } }
+      /// Network access beyond the machine's loopback. Absent: none.
+      public var network: V1.Machine.Spec.Network? { get { object.value("network") } set { object.set("network", newValue) } }
+      public enum Pull: String, Word {
+        case missing = "missing"
+        case always = "always"
+        case never = "never"
+      }
+      public struct Kernel: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(path: String, initrd: String? = nil, args: [String]? = nil) {
+          object = [:]
+          object.add("path", path)
+          object.add("initrd", initrd)
+          object.add("args", args)
+        }
+        public enum Field: String, CaseIterable, Sendable { case path, initrd, args }
+        /// A kernel on the node: ELF with a PVH entry, or bzImage.
+        public var path: String { get { object.value("path", or: nil) } set { object.set("path", newValue) } }
+        /// An initial RAM disk on the node.
+        public var initrd: String? { get { object.value("initrd") } set { object.set("initrd", newValue) } }
+        /// Words of its command line.
+        public var args: [String] { get { object.value("args", or: nil) } set { object.set("args", newValue) } }
+      }
+      public enum Driver: String, Word {
+        case qemu = "qemu"
+        case firecracker = "firecracker"
+        case cloudHypervisor = "cloud-hypervisor"
+      }
+      public enum State: String, Word {
+        case running = "running"
+        case paused = "paused"
+        case hibernated = "hibernated"
+        case stopped = "stopped"
+      }
+      public struct Process: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(command: [String]? = nil, args: [String]? = nil, environment: Members<String>? = nil, directory: String? = nil, user: TextOr<Int64>? = nil, tty: Bool? = nil) {
+          object = [:]
+          object.add("command", command)
+          object.add("args", args)
+          object.add("environment", environment)
+          object.add("directory", directory)
+          object.add("user", user)
+          object.add("tty", tty)
+        }
+        public enum Field: String, CaseIterable, Sendable { case command, args, environment, directory, user, tty }
+        /// Program and arguments. A program without a slash is looked up in PATH. Absent: the entry point of the machine's image.
+        public var command: [String] { get { object.value("command", or: nil) } set { object.set("command", newValue) } }
+        /// Further arguments. Without command they replace the default arguments of the image.
+        public var args: [String] { get { object.value("args", or: nil) } set { object.set("args", newValue) } }
+        /// Environment variables, in addition to those of the image. PATH, HOME and TERM have defaults.
+        public var environment: Members<String> { get { object.value("environment", or: nil) } set { object.set("environment", newValue) } }
+        /// Working directory. Absent: that of the image, or /.
+        public var directory: String? { get { object.value("directory") } set { object.set("directory", newValue) } }
+        /// User id; or USER or USER:GROUP with names of the machine's /etc/passwd and /etc/group. Absent: that of the image, or 0.
+        public var user: TextOr<Int64>? { get { object.value("user") } set { object.set("user", newValue) } }
+        /// Gives it a terminal.
+        public var tty: Bool? { get { object.value("tty") } set { object.set("tty", newValue) } }
+      }
+      public struct Stop: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(gracePeriod: JSON? = nil) {
+          object = [:]
+          object.add("gracePeriod", gracePeriod)
+        }
+        public enum Field: String, CaseIterable, Sendable { case gracePeriod }
+        /// Time for the guest to power off before it is killed, up to 1h. Absent: 30s, with a process 40s.
+        public var gracePeriod: Duration? { object.value("gracePeriod") }
+      }
+      public struct Mount: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(source: String? = nil, target: String, mode: V1.Machine.Spec.Mount.Mode? = nil, keepOwners: Bool? = nil, tmpfs: JSON? = nil) {
+          object = [:]
+          object.add("source", source)
+          object.add("target", target)
+          object.add("mode", mode)
+          object.add("keepOwners", keepOwners)
+          object.add("tmpfs", tmpfs)
+        }
+        public enum Field: String, CaseIterable, Sendable { case source, target, mode, keepOwners, tmpfs }
+        /// Directory or file on the node.
+        public var source: String? { get { object.value("source") } set { object.set("source", newValue) } }
+        /// Mount point inside the machine.
+        public var target: String { get { object.value("target", or: nil) } set { object.set("target", newValue) } }
+        public var mode: V1.Machine.Spec.Mount.Mode { get { object.value("mode", or: "readOnly") } set { object.set("mode", newValue) } }
+        /// User N of the machine owns what user N of the node owns. False: the machine accesses it like an unprivileged account of the node. Absent: true with readWrite.
+        public var keepOwners: Bool? { get { object.value("keepOwners") } set { object.set("keepOwners", newValue) } }
+        /// Size of an in-memory file system, empty at the start. In bytes.
+        public var tmpfs: Int64? { object.quantity("tmpfs", .bytes) }
+        public enum Mode: String, Word {
+          case readOnly = "readOnly"
+          case readWrite = "readWrite"
+        }
+      }
+      public struct Disk: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(source: String, target: String? = nil, format: V1.Machine.Spec.Disk.Format? = nil, mode: V1.Machine.Spec.Disk.Mode? = nil) {
+          object = [:]
+          object.add("source", source)
+          object.add("target", target)
+          object.add("format", format)
+          object.add("mode", mode)
+        }
+        public enum Field: String, CaseIterable, Sendable { case source, target, format, mode }
+        /// A file on the node.
+        public var source: String { get { object.value("source", or: nil) } set { object.set("source", newValue) } }
+        /// Where its file system is mounted; / makes it the root. Absent: nowhere.
+        public var target: String? { get { object.value("target") } set { object.set("target", newValue) } }
+        /// Its file system. Absent: whichever fits.
+        public var format: V1.Machine.Spec.Disk.Format? { get { object.value("format") } set { object.set("format", newValue) } }
+        public var mode: V1.Machine.Spec.Disk.Mode { get { object.value("mode", or: "readOnly") } set { object.set("mode", newValue) } }
+        public enum Format: String, Word {
+          case ext4 = "ext4"
+          case xfs = "xfs"
+          case vfat = "vfat"
+        }
+        public typealias Mode = V1.Machine.Spec.Mount.Mode
+      }
+      public struct Port: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(protocol: V1.Machine.Spec.Port.ProtocolValue? = nil, port: Int64, loopback: Bool? = nil, hostPort: Int64, hostAddress: String? = nil) {
+          object = [:]
+          object.add("protocol", `protocol`)
+          object.add("port", port)
+          object.add("loopback", loopback)
+          object.add("hostPort", hostPort)
+          object.add("hostAddress", hostAddress)
+        }
+        public enum Field: String, CaseIterable, Sendable { case `protocol`, port, loopback, hostPort, hostAddress }
+        public var `protocol`: V1.Machine.Spec.Port.ProtocolValue { get { object.value("protocol", or: "tcp") } set { object.set("protocol", newValue) } }
+        /// Port inside the machine.
+        public var port: Int64 { get { object.value("port", or: nil) } set { object.set("port", newValue) } }
+        /// Whether clients reach a program that listens only on loopback. Absent: they do. With false, clients on the node do not come from loopback either.
+        public var loopback: Bool? { get { object.value("loopback") } set { object.set("loopback", newValue) } }
+        /// Port on the node.
+        public var hostPort: Int64 { get { object.value("hostPort", or: nil) } set { object.set("hostPort", newValue) } }
+        /// Address on the node.
+        public var hostAddress: String { get { object.value("hostAddress", or: "127.0.0.1") } set { object.set("hostAddress", newValue) } }
+        public enum ProtocolValue: String, Word {
+          case tcp = "tcp"
+          case udp = "udp"
+        }
+      }
+      public struct Network: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(name: String? = nil, aliases: [String]? = nil, address: String? = nil, address6: String? = nil, hosts: Members<String>? = nil, bandwidth: V1.Machine.Spec.Network.Bandwidth? = nil, egress: TextOr<[V1.Machine.Spec.Network.EgressItem]>? = nil) {
+          object = [:]
+          object.add("name", name)
+          object.add("aliases", aliases)
+          object.add("address", address)
+          object.add("address6", address6)
+          object.add("hosts", hosts)
+          object.add("bandwidth", bandwidth)
+          object.add("egress", egress)
+        }
+        public enum Field: String, CaseIterable, Sendable { case name, aliases, address, address6, hosts, bandwidth, egress }
+        /// A private network of the owner. Its cells and machines reach each other by name; cells of other owners cannot join it.
+        public var name: String? { get { object.value("name") } set { object.set("name", newValue) } }
+        /// Further names under which the network's members find it.
+        public var aliases: [String] { get { object.value("aliases", or: nil) } set { object.set("aliases", newValue) } }
+        /// Its IPv4 address in the range of a declared Network. Absent: the node chooses one.
+        public var address: String? { get { object.value("address") } set { object.set("address", newValue) } }
+        /// Its IPv6 address, likewise.
+        public var address6: String? { get { object.value("address6") } set { object.set("address6", newValue) } }
+        /// Names that it alone resolves, each to an address, or to gateway: the node's address in its declared Network.
+        public var hosts: Members<String> { get { object.value("hosts", or: nil) } set { object.set("hosts", newValue) } }
+        /// Limits for each of its links.
+        public var bandwidth: V1.Machine.Spec.Network.Bandwidth? { get { object.value("bandwidth") } set { object.set("bandwidth", newValue) } }
+        /// Outside destinations that processes may connect to: all, none, or a list.
+        public var egress: TextOr<[V1.Machine.Spec.Network.EgressItem]> { get { object.value("egress", or: "none") } set { object.set("egress", newValue) } }
+        public struct Bandwidth: Fields {
+          public var object: JSONObject
+          public init(object: JSONObject) { self.object = object }
+          public init(ingress: JSON? = nil, egress: JSON? = nil) {
+            object = [:]
+            object.add("ingress", ingress)
+            object.add("egress", egress)
+          }
+          public enum Field: String, CaseIterable, Sendable { case ingress, egress }
+          /// Bytes per second that it receives, such as 10Mi. In bytes.
+          public var ingress: Int64? { object.quantity("ingress", .bytes) }
+          /// Bytes per second that it sends. In bytes.
+          public var egress: Int64? { object.quantity("egress", .bytes) }
+        }
+        public struct EgressItem: Fields {
+          public var object: JSONObject
+          public init(object: JSONObject) { self.object = object }
+          public init(to: String, ports: [TextOr<Int64>]? = nil, protocol: V1.Machine.Spec.Network.EgressItem.ProtocolValue? = nil) {
+            object = [:]
+            object.add("to", to)
+            object.add("ports", ports)
+            object.add("protocol", `protocol`)
+          }
+          public enum Field: String, CaseIterable, Sendable { case to, ports, `protocol` }
+          /// A hostname (*.example.org: all its subdomains), an address, or a network such as 10.1.0.0/16.
+          public var to: String { get { object.value("to", or: nil) } set { object.set("to", newValue) } }
+          /// Ports such as 443 or 8000-8100. Absent: all.
+          public var ports: [TextOr<Int64>] { get { object.value("ports", or: nil) } set { object.set("ports", newValue) } }
+          /// Absent: TCP and UDP.
+          public var `protocol`: V1.Machine.Spec.Network.EgressItem.ProtocolValue? { get { object.value("protocol") } set { object.set("protocol", newValue) } }
+          public typealias ProtocolValue = V1.Machine.Spec.Port.ProtocolValue
+        }
+      }
+    }
+    public static let kind = "Machine"
+    public struct Status: Fields {
+      public var object: JSONObject
+      public init(object: JSONObject) { self.object = object }
+      public init(phase: String? = nil, observedGeneration: Int64? = nil, reason: String? = nil, message: String? = nil, notice: String? = nil, nextRetryAt: Timestamp? = nil, dataOn: String? = nil, usage: V1.Machine.Status.Usage? = nil, kubernetes: V1.KubernetesPlace? = nil, conditions: [V1.Condition]? = nil, driver: String? = nil, restarts: Int64? = nil, pid: Int64? = nil, lastLoss: V1.Machine.Status.LastLoss? = nil, addresses: [String]? = nil, accelerator: V1.Machine.Status.Accelerator? = nil, booted: V1.MachineSize? = nil, saved: V1.Machine.Status.Saved? = nil, process: V1.Machine.Status.Process? = nil, ports: [V1.PortClaim]? = nil) {
+        object = [:]
+        object.add("phase", phase)
+        object.add("observedGeneration", observedGeneration)
+        object.add("reason", reason)
+        object.add("message", message)
+        object.add("notice", notice)
+        object.add("nextRetryAt", nextRetryAt)
+        object.add("dataOn", dataOn)
+        object.add("usage", usage)
+        object.add("kubernetes", kubernetes)
+        object.add("conditions", conditions)
+        object.add("driver", driver)
+        object.add("restarts", restarts)
+        object.add("pid", pid)
+        object.add("lastLoss", lastLoss)
+        object.add("addresses", addresses)
+        object.add("accelerator", accelerator)
+        object.add("booted", booted)
+        object.add("saved", saved)
+        object.add("process", process)
+        object.add("ports", ports)
+      }
+      public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, nextRetryAt, dataOn, usage, kubernetes, conditions, driver, restarts, pid, lastLoss, addresses, accelerator, booted, saved, process, ports }
+      /// Such as Pending, Running, Failed, Terminating
+      public var phase: String? { get { object.value("phase") } set { object.set("phase", newValue) } }
+      /// The `metadata.generation` that this status is about
+      public var observedGeneration: Int64? { get { object.value("observedGeneration") } set { object.set("observedGeneration", newValue) } }
+      /// One word in CamelCase, for programs
+      public var reason: String? { get { object.value("reason") } set { object.set("reason", newValue) } }
+      public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }
+      public var notice: String? { get { object.value("notice") } set { object.set("notice", newValue) } }
+      /// When a command that has failed on the node is tried again
+      public var nextRetryAt: Timestamp? { get { object.value("nextRetryAt") } set { object.set("nextRetryAt", newValue) } }
+      /// The node on which its data has been created
+      public var dataOn: String? { get { object.value("dataOn") } set { object.set("dataOn", newValue) } }
+      /// While it runs; not in watches
+      public var usage: V1.Machine.Status.Usage? { get { object.value("usage") } set { object.set("usage", newValue) } }
+      public var kubernetes: V1.KubernetesPlace? { get { object.value("kubernetes") } set { object.set("kubernetes", newValue) } }
+      public var conditions: [V1.Condition] { get { object.value("conditions", or: nil) } set { object.set("conditions", newValue) } }
+      public var driver: String? { get { object.value("driver") } set { object.set("driver", newValue) } }
+      public var restarts: Int64 { get { object.value("restarts", or: 0) } set { object.set("restarts", newValue) } }
+      public var pid: Int64? { get { object.value("pid") } set { object.set("pid", newValue) } }
+      public var lastLoss: V1.Machine.Status.LastLoss? { get { object.value("lastLoss") } set { object.set("lastLoss", newValue) } }
+      public var addresses: [String] { get { object.value("addresses", or: nil) } set { object.set("addresses", newValue) } }
+      public var accelerator: V1.Machine.Status.Accelerator? { get { object.value("accelerator") } set { object.set("accelerator", newValue) } }
+      public var booted: V1.MachineSize? { get { object.value("booted") } set { object.set("booted", newValue) } }
+      /// While it hibernates
+      public var saved: V1.Machine.Status.Saved? { get { object.value("saved") } set { object.set("saved", newValue) } }
+      public var process: V1.Machine.Status.Process? { get { object.value("process") } set { object.set("process", newValue) } }
+      public var ports: [V1.PortClaim] { get { object.value("ports", or: nil) } set { object.set("ports", newValue) } }
+      public struct Usage: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(memory: Int64, cpu: Int64? = nil, pressure: Members<Double>? = nil) {
+          object = [:]
+          object.add("memory", memory)
+          object.add("cpu", cpu)
+          object.add("pressure", pressure)
+        }
+        public enum Field: String, CaseIterable, Sendable { case memory, cpu, pressure }
+        /// Bytes
+        public var memory: Int64 { get { object.value("memory", or: nil) } set { object.set("memory", newValue) } }
+        /// Thousandths of a core
+        public var cpu: Int64? { get { object.value("cpu") } set { object.set("cpu", newValue) } }
+        /// Percent of the last ten seconds in which some process waited for cpu, memory or io
+        public var pressure: Members<Double> { get { object.value("pressure", or: nil) } set { object.set("pressure", newValue) } }
+      }
+      public struct LastLoss: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(at: Timestamp, message: String) {
+          object = [:]
+          object.add("at", at)
+          object.add("message", message)
+        }
+        public enum Field: String, CaseIterable, Sendable { case at, message }
+        public var at: Timestamp { get { object.value("at", or: nil) } set { object.set("at", newValue) } }
+        public var message: String { get { object.value("message", or: nil) } set { object.set("message", newValue) } }
+      }
+      public enum Accelerator: String, Word {
+        case kvm = "kvm"
+        case emulation = "emulation"
+      }
+      public struct Saved: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(bytes: Int64, microseconds: Int64, onDisk: Bool) {
+          object = [:]
+          object.add("bytes", bytes)
+          object.add("microseconds", microseconds)
+          object.add("onDisk", onDisk)
+        }
+        public enum Field: String, CaseIterable, Sendable { case bytes, microseconds, onDisk }
+        public var bytes: Int64 { get { object.value("bytes", or: nil) } set { object.set("bytes", newValue) } }
+        public var microseconds: Int64 { get { object.value("microseconds", or: nil) } set { object.set("microseconds", newValue) } }
+        public var onDisk: Bool { get { object.value("onDisk", or: nil) } set { object.set("onDisk", newValue) } }
+      }
+      public struct Process: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(startedAt: Timestamp, finishedAt: Timestamp? = nil, message: String? = nil, exitCode: Int64? = nil) {
+          object = [:]
+          object.add("startedAt", startedAt)
+          object.add("finishedAt", finishedAt)
+          object.add("message", message)
+          object.add("exitCode", exitCode)
+        }
+        public enum Field: String, CaseIterable, Sendable { case startedAt, finishedAt, message, exitCode }
+        public var startedAt: Timestamp { get { object.value("startedAt", or: nil) } set { object.set("startedAt", newValue) } }
+        public var finishedAt: Timestamp? { get { object.value("finishedAt") } set { object.set("finishedAt", newValue) } }
+        public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }
+        public var exitCode: Int64? { get { object.value("exitCode") } set { object.set("exitCode", newValue) } }
+      }
+    }
+  }
+}
+extension ResourceParts {
+  public var machineSpec: V1.Machine.Spec { get { .init(spec) } set { spec = newValue.json } }
+  public var machineStatus: V1.Machine.Status { get { .init(status) } set { status = newValue.json } }
+}

@@ -1,0 +1,295 @@
+// Written by scripts/generate from schemas/; do not edit.
+// swift-format-ignore-file
+import CommonSchema
+import JSON
+import Model
+
+extension V1 {
+  public enum Alert {
+    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Alert","title":"Alert","description":"Tells a webhook or a mailbox when something is wrong with resources of its owner, and when that is over.","type":"object","additionalProperties":false,"properties":{"watch":{"description":"Which resources; they must match every field. Absent: all of the owner's.","type":"object","additionalProperties":false,"properties":{"kinds":{"description":"Such as Process or Job.","type":"array","minItems":1,"maxItems":32,"items":{"type":"string","minLength":1,"maxLength":64}},"names":{"description":"Names, or beginnings of names followed by *, such as shop/*.","type":"array","minItems":1,"maxItems":64,"items":{"type":"string","minLength":1,"maxLength":512}},"selector":{"description":"Labels, such as tier=web,env!=test.","type":"string","minLength":1,"maxLength":4096}}},"when":{"description":"What counts as a problem: only the rules that are named.","type":"object","additionalProperties":false,"minProperties":1,"default":{"notReady":"2m","failed":true,"restarts":{},"outOfMemory":true,"rolledBack":true},"properties":{"notReady":{"description":"It should be ready, and has not been for this long.","type":["string","number"],"format":"duration"},"failed":{"description":"Its phase is Failed or Error, or it is a job whose last run failed without a further attempt.","type":"boolean"},"restarts":{"description":"It restarts often.","type":"object","additionalProperties":false,"properties":{"count":{"description":"This many restarts or more.","type":"integer","minimum":1,"maximum":100,"default":3},"within":{"description":"Within this time. It is over after as long without a restart.","type":["string","number"],"format":"duration","default":"10m"}}},"outOfMemory":{"description":"It was killed for lack of memory in the last 10 minutes.","type":"boolean"},"rolledBack":{"description":"A new version did not work, and the previous one runs again.","type":"boolean"},"phase":{"description":"It stays in certain phases.","type":"object","additionalProperties":false,"required":["in"],"properties":{"in":{"description":"Such as Stopped or Running.","type":"array","minItems":1,"maxItems":32,"items":{"type":"string","minLength":1,"maxLength":64}},"for":{"description":"For this long.","type":["string","number"],"format":"duration","default":0}}}}},"groupWait":{"description":"How long a notice waits for further changes, and the least time between two notices.","type":["string","number"],"format":"duration","default":"30s"},"repeat":{"description":"Time after which a notice is repeated while something fires; at least 1m. Absent: never.","type":["string","number"],"format":"duration"},"webhook":{"description":"Sends notices as JSON with POST.","type":"object","additionalProperties":false,"required":["url"],"properties":{"url":{"description":"An https or http URL, or a value of a secret that holds one.","oneOf":[{"type":"string","minLength":1,"maxLength":4096},{"type":"object","additionalProperties":false,"required":["secret","key"],"properties":{"secret":{"description":"Name of a secret.","type":"string","format":"resource-name"},"key":{"description":"Which of its values.","type":"string","minLength":1,"maxLength":253}}}]},"token":{"description":"Sent as Authorization: Bearer.","type":"object","additionalProperties":false,"required":["secret","key"],"properties":{"secret":{"description":"Name of a secret.","type":"string","format":"resource-name"},"key":{"description":"Which of its values.","type":"string","minLength":1,"maxLength":253}}},"format":{"description":"alertmanager: the body of Prometheus Alertmanager's webhook, with the member text. text: only that member.","type":"string","enum":["alertmanager","text"],"default":"alertmanager"},"authority":{"description":"Certificates in PEM that are trusted instead of the node's.","type":"string","minLength":1,"maxLength":65536},"private":{"description":"The server may be this node or in a private network. Needs the right to the node's network.","type":"boolean","default":false}}},"mail":{"description":"Sends notices by SMTP.","type":"object","additionalProperties":false,"required":["server","from","to"],"properties":{"server":{"description":"HOST or HOST:PORT. The port is 587, or by tls 465 or 25.","type":"string","minLength":1,"maxLength":260},"from":{"description":"Address of the sender.","type":"string","minLength":1,"maxLength":254},"to":{"description":"One address, or several.","oneOf":[{"type":"string","minLength":1,"maxLength":254},{"type":"array","minItems":1,"maxItems":20,"items":{"type":"string","minLength":1,"maxLength":254}}]},"tls":{"description":"starttls: required after the greeting. implicit: from the first byte. none: no encryption, and no login.","type":"string","enum":["starttls","implicit","none"],"default":"starttls"},"username":{"description":"For the login. Absent: the address in from.","type":"string","minLength":1,"maxLength":254},"password":{"description":"For the login. Absent: no login.","type":"object","additionalProperties":false,"required":["secret","key"],"properties":{"secret":{"description":"Name of a secret.","type":"string","format":"resource-name"},"key":{"description":"Which of its values.","type":"string","minLength":1,"maxLength":253}}},"authority":{"description":"Certificates in PEM that are trusted instead of the node's.","type":"string","minLength":1,"maxLength":65536},"private":{"description":"The server may be this node or in a private network. Needs the right to the node's network.","type":"boolean","default":false}}}}}"##)
+    /// Tells a webhook or a mailbox when something is wrong with resources of its owner, and when that is over.
+    public struct Spec: Fields {
+      public var object: JSONObject
+      public init(object: JSONObject) { self.object = object }
+      public init(watch: V1.Alert.Spec.Watch? = nil, when: V1.Alert.Spec.When? = nil, groupWait: JSON? = nil, repeat: JSON? = nil, webhook: V1.Alert.Spec.Webhook? = nil, mail: V1.Alert.Spec.Mail? = nil) {
+        object = [:]
+        object.add("watch", watch)
+        object.add("when", when)
+        object.add("groupWait", groupWait)
+        object.add("repeat", `repeat`)
+        object.add("webhook", webhook)
+        object.add("mail", mail)
+      }
+      public enum Field: String, CaseIterable, Sendable { case watch, when, groupWait, `repeat`, webhook, mail }
+      /// Which resources; they must match every field. Absent: all of the owner's.
+      public var watch: V1.Alert.Spec.Watch? { get { object.value("watch") } set { object.set("watch", newValue) } }
+      /// What counts as a problem: only the rules that are named.
+      public var when: V1.Alert.Spec.When { get { object.value("when", or: ["notReady": "2m", "failed": true, "restarts": [:], "outOfMemory": true, "rolledBack": true]) } set { object.set("when", newValue) } }
+      /// How long a notice waits for further changes, and the least time between two notices.
+      public var groupWait: Duration { object.value("groupWait", or: "30s") }
+      /// Time after which a notice is repeated while something fires; at least 1m. Absent: never.
+      public var `repeat`: Duration? { object.value("repeat") }
+      /// Sends notices as JSON with POST.
+      public var webhook: V1.Alert.Spec.Webhook? { get { object.value("webhook") } set { object.set("webhook", newValue) } }
+      /// Sends notices by SMTP.
+      public var mail: V1.Alert.Spec.Mail? { get { object.value("mail") } set { object.set("mail", newValue) } }
+      public struct Watch: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(kinds: [String]? = nil, names: [String]? = nil, selector: String? = nil) {
+          object = [:]
+          object.add("kinds", kinds)
+          object.add("names", names)
+          object.add("selector", selector)
+        }
+        public enum Field: String, CaseIterable, Sendable { case kinds, names, selector }
+        /// Such as Process or Job.
+        public var kinds: [String] { get { object.value("kinds", or: nil) } set { object.set("kinds", newValue) } }
+        /// Names, or beginnings of names followed by *, such as shop/*.
+        public var names: [String] { get { object.value("names", or: nil) } set { object.set("names", newValue) } }
+        /// Labels, such as tier=web,env!=test.
+        public var selector: String? { get { object.value("selector") } set { object.set("selector", newValue) } }
+      }
+      public struct When: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(notReady: JSON? = nil, failed: Bool? = nil, restarts: V1.Alert.Spec.When.Restarts? = nil, outOfMemory: Bool? = nil, rolledBack: Bool? = nil, phase: V1.Alert.Spec.When.Phase? = nil) {
+          object = [:]
+          object.add("notReady", notReady)
+          object.add("failed", failed)
+          object.add("restarts", restarts)
+          object.add("outOfMemory", outOfMemory)
+          object.add("rolledBack", rolledBack)
+          object.add("phase", phase)
+        }
+        public enum Field: String, CaseIterable, Sendable { case notReady, failed, restarts, outOfMemory, rolledBack, phase }
+        /// It should be ready, and has not been for this long.
+        public var notReady: Duration? { object.value("notReady") }
+        /// Its phase is Failed or Error, or it is a job whose last run failed without a further attempt.
+        public var failed: Bool? { get { object.value("failed") } set { object.set("failed", newValue) } }
+        /// It restarts often.
+        public var restarts: V1.Alert.Spec.When.Restarts? { get { object.value("restarts") } set { object.set("restarts", newValue) } }
+        /// It was killed for lack of memory in the last 10 minutes.
+        public var outOfMemory: Bool? { get { object.value("outOfMemory") } set { object.set("outOfMemory", newValue) } }
+        /// A new version did not work, and the previous one runs again.
+        public var rolledBack: Bool? { get { object.value("rolledBack") } set { object.set("rolledBack", newValue) } }
+        /// It stays in certain phases.
+        public var phase: V1.Alert.Spec.When.Phase? { get { object.value("phase") } set { object.set("phase", newValue) } }
+        public struct Restarts: Fields {
+          public var object: JSONObject
+          public init(object: JSONObject) { self.object = object }
+          public init(count: Int64? = nil, within: JSON? = nil) {
+            object = [:]
+            object.add("count", count)
+            object.add("within", within)
+          }
+          public enum Field: String, CaseIterable, Sendable { case count, within }
+          /// This many restarts or more.
+          public var count: Int64 { get { object.value("count", or: 3) } set { object.set("count", newValue) } }
+          /// Within this time. It is over after as long without a restart.
+          public var within: Duration { object.value("within", or: "10m") }
+        }
+        public struct Phase: Fields {
+          public var object: JSONObject
+          public init(object: JSONObject) { self.object = object }
+          public init(in: [String], for: JSON? = nil) {
+            object = [:]
+            object.add("in", `in`)
+            object.add("for", `for`)
+          }
+          public enum Field: String, CaseIterable, Sendable { case `in`, `for` }
+          /// Such as Stopped or Running.
+          public var `in`: [String] { get { object.value("in", or: nil) } set { object.set("in", newValue) } }
+          /// For this long.
+          public var `for`: Duration { object.value("for", or: 0) }
+        }
+      }
+      public struct Webhook: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(url: TextOr<V1.Alert.Spec.Webhook.Url>, token: V1.Alert.Spec.Webhook.Token? = nil, format: V1.Alert.Spec.Webhook.Format? = nil, authority: String? = nil, private: Bool? = nil) {
+          object = [:]
+          object.add("url", url)
+          object.add("token", token)
+          object.add("format", format)
+          object.add("authority", authority)
+          object.add("private", `private`)
+        }
+        public enum Field: String, CaseIterable, Sendable { case url, token, format, authority, `private` }
+        /// An https or http URL, or a value of a secret that holds one.
+        public var url: TextOr<V1.Alert.Spec.Webhook.Url> { get { object.value("url", or: nil) } set { object.set("url", newValue) } }
+        /// Sent as Authorization: Bearer.
+        public var token: V1.Alert.Spec.Webhook.Token? { get { object.value("token") } set { object.set("token", newValue) } }
+        /// alertmanager: the body of Prometheus Alertmanager's webhook, with the member text. text: only that member.
+        public var format: V1.Alert.Spec.Webhook.Format { get { object.value("format", or: "alertmanager") } set { object.set("format", newValue) } }
+        /// Certificates in PEM that are trusted instead of the node's.
+        public var authority: String? { get { object.value("authority") } set { object.set("authority", newValue) } }
+        /// The server may be this node or in a private network. Needs the right to the node's network.
+        public var `private`: Bool { get { object.value("private", or: false) } set { object.set("private", newValue) } }
+        public struct Url: Fields {
+          public var object: JSONObject
+          public init(object: JSONObject) { self.object = object }
+          public init(secret: String, key: String) {
+            object = [:]
+            object.add("secret", secret)
+            object.add("key", key)
+          }
+          public enum Field: String, CaseIterable, Sendable { case secret, key }
+          /// Name of a secret.
+          public var secret: String { get { object.value("secret", or: nil) } set { object.set("secret", newValue) } }
+          /// Which of its values.
+          public var key: String { get { object.value("key", or: nil) } set { object.set("key", newValue) } }
+        }
+        public typealias Token = V1.Alert.Spec.Webhook.Url
+        public enum Format: String, Word {
+          case alertmanager = "alertmanager"
+          case text = "text"
+        }
+      }
+      public struct Mail: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(server: String, from: String, to: TextOr<[String]>, tls: V1.Alert.Spec.Mail.Tls? = nil, username: String? = nil, password: V1.Alert.Spec.Mail.Password? = nil, authority: String? = nil, private: Bool? = nil) {
+          object = [:]
+          object.add("server", server)
+          object.add("from", from)
+          object.add("to", to)
+          object.add("tls", tls)
+          object.add("username", username)
+          object.add("password", password)
+          object.add("authority", authority)
+          object.add("private", `private`)
+        }
+        public enum Field: String, CaseIterable, Sendable { case server, from, to, tls, username, password, authority, `private` }
+        /// HOST or HOST:PORT. The port is 587, or by tls 465 or 25.
+        public var server: String { get { object.value("server", or: nil) } set { object.set("server", newValue) } }
+        /// Address of the sender.
+        public var from: String { get { object.value("from", or: nil) } set { object.set("from", newValue) } }
+        /// One address, or several.
+        public var to: TextOr<[String]> { get { object.value("to", or: nil) } set { object.set("to", newValue) } }
+        /// starttls: required after the greeting. implicit: from the first byte. none: no encryption, and no login.
+        public var tls: V1.Alert.Spec.Mail.Tls { get { object.value("tls", or: "starttls") } set { object.set("tls", newValue) } }
+        /// For the login. Absent: the address in from.
+        public var username: String? { get { object.value("username") } set { object.set("username", newValue) } }
+        /// For the login. Absent: no login.
+        public var password: V1.Alert.Spec.Mail.Password? { get { object.value("password") } set { object.set("password", newValue) } }
+        /// Certificates in PEM that are trusted instead of the node's.
+        public var authority: String? { get { object.value("authority") } set { object.set("authority", newValue) } }
+        /// The server may be this node or in a private network. Needs the right to the node's network.
+        public var `private`: Bool { get { object.value("private", or: false) } set { object.set("private", newValue) } }
+        public enum Tls: String, Word {
+          case starttls = "starttls"
+          case implicit = "implicit"
+          case none = "none"
+        }
+        public typealias Password = V1.Alert.Spec.Webhook.Url
+      }
+    }
+    public static let kind = "Alert"
+    /// Phases: Ready, Firing, Degraded
+    public struct Status: Fields {
+      public var object: JSONObject
+      public init(object: JSONObject) { self.object = object }
+      public init(phase: String? = nil, observedGeneration: Int64? = nil, reason: String? = nil, message: String? = nil, notice: String? = nil, nextRetryAt: Timestamp? = nil, dataOn: String? = nil, usage: V1.Alert.Status.Usage? = nil, kubernetes: V1.KubernetesPlace? = nil, conditions: [V1.Condition]? = nil, firing: Int64? = nil, problems: [V1.Alert.Status.Problem]? = nil, receivers: Members<V1.AlertReceiver>? = nil) {
+        object = [:]
+        object.add("phase", phase)
+        object.add("observedGeneration", observedGeneration)
+        object.add("reason", reason)
+        object.add("message", message)
+        object.add("notice", notice)
+        object.add("nextRetryAt", nextRetryAt)
+        object.add("dataOn", dataOn)
+        object.add("usage", usage)
+        object.add("kubernetes", kubernetes)
+        object.add("conditions", conditions)
+        object.add("firing", firing)
+        object.add("problems", problems)
+        object.add("receivers", receivers)
+      }
+      public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, nextRetryAt, dataOn, usage, kubernetes, conditions, firing, problems, receivers }
+      /// Such as Pending, Running, Failed, Terminating
+      public var phase: String? { get { object.value("phase") } set { object.set("phase", newValue) } }
+      /// The `metadata.generation` that this status is about
+      public var observedGeneration: Int64? { get { object.value("observedGeneration") } set { object.set("observedGeneration", newValue) } }
+      /// One word in CamelCase, for programs
+      public var reason: String? { get { object.value("reason") } set { object.set("reason", newValue) } }
+      public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }
+      public var notice: String? { get { object.value("notice") } set { object.set("notice", newValue) } }
+      /// When a command that has failed on the node is tried again
+      public var nextRetryAt: Timestamp? { get { object.value("nextRetryAt") } set { object.set("nextRetryAt", newValue) } }
+      /// The node on which its data has been created
+      public var dataOn: String? { get { object.value("dataOn") } set { object.set("dataOn", newValue) } }
+      /// While it runs; not in watches
+      public var usage: V1.Alert.Status.Usage? { get { object.value("usage") } set { object.set("usage", newValue) } }
+      public var kubernetes: V1.KubernetesPlace? { get { object.value("kubernetes") } set { object.set("kubernetes", newValue) } }
+      public var conditions: [V1.Condition] { get { object.value("conditions", or: nil) } set { object.set("conditions", newValue) } }
+      public var firing: Int64 { get { object.value("firing", or: 0) } set { object.set("firing", newValue) } }
+      public var problems: [V1.Alert.Status.Problem] { get { object.value("problems", or: nil) } set { object.set("problems", newValue) } }
+      public var receivers: Members<V1.AlertReceiver> { get { object.value("receivers", or: nil) } set { object.set("receivers", newValue) } }
+      public struct Usage: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(memory: Int64, cpu: Int64? = nil, pressure: Members<Double>? = nil) {
+          object = [:]
+          object.add("memory", memory)
+          object.add("cpu", cpu)
+          object.add("pressure", pressure)
+        }
+        public enum Field: String, CaseIterable, Sendable { case memory, cpu, pressure }
+        /// Bytes
+        public var memory: Int64 { get { object.value("memory", or: nil) } set { object.set("memory", newValue) } }
+        /// Thousandths of a core
+        public var cpu: Int64? { get { object.value("cpu") } set { object.set("cpu", newValue) } }
+        /// Percent of the last ten seconds in which some process waited for cpu, memory or io
+        public var pressure: Members<Double> { get { object.value("pressure", or: nil) } set { object.set("pressure", newValue) } }
+      }
+      public struct Problem: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(kind: String, name: String, rule: V1.Alert.Status.Problem.Rule, state: V1.Alert.Status.Problem.State, message: String, since: Timestamp, changedAt: Timestamp, until: Timestamp? = nil, told: Members<V1.Alert.Status.Problem.ToldValue>) {
+          object = [:]
+          object.add("kind", kind)
+          object.add("name", name)
+          object.add("rule", rule)
+          object.add("state", state)
+          object.add("message", message)
+          object.add("since", since)
+          object.add("changedAt", changedAt)
+          object.add("until", until)
+          object.add("told", told)
+        }
+        public enum Field: String, CaseIterable, Sendable { case kind, name, rule, state, message, since, changedAt, until, told }
+        public var kind: String { get { object.value("kind", or: nil) } set { object.set("kind", newValue) } }
+        public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
+        public var rule: V1.Alert.Status.Problem.Rule { get { object.value("rule", or: nil) } set { object.set("rule", newValue) } }
+        public var state: V1.Alert.Status.Problem.State { get { object.value("state", or: nil) } set { object.set("state", newValue) } }
+        public var message: String { get { object.value("message", or: nil) } set { object.set("message", newValue) } }
+        public var since: Timestamp { get { object.value("since", or: nil) } set { object.set("since", newValue) } }
+        public var changedAt: Timestamp { get { object.value("changedAt", or: nil) } set { object.set("changedAt", newValue) } }
+        /// When it ends by itself
+        public var until: Timestamp? { get { object.value("until") } set { object.set("until", newValue) } }
+        /// What each receiver has been told
+        public var told: Members<V1.Alert.Status.Problem.ToldValue> { get { object.value("told", or: nil) } set { object.set("told", newValue) } }
+        public enum Rule: String, Word {
+          case failed = "Failed"
+          case notReady = "NotReady"
+          case restarts = "Restarts"
+          case outOfMemory = "OutOfMemory"
+          case rolledBack = "RolledBack"
+          case phase = "Phase"
+          case diskPressure = "DiskPressure"
+          case test = "Test"
+        }
+        public enum State: String, Word {
+          case firing = "firing"
+          case resolved = "resolved"
+        }
+        public typealias ToldValue = V1.Alert.Status.Problem.State
+      }
+    }
+  }
+}
+extension ResourceParts {
+  public var alertSpec: V1.Alert.Spec { get { .init(spec) } set { spec = newValue.json } }
+  public var alertStatus: V1.Alert.Status { get { .init(status) } set { status = newValue.json } }
+}

@@ -1,0 +1,179 @@
+// Written by scripts/generate from schemas/; do not edit.
+// swift-format-ignore-file
+import CommonSchema
+import JSON
+import Model
+
+extension V1.Initiative {
+  public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Initiative","title":"Initiative","description":"What a swarm decides.","type":"object","additionalProperties":false,"required":["title"],"properties":{"title":{"description":"One line.","type":"string","maxLength":200,"minLength":1},"description":{"description":"For validators and voters.","type":"string","maxLength":16384},"category":{"description":"Such as climate.","type":"string","maxLength":63},"amount":{"description":"What it costs, in the swarm's own unit.","type":"integer","minimum":0,"maximum":1000000000000},"data":{"description":"Anything else that validators and voters should see.","type":"object","additionalProperties":true},"tasks":{"description":"Carried out side by side once it is approved.","type":"array","maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["name"],"properties":{"name":{"description":"Its name.","type":"string","format":"resource-name","maxLength":63},"apply":{"description":"Resources to create or update, together, on one member's node.","type":"array","maxItems":256,"items":{"type":"object","additionalProperties":true}},"delete":{"description":"Resources to delete there.","type":"array","maxItems":256,"items":{"type":"object","additionalProperties":false,"required":["kind","name"],"properties":{"kind":{"description":"Such as Cell.","type":"string","maxLength":63},"name":{"description":"Its name.","type":"string","maxLength":2048}}}},"expect":{"description":"The task fails if one of these resources is in another version, by KIND/NAME: UID, UID/GENERATION, or none.","type":"object","maxProperties":256,"additionalProperties":{"type":"string","maxLength":80}},"member":{"description":"Only this member may carry it out.","type":"string","format":"resource-name","maxLength":63},"until":{"description":"stored: it is done when the node has accepted the change. ready: when the resources run. completed: when its processes and apps have ended well.","type":"string","enum":["stored","ready","completed"],"default":"ready"},"timeout":{"description":"Per attempt.","type":["string","number"],"format":"duration","default":"10m"}}}},"onFailure":{"description":"Carried out if a task has failed for good.","type":"array","maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["name"],"properties":{"name":{"description":"Its name.","type":"string","format":"resource-name","maxLength":63},"apply":{"description":"Resources to create or update, together, on one member's node.","type":"array","maxItems":256,"items":{"type":"object","additionalProperties":true}},"delete":{"description":"Resources to delete there.","type":"array","maxItems":256,"items":{"type":"object","additionalProperties":false,"required":["kind","name"],"properties":{"kind":{"description":"Such as Cell.","type":"string","maxLength":63},"name":{"description":"Its name.","type":"string","maxLength":2048}}}},"expect":{"description":"The task fails if one of these resources is in another version, by KIND/NAME: UID, UID/GENERATION, or none.","type":"object","maxProperties":256,"additionalProperties":{"type":"string","maxLength":80}},"member":{"description":"Only this member may carry it out.","type":"string","format":"resource-name","maxLength":63},"until":{"description":"stored: it is done when the node has accepted the change. ready: when the resources run. completed: when its processes and apps have ended well.","type":"string","enum":["stored","ready","completed"],"default":"ready"},"timeout":{"description":"Per attempt.","type":["string","number"],"format":"duration","default":"10m"}}}},"member":{"description":"A change of the members.","type":"object","additionalProperties":false,"required":["name","action"],"properties":{"name":{"description":"Which.","type":"string","format":"resource-name","maxLength":63},"action":{"description":"What to do.","type":"string","enum":["add","remove","change","rotate"]},"stake":{"description":"For add and change.","type":"integer","minimum":1,"maximum":1000000000000},"capacity":{"description":"For add and change.","type":"integer","minimum":0,"maximum":1000},"address":{"description":"For add and change: HOST:PORT.","type":"string","maxLength":253},"invitation":{"description":"For add: the public key of its token.","type":"string","maxLength":64},"forced":{"description":"Although it moves more than a third of the stake, or gives a member a third.","type":"boolean"}}},"voters":{"description":"Voters to add, change or remove.","type":"array","maxItems":256,"items":{"type":"object","additionalProperties":false,"required":["name"],"properties":{"name":{"description":"Which.","type":"string","format":"resource-name","maxLength":63},"stake":{"description":"0 removes the voter.","type":"integer","minimum":0,"maximum":1000000000000},"key":{"description":"Its Ed25519 public key in hex, as aether swarm key prints it.","type":"string","maxLength":64}}}},"validators":{"description":"Validators to add or replace; one with only its name is removed.","type":"array","maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["name"],"properties":{"name":{"description":"Its name.","type":"string","format":"resource-name","maxLength":63},"key":{"description":"Its Ed25519 public key in hex, as aether swarm key prints it.","type":"string","maxLength":64},"automaton":{"description":"An automaton that validates instead of a person.","type":"string","maxLength":253},"app":{"description":"An app that does.","type":"string","maxLength":253},"agent":{"description":"An agent that does.","type":"string","maxLength":253},"instructions":{"description":"What the agent is to look for.","type":"string","maxLength":4096},"member":{"description":"The member on whose node the automaton, app or agent runs; default: the first.","type":"string","format":"resource-name","maxLength":63}}}},"rules":{"description":"Fields of validation, voting, execution and stake to change, as in a Swarm.","type":"object","additionalProperties":true},"access":{"description":"Lets an account run commands inside a resource, and control it, for 15 minutes.","type":"object","additionalProperties":false,"required":["account","kind","name","member"],"properties":{"account":{"description":"Who.","type":"string","maxLength":255},"kind":{"description":"Such as Cell.","type":"string","maxLength":63},"name":{"description":"Its name.","type":"string","maxLength":2048},"uid":{"description":"Not a later resource of the same name.","type":"string","maxLength":80},"member":{"description":"On whose node.","type":"string","format":"resource-name","maxLength":63}}}}}"##)
+  /// What a swarm decides.
+  public struct Spec: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(title: String, description: String? = nil, category: String? = nil, amount: Int64? = nil, data: JSON? = nil, tasks: [V1.Initiative.Spec.Task]? = nil, onFailure: [V1.Initiative.Spec.OnFailureItem]? = nil, member: V1.Initiative.Spec.Member? = nil, voters: [V1.Initiative.Spec.Voter]? = nil, validators: [V1.Initiative.Spec.Validator]? = nil, rules: JSON? = nil, access: V1.Initiative.Spec.Access? = nil) {
+      object = [:]
+      object.add("title", title)
+      object.add("description", description)
+      object.add("category", category)
+      object.add("amount", amount)
+      object.add("data", data)
+      object.add("tasks", tasks)
+      object.add("onFailure", onFailure)
+      object.add("member", member)
+      object.add("voters", voters)
+      object.add("validators", validators)
+      object.add("rules", rules)
+      object.add("access", access)
+    }
+    public enum Field: String, CaseIterable, Sendable { case title, description, category, amount, data, tasks, onFailure, member, voters, validators, rules, access }
+    /// One line.
+    public var title: String { get { object.value("title", or: nil) } set { object.set("title", newValue) } }
+    /// For validators and voters.
+    public var description: String? { get { object.value("description") } set { object.set("description", newValue) } }
+    /// Such as climate.
+    public var category: String? { get { object.value("category") } set { object.set("category", newValue) } }
+    /// What it costs, in the swarm's own unit.
+    public var amount: Int64? { get { object.value("amount") } set { object.set("amount", newValue) } }
+    /// Anything else that validators and voters should see.
+    public var data: JSON? { get { object.value("data") } set { object.set("data", newValue) } }
+    /// Carried out side by side once it is approved.
+    public var tasks: [V1.Initiative.Spec.Task] { get { object.value("tasks", or: nil) } set { object.set("tasks", newValue) } }
+    /// Carried out if a task has failed for good.
+    public var onFailure: [V1.Initiative.Spec.OnFailureItem] { get { object.value("onFailure", or: nil) } set { object.set("onFailure", newValue) } }
+    /// A change of the members.
+    public var member: V1.Initiative.Spec.Member? { get { object.value("member") } set { object.set("member", newValue) } }
+    /// Voters to add, change or remove.
+    public var voters: [V1.Initiative.Spec.Voter] { get { object.value("voters", or: nil) } set { object.set("voters", newValue) } }
+    /// Validators to add or replace; one with only its name is removed.
+    public var validators: [V1.Initiative.Spec.Validator] { get { object.value("validators", or: nil) } set { object.set("validators", newValue) } }
+    /// Fields of validation, voting, execution and stake to change, as in a Swarm.
+    public var rules: JSON? { get { object.value("rules") } set { object.set("rules", newValue) } }
+    /// Lets an account run commands inside a resource, and control it, for 15 minutes.
+    public var access: V1.Initiative.Spec.Access? { get { object.value("access") } set { object.set("access", newValue) } }
+    public struct Task: Fields {
+      public var object: JSONObject
+      public init(object: JSONObject) { self.object = object }
+      public init(name: String, apply: [JSON]? = nil, delete: [V1.Initiative.Spec.Task.DeleteItem]? = nil, expect: Members<String>? = nil, member: String? = nil, until: V1.Initiative.Spec.Task.Until? = nil, timeout: JSON? = nil) {
+        object = [:]
+        object.add("name", name)
+        object.add("apply", apply)
+        object.add("delete", delete)
+        object.add("expect", expect)
+        object.add("member", member)
+        object.add("until", until)
+        object.add("timeout", timeout)
+      }
+      public enum Field: String, CaseIterable, Sendable { case name, apply, delete, expect, member, until, timeout }
+      /// Its name.
+      public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
+      /// Resources to create or update, together, on one member's node.
+      public var apply: [JSON] { get { object.value("apply", or: nil) } set { object.set("apply", newValue) } }
+      /// Resources to delete there.
+      public var delete: [V1.Initiative.Spec.Task.DeleteItem] { get { object.value("delete", or: nil) } set { object.set("delete", newValue) } }
+      /// The task fails if one of these resources is in another version, by KIND/NAME: UID, UID/GENERATION, or none.
+      public var expect: Members<String> { get { object.value("expect", or: nil) } set { object.set("expect", newValue) } }
+      /// Only this member may carry it out.
+      public var member: String? { get { object.value("member") } set { object.set("member", newValue) } }
+      /// stored: it is done when the node has accepted the change. ready: when the resources run. completed: when its processes and apps have ended well.
+      public var until: V1.Initiative.Spec.Task.Until { get { object.value("until", or: "ready") } set { object.set("until", newValue) } }
+      /// Per attempt.
+      public var timeout: Duration { object.value("timeout", or: "10m") }
+      public struct DeleteItem: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(kind: String, name: String) {
+          object = [:]
+          object.add("kind", kind)
+          object.add("name", name)
+        }
+        public enum Field: String, CaseIterable, Sendable { case kind, name }
+        /// Such as Cell.
+        public var kind: String { get { object.value("kind", or: nil) } set { object.set("kind", newValue) } }
+        /// Its name.
+        public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
+      }
+      public enum Until: String, Word {
+        case stored = "stored"
+        case ready = "ready"
+        case completed = "completed"
+      }
+    }
+    public typealias OnFailureItem = V1.Initiative.Spec.Task
+    public struct Member: Fields {
+      public var object: JSONObject
+      public init(object: JSONObject) { self.object = object }
+      public init(name: String, action: V1.Initiative.Spec.Member.Action, stake: Int64? = nil, capacity: Int64? = nil, address: String? = nil, invitation: String? = nil, forced: Bool? = nil) {
+        object = [:]
+        object.add("name", name)
+        object.add("action", action)
+        object.add("stake", stake)
+        object.add("capacity", capacity)
+        object.add("address", address)
+        object.add("invitation", invitation)
+        object.add("forced", forced)
+      }
+      public enum Field: String, CaseIterable, Sendable { case name, action, stake, capacity, address, invitation, forced }
+      /// Which.
+      public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
+      /// What to do.
+      public var action: V1.Initiative.Spec.Member.Action { get { object.value("action", or: nil) } set { object.set("action", newValue) } }
+      /// For add and change.
+      public var stake: Int64? { get { object.value("stake") } set { object.set("stake", newValue) } }
+      /// For add and change.
+      public var capacity: Int64? { get { object.value("capacity") } set { object.set("capacity", newValue) } }
+      /// For add and change: HOST:PORT.
+      public var address: String? { get { object.value("address") } set { object.set("address", newValue) } }
+      /// For add: the public key of its token.
+      public var invitation: String? { get { object.value("invitation") } set { object.set("invitation", newValue) } }
+      /// Although it moves more than a third of the stake, or gives a member a third.
+      public var forced: Bool? { get { object.value("forced") } set { object.set("forced", newValue) } }
+      public enum Action: String, Word {
+        case add = "add"
+        case remove = "remove"
+        case change = "change"
+        case rotate = "rotate"
+      }
+    }
+    public struct Voter: Fields {
+      public var object: JSONObject
+      public init(object: JSONObject) { self.object = object }
+      public init(name: String, stake: Int64? = nil, key: String? = nil) {
+        object = [:]
+        object.add("name", name)
+        object.add("stake", stake)
+        object.add("key", key)
+      }
+      public enum Field: String, CaseIterable, Sendable { case name, stake, key }
+      /// Which.
+      public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
+      /// 0 removes the voter.
+      public var stake: Int64? { get { object.value("stake") } set { object.set("stake", newValue) } }
+      /// Its Ed25519 public key in hex, as aether swarm key prints it.
+      public var key: String? { get { object.value("key") } set { object.set("key", newValue) } }
+    }
+    public typealias Validator = V1.Swarm.Spec.Validator
+    public struct Access: Fields {
+      public var object: JSONObject
+      public init(object: JSONObject) { self.object = object }
+      public init(account: String, kind: String, name: String, uid: String? = nil, member: String) {
+        object = [:]
+        object.add("account", account)
+        object.add("kind", kind)
+        object.add("name", name)
+        object.add("uid", uid)
+        object.add("member", member)
+      }
+      public enum Field: String, CaseIterable, Sendable { case account, kind, name, uid, member }
+      /// Who.
+      public var account: String { get { object.value("account", or: nil) } set { object.set("account", newValue) } }
+      /// Such as Cell.
+      public var kind: String { get { object.value("kind", or: nil) } set { object.set("kind", newValue) } }
+      /// Its name.
+      public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
+      /// Not a later resource of the same name.
+      public var uid: String? { get { object.value("uid") } set { object.set("uid", newValue) } }
+      /// On whose node.
+      public var member: String { get { object.value("member", or: nil) } set { object.set("member", newValue) } }
+    }
+  }
+}

@@ -1,0 +1,238 @@
+// Written by scripts/generate from schemas/; do not edit.
+// swift-format-ignore-file
+import CommonSchema
+import JSON
+import Model
+
+extension V1 {
+  public enum Swarm {
+    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Swarm","title":"Swarm","description":"Members that agree though some of them lie, and the voters who decide through them. This is how it is founded: afterwards only initiatives change it, except for sources and stopped.","type":"object","additionalProperties":false,"properties":{"stopped":{"description":"Its members on this node do not run. They keep their keys and logs.","type":"boolean"},"members":{"description":"The founders, which run on this node.","type":"array","maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["name"],"properties":{"name":{"description":"Its name.","type":"string","format":"resource-name","maxLength":63},"stake":{"description":"Its weight among the members.","type":"integer","minimum":1,"maximum":1000000000000,"default":1000},"capacity":{"description":"Tasks that it carries out at a time.","type":"integer","minimum":0,"maximum":1000,"default":4},"listen":{"description":"ADDRESS:PORT; default: a free port of 127.0.0.1.","type":"string","maxLength":253},"address":{"description":"HOST:PORT at which other members reach it; default: listen.","type":"string","maxLength":253}}}},"voters":{"description":"Who decides initiatives.","type":"array","maxItems":256,"items":{"type":"object","additionalProperties":false,"required":["name","key"],"properties":{"name":{"description":"The voter's name.","type":"string","format":"resource-name","maxLength":63},"stake":{"description":"The weight of the vote.","type":"integer","minimum":1,"maximum":1000000000000,"default":1000},"key":{"description":"Its Ed25519 public key in hex, as aether swarm key prints it.","type":"string","maxLength":64}}}},"validators":{"description":"Who checks feasibility and impact before the vote.","type":"array","maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["name"],"properties":{"name":{"description":"Its name.","type":"string","format":"resource-name","maxLength":63},"key":{"description":"Its Ed25519 public key in hex, as aether swarm key prints it.","type":"string","maxLength":64},"automaton":{"description":"An automaton that validates instead of a person.","type":"string","maxLength":253},"app":{"description":"An app that does.","type":"string","maxLength":253},"agent":{"description":"An agent that does.","type":"string","maxLength":253},"instructions":{"description":"What the agent is to look for.","type":"string","maxLength":4096},"member":{"description":"The member on whose node the automaton, app or agent runs; default: the first.","type":"string","format":"resource-name","maxLength":63}}}},"validation":{"description":"Without validators, initiatives go straight to the vote.","type":"object","additionalProperties":false,"properties":{"assigned":{"description":"Validators per initiative, as far as there are so many.","type":"integer","minimum":1,"maximum":16,"default":3},"needed":{"description":"Of these, how many must approve.","type":"integer","minimum":1,"maximum":16,"default":2},"period":{"description":"How long they have.","type":["string","number"],"format":"duration","default":"24h"}},"default":{}},"voting":{"description":"How votes are counted.","type":"object","additionalProperties":false,"properties":{"tally":{"description":"pbft counts heads, stake_weighted stakes; hybrid needs both.","type":"string","enum":["pbft","stake_weighted","hybrid"],"default":"hybrid"},"threshold":{"description":"The share that must approve: 0.7, or \"2/3\".","oneOf":[{"type":"number","minimum":0,"maximum":1},{"type":"string","maxLength":19}],"default":0.7},"participation":{"description":"The share of all stake that must have voted for an approval.","oneOf":[{"type":"number","minimum":0,"maximum":1},{"type":"string","maxLength":19}],"default":0.5},"quadratic":{"description":"A vote weighs the square root of its stake.","type":"boolean","default":false},"mode":{"description":"legacy counts as Aether Swarm does: repeated votes count again, and the threshold is rounded.","type":"string","enum":["exact","legacy"],"default":"exact"},"period":{"description":"How long voters have.","type":["string","number"],"format":"duration","default":"24h"}},"default":{}},"execution":{"description":"How tasks are carried out.","type":"object","additionalProperties":false,"properties":{"lease":{"description":"How long a member may be silent before its task goes to another.","type":["string","number"],"format":"duration","default":"30s"},"attempts":{"description":"Per task.","type":"integer","minimum":1,"maximum":10,"default":3}},"default":{}},"stake":{"description":"What misconduct costs.","type":"object","additionalProperties":false,"properties":{"deposit":{"description":"Locked from the proposer's stake while an initiative is open, and lost if validators reject it.","type":"integer","minimum":0,"maximum":1000000000000,"default":0},"penalty":{"description":"Percent of its stake that a convicted member loses.","type":"integer","minimum":0,"maximum":100,"default":50},"allowDominant":{"description":"A member may have a third of the stake or more, so that the swarm depends on it.","type":"boolean","default":false}},"default":{}},"network":{"description":"Chooses the timeouts: a primary is suspected after 0.5 s or 4 s.","type":"string","enum":["lan","wan"],"default":"lan"},"sources":{"description":"JSON feeds that this node scouts for public goods.","type":"array","maxItems":32,"items":{"type":"object","additionalProperties":false,"required":["name","url"],"properties":{"name":{"description":"Its name.","type":"string","format":"resource-name","maxLength":63},"url":{"description":"http or https.","type":"string","maxLength":2048},"category":{"description":"For all that it finds; default: by keywords.","type":"string","maxLength":63},"every":{"description":"How often it is read.","type":["string","number"],"format":"duration","default":"1h"},"proposeFrom":{"description":"Discoveries with at least this score become initiatives.","type":"integer","minimum":0,"maximum":100}}}},"joined":{"description":"Set by aether swarm join: the fingerprint of a swarm that was founded elsewhere.","type":"string","maxLength":64}}}"##)
+    /// Members that agree though some of them lie, and the voters who decide through them. This is how it is founded: afterwards only initiatives change it, except for sources and stopped.
+    public struct Spec: Fields {
+      public var object: JSONObject
+      public init(object: JSONObject) { self.object = object }
+      public init(stopped: Bool? = nil, members: [V1.Swarm.Spec.Member]? = nil, voters: [V1.Swarm.Spec.Voter]? = nil, validators: [V1.Swarm.Spec.Validator]? = nil, validation: V1.Swarm.Spec.Validation? = nil, voting: V1.Swarm.Spec.Voting? = nil, execution: V1.Swarm.Spec.Execution? = nil, stake: V1.Swarm.Spec.Stake? = nil, network: V1.Swarm.Spec.Network? = nil, sources: [V1.Swarm.Spec.Source]? = nil, joined: String? = nil) {
+        object = [:]
+        object.add("stopped", stopped)
+        object.add("members", members)
+        object.add("voters", voters)
+        object.add("validators", validators)
+        object.add("validation", validation)
+        object.add("voting", voting)
+        object.add("execution", execution)
+        object.add("stake", stake)
+        object.add("network", network)
+        object.add("sources", sources)
+        object.add("joined", joined)
+      }
+      public enum Field: String, CaseIterable, Sendable { case stopped, members, voters, validators, validation, voting, execution, stake, network, sources, joined }
+      /// Its members on this node do not run. They keep their keys and logs.
+      public var stopped: Bool? { get { object.value("stopped") } set { object.set("stopped", newValue) } }
+      /// The founders, which run on this node.
+      public var members: [V1.Swarm.Spec.Member] { get { object.value("members", or: nil) } set { object.set("members", newValue) } }
+      /// Who decides initiatives.
+      public var voters: [V1.Swarm.Spec.Voter] { get { object.value("voters", or: nil) } set { object.set("voters", newValue) } }
+      /// Who checks feasibility and impact before the vote.
+      public var validators: [V1.Swarm.Spec.Validator] { get { object.value("validators", or: nil) } set { object.set("validators", newValue) } }
+      /// Without validators, initiatives go straight to the vote.
+      public var validation: V1.Swarm.Spec.Validation { get { object.value("validation", or: [:]) } set { object.set("validation", newValue) } }
+      /// How votes are counted.
+      public var voting: V1.Swarm.Spec.Voting { get { object.value("voting", or: [:]) } set { object.set("voting", newValue) } }
+      /// How tasks are carried out.
+      public var execution: V1.Swarm.Spec.Execution { get { object.value("execution", or: [:]) } set { object.set("execution", newValue) } }
+      /// What misconduct costs.
+      public var stake: V1.Swarm.Spec.Stake { get { object.value("stake", or: [:]) } set { object.set("stake", newValue) } }
+      /// Chooses the timeouts: a primary is suspected after 0.5 s or 4 s.
+      public var network: V1.Swarm.Spec.Network { get { object.value("network", or: "lan") } set { object.set("network", newValue) } }
+      /// JSON feeds that this node scouts for public goods.
+      public var sources: [V1.Swarm.Spec.Source] { get { object.value("sources", or: nil) } set { object.set("sources", newValue) } }
+      /// Set by aether swarm join: the fingerprint of a swarm that was founded elsewhere.
+      public var joined: String? { get { object.value("joined") } set { object.set("joined", newValue) } }
+      public struct Member: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(name: String, stake: Int64? = nil, capacity: Int64? = nil, listen: String? = nil, address: String? = nil) {
+          object = [:]
+          object.add("name", name)
+          object.add("stake", stake)
+          object.add("capacity", capacity)
+          object.add("listen", listen)
+          object.add("address", address)
+        }
+        public enum Field: String, CaseIterable, Sendable { case name, stake, capacity, listen, address }
+        /// Its name.
+        public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
+        /// Its weight among the members.
+        public var stake: Int64 { get { object.value("stake", or: 1000) } set { object.set("stake", newValue) } }
+        /// Tasks that it carries out at a time.
+        public var capacity: Int64 { get { object.value("capacity", or: 4) } set { object.set("capacity", newValue) } }
+        /// ADDRESS:PORT; default: a free port of 127.0.0.1.
+        public var listen: String? { get { object.value("listen") } set { object.set("listen", newValue) } }
+        /// HOST:PORT at which other members reach it; default: listen.
+        public var address: String? { get { object.value("address") } set { object.set("address", newValue) } }
+      }
+      public struct Voter: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(name: String, stake: Int64? = nil, key: String) {
+          object = [:]
+          object.add("name", name)
+          object.add("stake", stake)
+          object.add("key", key)
+        }
+        public enum Field: String, CaseIterable, Sendable { case name, stake, key }
+        /// The voter's name.
+        public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
+        /// The weight of the vote.
+        public var stake: Int64 { get { object.value("stake", or: 1000) } set { object.set("stake", newValue) } }
+        /// Its Ed25519 public key in hex, as aether swarm key prints it.
+        public var key: String { get { object.value("key", or: nil) } set { object.set("key", newValue) } }
+      }
+      public struct Validator: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(name: String, key: String? = nil, automaton: String? = nil, app: String? = nil, agent: String? = nil, instructions: String? = nil, member: String? = nil) {
+          object = [:]
+          object.add("name", name)
+          object.add("key", key)
+          object.add("automaton", automaton)
+          object.add("app", app)
+          object.add("agent", agent)
+          object.add("instructions", instructions)
+          object.add("member", member)
+        }
+        public enum Field: String, CaseIterable, Sendable { case name, key, automaton, app, agent, instructions, member }
+        /// Its name.
+        public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
+        /// Its Ed25519 public key in hex, as aether swarm key prints it.
+        public var key: String? { get { object.value("key") } set { object.set("key", newValue) } }
+        /// An automaton that validates instead of a person.
+        public var automaton: String? { get { object.value("automaton") } set { object.set("automaton", newValue) } }
+        /// An app that does.
+        public var app: String? { get { object.value("app") } set { object.set("app", newValue) } }
+        /// An agent that does.
+        public var agent: String? { get { object.value("agent") } set { object.set("agent", newValue) } }
+        /// What the agent is to look for.
+        public var instructions: String? { get { object.value("instructions") } set { object.set("instructions", newValue) } }
+        /// The member on whose node the automaton, app or agent runs; default: the first.
+        public var member: String? { get { object.value("member") } set { object.set("member", newValue) } }
+      }
+      public struct Validation: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(assigned: Int64? = nil, needed: Int64? = nil, period: JSON? = nil) {
+          object = [:]
+          object.add("assigned", assigned)
+          object.add("needed", needed)
+          object.add("period", period)
+        }
+        public enum Field: String, CaseIterable, Sendable { case assigned, needed, period }
+        /// Validators per initiative, as far as there are so many.
+        public var assigned: Int64 { get { object.value("assigned", or: 3) } set { object.set("assigned", newValue) } }
+        /// Of these, how many must approve.
+        public var needed: Int64 { get { object.value("needed", or: 2) } set { object.set("needed", newValue) } }
+        /// How long they have.
+        public var period: Duration { object.value("period", or: "24h") }
+      }
+      public struct Voting: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(tally: V1.Swarm.Spec.Voting.Tally? = nil, threshold: TextOr<Double>? = nil, participation: TextOr<Double>? = nil, quadratic: Bool? = nil, mode: V1.Swarm.Spec.Voting.Mode? = nil, period: JSON? = nil) {
+          object = [:]
+          object.add("tally", tally)
+          object.add("threshold", threshold)
+          object.add("participation", participation)
+          object.add("quadratic", quadratic)
+          object.add("mode", mode)
+          object.add("period", period)
+        }
+        public enum Field: String, CaseIterable, Sendable { case tally, threshold, participation, quadratic, mode, period }
+        /// pbft counts heads, stake_weighted stakes; hybrid needs both.
+        public var tally: V1.Swarm.Spec.Voting.Tally { get { object.value("tally", or: "hybrid") } set { object.set("tally", newValue) } }
+        /// The share that must approve: 0.7, or "2/3".
+        public var threshold: TextOr<Double> { get { object.value("threshold", or: 0.7) } set { object.set("threshold", newValue) } }
+        /// The share of all stake that must have voted for an approval.
+        public var participation: TextOr<Double> { get { object.value("participation", or: 0.5) } set { object.set("participation", newValue) } }
+        /// A vote weighs the square root of its stake.
+        public var quadratic: Bool { get { object.value("quadratic", or: false) } set { object.set("quadratic", newValue) } }
+        /// legacy counts as Aether Swarm does: repeated votes count again, and the threshold is rounded.
+        public var mode: V1.Swarm.Spec.Voting.Mode { get { object.value("mode", or: "exact") } set { object.set("mode", newValue) } }
+        /// How long voters have.
+        public var period: Duration { object.value("period", or: "24h") }
+        public enum Tally: String, Word {
+          case pbft = "pbft"
+          case stakeWeighted = "stake_weighted"
+          case hybrid = "hybrid"
+        }
+        public enum Mode: String, Word {
+          case exact = "exact"
+          case legacy = "legacy"
+        }
+      }
+      public struct Execution: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(lease: JSON? = nil, attempts: Int64? = nil) {
+          object = [:]
+          object.add("lease", lease)
+          object.add("attempts", attempts)
+        }
+        public enum Field: String, CaseIterable, Sendable { case lease, attempts }
+        /// How long a member may be silent before its task goes to another.
+        public var lease: Duration { object.value("lease", or: "30s") }
+        /// Per task.
+        public var attempts: Int64 { get { object.value("attempts", or: 3) } set { object.set("attempts", newValue) } }
+      }
+      public struct Stake: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(deposit: Int64? = nil, penalty: Int64? = nil, allowDominant: Bool? = nil) {
+          object = [:]
+          object.add("deposit", deposit)
+          object.add("penalty", penalty)
+          object.add("allowDominant", allowDominant)
+        }
+        public enum Field: String, CaseIterable, Sendable { case deposit, penalty, allowDominant }
+        /// Locked from the proposer's stake while an initiative is open, and lost if validators reject it.
+        public var deposit: Int64 { get { object.value("deposit", or: 0) } set { object.set("deposit", newValue) } }
+        /// Percent of its stake that a convicted member loses.
+        public var penalty: Int64 { get { object.value("penalty", or: 50) } set { object.set("penalty", newValue) } }
+        /// A member may have a third of the stake or more, so that the swarm depends on it.
+        public var allowDominant: Bool { get { object.value("allowDominant", or: false) } set { object.set("allowDominant", newValue) } }
+      }
+      public enum Network: String, Word {
+        case lan = "lan"
+        case wan = "wan"
+      }
+      public struct Source: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(name: String, url: String, category: String? = nil, every: JSON? = nil, proposeFrom: Int64? = nil) {
+          object = [:]
+          object.add("name", name)
+          object.add("url", url)
+          object.add("category", category)
+          object.add("every", every)
+          object.add("proposeFrom", proposeFrom)
+        }
+        public enum Field: String, CaseIterable, Sendable { case name, url, category, every, proposeFrom }
+        /// Its name.
+        public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
+        /// http or https.
+        public var url: String { get { object.value("url", or: nil) } set { object.set("url", newValue) } }
+        /// For all that it finds; default: by keywords.
+        public var category: String? { get { object.value("category") } set { object.set("category", newValue) } }
+        /// How often it is read.
+        public var every: Duration { object.value("every", or: "1h") }
+        /// Discoveries with at least this score become initiatives.
+        public var proposeFrom: Int64? { get { object.value("proposeFrom") } set { object.set("proposeFrom", newValue) } }
+      }
+    }
+    public static let kind = "Swarm"
+    public typealias Status = V1.ResourceStatus
+  }
+}
+extension ResourceParts {
+  public var swarmSpec: V1.Swarm.Spec { get { .init(spec) } set { spec = newValue.json } }
+  public var swarmStatus: V1.Swarm.Status { get { .init(status) } set { status = newValue.json } }
+}
