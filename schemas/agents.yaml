@@ -248,7 +248,7 @@ paths:
       parameters:
         - {$ref: "#/components/parameters/Agent"}
       responses:
-        "200": {description: "The figures", content: {application/json: {schema: {type: object, properties: {turns: {type: integer}, toolCalls: {type: integer}, inputTokens: {type: integer}, outputTokens: {type: integer}, awakeSeconds: {type: integer}, starts: {type: integer}, memoryBytes: {type: integer}, recordSeq: {type: integer}, recordHash: {type: string}}}}}}
+        "200": {description: "The figures", content: {application/json: {schema: {type: object, properties: {cpuMillicores: {type: integer}, turns: {type: integer}, toolCalls: {type: integer}, inputTokens: {type: integer}, outputTokens: {type: integer}, awakeSeconds: {type: integer}, starts: {type: integer}, memoryBytes: {type: integer}, recordSeq: {type: integer}, recordHash: {type: string}}}}}}
   /v1/agents/{name}/tools:
     get:
       operationId: listAgentTools

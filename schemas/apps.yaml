@@ -69,6 +69,7 @@ paths:
         - {$ref: "#/components/parameters/Follow"}
         - {$ref: "#/components/parameters/Tail"}
         - {$ref: "#/components/parameters/LogsFrom"}
+        - {$ref: "#/components/parameters/LogsSince"}
         - {$ref: "#/components/parameters/Timestamps"}
       responses:
         "200":

@@ -172,7 +172,7 @@ components:
       additionalProperties: false
       required: [action]
       properties:
-        action: {type: string, enum: [pause, resume, step, stop, start, reset, force, raise]}
+        action: {type: string, enum: [pause, resume, step, stop, start, reset, restart, force, raise], description: "restart is reset"}
         count: {type: integer, minimum: 1, maximum: 10000, description: "For step: number of ticks"}
         state: {type: string, description: "For force: the state to enter"}
         event: {type: string, description: "For raise: the event"}

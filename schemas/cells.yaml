@@ -354,20 +354,3 @@ components:
         exitCode: {type: integer}
         signal: {type: string}
         sender: {type: integer}
-  responses:
-    CommandOutput:
-      description: "The output as it is written; closing the connection kills the command. As text, both streams, and a last line `aether: …` if the command has failed. As JSON, lines with `stdout` or `stderr` in Base64, and a last one with `code`, `signal` or `error`."
-      content:
-        text/plain: {schema: {type: string}}
-        application/x-ndjson: {schema: {type: string}}
-  parameters:
-    Columns: {name: columns, in: query, description: "Initial width of the terminal", schema: {type: integer, minimum: 1, maximum: 65535, default: 80}}
-    Rows: {name: rows, in: query, description: "Initial height of the terminal", schema: {type: integer, minimum: 1, maximum: 65535, default: 24}}
-    LogsSince: {name: since, in: query, description: "Only lines since this time (RFC 3339, UTC)", schema: {type: string, format: date-time, maxLength: 30}}
-    Stream: {name: stream, in: query, description: Which output stream, schema: {type: string, enum: [stdout, stderr, all], default: all}}
-    Command: {name: command, in: query, required: true, description: "Program and arguments; repeat the parameter for each", style: form, explode: true, schema: {type: array, minItems: 1, maxItems: 256, items: {type: string}}}
-    TTY: {name: tty, in: query, description: Allocate a terminal, schema: {type: boolean, default: false}}
-    Stdin: {name: stdin, in: query, description: The client sends standard input, schema: {type: boolean, default: false}}
-    ExecUser: {name: user, in: query, description: "USER or USER:GROUP, by name or number", schema: {type: string}}
-    ExecDirectory: {name: directory, in: query, description: Working directory, schema: {type: string}}
-    ExecEnvironment: {name: env, in: query, description: "NAME=VALUE; repeat the parameter for each", style: form, explode: true, schema: {type: array, items: {type: string, pattern: "^[^=]+="}}}

@@ -5,7 +5,7 @@ paths:
     post:
       operationId: controlMachine
       tags: [machines]
-      summary: "Set `spec.state`"
+      summary: "Set `spec.state`, or reboot"
       parameters:
         - {$ref: "#/components/parameters/Name"}
       requestBody:
@@ -16,7 +16,7 @@ paths:
               type: object
               additionalProperties: false
               required: [action]
-              properties: {action: {type: string, enum: [start, stop, pause, resume, hibernate, wake]}}
+              properties: {action: {type: string, enum: [start, stop, restart, pause, resume, hibernate, wake]}}
       responses:
         "200":
           description: The resource

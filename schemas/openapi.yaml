@@ -617,6 +617,150 @@ paths:
           description: "Events"
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/EventList"}}}
+  /v1/workloads/{name}:
+    get:
+      operationId: findWorkload
+      tags: [workloads]
+      summary: "What NAME, KIND/NAME or POD/CONTAINER stands for, with the routes that carry out a verb for it"
+      parameters:
+        - {$ref: "#/components/parameters/Name"}
+        - {name: verb, in: query, required: true, schema: {type: string, enum: [logs, exec, copy, ports, start, stop, restart, usage, events]}}
+        - {name: kind, in: query, description: "Only this kind, such as `Pod`", schema: {type: string}}
+      responses:
+        "200": {description: "The workload", content: {application/json: {schema: {$ref: "#/components/schemas/WorkloadMatch"}}}}
+        "422": {$ref: "#/components/responses/FailedPrecondition"}
+  /v1/{kinds}/{name}/logs:
+    get:
+      operationId: workloadLogs
+      tags: [workloads]
+      summary: "Output of a workload; where it has several processes, each line names its own"
+      parameters:
+        - {$ref: "#/components/parameters/WorkloadKinds"}
+        - {$ref: "#/components/parameters/Name"}
+        - {$ref: "#/components/parameters/Container"}
+        - {$ref: "#/components/parameters/Follow"}
+        - {$ref: "#/components/parameters/Tail"}
+        - {$ref: "#/components/parameters/LogsSince"}
+        - {$ref: "#/components/parameters/Stream"}
+        - {$ref: "#/components/parameters/Timestamps"}
+      responses:
+        "200": {description: "Lines", content: {text/plain: {schema: {type: string}}, application/x-ndjson: {schema: {type: string}}}}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/FailedPrecondition"}
+  /v1/{kinds}/{name}/exec:
+    get:
+      operationId: workloadExec
+      tags: [workloads]
+      summary: "Run a command in a workload, as in a cell; of several replicas, in one that runs"
+      parameters:
+        - {$ref: "#/components/parameters/WorkloadKinds"}
+        - {$ref: "#/components/parameters/Name"}
+        - {$ref: "#/components/parameters/Container"}
+        - {$ref: "#/components/parameters/Command"}
+        - {$ref: "#/components/parameters/ExecUser"}
+        - {$ref: "#/components/parameters/ExecDirectory"}
+        - {$ref: "#/components/parameters/ExecEnvironment"}
+        - {$ref: "#/components/parameters/TTY"}
+        - {$ref: "#/components/parameters/Stdin"}
+        - {$ref: "#/components/parameters/Columns"}
+        - {$ref: "#/components/parameters/Rows"}
+      responses:
+        "101": {description: "The connection has been upgraded to a WebSocket"}
+        "426": {$ref: "#/components/responses/UpgradeRequired"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/FailedPrecondition"}
+    post:
+      operationId: runInWorkload
+      tags: [workloads]
+      summary: "The same without a WebSocket"
+      parameters:
+        - {$ref: "#/components/parameters/WorkloadKinds"}
+        - {$ref: "#/components/parameters/Name"}
+        - {$ref: "#/components/parameters/Container"}
+        - {$ref: "#/components/parameters/Command"}
+        - {$ref: "#/components/parameters/ExecUser"}
+        - {$ref: "#/components/parameters/ExecDirectory"}
+        - {$ref: "#/components/parameters/ExecEnvironment"}
+      requestBody: {description: "Its standard input", content: {application/octet-stream: {schema: {type: string, format: binary}}}}
+      responses:
+        "200": {$ref: "#/components/responses/CommandOutput"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/FailedPrecondition"}
+  /v1/{kinds}/{name}/files:
+    get:
+      operationId: readWorkloadFiles
+      tags: [workloads]
+      summary: "A file or directory of a workload as a tar archive, as of a cell"
+      parameters:
+        - {$ref: "#/components/parameters/WorkloadKinds"}
+        - {$ref: "#/components/parameters/Name"}
+        - {$ref: "#/components/parameters/Container"}
+        - {name: path, in: query, required: true, schema: {type: string, minLength: 1}}
+        - {$ref: "#/components/parameters/ExecUser"}
+        - {name: followLink, in: query, schema: {type: boolean}}
+      responses:
+        "200": {description: "The archive", content: {application/x-tar: {schema: {type: string, format: binary}}}}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/FailedPrecondition"}
+    put:
+      operationId: writeWorkloadFiles
+      tags: [workloads]
+      summary: "Unpack a tar archive in a workload, as in a cell"
+      parameters:
+        - {$ref: "#/components/parameters/WorkloadKinds"}
+        - {$ref: "#/components/parameters/Name"}
+        - {$ref: "#/components/parameters/Container"}
+        - {name: path, in: query, required: true, schema: {type: string, minLength: 1}}
+        - {$ref: "#/components/parameters/ExecUser"}
+        - {name: name, in: query, schema: {type: string}}
+        - {name: keepOwners, in: query, schema: {type: boolean}}
+      requestBody: {required: true, content: {application/x-tar: {schema: {type: string, format: binary}}}}
+      responses:
+        "204": {description: "The files have been written"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/FailedPrecondition"}
+  /v1/{kinds}/{name}/port-forward:
+    get:
+      operationId: forwardWorkloadPort
+      tags: [workloads]
+      summary: "Connect to a TCP port in a workload, as in a cell"
+      parameters:
+        - {$ref: "#/components/parameters/WorkloadKinds"}
+        - {$ref: "#/components/parameters/Name"}
+        - {$ref: "#/components/parameters/Container"}
+        - {name: port, in: query, required: true, schema: {type: integer, minimum: 1, maximum: 65535}}
+        - {name: outside, in: query, schema: {type: boolean}}
+      responses:
+        "101": {description: "The connection has been upgraded to a WebSocket"}
+        "426": {$ref: "#/components/responses/UpgradeRequired"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/FailedPrecondition"}
+  /v1/{kinds}/{name}/control:
+    post:
+      operationId: controlWorkload
+      tags: [workloads]
+      summary: "Start, stop or restart a workload; a kind may have more actions"
+      parameters:
+        - {$ref: "#/components/parameters/WorkloadKinds"}
+        - {$ref: "#/components/parameters/Name"}
+      requestBody: {required: true, content: {application/json: {schema: {type: object, required: [action], properties: {action: {type: string}}}}}}
+      responses:
+        "200": {description: "The resource, or the state of its kind", content: {application/json: {schema: {type: object}}}}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/FailedPrecondition"}
+  /v1/{kinds}/{name}/usage:
+    get:
+      operationId: workloadUsage
+      tags: [workloads]
+      summary: "CPU and memory that a workload uses now, with all its replicas"
+      parameters:
+        - {$ref: "#/components/parameters/WorkloadKinds"}
+        - {$ref: "#/components/parameters/Name"}
+        - {$ref: "#/components/parameters/Container"}
+      responses:
+        "200": {description: "The figures", content: {application/json: {schema: {$ref: "#/components/schemas/WorkloadUsage"}}}}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/FailedPrecondition"}
   /v1/dev/token:
     post:
       operationId: devToken
@@ -652,6 +796,18 @@ components:
     IfNoneMatch: {name: If-None-Match, in: header, description: "`*`: only create; or revisions in quotes that the resource must not have", schema: {type: string, maxLength: 64}}
     Since: {name: since, in: query, description: "Send only changes after this revision; absent - first the existing resources, then changes", schema: {type: integer, format: int64, minimum: 0}}
     WatchKinds: {name: kinds, in: query, description: "Plural names of kinds, comma separated; absent - all", schema: {type: string, maxLength: 1024}}
+    Columns: {name: columns, in: query, description: "Initial width of the terminal", schema: {type: integer, minimum: 1, maximum: 65535, default: 80}}
+    Rows: {name: rows, in: query, description: "Initial height of the terminal", schema: {type: integer, minimum: 1, maximum: 65535, default: 24}}
+    LogsSince: {name: since, in: query, description: "Only lines since this time (RFC 3339, UTC)", schema: {type: string, format: date-time, maxLength: 30}}
+    Stream: {name: stream, in: query, description: Which output stream, schema: {type: string, enum: [stdout, stderr, all], default: all}}
+    Command: {name: command, in: query, required: true, description: "Program and arguments; repeat the parameter for each", style: form, explode: true, schema: {type: array, minItems: 1, maxItems: 256, items: {type: string}}}
+    TTY: {name: tty, in: query, description: Allocate a terminal, schema: {type: boolean, default: false}}
+    Stdin: {name: stdin, in: query, description: The client sends standard input, schema: {type: boolean, default: false}}
+    ExecUser: {name: user, in: query, description: "USER or USER:GROUP, by name or number", schema: {type: string}}
+    ExecDirectory: {name: directory, in: query, description: Working directory, schema: {type: string}}
+    ExecEnvironment: {name: env, in: query, description: "NAME=VALUE; repeat the parameter for each", style: form, explode: true, schema: {type: array, items: {type: string, pattern: "^[^=]+="}}}
+    WorkloadKinds: {name: kinds, in: path, required: true, description: "Plural of a kind; `verbs` in `/v1/kinds` says which routes it has", schema: {type: string}}
+    Container: {name: container, in: query, description: "Of a pod - only this container; commands, files and ports are otherwise those of its first", schema: {type: string}}
     Follow: {name: follow, in: query, description: Keep sending new lines, schema: {type: boolean, default: false}}
     Tail: {name: tail, in: query, description: Number of lines from the end of the history, schema: {type: integer, minimum: 0, maximum: 1000000}}
     Timestamps: {name: timestamps, in: query, description: Add a timestamp before each line, schema: {type: boolean, default: false}}
@@ -1121,7 +1277,34 @@ components:
         earlierRestarts: {type: integer, default: 0, description: "In pods before this one"}
         turn: {type: integer, default: 0, description: "Restarts on request"}
         process: {type: object, description: "Of a machine: the status of its process"}
+    WorkloadPart:
+      type: object
+      required: [kind, name, path, route]
+      properties:
+        kind: {type: string}
+        name: {type: string}
+        path: {type: string, description: "Of the resource"}
+        route: {type: string, description: "Of the verb"}
+    WorkloadMatch:
+      type: object
+      required: [kind, name, several, parts]
+      properties:
+        kind: {type: string}
+        name: {type: string}
+        several: {type: boolean, description: "Whether it has any number of parts, which come and go"}
+        parts: {type: array, items: {$ref: "#/components/schemas/WorkloadPart"}}
+    WorkloadUsage:
+      type: object
+      required: [cpuMillicores, memoryBytes]
+      properties:
+        cpuMillicores: {type: integer}
+        memoryBytes: {type: integer}
   responses:
+    CommandOutput:
+      description: "The output as it is written; closing the connection kills the command. As text, both streams, and a last line `aether: …` if the command has failed. As JSON, lines with `stdout` or `stderr` in Base64, and a last one with `code`, `signal` or `error`."
+      content:
+        text/plain: {schema: {type: string}}
+        application/x-ndjson: {schema: {type: string}}
     Invalid: {description: "The request or one of its fields is invalid", content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}}
     Unimplemented: {description: "Not supported on this host; the message says why", content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}}
     Unauthenticated: {description: "No valid token or client certificate", content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}}

@@ -1652,7 +1652,7 @@ export interface Schemas {
   TraceRunList: { items: Array<Schemas["TraceRun"]> };
   TraceRun: { run: number; current: boolean; whole: boolean; files: number; bytes: number; writtenAt: string };
   AutomatonValues: Record<string, unknown>;
-  AutomatonControl: { action: "pause" | "resume" | "step" | "stop" | "start" | "reset" | "force" | "raise"; count?: number; state?: string; event?: string };
+  AutomatonControl: { action: "pause" | "resume" | "step" | "stop" | "start" | "reset" | "restart" | "force" | "raise"; count?: number; state?: string; event?: string };
   AutomatonResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; startedAt?: string; state?: string; states?: Array<string>; outputs?: Record<string, unknown>; ticks?: number; transitions?: number; errors?: number; lastError?: string; restarts?: number; nextRestartAt?: string; history?: { quickEnds: number; failedAt?: string; fingerprint?: string }; devices?: Record<string, number>; placements?: Array<{ device: string; phase: string; updated: boolean; state?: string; message?: string }> };
   BackupProgress: { progress?: string; result?: Record<string, unknown>; error?: Record<string, unknown> };
   BackupRuns: { items: Array<{ id: string; complete: boolean; node?: string }>; problems: Array<string> };
@@ -1750,6 +1750,9 @@ export interface Schemas {
   ResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]> };
   PortClaim: { hostAddress: string; hostPort: number; protocol?: "tcp" | "udp"; declaredAt: string };
   KubernetesPlace: { pod?: string; container?: string; node?: string; services?: Array<string>; serving?: boolean; claim?: string; uid?: string; run?: string; fingerprint?: string; earlierRestarts?: number; turn?: number; process?: Record<string, unknown> };
+  WorkloadPart: { kind: string; name: string; path: string; route: string };
+  WorkloadMatch: { kind: string; name: string; several: boolean; parts: Array<Schemas["WorkloadPart"]> };
+  WorkloadUsage: { cpuMillicores: number; memoryBytes: number };
   PlacementList: { items: Array<Schemas["Placement"]> };
   Placement: { device: string; phase: "Pending" | "Waiting" | "Running" | "Paused" | "Stopped" | "Failed" | "Refused" | "Offline"; updated: boolean; state?: string; message?: string; kind?: "Automaton" | "App"; name?: string; generation?: number; execution?: string; inputs?: Record<string, unknown>; outputs?: Record<string, unknown>; variables?: Record<string, unknown>; version?: string };
   DeviceRewindRequest: { to: string; automata?: Array<string> | null; network?: boolean | null; dryRun?: boolean | null };
@@ -1798,7 +1801,7 @@ export interface Operations {
   "DELETE /v1/sessions/{session}": { params: { session: string }; answer: undefined };
   "POST /v1/agents/{name}/control": { params: { name: string }; json: { action: "start" | "stop" | "restart" | "hibernate" | "wake" }; answer: Schemas["AgentProgress"] };
   "GET /v1/agents/{name}/state": { params: { name: string }; answer: Schemas["AgentProgress"] };
-  "GET /v1/agents/{name}/usage": { params: { name: string }; answer: { turns?: number; toolCalls?: number; inputTokens?: number; outputTokens?: number; awakeSeconds?: number; starts?: number; memoryBytes?: number; recordSeq?: number; recordHash?: string } };
+  "GET /v1/agents/{name}/usage": { params: { name: string }; answer: { cpuMillicores?: number; turns?: number; toolCalls?: number; inputTokens?: number; outputTokens?: number; awakeSeconds?: number; starts?: number; memoryBytes?: number; recordSeq?: number; recordHash?: string } };
   "GET /v1/agents/{name}/tools": { params: { name: string }; answer: { items?: Array<{ name?: string; server?: string; description?: string; inputSchema?: Record<string, unknown> }>; servers?: Array<{ name?: string; protocolVersion?: string; warnings?: Array<string>; error?: string }> } };
   "GET /v1/agents/{name}/checkpoints": { params: { name: string }; answer: Schemas["Checkpoints"] };
   "PUT /v1/agents/{name}/checkpoints/{checkpoint}": { params: { name: string; checkpoint: string }; answer: Schemas["Checkpoints"] };
@@ -1874,7 +1877,7 @@ export interface Operations {
   "DELETE /v1/images/{name}": { params: { name: string }; query?: { purge?: boolean }; answer: Schemas["Image"] };
   "POST /v1/image-prunes": { answer: Schemas["ImagePrune"] };
   "POST /v1/jobs/{name}/control": { params: { name: string }; json: { action: "run" }; answer: Resource };
-  "POST /v1/machines/{name}/control": { params: { name: string }; json: { action: "start" | "stop" | "pause" | "resume" | "hibernate" | "wake" }; answer: Resource };
+  "POST /v1/machines/{name}/control": { params: { name: string }; json: { action: "start" | "stop" | "restart" | "pause" | "resume" | "hibernate" | "wake" }; answer: Resource };
   "GET /v1/machines/{name}/state": { params: { name: string }; answer: Resource };
   "GET /v1/machinesnapshots/{name}/state": { params: { name: string }; answer: Resource };
   "GET /v1/version": { answer: Schemas["Version"] };
@@ -1911,6 +1914,10 @@ export interface Operations {
   "PUT /v1/{kinds}/{name}": { params: { kinds: string; name: string }; query?: { dryRun?: boolean }; json?: Manifest; body?: Body; answer: Resource };
   "DELETE /v1/{kinds}/{name}": { params: { kinds: string; name: string }; query?: { purge?: boolean }; answer: Resource };
   "GET /v1/{kinds}/{name}/events": { params: { kinds: string; name: string }; answer: Schemas["EventList"] };
+  "GET /v1/workloads/{name}": { params: { name: string }; query: { verb: "logs" | "exec" | "copy" | "ports" | "start" | "stop" | "restart" | "usage" | "events"; kind?: string }; answer: Schemas["WorkloadMatch"] };
+  "PUT /v1/{kinds}/{name}/files": { params: { kinds: string; name: string }; query: { container?: string; path: string; user?: string; name?: string; keepOwners?: boolean }; body?: Body; answer: undefined };
+  "POST /v1/{kinds}/{name}/control": { params: { kinds: string; name: string }; json: { action: string }; answer: Record<string, unknown> };
+  "GET /v1/{kinds}/{name}/usage": { params: { kinds: string; name: string }; query?: { container?: string }; answer: Schemas["WorkloadUsage"] };
   "POST /v1/dev/token": { json: Schemas["TokenRequest"]; answer: Schemas["Token"] };
   "GET /v1/automata/{name}/devices": { params: { name: string }; answer: Schemas["PlacementList"] };
   "GET /v1/apps/{name}/devices": { params: { name: string }; answer: Schemas["PlacementList"] };

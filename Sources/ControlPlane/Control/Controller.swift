@@ -34,6 +34,7 @@ public actor Controller {
   private var isStopping = false
   /// Commands in progress.
   private let commandCount = Monitor(0)
+  private let stepCount = Monitor(0)
   private var records: [ResourceKey: [EventRecord]] = [:]
   /// Usage of running workloads by owner, so that reading one owner's usage does not depend on the work of others.
   private var usage: [ExactString: [WorkloadID: UsageSample]] = [:]
@@ -125,6 +126,7 @@ public actor Controller {
   private func step(_ event: ControlCore.Event) {
     guard !isStopping else { return }
     for effect in core.step(event, at: .now()) { perform(effect) }
+    stepCount.update { $0 &+= 1 }
   }
 
   /// - Returns: the revision from which to watch for changes.
@@ -183,6 +185,20 @@ public actor Controller {
   /// Whether the loop knows of a held resource, and has nothing left to do for it.
   public func isAtRest(_ workload: WorkloadID) -> Bool {
     core.entries[workload].map { $0.resource != nil && $0.isAtRest } ?? false
+  }
+
+  /// - Returns: whether ``isAtRest(_:)`` has held within that time.
+  @discardableResult
+  public func untilAtRest(_ workload: WorkloadID, atMost time: Duration) async throws -> Bool {
+    let deadline = ContinuousClock.now + time
+    while !isAtRest(workload) {
+      let seen = stepCount.value
+      guard await stepCount.wait(atMost: deadline - .now, until: { $0 != seen }) else {
+        try Task.checkCancellation()
+        return false
+      }
+    }
+    return true
   }
 
   // MARK: Effects

@@ -87,17 +87,20 @@ public final class Gateway: Sendable {
   public func router(local: [Route] = []) -> Router {
     let routes =
       serviceRoutes + userRoutes + teamRoutes + identityRoutes + inspectionRoutes + connectionRoutes
-      + services.flatMap { $0.routes(self) } + [watchRoute, liveRoute] + resourceRoutes + local
+      + systemRoutes + [watchRoute, liveRoute, workloadNameRoute] + resourceRoutes + local
     // Every kind is below /v1/resources as well.
     let aliases = resourceRoutes.filter { $0.pattern.hasPrefix("/v1/{kinds}") }.map(intercepted).map(limited).map {
       Route($0.method, "/v1/resources" + $0.pattern.dropFirst(3), $0.handler)
     }
+    let parts = PartRoutes(gateway: self, inner: Router(workloadRoutes.map(checked)))
     return Router(
-      routes.map(intercepted).map(guarded).map(limited) + aliases,
+      routes.map(checked) + aliases + parts.all,
       middleware: [Subprotocols.adapt] + services.compactMap(\.front) + services.compactMap(\.adapter) + [
         observe, authenticate, share,
       ])
   }
+
+  private func checked(_ route: Route) -> Route { limited(guarded(intercepted(route))) }
 
   private func intercepted(_ route: Route) -> Route { services.reduce(route) { $1.intercept($0, self) } }
 

@@ -37,7 +37,7 @@ public struct RelayedRouter: Sendable {
 
 extension Gateway {
   public func relayedRouter() -> RelayedRouter {
-    RelayedRouter(gateway: self, router: Router(serviceRoutes + services.flatMap { $0.routes(self) }))
+    RelayedRouter(gateway: self, router: Router(serviceRoutes + systemRoutes))
   }
 
   /// The caller for another daemon, with all that decides about the caller's rights here.

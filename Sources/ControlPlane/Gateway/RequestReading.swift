@@ -22,6 +22,15 @@ extension HTTPRequest {
     }
   }
 
+  public func queryTime(_ name: String) throws(APIError) -> Timestamp? {
+    guard let text = query(name).first else { return nil }
+    guard let time = Timestamp(text) else {
+      throw .invalid(
+        name, "is \"\(text.prefix(80))\"", accepted: "an RFC 3339 time in UTC, such as 2026-01-31T12:00:00Z")
+    }
+    return time
+  }
+
   public func queryFlag(_ name: String) throws(APIError) -> Bool {
     switch query(name).first {
     case nil, "false": return false

@@ -31,7 +31,8 @@ extension Gateway {
   @Sendable private func listKinds(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     try request.checkQuery([])
     try request.requireAccept("application/json")
-    return .json(["items": .array(kinds.kinds.map(\.json))])
+    let verbs = Dictionary(uniqueKeysWithValues: workloads.map { ($0.kind, $0.verbs.map(\.rawValue)) })
+    return .json(["items": .array(kinds.kinds.map { $0.json.with(["verbs": (verbs[$0.kind] ?? []).json]) })])
   }
 
   @Sendable private func list(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {

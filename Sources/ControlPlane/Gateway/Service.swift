@@ -45,6 +45,8 @@ public protocol Service: Sendable {
   var bodyBytesMax: Int { get }
   /// Routes in addition to those that every kind has.
   func routes(_ gateway: Gateway) -> [Route]
+  /// Those of its kinds that are work, with their verbs.
+  func workloads(_ gateway: Gateway) -> [Workload]
   /// Sees every request before the gateway does, and its response afterwards: for the conventions of another system's API.
   var adapter: HTTPMiddleware? { get }
   /// Like ``adapter``, but before those of all services.
@@ -71,6 +73,8 @@ extension Service {
   public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource { resource }
   public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] { [] }
   public var bodyBytesMax: Int { 0 }
+  public func routes(_ gateway: Gateway) -> [Route] { [] }
+  public func workloads(_ gateway: Gateway) -> [Workload] { [] }
   public var adapter: HTTPMiddleware? { nil }
   public var front: HTTPMiddleware? { nil }
   public func intercept(_ route: Route, _ gateway: Gateway) -> Route { route }

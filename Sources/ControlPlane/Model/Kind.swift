@@ -111,6 +111,9 @@ public struct KindDefinition: Sendable {
     try validate(resource, previous)
   }
 
+  /// Where its resources are.
+  public var path: String { (lendsPath ? "/v1/resources/" : "/v1/") + plural }
+
   /// The description of this kind for clients.
   public var json: JSON {
     [
@@ -118,7 +121,7 @@ public struct KindDefinition: Sendable {
       "shortNames": .array(shortNames.map { .string($0) }), "summary": .string(summary),
       "parentKind": parentKind.map { .string($0) } ?? .null, "columns": .array(columns.map(\.json)),
       "schema": schemaJSON, "holdsData": .bool(holdsData), "runsOnNodes": .bool(site.isNode),
-      "path": .string((lendsPath ? "/v1/resources/" : "/v1/") + plural),
+      "path": .string(path),
     ]
   }
 }

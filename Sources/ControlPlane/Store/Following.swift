@@ -17,6 +17,21 @@ extension ResourceStore {
     return all
   }
 
+  /// Waits for a state of several resources, or of one that may not exist yet: asks `isDone` now and after changes.
+  public func wait(on filter: ChangeFilter, until isDone: () async throws -> Bool) async throws {
+    while case let revision = revision, try await !isDone() {
+      try await nextChange(after: revision, filter)
+    }
+  }
+
+  /// Returns when a change that fits may have happened since that revision.
+  public func nextChange(after revision: Int64, _ filter: ChangeFilter) async throws {
+    do throws(StoreError) { for try await _ in try changes(since: revision, filter: filter) { return } } catch {
+      guard case .compacted = error else { throw error }
+    }
+    try Task.checkCancellation()
+  }
+
   /// Waits for a state of a resource, by default for its removal.
   ///
   /// - Returns: the resource when `isDone`; `nil` when it has been removed.

@@ -42,6 +42,21 @@ extension Gateway {
   /// `nil` on a single machine.
   public var relay: (any Relay)? { membership.node == nil ? nil : service((any RelayProvider).self)?.relay }
 
+  /// Has the node of a workload carry out an action of `control`.
+  ///
+  /// - Returns: false if it is on this node.
+  public func relay(action: String, of resource: Resource, _ context: HTTPContext) async throws -> Bool {
+    let plural = try kinds.require(resource.kind).plural
+    let head = HTTPRequestHead(
+      method: .post, path: "/v1/\(plural)/\(PercentCoding.encode(resource.metadata.name))/control",
+      headers: ["content-type": "application/json"])
+    let content: JSON = ["action": .string(action)]
+    // Its answer is of no use: it has the revision of that node's store.
+    return try await relay?.respond(
+      to: HTTPRequest(head: head, body: HTTPRequestBody(content: content.bytes())), context,
+      route: "/v1/\(plural)/{name}/control", about: resource) != nil
+  }
+
   /// The service that runs a resource in place of a daemon.
   public func backend(of resource: Resource) -> (any NodeBackend)? {
     guard let node = resource.metadata.node else { return nil }

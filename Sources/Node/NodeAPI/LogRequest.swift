@@ -22,11 +22,7 @@ public struct LogRequest: Sendable {
     let follow = try request.queryFlag("follow")
     let tail = try request.queryInteger("tail", 0...1_000_000).map { Int($0) }
     var since: WallTime = 0
-    if let text = request.query("since").first {
-      guard let time = Timestamp(text) else {
-        throw APIError.invalid(
-          "since", "is \"\(text.prefix(80))\"", accepted: "an RFC 3339 time in UTC, such as 2026-01-31T12:00:00Z")
-      }
+    if let time = try request.queryTime("since") {
       let (nanoseconds, overflow) = UInt64(clamping: time.milliseconds).multipliedReportingOverflow(by: 1_000_000)
       since = overflow ? .max : nanoseconds
     }

@@ -1,10 +1,12 @@
+import Archive
 import Containerfile
 import Glibc
 import Model
 import Synchronization
 import System
+import TarStreams
 
-/// The context of a build as a tar archive in GNU's format, piece by piece. Symbolic links are sent as links, and
+/// The context of a build as a tar archive piece by piece. Symbolic links are sent as links, and
 /// everything belongs to user 0.
 struct ContextArchive: Sendable {
   let folder: String
@@ -24,25 +26,27 @@ struct ContextArchive: Sendable {
     }
   }
 
-  func write(_ send: @escaping ([UInt8]) async throws -> Void) async throws {
-    let writer = Writer(top: Array(folder.utf8), send: send)
-    writer.addTop()
-    try await writer.add(contentsOf: [], rules.top)
-    try await send(writer.buffer + [UInt8](repeating: 0, count: 1024))
+  func write(_ send: @escaping @Sendable ([UInt8]) async throws -> Void) async throws {
+    try await TarStream.write(
+      { output in
+        let writer = Writer(top: Array(folder.utf8), archive: try TarWriter(output))
+        // Also keeps the name of a first file from being taken for the signature of a compressed archive.
+        try writer.archive.add(TarEntry(name: Array("./".utf8), kind: .folder, attributes: FileAttributes(mode: 0o755)))
+        try writer.add(contentsOf: [], rules.top)
+        try writer.archive.finish()
+      }, to: send)
   }
 
   private final class Writer {
-    private static let pieceBytes = 256 << 10
-
     let top: [UInt8]
-    let send: ([UInt8]) async throws -> Void
-    var buffer: [UInt8] = []
+    let archive: TarWriter
+    private var piece = [UInt8](repeating: 0, count: 256 << 10)
     /// Ignored folders above the present file; they are sent only if an exception applies to something in them.
     private var withheld: [(path: [UInt8], status: stat)] = []
 
-    init(top: [UInt8], send: @escaping ([UInt8]) async throws -> Void) {
+    init(top: [UInt8], archive: TarWriter) {
       self.top = top
-      self.send = send
+      self.archive = archive
     }
 
     private func whole(_ path: [UInt8]) -> [CChar] { (top + [0x2F] + path + [0]).map { CChar(bitPattern: $0) } }
@@ -66,14 +70,7 @@ struct ContextArchive: Sendable {
       return names
     }
 
-    /// Also keeps the name of a first file from being taken for the signature of a compressed archive.
-    func addTop() {
-      var status = stat()
-      status.st_mode = 0o755
-      addHeader(Array("./".utf8), "5", status)
-    }
-
-    func add(contentsOf folder: [UInt8], _ place: IgnoreRules.Place) async throws {
+    func add(contentsOf folder: [UInt8], _ place: IgnoreRules.Place) throws {
       for name in try names(in: folder) {
         let (path, place) = (folder.isEmpty ? name : folder + [0x2F] + name, place.entering(name))
         if place.isIgnored, !place.mayHaveExceptions { continue }
@@ -81,86 +78,50 @@ struct ContextArchive: Sendable {
         guard lstat(whole(path), &status) == 0 else { throw failure(path) }
         let isFolder = status.st_mode & S_IFMT == S_IFDIR
         if !place.isIgnored {
-          for (path, status) in exchange(&withheld, with: []) { try await add(path, status) }
+          for (path, status) in exchange(&withheld, with: []) { try add(path, status) }
           if name.starts(with: ".wh.".utf8) { throw failure(path, "images cannot have names that start with .wh.") }
-          try await add(path, status)
+          try add(path, status)
         } else if isFolder {
           withheld.append((path, status))
         }
         guard isFolder else { continue }
-        try await add(contentsOf: path, place)
+        try add(contentsOf: path, place)
         if withheld.last?.path == path { withheld.removeLast() }
       }
     }
 
     /// Sockets, pipes and devices are left out.
-    private func add(_ path: [UInt8], _ status: stat) async throws {
+    private func add(_ path: [UInt8], _ status: stat) throws {
       switch status.st_mode & S_IFMT {
-      case S_IFDIR: addHeader(path, "5", status)
+      case S_IFDIR: try addEntry(path, .folder, status)
       case S_IFLNK:
         var target = [CChar](repeating: 0, count: Int(PATH_MAX))
         let count = readlink(whole(path), &target, target.count)
         guard count > 0 else { throw failure(path) }
-        addHeader(path, "2", status, target: target.prefix(count).map { UInt8(bitPattern: $0) })
-      case S_IFREG: try await add(file: path, status)
+        try addEntry(path, .symbolicLink(target.prefix(count).map { UInt8(bitPattern: $0) }), status)
+      case S_IFREG: try add(file: path, status)
       default: break
       }
-      try await sendIfFull()
     }
 
-    private func add(file path: [UInt8], _ status: stat) async throws {
+    private func add(file path: [UInt8], _ status: stat) throws {
       let file = open(whole(path), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC)
       guard file >= 0 else { throw failure(path) }
       defer { close(file) }
       var rest = Int(status.st_size)
-      addHeader(path, "0", status, size: rest)
+      try addEntry(path, .file, status, size: Int64(rest))
       while rest > 0 {
-        var count = 0
-        let size = min(rest, Self.pieceBytes)
-        buffer += [UInt8](unsafeUninitializedCapacity: size) { piece, used in
-          count = read(file, piece.baseAddress, size)
-          used = max(0, count)
-        }
+        let count = read(file, &piece, min(rest, 256 << 10))
         if count < 0, errno == EINTR { continue }
         guard count > 0 else { throw count < 0 ? failure(path) : failure(path, "it changed while it was read") }
+        try piece[..<count].withUnsafeBytes(archive.write)
         rest -= count
-        try await sendIfFull()
       }
-      pad(Int(status.st_size))
     }
 
-    private func sendIfFull() async throws {
-      if buffer.count >= Self.pieceBytes { try await send(exchange(&buffer, with: [])) }
-    }
-
-    private func pad(_ size: Int) { buffer += [UInt8](repeating: 0, count: -size & 511) }
-
-    private func addHeader(_ path: [UInt8], _ type: Unicode.Scalar, _ status: stat, size: Int = 0, target: [UInt8] = [])
-    {
-      for (text, type) in [(target, "K" as Unicode.Scalar), (path, "L")] where text.count > 100 {
-        addHeader(Array("././@LongLink".utf8), type, status, size: text.count + 1)
-        buffer += text + [0]
-        pad(text.count + 1)
-      }
-      var header = [UInt8](repeating: 0, count: 512)
-      var sum = 8 * 0x20
-      func put(_ bytes: [UInt8], at offset: Int) {
-        header.replaceSubrange(offset..<offset + bytes.count, with: bytes)
-        for byte in bytes { sum += Int(byte) }
-      }
-      func octal(_ number: Int) -> [UInt8] { Array(String(number, radix: 8).utf8) }
-      // Base 256, since eleven octal digits end at 8 GiB.
-      func large(_ number: Int) -> [UInt8] {
-        [0x80, 0, 0, 0] + withUnsafeBytes(of: Int64(number).bigEndian, Array.init)
-      }
-      put(Array(path.prefix(100)), at: 0)
-      put(octal(Int(status.st_mode & 0o7777)), at: 100)
-      put(large(size), at: 124)
-      put(large(max(0, status.st_mtim.tv_sec)), at: 136)
-      put([UInt8(ascii: type)] + target.prefix(100), at: 156)
-      put(Array("ustar  ".utf8), at: 257)
-      put(octal(sum), at: 148)
-      buffer += header
+    private func addEntry(_ path: [UInt8], _ kind: TarEntry.Kind, _ status: stat, size: Int64 = 0) throws {
+      let attributes = FileAttributes(mode: status.st_mode & 0o7777, seconds: Int64(max(0, status.st_mtim.tv_sec)))
+      try archive.add(TarEntry(name: path, kind: kind, size: size, attributes: attributes))
     }
   }
 }

@@ -11,7 +11,7 @@ struct FollowedLog {
   private static let output = Mutex(())
 
   let client: APIClient
-  /// Including its query.
+  /// Up to where a parameter can follow.
   let path: String
   /// False: it ends with what the log has now.
   let follows: Bool
@@ -30,7 +30,7 @@ struct FollowedLog {
     while true {
       do {
         let response = try await client.open(
-          "GET", ([path, "follow=\(follows)", "timestamps=true"] + query).joined(separator: "&"),
+          "GET", path + (["follow=\(follows)", "timestamps=true"] + query).joined(separator: "&"),
           headers: ["accept": position.isJSON ? "application/x-ndjson" : "text/plain"])
         if hasConnected { Output.error("reconnected") }
         hasConnected = true

@@ -42,7 +42,7 @@ public enum LogOutput {
   ) async throws -> Int32 {
     let isJSON = arguments.value("output") == "json"
     let hasTimes = arguments.flag("timestamps")
-    let stream = "stream=\(arguments.value("stream") ?? "all")"
+    let stream = arguments.value("stream").flatMap { $0 == "all" ? nil : "stream=\($0)&" } ?? ""
     let follows = follows ?? arguments.flag("follow")
     var query = try since.map { ["since=" + APIClient.segment($0.description)] } ?? (isWhole ? [] : check(arguments))
     let client = try APIClient(arguments)
@@ -50,9 +50,9 @@ public enum LogOutput {
     // Programs colour their lines. Colours are the only escape sequences that reach a terminal.
     let filter = isatty(STDOUT_FILENO) == 1 ? PlainStream(keepsColours: true) : nil
     guard follows || source != nil else {
-      if hasTimes { query.append("timestamps=true") }
+      query.append("timestamps=\(hasTimes)")
       let response = try await client.open(
-        "GET", ([path] + query).joined(separator: "&"),
+        "GET", path + query.joined(separator: "&"),
         headers: ["accept": isJSON ? "application/x-ndjson" : "text/plain"])
       try await Output.write(response.body, filter)
       return 0

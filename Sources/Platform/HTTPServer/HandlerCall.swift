@@ -312,3 +312,15 @@ private final class UpgradeRelay: ConnectionHandler {
     inner?.received(bytes, on: connection)
   }
 }
+
+extension HTTPResponse {
+  /// Gives the content of a response that was made within this process to `take`.
+  public func read(_ take: @escaping @Sendable ([UInt8]) async throws -> Void) async throws {
+    switch body {
+    case .bytes(let bytes): try await take(bytes)
+    case .stream(_, let produce): try await produce(HTTPBodyWriter(take))
+    case .none: break
+    case .file, .upgrade: throw HTTPFailure(.internalServerError, "the response cannot be read within the process")
+    }
+  }
+}

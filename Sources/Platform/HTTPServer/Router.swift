@@ -10,6 +10,8 @@ public struct Route: Sendable {
     case controlsWorkload
     /// It answers requests without an upgrade from the store.
     case needsNodeOnlyToUpgrade
+    /// It answers from the store, or turns to a node itself.
+    case needsOnlyStore
   }
 
   public var method: HTTPMethod
@@ -121,6 +123,14 @@ public struct Router: Sendable {
   public func accept(_ stream: HTTPStream) {
     let (handler, parameters) = match(stream.request)
     stream.answer(with: handler, parameters: parameters)
+  }
+
+  /// Answers for a handler of another router, with all that its context has.
+  public func respond(to request: HTTPRequest, within context: HTTPContext) async throws -> HTTPResponse {
+    let (handler, parameters) = match(request.head)
+    var context = context
+    context.parameters = parameters
+    return try await handler(request, context)
   }
 
   /// The handler for a request; one that throws 404, 405 or 400 if no route matches.

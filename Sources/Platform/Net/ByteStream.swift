@@ -83,24 +83,7 @@ public actor ByteStream {
   public nonisolated func close() { loop.execute { self.assumeIsolated { $0.connection?.close() } } }
   public nonisolated func abort() { loop.execute { self.assumeIsolated { $0.connection?.abort() } } }
 
-  /// Copies both ways until both sides have ended, or one fails.
-  public nonisolated func splice(with other: ByteStream) async {
-    async let back: Void = other.pump(to: self)
-    await pump(to: other)
-    await back
-    for stream in [self, other] { stream.close() }
-  }
-
-  private func pump(to other: ByteStream) async {
-    do {
-      while let bytes = try await read() { try await other.write(bytes) }
-      await other.endOutput()
-    } catch {
-      for stream in [self, other] { stream.close() }
-    }
-  }
-
-  private func endOutput() { connection?.endOutput() }
+  public func endOutput() { connection?.endOutput() }
 
   private func change() async {
     let seen = changeCount

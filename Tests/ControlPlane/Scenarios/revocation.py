@@ -17,7 +17,7 @@ from node import free_port, main, same, scenario, until, write
 STREAMS = {"application/x-ndjson", "application/x-tar", "application/octet-stream", "text/event-stream"}
 UPGRADE = "Connection: upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n"
 NAMES = {"agents": "scout", "apps": "ledger", "automata": "thermostat", "cells": "web", "devices": "pump"}
-NAMES |= {"images": "box", "machines": "dev", "processes": "web%2Fmain", "volumes": "data"}
+NAMES |= {"images": "box", "machines": "dev", "processes": "web%2Fmain", "volumes": "data", "{kinds}": "shop"}
 # More than sockets hold for a client that does not read.
 LARGE = "head -c 48000000 /dev/urandom >"
 
@@ -70,6 +70,7 @@ def every_route_that_streams_or_upgrades(node):
     node.apply("Cell", "web", root={"image": "box"}, mounts=[{"volume": "data", "target": "/srv"}])
     node.apply("Process", "web/main", command=["httpd", "-f", "-p", "8000"], probes={"readiness": {"tcp": 8000}})
     node.apply("Device", "pump", wait=None)
+    node.apply("Deployment", "shop", cell={"root": {"image": "box"}}, process={"command": ["httpd", "-f", "-p", "8000"]})
     node.sh(f"aether exec web -- cp /large /srv; aether agent exec scout -- sh -c '{LARGE}large'")
     silent = socket.create_server(("127.0.0.1", free_port()))
     address = f"127.0.0.1:{silent.getsockname()[1]}"
@@ -89,6 +90,9 @@ def every_route_that_streams_or_upgrades(node):
         "/v1/image-builds": {"body": b'{"containerfile": "FROM box\\nRUN sleep 999"}\n' + bytes(1024), "kind": "application/octet-stream"},
         "/v1/image-pulls": {"body": json.dumps({"name": address + "/none"}).encode()},
         "/v1/machines/{name}/exec": sleep,
+        "/v1/{kinds}/{name}/exec": sleep,
+        "/v1/{kinds}/{name}/files": {"query": "path=/large"},
+        "/v1/{kinds}/{name}/port-forward": {"query": "port=8000"},
     }
     opened = {}
     for method, pattern, upgrades, follows in lasting_routes(ada):
@@ -96,7 +100,7 @@ def every_route_that_streams_or_upgrades(node):
         if pattern == "/socket/websocket":
             continue
         options = {"query": "follow=true" if follows else ""} | particulars.get(pattern, {})
-        path = pattern.format(name=NAMES.get(pattern.split("/")[2], pattern.split("/")[-1]), session=session)
+        path = pattern.format(kinds="deployments", name=NAMES.get(pattern.split("/")[2], pattern.split("/")[-1]), session=session)
         opened[path] = send(ada, method, f"{path}?{options.pop('query')}", upgrades, **options)
     del node.environment["AETHER_TOKEN"]
     with ada.socket("/socket/websocket?token=" + ada.token) as phoenix:

@@ -96,6 +96,8 @@ import Testing
         "--exclude-path", "/v1/devices/{name}/logs",
         // Schemathesis cannot make tar archives; volumes.py sends damaged ones.
         "--exclude-operation-id", "writeCellFiles", "--exclude-operation-id", "restoreVolume",
+        // The same for every kind; verbs.py covers them.
+        "--exclude-path-regex", #"^/v1/\{kinds\}/\{name\}/(logs|exec|files|port-forward)$"#,
         // Each agent would boot a machine; the scenarios of agents cover it.
         "--exclude-operation-id", "createAgent",
       ])

@@ -199,7 +199,7 @@ AutomatonState = TypedDict("AutomatonState", {"name": Required[str], "device": s
 TraceRun = TypedDict("TraceRun", {"run": Required[int], "current": Required[bool], "whole": Required[bool], "files": Required[int], "bytes": Required[int], "writtenAt": Required[str]}, total=False)
 TraceRunList = TypedDict("TraceRunList", {"items": Required[list[TraceRun]]}, total=False)
 AutomatonValues: TypeAlias = dict[str, Any]
-AutomatonControl = TypedDict("AutomatonControl", {"action": Required[Literal["pause", "resume", "step", "stop", "start", "reset", "force", "raise"]], "count": int, "state": str, "event": str}, total=False)
+AutomatonControl = TypedDict("AutomatonControl", {"action": Required[Literal["pause", "resume", "step", "stop", "start", "reset", "restart", "force", "raise"]], "count": int, "state": str, "event": str}, total=False)
 AutomatonResourceStatusHistory = TypedDict("AutomatonResourceStatusHistory", {"quickEnds": Required[int], "failedAt": str, "fingerprint": str}, total=False)
 AutomatonResourceStatus = TypedDict("AutomatonResourceStatus", {"phase": str, "observedGeneration": int, "reason": str, "message": str, "notice": str, "nextRetryAt": str, "dataOn": str, "usage": AgentResourceStatusUsage, "kubernetes": KubernetesPlace, "conditions": list[Condition], "startedAt": str, "state": str, "states": list[str], "outputs": dict[str, Any], "ticks": int, "transitions": int, "errors": int, "lastError": str, "restarts": int, "nextRestartAt": str, "history": AutomatonResourceStatusHistory, "devices": dict[str, int], "placements": list[AppResourceStatusPlacementsItem]}, total=False)
 BackupProgress = TypedDict("BackupProgress", {"progress": str, "result": dict[str, Any], "error": dict[str, Any]}, total=False)
@@ -326,6 +326,9 @@ Token = TypedDict("Token", {"token": Required[str], "expiresAt": Required[str]},
 ErrorError = TypedDict("ErrorError", {"code": Required[str], "message": Required[str], "field": str, "accepted": str, "retryAfterSeconds": int, "requestId": str}, total=False)
 Error = TypedDict("Error", {"error": Required[ErrorError]}, total=False)
 ResourceStatus = TypedDict("ResourceStatus", {"phase": str, "observedGeneration": int, "reason": str, "message": str, "notice": str, "nextRetryAt": str, "dataOn": str, "usage": AgentResourceStatusUsage, "kubernetes": KubernetesPlace, "conditions": list[Condition]}, total=False)
+WorkloadPart = TypedDict("WorkloadPart", {"kind": Required[str], "name": Required[str], "path": Required[str], "route": Required[str]}, total=False)
+WorkloadMatch = TypedDict("WorkloadMatch", {"kind": Required[str], "name": Required[str], "several": Required[bool], "parts": Required[list[WorkloadPart]]}, total=False)
+WorkloadUsage = TypedDict("WorkloadUsage", {"cpuMillicores": Required[int], "memoryBytes": Required[int]}, total=False)
 Placement = TypedDict("Placement", {"device": Required[str], "phase": Required[Literal["Pending", "Waiting", "Running", "Paused", "Stopped", "Failed", "Refused", "Offline"]], "updated": Required[bool], "state": str, "message": str, "kind": Literal["Automaton", "App"], "name": str, "generation": int, "execution": str, "inputs": dict[str, Any], "outputs": dict[str, Any], "variables": dict[str, Any], "version": str}, total=False)
 PlacementList = TypedDict("PlacementList", {"items": Required[list[Placement]]}, total=False)
 DeviceRewindRequest = TypedDict("DeviceRewindRequest", {"to": Required[str], "automata": list[str] | None, "network": bool | None, "dryRun": bool | None}, total=False)
@@ -419,7 +422,7 @@ AgentStatusAnswer = TypedDict("AgentStatusAnswer", {"status": AgentState, "uptim
 CreateSessionAnswer = TypedDict("CreateSessionAnswer", {"session_id": str, "agent_id": str, "ws_url": str, "created_at": str}, total=False)
 ListSessionsAnswer = TypedDict("ListSessionsAnswer", {"sessions": list[SessionView]}, total=False)
 ControlAgentJson = TypedDict("ControlAgentJson", {"action": Required[Literal["start", "stop", "restart", "hibernate", "wake"]]}, total=False)
-AgentUsageAnswer = TypedDict("AgentUsageAnswer", {"turns": int, "toolCalls": int, "inputTokens": int, "outputTokens": int, "awakeSeconds": int, "starts": int, "memoryBytes": int, "recordSeq": int, "recordHash": str}, total=False)
+AgentUsageAnswer = TypedDict("AgentUsageAnswer", {"cpuMillicores": int, "turns": int, "toolCalls": int, "inputTokens": int, "outputTokens": int, "awakeSeconds": int, "starts": int, "memoryBytes": int, "recordSeq": int, "recordHash": str}, total=False)
 ListAgentToolsAnswerItemsItem = TypedDict("ListAgentToolsAnswerItemsItem", {"name": str, "server": str, "description": str, "inputSchema": dict[str, Any]}, total=False)
 ListAgentToolsAnswerServersItem = TypedDict("ListAgentToolsAnswerServersItem", {"name": str, "protocolVersion": str, "warnings": list[str], "error": str}, total=False)
 ListAgentToolsAnswer = TypedDict("ListAgentToolsAnswer", {"items": list[ListAgentToolsAnswerItemsItem], "servers": list[ListAgentToolsAnswerServersItem]}, total=False)
@@ -462,11 +465,14 @@ ListImagesAnswer = TypedDict("ListImagesAnswer", {"items": Required[list[Image]]
 LoadImageQuery = TypedDict("LoadImageQuery", {"name": str, "file": str, "path": str}, total=False)
 DeleteImageQuery = TypedDict("DeleteImageQuery", {"purge": bool}, total=False)
 ControlJobJson = TypedDict("ControlJobJson", {"action": Required[Literal["run"]]}, total=False)
-ControlMachineJson = TypedDict("ControlMachineJson", {"action": Required[Literal["start", "stop", "pause", "resume", "hibernate", "wake"]]}, total=False)
+ControlMachineJson = TypedDict("ControlMachineJson", {"action": Required[Literal["start", "stop", "restart", "pause", "resume", "hibernate", "wake"]]}, total=False)
 SearchAuditQuery = TypedDict("SearchAuditQuery", {"limit": int, "before": str, "user": str, "contains": str, "strangers": bool}, total=False)
 ApplyQuery = TypedDict("ApplyQuery", {"set": str, "prune": bool, "withData": bool, "dryRun": bool}, total=False)
 ListQuery = TypedDict("ListQuery", {"selector": str, "limit": int, "continue": str}, total=False)
 CreateQuery = TypedDict("CreateQuery", {"dryRun": bool}, total=False)
+FindWorkloadQuery = TypedDict("FindWorkloadQuery", {"verb": Required[Literal["logs", "exec", "copy", "ports", "start", "stop", "restart", "usage", "events"]], "kind": str}, total=False)
+WriteWorkloadFilesQuery = TypedDict("WriteWorkloadFilesQuery", {"container": str, "path": Required[str], "user": str, "name": str, "keepOwners": bool}, total=False)
+WorkloadUsageQuery = TypedDict("WorkloadUsageQuery", {"container": str}, total=False)
 NetworkTimelineQuery = TypedDict("NetworkTimelineQuery", {"devices": str, "from": str, "through": str, "limit": int}, total=False)
 RolloutDevicesQuery = TypedDict("RolloutDevicesQuery", {"state": Literal["Waiting", "Sending", "Installing", "Soaking", "Updated", "Current", "Skipped", "Reverting", "Reverted", "Stranded", "Failed"], "offset": int, "limit": int}, total=False)
 ControlRolloutJson = TypedDict("ControlRolloutJson", {"action": Required[Literal["pause", "resume", "abort"]]}, total=False)
@@ -743,6 +749,14 @@ class Typed(Untyped):
     def call(self, operation: Literal["DELETE /v1/{kinds}/{name}"], /, *, kinds: str | int, name: str | int, query: DeleteImageQuery = ..., headers: Headers = ...) -> Resource: ...
     @overload
     def call(self, operation: Literal["GET /v1/{kinds}/{name}/events"], /, *, kinds: str | int, name: str | int, headers: Headers = ...) -> EventList: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/workloads/{name}"], /, *, name: str | int, query: FindWorkloadQuery, headers: Headers = ...) -> WorkloadMatch: ...
+    @overload
+    def call(self, operation: Literal["PUT /v1/{kinds}/{name}/files"], /, *, kinds: str | int, name: str | int, query: WriteWorkloadFilesQuery, body: Body = ..., headers: Headers = ...) -> None: ...
+    @overload
+    def call(self, operation: Literal["POST /v1/{kinds}/{name}/control"], /, *, kinds: str | int, name: str | int, json: ControlDeviceAnswer, headers: Headers = ...) -> dict[str, Any]: ...
+    @overload
+    def call(self, operation: Literal["GET /v1/{kinds}/{name}/usage"], /, *, kinds: str | int, name: str | int, query: WorkloadUsageQuery = ..., headers: Headers = ...) -> WorkloadUsage: ...
     @overload
     def call(self, operation: Literal["POST /v1/dev/token"], /, *, json: TokenRequest, headers: Headers = ...) -> Token: ...
     @overload

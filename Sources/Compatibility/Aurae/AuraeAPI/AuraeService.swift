@@ -35,7 +35,6 @@ public struct AuraeService: Service, GuestCallProvider {
     usualSocket = (context.folders.runtime == "/run/aether" ? "/run/aurae" : context.folders.runtime) + "/aurae.sock"
   }
 
-  public func routes(_ gateway: Gateway) -> [Route] { [] }
   public func stop(endsWork: Bool) async {}
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {

@@ -47,8 +47,6 @@ public struct CRIService: Service, ContainerRuntimeProvider {
     return [calls, images, Alpha(service: calls), Alpha(service: images)]
   }
 
-  public func routes(_ gateway: Gateway) -> [Route] { [] }
-
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
     guard let runtime else { return {} }
     await streams.allow(on: group)

@@ -65,7 +65,7 @@ struct PortForward: Sendable {
   private func forward(_ pair: Pair, to port: UInt16) async {
     do {
       guard port != 0 else { return try await pair.error.write(Array("the port must be 1 to 65535".utf8)) }
-      try await TCPStream(toLoopbackPort: port, on: loop, openSocket: openSocket).relay(through: pair)
+      try await TCPStream(toLoopbackPort: port, on: loop, openSocket: openSocket).bytes.relay(through: pair)
     } catch {
       // Fails when the client is gone.
       try? await pair.error.write(Array("cannot forward port \(port) of the pod: \(error)".utf8))

@@ -12,13 +12,20 @@ struct API: Sendable {
   typealias Query = [(name: String, value: String)]
 
   let kinds: KindRegistry
+  private let workloads: [Workload]
   let progress = Progress()
   private let router: Router
   private let origin: HTTPRequestHead
   private let context: HTTPContext
 
-  init(_ router: Router, _ kinds: KindRegistry, as request: HTTPRequest, _ context: HTTPContext) {
-    (self.router, self.kinds, origin, self.context) = (router, kinds, request.head, context)
+  init(_ router: Router, _ gateway: Gateway, as request: HTTPRequest, _ context: HTTPContext) {
+    (self.router, kinds, origin, self.context) = (router, gateway.kinds, request.head, context)
+    workloads = gateway.workloads
+  }
+
+  /// - Parameter isOwn: without those whose parts answer.
+  func kinds(with verb: Verb, isOwn: Bool = false) -> [KindDefinition] {
+    workloads.filter { isOwn ? $0.answersItself(verb) : $0.verbs.contains(verb) }.compactMap { kinds[$0.kind] }
   }
 
   func kind(_ name: String) throws(APIError) -> KindDefinition {
@@ -76,14 +83,6 @@ extension KindDefinition {
 }
 
 extension HTTPResponse {
-  func read(_ take: @escaping @Sendable ([UInt8]) throws -> Void) async throws {
-    switch body {
-    case .bytes(let bytes): try take(bytes)
-    case .stream(_, let produce): try await produce(HTTPBodyWriter { try take($0) })
-    case .none: break
-    case .file, .upgrade: throw APIError(.internal, "the API's response cannot be read within the daemon")
-    }
-  }
 
   func json() async throws -> JSON {
     let content = Mutex<[UInt8]>([])

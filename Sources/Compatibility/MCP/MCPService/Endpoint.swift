@@ -29,7 +29,7 @@ struct Endpoint: Sendable {
     }
     let isReadOnly = try request.queryFlag("readOnly")
     let server = Server(
-      api: API(router, gateway.kinds, as: request, context), tools: service.tools, isReadOnly: isReadOnly)
+      api: API(router, gateway, as: request, context), tools: service.tools.withLock { $0 }, isReadOnly: isReadOnly)
     let document: JSON
     do { document = try await request.document() } catch let error as APIError where error.code == .invalid {
       return refusal(RPCError(.parse, error.message), id: .null)

@@ -19,12 +19,12 @@ public final class MCPService: Service {
   /// The protocol's own specification describes the routes.
   public static let contract: [UInt8] = []
 
-  let tools: [Tool]
+  let tools = Mutex<[Tool]>([])
   let running = RunningRequests()
   /// While the API accepts requests.
   let router = Mutex<Router?>(nil)
 
-  public init(_ settings: Settings, _ context: ServiceContext) throws { tools = try Tool.all() }
+  public init(_ settings: Settings, _ context: ServiceContext) {}
 
   public var adapter: HTTPMiddleware? { ProtectedResource.adapt }
 
@@ -32,7 +32,9 @@ public final class MCPService: Service {
     Endpoint(service: self, gateway: gateway).routes + ProtectedResource.routes(gateway)
   }
 
-  public func serve(_ gateway: Gateway, on group: EventLoopGroup) -> @Sendable () async -> Void {
+  public func serve(_ gateway: Gateway, on group: EventLoopGroup) throws -> @Sendable () async -> Void {
+    let all = try Tool.all(gateway)
+    tools.withLock { $0 = all }
     let made = gateway.router()
     router.withLock { $0 = made }
     return { [self] in

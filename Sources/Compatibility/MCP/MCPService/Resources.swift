@@ -9,17 +9,15 @@ struct Resources {
   static let templates: JSON = [
     [
       "uriTemplate": "aether://{kind}/{name}/logs", "name": "logs", "mimeType": "text/plain",
-      "description": "The last lines of the log of an agent, machine, process, app or device.",
+      "description": "The last lines of the log of a workload, such as an agent, pod or job.",
     ],
     [
       "uriTemplate": "aether://{kind}/{name}/files/{+path}", "name": "files",
-      "description": "A file of up to 1 MiB, or the entries of a directory, in an agent, machine or cell.",
+      "description": "A file of up to 1 MiB, or the entries of a directory, in a workload that runs commands.",
     ],
   ]
 
   private static let scheme = "aether://"
-  private static let kindsWithLogs = ["agent", "machine", "process", "app", "device"]
-  private static let kindsWithFiles = ["agent", "machine", "cell"]
   private static let fileBytesMax = 1 << 20
   private static let subscriptionsMax = 16
   private static let pollInterval = Duration.seconds(2)
@@ -29,10 +27,10 @@ struct Resources {
 
   /// The logs, kind by kind. A cursor is a kind, a colon, and the API's token for its next page.
   func list(from cursor: String?) async throws -> JSON {
-    let names = Resources.kindsWithLogs.drop { name in cursor.map { !$0.hasPrefix(name + ":") } ?? false }
-    guard !names.isEmpty else { throw RPCError(.invalidParameters, "params.cursor is not a nextCursor of this list") }
+    let kinds = api.kinds(with: .logs, isOwn: true).drop { cursor?.hasPrefix($0.singular + ":") == false }
+    guard !kinds.isEmpty else { throw RPCError(.invalidParameters, "params.cursor is not a nextCursor of this list") }
     var (found, token) = ([JSON](), cursor.map { String($0.drop { $0 != ":" }.dropFirst()) })
-    for kind in names.compactMap({ api.kinds[$0] }) {
+    for kind in kinds {
       let page = try await translatingErrors { try await api.page(of: kind, from: exchange(&token, with: nil)) }
       found += page["items"].items.map { item in
         let target = Target(kind: kind, name: (item["metadata"]?["name"]).text)
@@ -107,10 +105,12 @@ struct Resources {
     let parts = uri.dropFirst(Resources.scheme.count)
       .split(separator: "/", maxSplits: 3, omittingEmptySubsequences: false).map { PercentCoding.decode($0) }
     if uri.hasPrefix(Resources.scheme), parts.count >= 3, let kind = parts[0], let name = parts[1], !name.isEmpty {
-      if parts.count == 3, parts[2] == "logs", Resources.kindsWithLogs.contains(kind) {
+      if parts.count == 3, parts[2] == "logs", api.kinds(with: .logs).map(\.singular).contains(kind) {
         return (Target(kind: try api.kind(kind), name: name), nil)
       }
-      if parts.count == 4, parts[2] == "files", Resources.kindsWithFiles.contains(kind), let path = parts[3] {
+      if parts.count == 4, parts[2] == "files", api.kinds(with: .exec).map(\.singular).contains(kind),
+        let path = parts[3]
+      {
         return (Target(kind: try api.kind(kind), name: name), path)
       }
     }

@@ -215,8 +215,9 @@ extension V1 {
   public struct AgentUsageAnswer: Fields {
     public var object: JSONObject
     public init(object: JSONObject) { self.object = object }
-    public init(turns: Int64? = nil, toolCalls: Int64? = nil, inputTokens: Int64? = nil, outputTokens: Int64? = nil, awakeSeconds: Int64? = nil, starts: Int64? = nil, memoryBytes: Int64? = nil, recordSeq: Int64? = nil, recordHash: String? = nil) {
+    public init(cpuMillicores: Int64? = nil, turns: Int64? = nil, toolCalls: Int64? = nil, inputTokens: Int64? = nil, outputTokens: Int64? = nil, awakeSeconds: Int64? = nil, starts: Int64? = nil, memoryBytes: Int64? = nil, recordSeq: Int64? = nil, recordHash: String? = nil) {
       object = [:]
+      object.add("cpuMillicores", cpuMillicores)
       object.add("turns", turns)
       object.add("toolCalls", toolCalls)
       object.add("inputTokens", inputTokens)
@@ -227,7 +228,8 @@ extension V1 {
       object.add("recordSeq", recordSeq)
       object.add("recordHash", recordHash)
     }
-    public enum Field: String, CaseIterable, Sendable { case turns, toolCalls, inputTokens, outputTokens, awakeSeconds, starts, memoryBytes, recordSeq, recordHash }
+    public enum Field: String, CaseIterable, Sendable { case cpuMillicores, turns, toolCalls, inputTokens, outputTokens, awakeSeconds, starts, memoryBytes, recordSeq, recordHash }
+    public var cpuMillicores: Int64? { get { object.value("cpuMillicores") } set { object.set("cpuMillicores", newValue) } }
     public var turns: Int64? { get { object.value("turns") } set { object.set("turns", newValue) } }
     public var toolCalls: Int64? { get { object.value("toolCalls") } set { object.set("toolCalls", newValue) } }
     public var inputTokens: Int64? { get { object.value("inputTokens") } set { object.set("inputTokens", newValue) } }

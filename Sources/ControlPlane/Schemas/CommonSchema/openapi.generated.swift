@@ -945,4 +945,51 @@ extension V1 {
     /// Of a machine: the status of its process
     public var process: JSON? { get { object.value("process") } set { object.set("process", newValue) } }
   }
+  public struct WorkloadPart: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(kind: String, name: String, path: String, route: String) {
+      object = [:]
+      object.add("kind", kind)
+      object.add("name", name)
+      object.add("path", path)
+      object.add("route", route)
+    }
+    public enum Field: String, CaseIterable, Sendable { case kind, name, path, route }
+    public var kind: String { get { object.value("kind", or: nil) } set { object.set("kind", newValue) } }
+    public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
+    /// Of the resource
+    public var path: String { get { object.value("path", or: nil) } set { object.set("path", newValue) } }
+    /// Of the verb
+    public var route: String { get { object.value("route", or: nil) } set { object.set("route", newValue) } }
+  }
+  public struct WorkloadMatch: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(kind: String, name: String, several: Bool, parts: [V1.WorkloadPart]) {
+      object = [:]
+      object.add("kind", kind)
+      object.add("name", name)
+      object.add("several", several)
+      object.add("parts", parts)
+    }
+    public enum Field: String, CaseIterable, Sendable { case kind, name, several, parts }
+    public var kind: String { get { object.value("kind", or: nil) } set { object.set("kind", newValue) } }
+    public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
+    /// Whether it has any number of parts, which come and go
+    public var several: Bool { get { object.value("several", or: nil) } set { object.set("several", newValue) } }
+    public var parts: [V1.WorkloadPart] { get { object.value("parts", or: nil) } set { object.set("parts", newValue) } }
+  }
+  public struct WorkloadUsage: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(cpuMillicores: Int64, memoryBytes: Int64) {
+      object = [:]
+      object.add("cpuMillicores", cpuMillicores)
+      object.add("memoryBytes", memoryBytes)
+    }
+    public enum Field: String, CaseIterable, Sendable { case cpuMillicores, memoryBytes }
+    public var cpuMillicores: Int64 { get { object.value("cpuMillicores", or: nil) } set { object.set("cpuMillicores", newValue) } }
+    public var memoryBytes: Int64 { get { object.value("memoryBytes", or: nil) } set { object.set("memoryBytes", newValue) } }
+  }
 }

@@ -30,6 +30,8 @@ public struct AgentService: Service {
     return (api.platformRoutes + api.sessionRoutes + api.ownRoutes + api.portRoutes).map(api.relaying)
   }
 
+  public func workloads(_ gateway: Gateway) -> [Workload] { [api(gateway).workload] }
+
   /// Also for the APIs of other systems in front of agents.
   package func api(_ gateway: Gateway) -> AgentAPI { AgentAPI(gateway: gateway, fleet: fleet) }
 

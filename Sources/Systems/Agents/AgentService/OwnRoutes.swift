@@ -1,3 +1,6 @@
+import AgentsSchema
+import Async
+import Control
 import Egress
 import Gateway
 import HTTP
@@ -6,14 +9,23 @@ import JSON
 import Model
 import Node
 import NodeAPI
+import Tunnels
 
 /// The routes of agents that Aura Swarm does not have.
 extension AgentAPI {
+  private static let workspace = RuntimeLink.state + "/workspaces/default"
+
+  var workload: Workload {
+    var workload = Workload(
+      V1.Agent.kind, logs: .own(logs), exec: .own(exec), copy: .own(copy), ports: .own(forwardPort),
+      control: .own(control), usage: .own(usage))
+    workload.wrap = relaying
+    return workload
+  }
+
   var ownRoutes: [Route] {
     [
-      Route(.post, "/v1/agents/{name}/control", control),
       Route(.get, "/v1/agents/{name}/state") { try await progress(of: find($0, $1, for: .get)) },
-      Route(.get, "/v1/agents/{name}/usage") { .json(try await find($0, $1, for: .get).usage()) },
       Route(.get, "/v1/agents/{name}/tools", tools),
       Route(.get, "/v1/agents/{name}/checkpoints") { try await checkpoints(of: find($0, $1, for: .get)) },
       Route(.put, "/v1/agents/{name}/checkpoints/{checkpoint}") { request, context in
@@ -32,8 +44,6 @@ extension AgentAPI {
         return await checkpoints(of: agent)
       },
       Route(.post, "/v1/agents/{name}/rollback", rollBack),
-      Route(.get, "/v1/agents/{name}/exec", exec), Route(.post, "/v1/agents/{name}/exec", exec).with(.streamsBody),
-      Route(.get, "/v1/agents/{name}/files") { try await ask("/files", ["path", "workspace"], $0, $1) },
       Route(.get, "/v1/agents/{name}/file") {
         try await ask("/file", ["path", "workspace"], $0, $1, gives: "application/octet-stream")
       },
@@ -97,7 +107,7 @@ extension AgentAPI {
     var (command, hasInput) = (try ExecConnection.command(of: request), try ExecConnection.hasInput(request))
     let agent = try await find(context, for: .exec)
     let (lease, host) = (try await agent.lease(for: .command, on: context.peer.loop), await agent.host)
-    if command.inherited.contains(.directory) { command.directory = RuntimeLink.state + "/workspaces/default" }
+    if command.inherited.contains(.directory) { command.directory = Self.workspace }
     command.inherited = [.capabilities]
     command.environment.merge(try await agent.environment(agent.spec)) { own, _ in own }
     return try await ExecConnection.response(to: request) { [command, hasInput] client in
@@ -107,6 +117,57 @@ extension AgentAPI {
       await lease.release()
       return exit
     }
+  }
+
+  /// As JSON, the entries of a folder.
+  @Sendable private func copy(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    guard request.method == .put || request.asks(for: "application/x-tar") else {
+      return try await ask("/files", ["path", "workspace"], request, context)
+    }
+    let copy = try CopyRequest(request)
+    let agent = try await find(context, for: .exec)
+    let lease = try await agent.lease(for: .command, on: context.peer.loop)
+    var process = copy.process
+    process.directory = Self.workspace
+    let session = try await explained { try await agent.host.exec(lease.link.sandbox, process) }
+    return try await copy.response(session, holding: lease)
+  }
+
+  @Sendable private func forwardPort(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    let wanted = try PortRequest(request)
+    guard wanted.port != RuntimeLink.port else {
+      throw APIError.invalid("port", "is the runtime's", accepted: "any other from 1 to 65535")
+    }
+    let agent = try await find(context, for: .exec)
+    return try wanted.response { loop, relay in
+      let lease = try await agent.lease(for: .port, on: loop)
+      var link = lease.link
+      link.isProxy = wanted.isOutside
+      let stream = try await explained { [link] in try await link.connect(toLocalhost: wanted.port) }
+      lease.atRelease { stream.close() }
+      // It fails when the agent stops, which the client sees as the end of its connection.
+      try? await lease.run { await relay(stream) }
+    }
+  }
+
+  @Sendable private func usage(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    let agent = try await find(request, context, for: .get)
+    return .json(await agent.usage().with(["cpuMillicores": .integer(millicores(of: agent))]))
+  }
+
+  func millicores(of agent: Agent) async -> Int64 {
+    await gateway.controller.usage(owner: agent.key.owner).first { $0.key == agent.key }?.cpuMillicores ?? 0
+  }
+
+  /// Aura Swarm's clients get its form.
+  @Sendable private func logs(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    guard request.asksForLines else { return try await platformLogs(request, context) }
+    let log = try LogRequest(request)
+    let agent = try await find(context, for: .logs)
+    // What the runtime has not sent yet; without an answer, the rest is still of use.
+    try? await within(.seconds(2)) { try await agent.probe() }
+    // The journal ends with its agent.
+    return log.response(JournalLines(agent.journal, log.query)) {}
   }
 
   /// Passes a request on to the runtime. Whatever that answers, a browser does not take it for a page.
@@ -130,6 +191,13 @@ extension AgentAPI {
     ]
     return response
   }
+}
+
+extension HTTPRequest {
+  /// Whether `Accept` names the type, and not only a range that has it.
+  fileprivate func asks(for type: String) -> Bool { headers.values(of: "accept").contains { $0.hasPrefix(type) } }
+
+  var asksForLines: Bool { asks(for: "text/plain") || asks(for: "application/x-ndjson") }
 }
 
 extension Agent {

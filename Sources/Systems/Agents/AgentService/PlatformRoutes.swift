@@ -30,7 +30,6 @@ extension AgentAPI {
       Route(.post, "/v1/agents/{name}/restart") { try await operate(.restart, $1) },
       Route(.post, "/v1/agents/{name}/hibernate") { try await operate(.hibernate, $1) },
       Route(.post, "/v1/agents/{name}/wake") { try await operate(.wake, $1) },
-      Route(.get, "/v1/agents/{name}/logs", logs),
       Route(.get, "/v1/agents/{name}/status", status),
       Route(.get, "/internal/health") { _, context in
         try context.caller().requireAdministrator()
@@ -105,7 +104,7 @@ extension AgentAPI {
     return HTTPResponse(status: isGone == true ? .noContent : .accepted)
   }
 
-  @Sendable private func logs(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+  func platformLogs(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     let agent = try await find(context, for: .logs, expectsID: true)
     let tail = Int(try request.queryInteger("tail", 0...10_000) ?? 100)
     let sources = try request.queryChoice("source", Journal.Source.self).map { [$0] } ?? Journal.Source.allCases
@@ -126,9 +125,7 @@ extension AgentAPI {
 
   @Sendable private func status(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     let agent = try await find(context, for: .get, expectsID: true)
-    return .json(
-      await agent.platformStatus(
-        millicores: gateway.controller.usage(owner: agent.key.owner).first { $0.key == agent.key }?.cpuMillicores ?? 0))
+    return .json(await agent.platformStatus(millicores: millicores(of: agent)))
   }
 
   /// For a monitor outside. It cannot make the status untrue: it may confirm the state, or report a fault.

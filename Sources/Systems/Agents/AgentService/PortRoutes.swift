@@ -9,6 +9,7 @@ import JSON
 import Model
 import Net
 import Synchronization
+import Tunnels
 
 /// The part of a URL that opens one port of one agent for a time: `AGENT-PORT-EXPIRY[-TENURE]-SIGNATURE`.
 package enum PortTicket: HTTPContextKey {

@@ -22,19 +22,19 @@ struct AppRoutes: Sendable {
 
   var all: [Route] { appRoutes + uploadRoutes + akiraRoutes }
 
+  var workload: Workload { Workload(V1.App.kind, logs: .own(appLogs), control: .own(controlApp), usage: .parts) }
+
   private var appRoutes: [Route] {
     [
       Route(.get, "/v1/apps/{name}/state", appState),
       Route(.get, "/v1/apps/{name}/stats", appStatistics),
-      Route(.get, "/v1/apps/{name}/logs", appLogs),
       Route(.get, "/v1/apps/{name}/crashes", appCrashes),
       Route(.get, "/v1/apps/{name}/audit", appAudit),
       Route(.get, "/v1/apps/{name}/screen", appScreen),
       Route(.get, "/v1/apps/{name}/frames", appFrames),
-      Route(.post, "/v1/apps/{name}/control", controlApp),
       Route(.post, "/v1/apps/{name}/commands", commandApp),
       Route(.post, "/v1/apps/{name}/buttons", holdButtons),
-      Route(.post, "/v1/apps/{name}/capabilities", changeCapabilities),
+      Route(.post, "/v1/apps/{name}/capabilities", changeCapabilities).with(.needsOnlyStore),
       Route(.get, "/v1/app-events", appEvents),
     ]
   }
@@ -93,7 +93,7 @@ struct AppRoutes: Sendable {
   }
 
   @Sendable private func appLogs(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
-    try request.checkQuery(["follow", "tail", "from", "timestamps"])
+    try request.checkQuery(["follow", "tail", "from", "since", "timestamps"])
     try request.requireAccept("text/plain", "application/x-ndjson")
     let isJSON = !request.accepts("text/plain")
     let hasTimes = try request.queryFlag("timestamps")
@@ -101,13 +101,16 @@ struct AppRoutes: Sendable {
     wanted.follow = try request.queryFlag("follow")
     wanted.tail = try request.queryInteger("tail", 0...1_000_000).map { Int($0) }
     wanted.from = try request.queryInteger("from", 0...Int64.max).map { UInt64($0) }
+    let since = try request.queryTime("since")
     let lines = try await apps.logs(of: try await app(context), wanted)
     var headers = HTTPHeaders()
     headers.add("content-type", isJSON ? "application/x-ndjson" : "text/plain; charset=utf-8")
     let body = HTTPResponse.Body.stream(length: nil) { writer in
       for await part in lines {
         var bytes: [UInt8] = []
-        for line in part { line.write(to: &bytes, isJSON: isJSON, hasTime: hasTimes) }
+        for line in part where line.time >= since ?? line.time {
+          line.write(to: &bytes, isJSON: isJSON, hasTime: hasTimes)
+        }
         try await writer.write(bytes)
       }
     }

@@ -64,6 +64,10 @@ public struct AppService: Service, ArtifactKeeper {
     return AppRoutes(gateway: gateway, apps: installed, artifacts: artifacts, placements: placements).all
   }
 
+  public func workloads(_ gateway: Gateway) -> [Workload] {
+    [AppRoutes(gateway: gateway, apps: installed, artifacts: artifacts, placements: placements).workload]
+  }
+
   public func stop(endsWork: Bool) async {
     await apps.close()
     installed.runtimes.gateway.update { $0 = nil }

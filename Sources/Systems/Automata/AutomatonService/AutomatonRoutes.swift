@@ -24,9 +24,10 @@ struct AutomatonRoutes: Sendable {
       Route(.get, "/v1/automata/{name}/events", automatonEvents).with(.needsNodeOnlyToUpgrade),
       Route(.post, "/v1/automata/{name}/inputs", setAutomatonInputs),
       Route(.post, "/v1/automata/{name}/variables", setAutomatonVariables).with(.controlsWorkload),
-      Route(.post, "/v1/automata/{name}/control", controlAutomaton),
     ]
   }
+
+  var workload: Workload { Workload(V1.Automaton.kind, control: .own(controlAutomaton)) }
 
   /// Maximum number of ticks in a `step`.
   static let stepMax: Int64 = 10_000
@@ -173,7 +174,7 @@ struct AutomatonRoutes: Sendable {
     var reader = try FieldReader(document, path: "")
     let word = try reader.string("action")
     let plain: [String: PlacedAction] = [
-      "pause": .pause, "resume": .resume, "stop": .stop, "start": .start, "reset": .reset,
+      "pause": .pause, "resume": .resume, "stop": .stop, "start": .start, "reset": .reset, "restart": .reset,
     ]
     guard let action = word == "force" ? .force(state: try reader.string("state")) : plain[word] else {
       throw .invalid(
@@ -192,7 +193,7 @@ struct AutomatonRoutes: Sendable {
     case "resume": command = .resume
     case "stop": command = .stop
     case "start": command = .start
-    case "reset": command = .reset
+    case "reset", "restart": command = .reset
     case "step":
       let (count, most) = (try reader.optionalInteger("count") ?? 1, AutomatonRoutes.stepMax)
       guard (1...most).contains(count) else { throw .invalid("count", "is \(count)", accepted: "1 to \(most)") }

@@ -57,6 +57,9 @@ public struct AutomatonService: Service {
   public func routes(_ gateway: Gateway) -> [Route] {
     AutomatonRoutes(gateway: gateway, host: host, placements: placements).all
   }
+  public func workloads(_ gateway: Gateway) -> [Workload] {
+    [AutomatonRoutes(gateway: gateway, host: host, placements: placements).workload]
+  }
   /// Outputs go to their safe values while listeners are still connected.
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
     { [host] in await host.halt() }

@@ -68,6 +68,10 @@ public struct DeviceTelemetryService: Service, DeviceHistory {
     TelemetryRoutes(gateway: gateway, recorder: recorder, latest: latest).all
   }
 
+  public func workloads(_ gateway: Gateway) -> [Workload] {
+    [TelemetryRoutes(gateway: gateway, recorder: recorder, latest: latest).workload]
+  }
+
   public func stop(endsWork: Bool) async {
     work.cancel()
     await work.value

@@ -14,9 +14,11 @@ struct TelemetryRoutes: Sendable {
 
   private static let limits: ClosedRange<Int64> = 1...100_000
 
+  var workload: Workload { Workload(V1.Device.kind, logs: .own(logs)) }
+
   var all: [Route] {
     [
-      Route(.get, "/v1/devices/{name}/logs", logs), Route(.get, "/v1/devices/{name}/metrics", metrics),
+      Route(.get, "/v1/devices/{name}/metrics", metrics),
       Route(.get, "/v1/devices/{name}/timeline", timeline), Route(.get, "/v1/device-metrics", prometheus),
     ]
   }
@@ -31,7 +33,8 @@ struct TelemetryRoutes: Sendable {
     let isJSON = !request.accepts("text/plain")
     let (follows, hasTimes) = (try request.queryFlag("follow"), try request.queryFlag("timestamps"))
     let wanted = RecordQuery(
-      series: [.logs], cursor: try request.queryInteger("from", 0...Int64.max) ?? 0, from: try request.time("since"))
+      series: [.logs], cursor: try request.queryInteger("from", 0...Int64.max) ?? 0,
+      from: try request.queryTime("since"))
     let tail = Int(try request.queryInteger("tail", 0...1_000_000) ?? 1_000_000)
     let device = try await device(context)
     var headers = HTTPHeaders()
@@ -59,7 +62,7 @@ struct TelemetryRoutes: Sendable {
     try request.checkQuery(["since", "until", "limit"])
     try request.requireAccept("application/json")
     let query = RecordQuery(
-      series: series, from: try request.time("since"), through: try request.time("until"),
+      series: series, from: try request.queryTime("since"), through: try request.queryTime("until"),
       limit: Int(try request.queryInteger("limit", Self.limits) ?? 1000))
     return try await recorder.records(of: try await device(context), query)
   }
@@ -113,14 +116,6 @@ struct TelemetryRoutes: Sendable {
 }
 
 extension HTTPRequest {
-  fileprivate func time(_ name: String) throws(APIError) -> Timestamp? {
-    guard let text = query(name).first else { return nil }
-    guard let time = Timestamp(text) else {
-      throw .invalid(
-        name, "is \"\(text.prefix(80))\"", accepted: "an RFC 3339 time in UTC, such as 2026-01-31T12:00:00Z")
-    }
-    return time
-  }
 }
 
 extension DeviceRecord {

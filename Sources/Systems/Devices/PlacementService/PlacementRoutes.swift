@@ -18,8 +18,10 @@ struct PlacementRoutes: Sendable {
 
   var all: [Route] {
     [
-      Route(.get, "/v1/automata/{name}/devices") { [self] in try await devices(of: V1.Automaton.kind, $0, $1) },
-      Route(.get, "/v1/apps/{name}/devices") { [self] in try await devices(of: V1.App.kind, $0, $1) },
+      Route(.get, "/v1/automata/{name}/devices") { [self] in try await devices(of: V1.Automaton.kind, $0, $1) }.with(
+        .needsOnlyStore),
+      Route(.get, "/v1/apps/{name}/devices") { [self] in try await devices(of: V1.App.kind, $0, $1) }.with(
+        .needsOnlyStore),
       Route(.get, "/v1/devices/{name}/placements", placements),
       Route(.post, "/v1/devices/{name}/rewind", rewindDevice),
       Route(.post, "/v1/device-rewinds", rewindDevices),

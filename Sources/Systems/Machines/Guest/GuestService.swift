@@ -1,7 +1,6 @@
 import Arguments
 import Gateway
 import Glibc
-import HTTPServer
 import JSON
 import Model
 import Net
@@ -45,8 +44,6 @@ public struct GuestService: Service {
   public init(_ settings: Settings, _ context: ServiceContext) {
     calls = settings.isGuest ? context.service((any GuestCallProvider).self) : nil
   }
-
-  public func routes(_ gateway: Gateway) -> [Route] { [] }
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
     FirstProcess.daemonCalls.withLock { $0 = calls?.callsOfNode(gateway) }

@@ -15,6 +15,8 @@ struct MachineCore: WorkloadCore {
 
   private var declared: Declared<MachineSpec>
   private var ports: CellPortRecord
+  /// Until the guest is down; the specification then boots it.
+  private var isRestartWanted = false
 
   init(resource: Resource) {
     declared = Declared(resource)
@@ -22,6 +24,8 @@ struct MachineCore: WorkloadCore {
   }
 
   mutating func update(_ resource: Resource) { declared.update(resource) }
+
+  mutating func restart() { isRestartWanted = true }
 
   var summary: WorkloadSummary {
     WorkloadSummary(
@@ -67,6 +71,7 @@ struct MachineCore: WorkloadCore {
 
   mutating func plan(_ view: WorkloadView) -> Plan {
     let machine = view.observation as? MachineObservation
+    if machine?.record.isUp != true { isRestartWanted = false }
     var plan = Plan()
     let progress = decide(machine, view, &plan)
     var status = machine.map(MachineCore.status) ?? .empty
@@ -80,7 +85,7 @@ struct MachineCore: WorkloadCore {
     guard let spec = declared.spec else { return declared.invalid }
     let record = machine?.record
     let troubled = record?.isUp == true ? "Degraded" : "Failed"
-    let next = MachineCore.step(from: record, to: spec, declared.key)
+    let next = isRestartWanted ? .stop : MachineCore.step(from: record, to: spec, declared.key)
     switch next {
     case .boot, .update:
       if view.inFlight == nil, let holder = view.portHolder {

@@ -1,4 +1,5 @@
 import Async
+import ClusterAPI
 import CommonSchema
 import Gateway
 import GuestProtocol
@@ -18,7 +19,7 @@ struct MachineRoutes: Sendable {
   /// `spec.state` by action.
   private static let states: KeyValuePairs = [
     "start": "running", "stop": "stopped", "pause": "paused", "resume": "running", "hibernate": "hibernated",
-    "wake": "running",
+    "wake": "running", "restart": "running",
   ]
 
   let gateway: Gateway
@@ -26,14 +27,18 @@ struct MachineRoutes: Sendable {
 
   var all: [Route] {
     [
-      Route(.post, "/v1/machines/{name}/control", control),
-      Route(.get, "/v1/machines/{name}/state") { try await state(of: V1.Machine.kind, $0, $1) },
-      Route(.get, "/v1/machinesnapshots/{name}/state") { try await state(of: V1.MachineSnapshot.kind, $0, $1) },
-      Route(.get, "/v1/machines/{name}/logs", logs),
-      Route(.get, "/v1/machines/{name}/exec", exec), Route(.post, "/v1/machines/{name}/exec", exec),
+      Route(.get, "/v1/machines/{name}/state") { try await state(of: V1.Machine.kind, $0, $1) }.with(.needsOnlyStore),
+      Route(.get, "/v1/machinesnapshots/{name}/state") { try await state(of: V1.MachineSnapshot.kind, $0, $1) }.with(
+        .needsOnlyStore),
       Route(.get, "/v1/machines/{name}/console") { try await attach($0, $1) { try await $0.attachConsole() } },
       Route(.get, "/v1/machines/{name}/api") { try await attach($0, $1) { try await $0.connectAPI() } },
     ]
+  }
+
+  var workload: Workload {
+    Workload(
+      V1.Machine.kind, logs: .own(logs), exec: .own(exec), copy: .own(copy), ports: .own(forwardPort),
+      control: .fromStore(control), usage: .parts)
   }
 
   private func find(_ context: HTTPContext) async throws -> Resource {
@@ -61,7 +66,18 @@ struct MachineRoutes: Sendable {
     var attempts = 10
     while true {
       var machine = try await find(context)
-      if machine.machineSpec.state == .stopped, !["start", "stop"].contains(action) {
+      if action == "restart", machine.machineSpec.state == .running {
+        if try await !gateway.relay(action: action, of: machine, context) {
+          await gateway.controller.restart(machine.metadata.uid)
+        }
+        return .resource(machine)
+      }
+      if action == "restart", machine.machineSpec.state != .stopped {
+        throw APIError(
+          .failedPrecondition,
+          "machine \(machine.metadata.name) is \(machine.machineSpec.state); start it or stop it first")
+      }
+      if machine.machineSpec.state == .stopped, !["start", "stop", "restart"].contains(action) {
         throw APIError(
           .failedPrecondition, "machine \(machine.metadata.name) is stopped; aether machine start boots it")
       }
@@ -95,6 +111,16 @@ struct MachineRoutes: Sendable {
     return log.response(lines) {
       try await gateway.store.wait(for: resource) { !isConsole && $0.machineStatus.process?.finishedAt != nil }
     }
+  }
+
+  @Sendable private func copy(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    let copy = try CopyRequest(request)
+    return try await copy.response(use(find(context)) { try await $0.exec(copy.process.unconfined) })
+  }
+
+  @Sendable private func forwardPort(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    let wanted = try PortRequest(request)
+    return try await wanted.response(in: use(find(context)) { $0.id }, of: fleet.node)
   }
 
   private func attach(

@@ -83,6 +83,10 @@ public struct MachineService: Service {
 
   public func routes(_ gateway: Gateway) -> [Route] { MachineRoutes(gateway: gateway, fleet: machines.fleet).all }
 
+  public func workloads(_ gateway: Gateway) -> [Workload] {
+    [MachineRoutes(gateway: gateway, fleet: machines.fleet).workload]
+  }
+
   /// A clone's specification gets what it inherits, so that quotas count it and it outlasts the snapshot.
   public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource {
     var spec = resource.machineSpec

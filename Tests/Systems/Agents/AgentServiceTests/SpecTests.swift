@@ -1,3 +1,4 @@
+import DataItems
 import JSON
 import Model
 import Testing
@@ -37,7 +38,7 @@ import Testing
 
   @Test func tornSessionsAreNotRead() {
     let bytes = CBOR.encode(
-      Session(id: "s", createdAt: .now()).record(agent: String(repeating: "a", count: 64), user: "u"))
+      record: Session(id: "s", createdAt: .now()).record(agent: String(repeating: "a", count: 64), user: "u"))
     #expect(CBOR.texts(bytes)?.count == 5)
     for count in bytes.indices { #expect(CBOR.texts(Array(bytes[..<count])) == nil) }
   }

@@ -44,7 +44,7 @@
     additionalProperties: false
     required: [kind, name, command]
     properties:
-      kind: &runs {type: string, enum: [agent, machine, cell], description: The kind of sandbox.}
+      kind: &runs {type: string, x-verb: exec, description: The kind of sandbox.}
       name: &name {type: string, minLength: 1, maxLength: 512, description: Its name.}
       command: {type: string, minLength: 1, maxLength: 65536, description: A command line or script.}
       input: {type: string, maxLength: 4194304, description: Its standard input.}
@@ -218,14 +218,14 @@
   title: Read a log
   description: >-
     Return the last lines of a log, with their times, up to 64 KiB. That of an agent tells what it has done and which
-    hosts it has called or was refused. Cells, deployments and jobs have their logs in their processes.
+    hosts it has called or was refused. That of a deployment or pod has the lines of all its processes.
   annotations: *reads
   inputSchema:
     type: object
     additionalProperties: false
     required: [kind, name]
     properties:
-      kind: {type: string, enum: [agent, machine, process, app, device], description: The kind of resource.}
+      kind: {type: string, x-verb: logs, description: The kind of resource.}
       name: *name
       lines: {type: integer, minimum: 1, maximum: 1000, default: 100, description: How many.}
   outputSchema:

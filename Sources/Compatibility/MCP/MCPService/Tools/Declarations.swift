@@ -95,22 +95,9 @@ extension API {
 
   func log(of target: Target, lines: Int64) async throws -> String {
     let log = Mutex(Excerpt(head: 0, tail: API.logBytesMax))
-    let tail = [("tail", String(lines))]
-    guard target.isAgent else {
-      try await send(.get, target.route("logs"), tail + [("timestamps", "true")], accept: "text/plain")
-        .read { piece in log.withLock { $0.append(piece) } }
-      return log.withLock { $0.text }
-    }
-    let entries: [JSON]
-    do { entries = try await call(.get, target.route("logs"), tail)["logs"].items } catch let error as APIError
-      where error.code == .invalid
-    {
-      // Aura Swarm's route calls an unknown name a malformed id.
-      throw APIError(.notFound, "there is no \(target)")
-    }
-    for entry in entries {
-      let line = "\(entry["timestamp"].text) \(entry["level"].text) \(entry["source"].text): \(entry["message"].text)\n"
-      log.withLock { $0.append(Array(line.utf8)) }
+    let query = [("tail", String(lines)), ("timestamps", "true")]
+    try await send(.get, target.route("logs"), query, accept: "text/plain").read { piece in
+      log.withLock { $0.append(piece) }
     }
     return log.withLock { $0.text }
   }

@@ -1,3 +1,4 @@
+import Gateway
 import JSON
 import Model
 import YAML
@@ -24,13 +25,24 @@ struct Tool: Sendable {
   var name: String { definition["name"].text }
   var isReadOnly: Bool { definition["annotations"]?["readOnlyHint"] == true }
 
-  static func all() throws -> [Tool] {
+  static func all(_ gateway: Gateway) throws -> [Tool] {
     try YAML.parseOne(String(decoding: PackageResources.tools_yaml, as: UTF8.self)).value.arrayValue?.map { entry in
+      let entry = withKinds(entry, gateway)
       guard let work = work[entry["name"].text] else {
         throw APIError(.internal, "\(entry["name"].text) is not a tool")
       }
       return Tool(definition: entry, schema: try Schema(json: entry["inputSchema"] ?? .null), work: work)
     } ?? []
+  }
+
+  /// Replaces `x-verb` by an `enum` of the kinds that have that verb.
+  private static func withKinds(_ json: JSON, _ gateway: Gateway) -> JSON {
+    guard let object = json.objectValue else { return json }
+    guard let verb = Verb(rawValue: json["x-verb"].text) else {
+      return .object(JSONObject(uniqueMembers: object.members.map { .init($0.name, withKinds($0.value, gateway)) }))
+    }
+    let kinds = gateway.workloads.filter { $0.verbs.contains(verb) }.compactMap { gateway.kinds[$0.kind]?.singular }
+    return json.with(["x-verb": .none, "enum": kinds.json])
   }
 
   /// Failures are results, which the model reads. They have no structured content: clients would check that against

@@ -1,5 +1,6 @@
 import Bytes
 import Crypto
+import DataItems
 import Glibc
 import Identity
 import JSON
@@ -57,7 +58,7 @@ extension Agent {
     guard !isLeaving else { return }
     try Files.makeDirectories(sessionFolder, mode: 0o700)
     try Files.replace(
-      "\(sessionFolder)/\(session.id)", with: CBOR.encode(session.record(agent: id, user: userID)), mode: 0o600)
+      "\(sessionFolder)/\(session.id)", with: CBOR.encode(record: session.record(agent: id, user: userID)), mode: 0o600)
   }
 
   func createSession() throws -> Session {

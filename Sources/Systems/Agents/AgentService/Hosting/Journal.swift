@@ -1,3 +1,4 @@
+import Async
 import Glibc
 import JSON
 import Logging
@@ -18,14 +19,14 @@ package final class Journal: Sendable {
 
   private let folder: String
   /// The number of the last entry, which is about its time in microseconds; `nil` once the agent is erased.
-  private let last = Mutex<Int64?>(0)
+  let last = Monitor<Int64?>(0)
 
   init(folder: String) { self.folder = folder }
 
-  func close() { last.withLock { $0 = nil } }
+  func close() { last.update { $0 = nil } }
 
   package func add(_ message: String, from source: Source = .node, level: String = "info") {
-    last.withLock { last in
+    last.update { last in
       guard let seq = last.map({ max($0 + 1, SystemClock.wall / 1000) }) else { return }
       last = seq
       let entry: JSON = [
@@ -52,6 +53,11 @@ package final class Journal: Sendable {
   /// The same in another form, which `encode` gives them.
   package func read(tail: Int, _ encode: ([JSON]) -> JSON) -> [UInt8] {
     Self.reading.withLock { _ in encode(entries(Source.allCases, 0, tail)).bytes() }
+  }
+
+  /// Of all sources. Blocks.
+  func entries(after seq: Int64, tail: Int) -> [JSON] {
+    Self.reading.withLock { _ in entries(Source.allCases, seq, tail) }
   }
 
   private func entries(_ sources: [Source], _ seq: Int64, _ tail: Int) -> [JSON] {

@@ -10,7 +10,8 @@ enum PlatformAdapter {
   /// The field of errors that mean `agent_unavailable`.
   static let agentField = "agent"
   private static let ownRoutes: Set<Substring> = [
-    "chat", "checkpoints", "control", "events", "exec", "file", "files", "openai", "ports", "record", "rollback",
+    "chat", "checkpoints", "control", "events", "exec", "file", "files", "openai", "port-forward", "ports", "record",
+    "rollback",
     "state", "task",
     "usage",
   ]
@@ -37,7 +38,7 @@ enum PlatformAdapter {
     }
     if path == "/health" { context[Admission.self] = .open }
     let route = path.split(separator: "/", omittingEmptySubsequences: false).dropFirst(4).first ?? ""
-    if ownRoutes.contains(route) { return try await next(request, context) }
+    if ownRoutes.contains(route) || route == "logs" && request.asksForLines { return try await next(request, context) }
 
     var response: HTTPResponse
     if request.method == .options {

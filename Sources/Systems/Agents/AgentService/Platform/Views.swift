@@ -1,4 +1,5 @@
 import CommonSchema
+import DataItems
 import HTTP
 import HTTPServer
 import JSON
@@ -77,7 +78,7 @@ enum PlatformBody {
   /// The view, or for `Accept: application/cbor` the record's bytes.
   static func response(_ record: JSON, to request: HTTPRequest) -> HTTPResponse {
     request.headers["accept"] == "application/cbor"
-      ? HTTPResponse(contentType: "application/cbor", CBOR.encode(record)) : .json(view(record))
+      ? HTTPResponse(contentType: "application/cbor", CBOR.encode(record: record)) : .json(view(record))
   }
 }
 

@@ -5,6 +5,7 @@ import JSON
 import Model
 import Net
 import Node
+import Tunnels
 
 /// The requests of one connection of an agent to its proxy.
 struct ProxyConnection {

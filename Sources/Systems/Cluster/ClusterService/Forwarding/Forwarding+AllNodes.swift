@@ -32,7 +32,7 @@ extension Forwarding {
 
   private static func items(of response: HTTPResponse) async throws -> [V1.ServicesAnswer.Item] {
     let content = Mutex<[UInt8]>([])
-    try await response.read { piece in
+    try await response.readSuccess { piece in
       try content.withLock {
         guard $0.count + piece.count <= servicesBytesMax else { throw APIError(.tooLarge, "too many services") }
         $0 += piece
@@ -52,7 +52,7 @@ extension Forwarding {
         try await local(writer)
       } follow: { [self] peer in
         let unfinished = Mutex<[UInt8]>([])
-        try await respond(to: copy, context, on: peer).read { piece in
+        try await respond(to: copy, context, on: peer).readSuccess { piece in
           let lines = try unfinished.withLock { rest in
             var lines = (rest + piece).split(separator: 10, omittingEmptySubsequences: false)
             rest = Array(lines.removeLast())
@@ -120,12 +120,8 @@ private final class Followed: Sendable { let titles = Mutex<Set<String>>([]) }
 
 extension HTTPResponse {
   /// Gives the content of a successful response to `take`.
-  fileprivate func read(_ take: @escaping @Sendable ([UInt8]) async throws -> Void) async throws {
+  fileprivate func readSuccess(_ take: @escaping @Sendable ([UInt8]) async throws -> Void) async throws {
     guard status.isSuccess else { throw HTTPFailure(status) }
-    switch body {
-    case .bytes(let bytes): try await take(bytes)
-    case .stream(_, let produce): try await produce(HTTPBodyWriter(take))
-    case .none, .file, .upgrade: break
-    }
+    try await read(take)
   }
 }

@@ -1,3 +1,4 @@
+import Async
 import Gateway
 import Glibc
 import HTTP
@@ -69,21 +70,17 @@ extension Forwarding {
 
   /// Resources and requests come on different streams.
   private func untilStored(_ wanted: ResourceVersion) async throws {
-    let deadline = ContinuousClock.now + Self.patience
-    while true {
-      let found = try await store.find(wanted.key)
-      if let found, found.metadata.uid == wanted.uid, found.metadata.generation >= wanted.generation,
-        membership.hosts(found)
-      {
-        return
-      }
-      guard .now < deadline else {
-        throw APIError(
-          .unavailable,
-          "\(wanted.key.kind.lowercased()) \(wanted.key.name) has not arrived on node \(membership.node ?? "")",
-          retryAfterSeconds: 1)
-      }
-      try await Task.sleep(for: .milliseconds(20))
+    @Sendable func isStored() async throws -> Bool {
+      guard let found = try await store.find(wanted.key), found.metadata.uid == wanted.uid else { return false }
+      return found.metadata.generation >= wanted.generation && membership.hosts(found)
+    }
+    if try await isStored() { return }
+    let filter = ChangeFilter(kind: wanted.key.kind, owner: wanted.key.owner, name: wanted.key.name)
+    guard try await atMost(Self.patience, { try await self.store.wait(on: filter, until: isStored) }) != nil else {
+      throw APIError(
+        .unavailable,
+        "\(wanted.key.kind.lowercased()) \(wanted.key.name) has not arrived on node \(membership.node ?? "")",
+        retryAfterSeconds: 1)
     }
   }
 

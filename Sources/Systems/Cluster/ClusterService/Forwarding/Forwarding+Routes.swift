@@ -7,13 +7,6 @@ import Model
 
 /// Which requests go where.
 extension Forwarding {
-  /// Routes of work on nodes that need only the store, or that say themselves when they need the node.
-  private static let answeredHere: Set<String> = [
-    "/v1/processes/{name}/control", "/v1/machines/{name}/control", "/v1/machines/{name}/state",
-    "/v1/machinesnapshots/{name}/state", "/v1/apps/{name}/capabilities", "/v1/apps/{name}/devices",
-    "/v1/automata/{name}/devices",
-  ]
-
   func intercept(_ route: Route, _ gateway: Gateway) -> Route {
     var route = route
     switch route.pattern {
@@ -32,7 +25,7 @@ extension Forwarding {
         }
       }
       // Kinds that lend their path to another system's API name their resources in its ways.
-      guard !Self.answeredHere.contains(pattern),
+      guard !route.traits.contains(.needsOnlyStore),
         let kind = gateway.kinds.kinds.first(where: {
           $0.site.isNode && !$0.lendsPath && pattern.hasPrefix("/v1/\($0.plural)/{name}/")
         })

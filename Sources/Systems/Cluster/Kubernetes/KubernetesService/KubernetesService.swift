@@ -49,8 +49,6 @@ public struct KubernetesService: Service, NodeBackend, RemoteSandboxProvider {
 
   public var sandboxes: (any RemoteSandboxHost)? { pods }
 
-  public func routes(_ gateway: Gateway) -> [Route] { [] }
-
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
     guard let (backend, cluster) = configured else { return {} }
     let client = try KubernetesClient(cluster, loops: group)

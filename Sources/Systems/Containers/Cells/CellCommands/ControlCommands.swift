@@ -27,6 +27,7 @@ enum ControlCommands {
           aether \(action) web                  a deployment or pod; else all processes of that cell
           aether \(action) hello/web            a process, or a container in all replicas of a pod
           aether \(action) process hello/web    with the kind, where a name is not unique
+          aether \(action) \(action == "reload" ? "pod/shop             the same" : "agent/scout          also a machine, app or automaton")
         """,
       options: action == "reload" ? [] : waitOptions,
       operands: [
@@ -39,22 +40,45 @@ enum ControlCommands {
       let client = try APIClient(arguments)
       var words = [arguments.operand("NAME") ?? ""] + arguments.allOperands("MORE")
       if action == "start" { words = try await startStoppedCells(among: words, client, until: waits ? deadline : nil) }
-      for target in words.isEmpty ? [] : try await Workload.named(words, client) {
+      for target in try await targets(words, Verb(rawValue: action), client) {
         let before = V1.Resource(
-          try await client.call("POST", target.path + "/control", body: ["action": .string(action)]))
+          try await client.call("POST", target.route, body: ["action": .string(action)]))
         if waits, target.hasReplicas {
           let hasEnded = ["Completed", "Failed"].contains(before.commonStatus.phase)
           let isNew = action == "restart" || (action == "start" && hasEnded)
           try await RolloutCommands.follow(target, after: isNew ? before : nil, client, deadline)
-        } else if waits {
+        } else if waits, target.kind == V1.Process.kind {
           try await wait(for: action, target, before, client, deadline)
+        } else if waits {
+          let whole = Waiting.Target(try await client.kind(target.kind), target.name)
+          try await Waiting.untilReady([whole], isIndirect: true, client, deadline) { _ in }
         }
         let done = action == "stop" ? "stopped" : action + "ed"
         try Output.write(
-          "\(target.kind) \(target.name) \(waits || action == "reload" ? done : "is asked to \(action)")\n")
+          "\(target) \(waits || action == "reload" ? done : "is asked to \(action)")\n")
       }
       return 0
     }
+  }
+
+  /// - Parameters:
+  ///   - words: names, or a kind of containers followed by names.
+  ///   - verb: `nil` for `reload`, which only containers have.
+  private static func targets(_ words: [String], _ verb: Verb?, _ client: APIClient) async throws -> [V1.WorkloadPart] {
+    let kinds = [V1.Deployment.kind, V1.Pod.kind, V1.Process.kind, V1.Cell.kind]
+    let kind = kinds.first { kind in
+      words.count > 1 && [kind, kind + (kind.hasSuffix("s") ? "es" : "s")].contains { $0.lowercased() == words[0] }
+    }
+    var all: [V1.WorkloadPart] = []
+    for word in words.dropFirst(kind == nil ? 0 : 1) {
+      let match = try await client.workload(word, kind: kind, for: verb ?? .restart)
+      guard verb != nil || kinds.contains(match.kind) else {
+        throw APIError(.invalid, "\(match.kind.lowercased()) \(match.name) cannot be reloaded; restart it")
+      }
+      guard !match.parts.isEmpty else { throw APIError(.notFound, "\(word) has no processes that you may read") }
+      all += match.parts
+    }
+    return all
   }
 
   /// Such as those that the disk quota has stopped. Their processes start with them.
@@ -87,7 +111,7 @@ enum ControlCommands {
   }
 
   private static func wait(
-    for action: String, _ process: Workload, _ before: V1.Resource, _ client: APIClient,
+    for action: String, _ process: V1.WorkloadPart, _ before: V1.Resource, _ client: APIClient,
     _ deadline: ContinuousClock.Instant
   ) async throws {
     func run(_ resource: V1.Resource) -> V1.Process.Status { resource.processStatus.only(.startedAt, .finishedAt) }

@@ -13,15 +13,18 @@ enum ExecCommand {
         aether exec shop/api -- ls /data    a container in one replica of a pod; shop alone: its first
       """,
     options: Attachment.options,
-    operands: [Operand("CELL", "such as hello; or a deployment, a pod or POD/CONTAINER", completion: .dynamic("cells"))]
+    operands: [
+      Operand(
+        "CELL", "such as hello; or a deployment, pod, POD/CONTAINER, machine or agent", completion: .dynamic("cells"))
+    ]
   ) { arguments in
     guard !arguments.rest.isEmpty else {
       throw UsageError("-- COMMAND is missing, as in: aether exec hello -- ps ax", path: arguments.path)
     }
     let (query, client) = (try Attachment.query(ofCommand: arguments), try APIClient(arguments))
-    let cell = try await Target.cell(named: arguments.operand("CELL") ?? "", client: client)
+    let place = try await client.part(of: arguments.operand("CELL") ?? "", for: .exec)
     return try await Attachment(
-      "/v1/cells/\(APIClient.segment(cell))/exec", query: query,
+      place.route, query: query,
       hasInput: arguments.flag("stdin") || arguments.flag("tty"), arguments, client
     ).run()
   }

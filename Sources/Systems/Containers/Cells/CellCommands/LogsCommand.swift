@@ -1,9 +1,11 @@
-import NodeClient
 import Arguments
 import Client
+import CommonSchema
+import ContainersSchema
 import Glibc
 import JSON
 import Model
+import NodeClient
 
 /// `aether logs`
 enum LogsCommand {
@@ -15,6 +17,7 @@ enum LogsCommand {
         aether logs -f hello/web
         aether logs -f web                  all processes of a cell, deployment or pod, each line with the name
         aether logs shop/api                a container in all replicas of a pod
+        aether logs agent/scout             also a job, machine, app or device
         aether logs -f --all -o json        all of yours, for a log shipper
       With -f it reconnects when the connection is lost. For one process it ends when that has ended for good or is
       deleted; for several it takes up new ones.
@@ -26,42 +29,60 @@ enum LogsCommand {
         completion: .dynamic("processes"))
     ]
   ) { arguments in
-    var (name, selector) = (arguments.operand("PROCESS"), arguments.value("selector"))
+    let (name, selector) = (arguments.operand("PROCESS"), arguments.value("selector"))
     guard (name != nil) != arguments.flag("all") || (name == nil && selector != nil) else {
       throw UsageError("either PROCESS or --all is needed", path: arguments.path)
     }
     try LogOutput.check(arguments)
     let client = try APIClient(arguments)
-    if let word = name, let pod = try await Target.pod(named: word, client: client) {
-      (name, selector) = (pod.name, pod.selector + (selector.map { "," + $0 } ?? ""))
+    guard let name else {
+      return try await print(all: logs(selector, client), arguments) { try await logs(selector, client) }
     }
-    if let name, name.contains("/"), selector == nil {
-      do { return try await LogOutput.run(arguments) { _ in route(name) } } catch let error as APIError
-        where error.code == .notFound
-      {
-        if try await Workload.processes(in: name, client).isEmpty { throw error }
-      }
+    let match: V1.WorkloadMatch
+    do { match = try await client.workload(name, for: .logs) } catch let error as APIError
+      where error.code == .notFound || error.code == .forbidden
+    {
+      // Rights on processes are enough to name what they are inside of.
+      func inside() async throws -> [Log] { try await logs(selector, client).filter { $0.name.hasPrefix(name + "/") } }
+      guard let first = try? await inside(), !first.isEmpty else { throw error }
+      return try await print(all: first, arguments, list: inside)
     }
-    let names = try await Workload.processes(in: name, selector: selector, client)
-    // The only process of a cell; or the error that there is none.
-    if let name, selector == nil, names.count <= 1, names.allSatisfy({ ResourceName.parent($0) == name }) {
-      return try await LogOutput.run(arguments) { _ in route(names.first ?? name) }
+    if !match.several, selector == nil, let log = match.parts.first {
+      return try await LogOutput.run(arguments) { _ in log.route + "?" }
     }
-    guard arguments.flag("follow") else {
-      for name in names { try await print(name, arguments, isNew: false) }
-      return 0
+    func chosen(_ match: V1.WorkloadMatch) async throws -> [Log] {
+      let own = match.parts.map { Log(name: $0.name, route: $0.route) }
+      return selector == nil ? own : try await logs(selector, client).filter(Set(own).contains)
     }
-    try await follow(names, arguments) { try await Workload.processes(in: name, selector: selector, client) }
+    return try await print(all: chosen(match), arguments) { try await chosen(client.workload(name, for: .logs)) }
+  }
+
+  private struct Log: Hashable {
+    let name: String
+    let route: String
+  }
+
+  /// Those of all processes that fit.
+  private static func logs(_ selector: String?, _ client: APIClient) async throws -> [Log] {
+    let kind = try await client.kind(V1.Process.kind)
+    return try await client.list(kind, selector: selector).items.map {
+      Log(name: $0.metadata.name, route: kind.path($0.metadata.name) + "/logs")
+    }
+  }
+
+  private static func print(all logs: [Log], _ arguments: ParsedArguments, list: () async throws -> [Log]) async throws
+    -> Int32
+  {
+    if arguments.flag("follow") { try await follow(logs, arguments, list: list) }
+    for log in logs { try await print(log, arguments, isNew: false) }
     return 0
   }
 
-  private static func route(_ process: String) -> String { "/v1/processes/\(APIClient.segment(process))/logs?" }
-
   /// - Returns: false if it has no log, or no longer.
   @discardableResult
-  private static func print(_ process: String, _ arguments: ParsedArguments, isNew: Bool) async throws -> Bool {
+  private static func print(_ log: Log, _ arguments: ParsedArguments, isNew: Bool) async throws -> Bool {
     do {
-      _ = try await LogOutput.run(arguments, of: process, isWhole: isNew) { _ in route(process) }
+      _ = try await LogOutput.run(arguments, of: log.name, isWhole: isNew) { _ in log.route + "?" }
       return true
     } catch let error as APIError where [.notFound, .failedPrecondition, .unavailable].contains(error.code) {
       return false
@@ -69,10 +90,10 @@ enum LogsCommand {
   }
 
   /// Follows these processes, and those that appear later, until it is interrupted.
-  private static func follow(_ first: [String], _ arguments: ParsedArguments, list: () async throws -> [String])
+  private static func follow(_ first: [Log], _ arguments: ParsedArguments, list: () async throws -> [Log])
     async throws
   {
-    var (names, followed) = (first, Set<String>())
+    var (names, followed) = (first, Set<Log>())
     try await withThrowingDiscardingTaskGroup { group in
       while true {
         followed.formIntersection(names)

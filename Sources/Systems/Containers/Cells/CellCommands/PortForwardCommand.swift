@@ -1,5 +1,6 @@
 import Arguments
 import Client
+import CommonSchema
 import Glibc
 import JSON
 import Model
@@ -19,7 +20,7 @@ enum PortForwardCommand {
       """,
     options: [.value("address", nil, "ADDRESS", "IP addresses to listen on, with commas; default: 127.0.0.1 and ::1")],
     operands: [
-      Operand("NAME", "a pod, deployment or cell", completion: .dynamic("cells")),
+      Operand("NAME", "a pod, deployment, cell, machine or agent", completion: .dynamic("cells")),
       Operand("PORT", "PORT, LOCAL:REMOTE, or :REMOTE for any free local port", .atLeastOne),
     ]
   ) { arguments in
@@ -73,7 +74,7 @@ enum PortForwardCommand {
     var options = ListenerOptions()
     options.connection = TCPStream.options
     return try Listener.bind(address, group: group, options: options) { connection in
-      let local = TCPStream(ByteStream(on: connection.loop), connection)
+      let local = ByteStream(on: connection.loop)
       let host = connection.remoteAddress.host.trimmingPrefix("::ffff:")
       let isOutside = host != "::1" && !host.hasPrefix("127.")
       Task(executorPreference: connection.loop) {
@@ -82,10 +83,10 @@ enum PortForwardCommand {
           await socket.close(await local.relay(through: PortTunnel(socket)) ? .normal : .goingAway)
         } catch {
           Output.error("\(target.name): \((error as? APIError)?.message ?? "\(error)")")
-          local.bytes.abort()
+          local.abort()
         }
       }
-      return local.bytes.handler(of: connection)
+      return local.handler(of: connection)
     }
   }
 }
@@ -94,11 +95,11 @@ enum PortForwardCommand {
 private actor Destination {
   let name: String
   private let sockets: SocketClient
-  private var current: String
+  private var current: V1.WorkloadPart
 
   init(_ name: String, _ sockets: SocketClient) async throws {
     (self.name, self.sockets) = (name, sockets)
-    current = try await Target.cell(named: name, client: sockets.client)
+    current = try await sockets.client.part(of: name, for: .ports)
     // Without an upgrade nothing is connected, but a wrong name or a lack of rights shows now.
     do { _ = try await sockets.client.call("GET", Self.path(current, 1)) } catch let error as APIError {
       if error.code == .forbidden || error.code == .notFound { throw error }
@@ -109,14 +110,14 @@ private actor Destination {
   func connect(to port: UInt16, isOutside: Bool) async throws -> WebSocket {
     let tried = current
     do { return try await connect(to: port, in: tried, isOutside: isOutside) } catch {
-      let cell = try await Target.cell(named: name, client: sockets.client)
+      let cell = try await sockets.client.part(of: name, for: .ports)
       guard cell != tried else { throw error }
-      if exchange(&current, with: cell) != cell { Output.error("\(name): now forwarding to \(cell)") }
+      if exchange(&current, with: cell) != cell { Output.error("\(name): now forwarding to \(cell.name)") }
       return try await connect(to: port, in: cell, isOutside: isOutside)
     }
   }
 
-  private func connect(to port: UInt16, in cell: String, isOutside: Bool) async throws -> WebSocket {
+  private func connect(to port: UInt16, in cell: V1.WorkloadPart, isOutside: Bool) async throws -> WebSocket {
     let path = Self.path(cell, port) + (isOutside ? "&outside=true" : "")
     let socket = try await sockets.connect(path, subprotocol: PortTunnel.subprotocol)
     if case .text(let text) = try await socket.receive() {
@@ -128,7 +129,7 @@ private actor Destination {
     throw APIError(.unavailable, "the daemon has closed the connection")
   }
 
-  private static func path(_ cell: String, _ port: UInt16) -> String {
-    "/v1/cells/\(APIClient.segment(cell))/port-forward?port=\(port)"
+  private static func path(_ cell: V1.WorkloadPart, _ port: UInt16) -> String {
+    "\(cell.route)?port=\(port)"
   }
 }

@@ -16,9 +16,14 @@ enum RolloutCommands {
   /// The fields of a specification that stay when it returns to an earlier revision.
   private static let keptFields: [V1.Deployment.Spec.Field] = [.replicas, .stopped, .rollout]
 
-  private static func target(_ arguments: ParsedArguments) async throws -> (Workload, APIClient) {
+  private static func target(_ arguments: ParsedArguments) async throws -> (V1.WorkloadPart, APIClient) {
     let client = try APIClient(arguments)
-    return (try await Workload.replicated(arguments.operand("NAME") ?? "", client), client)
+    let word = arguments.operand("NAME") ?? ""
+    do {
+      let match = try await client.workload(word, for: .restart)
+      if let whole = match.parts.first, whole.hasReplicas { return (whole, client) }
+    } catch let error as APIError where error.code == .notFound {}
+    throw APIError(.notFound, "there is no deployment or pod \(word)")
   }
 
   private static let status = Command(
@@ -63,7 +68,7 @@ enum RolloutCommands {
       )
     }
     var declared = spec.without(keptFields).object
-    if target.kind == "deployment" {
+    if target.kind == V1.Deployment.kind {
       declared = V1.Deployment.Spec(cell: spec.cell ?? .empty, process: spec.process ?? .empty).object
     }
     let wanted = arguments.value("to")
@@ -74,13 +79,13 @@ enum RolloutCommands {
     guard let chosen else {
       throw APIError(
         .notFound,
-        "\(target.kind) \(target.name) has no " + (wanted.map { "revision \($0)" } ?? "earlier revision that differs")
+        "\(target) has no " + (wanted.map { "revision \($0)" } ?? "earlier revision that differs")
           + "; it has \(revisions.map(\.number).joined(separator: ", "))")
     }
     resource.spec = chosen.template
     for field in keptFields { resource.deploymentSpec[field] = spec[field] }
     _ = try await client.call("PUT", target.path, body: resource.without(.status).json)
-    try Output.write("\(target.kind) \(target.name) returns to revision \(chosen.number)\n")
+    try Output.write("\(target) returns to revision \(chosen.number)\n")
     if !arguments.flag("no-wait") { try Output.write(try await follow(target, after: nil, client, deadline) + "\n") }
     return 0
   }
@@ -91,14 +96,14 @@ enum RolloutCommands {
   /// - Returns: a sentence about the result.
   @discardableResult
   static func follow(
-    _ deployment: Workload, after earlier: V1.Resource?, _ client: APIClient, _ deadline: ContinuousClock.Instant
+    _ deployment: V1.WorkloadPart, after earlier: V1.Resource?, _ client: APIClient, _ deadline: ContinuousClock.Instant
   ) async throws -> String {
     func latest(_ resource: V1.Resource) -> Int64? { resource.deploymentStatus.history.last?.revision }
     var (shown, result) = ("", "")
     try await Waiting.poll(deadline) {
       let now = try await client.resource(deployment.path)
       let status = now.deploymentStatus
-      let message = "\(deployment.kind) \(deployment.name): " + Readable.whole(status.message ?? "pending")
+      let message = "\(deployment): " + Readable.whole(status.message ?? "pending")
       let isStarted = earlier?.isObserved == false
       guard now.isObserved, isStarted || earlier.map({ latest($0) != latest(now) }) ?? true else {
         return (false, message)
@@ -114,6 +119,10 @@ enum RolloutCommands {
       shown = message
       return (!result.isEmpty, message)
     }
-    return "\(deployment.kind) \(deployment.name) \(result)"
+    return "\(deployment) \(result)"
   }
+}
+
+extension V1.WorkloadPart {
+  var hasReplicas: Bool { kind == V1.Deployment.kind || kind == V1.Pod.kind }
 }

@@ -5,6 +5,7 @@ import HTTP
 import HTTPServer
 import Model
 import Node
+import NodeAPI
 
 /// API routes of cells and processes beyond their resources.
 struct CellRoutes: Sendable {
@@ -14,17 +15,22 @@ struct CellRoutes: Sendable {
   var node: NodeRuntime { driver.node }
 
   var all: [Route] {
-    [
-      Route(.get, "/v1/processes/{name}/logs", logs),
-      Route(.post, "/v1/processes/{name}/control") { try await control(V1.Process.kind, $0, $1) },
-      Route(.post, "/v1/deployments/{name}/control") { try await control(V1.Deployment.kind, $0, $1) },
-      Route(.post, "/v1/pods/{name}/control") { try await control(V1.Pod.kind, $0, $1) },
-      Route(.get, "/v1/cells/{name}/exec", exec), Route(.post, "/v1/cells/{name}/exec", exec),
-      Route(.get, "/v1/cells/{name}/port-forward", forwardPort),
-      Route(.get, "/v1/cells/{name}/files", readFiles), Route(.put, "/v1/cells/{name}/files", writeFiles),
-      Route(.get, "/v1/runs", run),
-      Route(.get, "/v1/events", events),
-    ]
+    [Route(.get, "/v1/runs", run), Route(.get, "/v1/events", events)]
+  }
+
+  @Sendable func copy(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    let copy = try CopyRequest(request)
+    let cell = try await startedCell(try gateway.key(kind: V1.Cell.kind, context)).metadata.uid
+    let session: any CommandSession
+    do throws(NodeError) { session = try await node.host(of: cell).exec(cell: cell, copy.process) } catch {
+      throw APIError(node: error)
+    }
+    return try await copy.response(session)
+  }
+
+  @Sendable func forwardPort(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    let key = try gateway.key(kind: V1.Cell.kind, context)
+    return try await PortRequest(request).response(in: gateway.find(key).metadata.uid, of: node)
   }
 
   /// The cell in which a command is to run; if the node does not have it, the error says why.

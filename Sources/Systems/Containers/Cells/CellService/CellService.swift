@@ -89,6 +89,8 @@ public struct CellService: Service, NodeProvider {
     CellRoutes(gateway: gateway, driver: cells).all
   }
 
+  public func workloads(_ gateway: Gateway) -> [Workload] { CellRoutes(gateway: gateway, driver: cells).workloads }
+
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
     try await CellRoutes(gateway: gateway, driver: cells).finishInterruptedRuns()
     let renewal = Task { await cells.supplies.tenants?.keepValid() }

@@ -39,22 +39,12 @@ extension CellRoutes {
     } else if wasStopped != (action == .stop) {
       return .resource(try await setStopped(action == .stop, resource))
     } else if action == .restart || (action == .start && ["Completed", "Failed", "BackOff"].contains(resource.phase)) {
-      if kind == V1.Process.kind, try await relay(.restart, of: resource, context) { return .resource(resource) }
+      if kind == V1.Process.kind, try await gateway.relay(action: "restart", of: resource, context) {
+        return .resource(resource)
+      }
       await gateway.controller.restart(resource.metadata.uid)
     }
     return .resource(resource)
-  }
-
-  /// - Returns: false if the process is on this node.
-  private func relay(_ action: Action, of process: Resource, _ context: HTTPContext) async throws -> Bool {
-    let head = HTTPRequestHead(
-      method: .post, path: "/v1/processes/\(PercentCoding.encode(process.metadata.name))/control",
-      headers: ["content-type": "application/json"])
-    let content: JSON = ["action": .string(action.rawValue)]
-    // Its answer is of no use: it has the revision of that node's store.
-    return try await gateway.relay?.respond(
-      to: HTTPRequest(head: head, body: HTTPRequestBody(content: content.bytes())), context,
-      route: "/v1/processes/{name}/control", about: process) != nil
   }
 
   /// Changes of the status in between are no conflict.
@@ -82,7 +72,7 @@ extension CellRoutes {
     guard !processes.isEmpty else {
       throw APIError(.failedPrecondition, "\(resource.kind.lowercased()) \(resource.metadata.name) is not running")
     }
-    for process in processes where try await !relay(.reload, of: process, context) {
+    for process in processes where try await !gateway.relay(action: "reload", of: process, context) {
       let (uid, signal) = (process.metadata.uid, PosixSignal(rawValue: try ProcessSpec(process.spec).reloadSignal))
       guard let cell = await gateway.controller.host(of: uid) else { continue }
       do { try await node.host(of: cell).signal(cell: cell, process: uid, signal) } catch {

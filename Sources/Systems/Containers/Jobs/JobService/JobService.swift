@@ -64,6 +64,20 @@ public final class JobService<Processes: Service>: Service {
     ]
   }
 
+  /// A job stands for its latest run.
+  public func workloads(_ gateway: Gateway) -> [Workload] {
+    var job = Workload(V1.Job.kind, logs: .parts, usage: .parts)
+    job.parts = { job, verb, _ in
+      let latest = job.jobStatus.runs.last.map {
+        ResourceKey(owner: job.key.owner, kind: V1.Process.kind, name: $0.process)
+      }
+      if let latest, let process = try await gateway.present(latest) { return .one(process) }
+      guard verb != .logs else { throw APIError(.notFound, "job \(job.key.name) has no run yet") }
+      return .all([])
+    }
+    return [job]
+  }
+
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
     approvals.withLock { $0 = gateway.configuration.policy.approvals }
     let scheduler = Scheduler(gateway: gateway, figures: figures)

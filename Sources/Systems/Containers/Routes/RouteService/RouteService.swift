@@ -65,8 +65,6 @@ public struct RouteService: Service {
     return resource
   }
 
-  public func routes(_ gateway: Gateway) -> [Route] { [] }
-
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) -> @Sendable () async -> Void {
     let task = Task {
       if await gateway.membership.leadership() {

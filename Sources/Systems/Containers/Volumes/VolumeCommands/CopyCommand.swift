@@ -16,9 +16,9 @@ enum CopyCommand {
         aether cp report.csv shop/api:/data/
         aether cp web:/var/log/. ./logs
         aether cp web:/etc - | tar t
-      One side is CELL:PATH; CELL may be a deployment, a pod or POD/CONTAINER. A directory is copied into a DESTINATION
-      that exists, and otherwise becomes it; with /. at its end only its contents are copied. - is a tar archive.
-      Write a local name with a colon as ./NAME.
+      One side is CELL:PATH; CELL may be a deployment, pod, POD/CONTAINER, machine or agent. A directory is copied into
+      a DESTINATION that exists, and otherwise becomes it; with /. at its end only its contents are copied.
+      - is a tar archive. Write a local name with a colon as ./NAME.
       """,
     options: [
       .flag("archive", "a", "Keep owners and set-id bits"),
@@ -38,8 +38,8 @@ enum CopyCommand {
     }
     if source.path.isEmpty || destination.path.isEmpty { throw UsageError("a PATH is empty", path: arguments.path) }
     let client = try APIClient(arguments)
-    let cell = try await Target.cell(named: name, client: client)
-    let copy = Copy(cell: cell, source: source, destination: destination, arguments: arguments, client: client)
+    let route = try await client.part(of: name, for: .copy).route
+    let copy = Copy(route: route, source: source, destination: destination, arguments: arguments, client: client)
     try await Transfer.explaining { try await source.cell == nil ? copy.intoCell() : copy.outOfCell() }
     return 0
   }
@@ -68,7 +68,7 @@ private struct Place {
 }
 
 private struct Copy {
-  let cell: String
+  let route: String
   let source, destination: Place
   let arguments: ParsedArguments
   let client: APIClient
@@ -77,7 +77,7 @@ private struct Copy {
     let query = (query + [("user", arguments.value("user"))]).compactMap { name, value in
       value.map { "\(name)=\(APIClient.segment($0))" }
     }
-    return Transfer("/v1/cells/\(APIClient.segment(cell))/files?" + query.joined(separator: "&"), client)
+    return Transfer(route + "?" + query.joined(separator: "&"), client)
   }
 
   func intoCell() async throws {

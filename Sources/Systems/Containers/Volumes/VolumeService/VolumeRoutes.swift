@@ -1,4 +1,5 @@
 import Archive
+import Async
 import ContainersSchema
 import Gateway
 import Glibc
@@ -8,6 +9,7 @@ import JSON
 import Logging
 import Model
 import NodeAPI
+import Store
 import System
 import TarStreams
 
@@ -65,14 +67,15 @@ struct VolumeRoutes: Sendable {
   private func untilPaused(_ volume: Volume) async throws {
     // The phase alone could still be that of the last backup, after which the cell runs again.
     let backup = volume.state.transfer ?? ""
-    for _ in 0..<3000 {
-      var running = 0
-      for cell in writers(of: volume)
-      where try await gateway.present(cell)?.cellStatus.backups.contains(backup) != true { running += 1 }
-      if running == 0 { return }
-      try await Task.sleep(for: .milliseconds(20))
+    let arePaused: Void? = try await atMost(.seconds(60)) {
+      try await gateway.store.wait(on: ChangeFilter(kind: V1.Cell.kind, owner: volume.key.owner)) {
+        for cell in writers(of: volume) {
+          guard try await gateway.present(cell)?.cellStatus.backups.contains(backup) == true else { return false }
+        }
+        return true
+      }
     }
-    throw APIError(.unavailable, "its cells were not paused within a minute")
+    if arePaused == nil { throw APIError(.unavailable, "its cells were not paused within a minute") }
   }
 
   @Sendable private func restore(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {

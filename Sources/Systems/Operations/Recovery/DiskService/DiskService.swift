@@ -2,7 +2,6 @@ import ClusterAPI
 import ContainersSchema
 import Control
 import Gateway
-import HTTPServer
 import Images
 import JSON
 import Logging
@@ -59,7 +58,6 @@ public final class DiskService: Service, DiskMeter, ImageQuota {
     images?.setQuota(self)
   }
 
-  public func routes(_ gateway: Gateway) -> [Route] { [] }
   public func stop(endsWork: Bool) { gateway.withLock { $0 = nil } }
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) -> @Sendable () async -> Void {

@@ -268,10 +268,7 @@ public actor Trash {
     let folder = try folder(of: resource)
     do {
       // The loop must know the resource, or it would take the data for an orphan's.
-      for _ in 0..<500 where owner.driver != nil {
-        if await controller?.isAtRest(uid) == true { break }
-        try await Task.sleep(for: .milliseconds(20))
-      }
+      if owner.driver != nil { try await controller?.untilAtRest(uid, atMost: .seconds(10)) }
       // Fails if its disk is not mounted.
       try Files.sync(directory: owner.trash)
       try await owner.adopt(resource, from: folder)

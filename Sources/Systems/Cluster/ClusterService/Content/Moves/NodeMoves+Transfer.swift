@@ -52,9 +52,8 @@ extension NodeMoves {
     try await hold(entries)
     // Cells let go of their volumes first, and wires deliver their last values.
     for entry in entries {
-      while await controller?.isAtRest(entry.uid) != true {
+      while try await controller?.untilAtRest(entry.uid, atMost: .seconds(1)) == false {
         guard try await hosted(entry.key, entry.uid) != nil else { throw APIError(.conflict, "\(entry.key) has left") }
-        try await Task.sleep(for: .milliseconds(20))
       }
     }
     var parts: [String: [String: String]] = [:]

@@ -7,7 +7,7 @@ import WebSocket
 ///
 /// The protocol cannot end one direction. After `endOutput` the pod's answer is still delivered, and the connection is
 /// closed when a reader has waited `lingering` for more.
-public final class PodPort: Tunnel {
+public final class PodPort: ClosingTunnel {
   private struct State {
     /// Of the two bytes with the port's number that each channel starts with.
     var prefixLeft = [2, 2]
@@ -53,6 +53,8 @@ public final class PodPort: Tunnel {
     let isOver = state.withLock { $0.hasOutputEnded && $0.waitingSince.map { .now - $0 > Self.lingering } == true }
     if isOver { close() } else { try await channels.requirePresence() }
   }
+
+  public func abort() { close() }
 
   public func close() { channels.close() }
 }

@@ -1,3 +1,4 @@
+import Async
 import CommonSchema
 import Gateway
 import HTTP
@@ -52,9 +53,9 @@ extension ContainerRequests {
   /// Waits while it starts.
   private func running(_ peer: any ExecClient) async throws -> Resource {
     var machine = resource
-    while machine.observedGeneration < machine.metadata.generation || machine.phase == "Starting" {
+    while machine.isStarting {
       try await peer.requirePresence()
-      try await Task.sleep(for: .milliseconds(100))
+      try await atMost(.seconds(1)) { try await store.wait(for: resource) { !$0.isStarting } }
       machine = try await store.get(resource.key)
     }
     guard machine.machineStatus.booted != nil else {
@@ -64,4 +65,8 @@ extension ContainerRequests {
     }
     return machine
   }
+}
+
+extension Resource {
+  fileprivate var isStarting: Bool { observedGeneration < metadata.generation || phase == "Starting" }
 }

@@ -141,53 +141,9 @@ struct ContainerRequests: Sendable {
 
   private func forwardPort() throws -> HTTPResponse {
     // Kubernetes connects from loopback in any case.
-    try request.checkQuery(["port", "outside"])
-    guard let port = try request.queryInteger("port", 1...65_535) else {
-      throw APIError.invalid("port", "is missing", accepted: "1 to 65535")
-    }
-    return try WebSocketUpgrade.response(to: request, configuration: PortTunnel.configuration) { [self] socket in
-      let server: PodPort
-      do throws(APIError) { server = try await ContainerAddress(resource, client).connect(toPort: UInt16(port)) } catch
-      {
-        return try await socket.send(error.json().text())
-      }
-      defer { server.close() }
-      try await socket.send("{}")
-      do { try await Self.relay(PortTunnel(socket), server) } catch {
-        return await socket.close(.internalError, reason: "the connection was reset")
-      }
-      // The client may still have much to read, and answers pings as it comes to them.
-      _ = try await socket.receive()
-    }
-  }
-
-  /// Until both directions have ended, or one side is gone.
-  private static func relay(_ client: PortTunnel, _ server: PodPort) async throws {
-    try await withThrowingTaskGroup(of: Void.self) { group in
-      group.addTask {
-        while let piece = try await client.read() {
-          // A server may answer and close without reading everything; its answer is still delivered.
-          try? await server.write(piece)
-        }
-        await server.endOutput()
-      }
-      group.addTask {
-        while let piece = try await server.read() { try await client.write(piece) }
-        await client.endOutput()
-      }
-      group.addTask {
-        while true {
-          try await Task.sleep(for: .seconds(2))
-          try await client.requirePresence()
-          // Its end shows in what is read from it.
-          try? await server.requirePresence()
-        }
-      }
-      defer {
-        group.cancelAll()
-        server.close()
-      }
-      for _ in 0..<2 { try await group.next() }
+    let wanted = try PortRequest(request)
+    return try wanted.response { [self] _, relay in
+      await relay(try await ContainerAddress(resource, client).connect(toPort: wanted.port))
     }
   }
 }

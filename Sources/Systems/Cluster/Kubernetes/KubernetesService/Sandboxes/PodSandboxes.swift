@@ -1,4 +1,5 @@
 import AgentsSchema
+import Async
 import Gateway
 import HTTPClient
 import Images
@@ -26,7 +27,7 @@ final class PodSandboxes: RemoteSandboxHost {
   private let store: ResourceStore
   private let secrets: (any SecretSource)?
   /// As last seen, for when the API server is away.
-  private let pods = Mutex<[String: SandboxPod]>([:])
+  private let pods = Monitor<[String: SandboxPod]>([:])
   private let news = AsyncStream.makeStream(of: String.self)
 
   init(_ backend: Backend, _ context: ServiceContext) {
@@ -46,7 +47,7 @@ final class PodSandboxes: RemoteSandboxHost {
       case .deleted(let json): note(nil, of: SandboxPod(json).id)
       case .synced:
         let present = informer.objects.values.map(SandboxPod.init)
-        for id in Set(pods.withLock { $0.keys }).subtracting(present.map(\.id)) { note(nil, of: id) }
+        for id in Set(pods.value.keys).subtracting(present.map(\.id)) { note(nil, of: id) }
         do { try await deleteStrays(present, session.client) } catch {
           Logger("kubernetes").warning("cannot delete the pods of agents that are gone", ["error": .init(error)])
         }
@@ -56,7 +57,7 @@ final class PodSandboxes: RemoteSandboxHost {
   }
 
   private func note(_ pod: SandboxPod?, of id: String) {
-    pods.withLock { $0[id] = pod }
+    pods.update { $0[id] = pod }
     news.continuation.yield(id)
   }
 
@@ -72,17 +73,17 @@ final class PodSandboxes: RemoteSandboxHost {
   /// From the API server, since the watch may not yet show what has just been written.
   private func pod(_ id: String, _ client: KubernetesClient) async throws -> SandboxPod? {
     let pod = try await client.get(.pod, SandboxManifest.name(id)).map(SandboxPod.init)
-    pods.withLock { $0[id] = pod }
+    pods.update { $0[id] = pod }
     return pod
   }
 
   func state(_ id: String) async -> Sandbox.State? {
     // If that fails, it is as it was.
     if let client = backend.session?.client, let pod = try? await pod(id, client) { return pod.state }
-    return pods.withLock { $0[id]?.state } ?? .stopped(loss: nil)
+    return pods.value[id]?.state ?? .stopped(loss: nil)
   }
 
-  func progress(of id: String) -> String? { pods.withLock { $0[id].flatMap { $0.isRunning ? nil : $0.progress } } }
+  func progress(of id: String) -> String? { pods.value[id].flatMap { $0.isRunning ? nil : $0.progress } }
 
   func lackOfMachines() async throws -> String? {
     let name = backend.settings.runtimeClass
@@ -147,9 +148,9 @@ final class PodSandboxes: RemoteSandboxHost {
     while case let seen = try await pod(id, client), try await !isDone(seen) {
       guard .now < deadline else { throw APIError.unavailable(seen?.progress ?? "its pod is missing") }
       // The watch tells when there is something to ask for; without it, a look every second does.
-      for _ in 0..<20 where pods.withLock({ $0[id]?.json.resourceVersion }) == seen?.json.resourceVersion {
-        try await Task.sleep(for: .milliseconds(50))
-      }
+      let version = seen?.json.resourceVersion
+      await pods.wait(atMost: .seconds(1)) { $0[id]?.json.resourceVersion != version }
+      try Task.checkCancellation()
     }
   }
 

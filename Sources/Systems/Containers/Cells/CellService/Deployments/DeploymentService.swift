@@ -1,7 +1,6 @@
 import ContainersSchema
 import Control
 import Gateway
-import HTTPServer
 import JSON
 import Model
 import Net
@@ -28,7 +27,6 @@ public struct DeploymentService: Service {
   }
 
   public var driver: (any Driver)? { replicas }
-  public func routes(_ gateway: Gateway) -> [Route] { [] }
 
   public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource {
     if previous == nil {

@@ -1,7 +1,6 @@
 import Control
 import Dialer
 import Gateway
-import HTTPServer
 import JSON
 import Model
 import Net
@@ -49,8 +48,6 @@ public struct NetworkService: Service {
     }
     return resource
   }
-
-  public func routes(_ gateway: Gateway) -> [Route] { [] }
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) -> @Sendable () async -> Void {
     let task = Task { await reconciler.run() }

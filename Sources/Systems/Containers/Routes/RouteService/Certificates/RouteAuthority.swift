@@ -12,35 +12,29 @@ struct RouteAuthority: Sendable {
   /// For clients whose clocks are behind.
   private static let backdating = Duration.seconds(-3600)
 
-  let certificate: Certificate
-  private let key: PrivateKey
+  private let root: ServerAuthority
+  var certificate: Certificate { root.certificate }
 
   /// Makes a new one if the file is missing, or its authority would expire before a new certificate. Blocks.
   init(file: String, now: UnixTime) throws(CryptoError) {
     if let stored = try ProtectedFile.read(file, ownerOnly: true) {
       let certificate = try Certificate(pem: String(decoding: stored.exposed(), as: UTF8.self))
       if now.adding(Self.leafLifetime) < certificate.notAfter {
-        (self.certificate, key) = (certificate, try PrivateKey(pem: stored))
+        root = ServerAuthority(certificate: certificate, key: try PrivateKey(pem: stored))
         return
       }
     }
-    key = try PrivateKey.generate(.p256)
     // Those of several nodes may be in one trust store.
-    let name = DistinguishedName(commonName: "Aether routes \(Hex.encode(SecureRandom.bytes(4)))")
-    certificate = try CertificateTemplate(
-      subject: name, role: .authority(pathLength: 0), notBefore: now.adding(Self.backdating),
-      notAfter: now.adding(Self.lifetime)
-    ).selfSigned(by: key)
-    try key.store(file, with: certificate)
+    root = try ServerAuthority(
+      named: "Aether routes \(Hex.encode(SecureRandom.bytes(4)))", from: now.adding(Self.backdating),
+      until: now.adding(Self.lifetime))
+    try root.key.store(file, with: root.certificate)
   }
 
   /// Its key stays in the daemon's memory.
   func issue(for host: String, now: UnixTime) throws -> ServedCertificate {
-    let leafKey = try PrivateKey.generate(.p256)
-    let leaf = try CertificateTemplate(
-      subject: DistinguishedName(commonName: "Aether route"), altNames: [.dns(host)], role: .leaf([.serverAuth]),
-      notBefore: now.adding(Self.backdating), notAfter: now.adding(Self.leafLifetime)
-    ).issued(for: leafKey.publicKey, by: certificate, key: key)
+    let (leaf, leafKey) = try root.issue(
+      named: "Aether route", for: .dns(host), from: now.adding(Self.backdating), until: now.adding(Self.leafLifetime))
     return try ServedCertificate(chain: Array(leaf.pem.utf8), key: leafKey.pem(), host: host)
   }
 }

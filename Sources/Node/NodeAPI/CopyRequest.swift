@@ -1,4 +1,3 @@
-import ContainersSchema
 import Gateway
 import Glibc
 import HTTP
@@ -6,15 +5,42 @@ import HTTPServer
 import Logging
 import Model
 import Node
-import NodeAPI
 
-/// Files of a cell as tar archives. The daemon only passes them on: ``FileCopy`` reads and writes them in the cell.
-extension CellRoutes {
-  @Sendable func readFiles(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
-    try request.checkQuery(["path", "user", "followLink"])
-    try request.requireAccept("application/x-tar")
-    let copy = FileCopy.read(try Self.path(request), followsLink: try request.queryFlag("followLink"))
-    let run = try await start(copy, request, context)
+/// A request for files of a workload as a tar archive, or to unpack one there. The daemon only passes the archive on:
+/// ``FileCopy`` reads and writes it inside.
+public struct CopyRequest: Sendable {
+  /// What must be started in the workload.
+  public let process: ProcessConfiguration
+  private let request: HTTPRequest
+
+  public init(_ request: HTTPRequest) throws {
+    let copy: FileCopy
+    if request.method == .put {
+      try request.checkQuery(["path", "user", "name", "keepOwners"])
+      let name = request.query("name").first
+      if let name, ["", ".", ".."].contains(name) || name.utf8.contains(UInt8(ascii: "/")) || name.utf8.contains(0) {
+        throw APIError.invalid("name", "is not the name of a file")
+      }
+      copy = .write(try Self.path(request), name: name, keepsOwners: try request.queryFlag("keepOwners"))
+    } else {
+      try request.checkQuery(["path", "user", "followLink"])
+      try request.requireAccept("application/x-tar")
+      copy = .read(try Self.path(request), followsLink: try request.queryFlag("followLink"))
+    }
+    self.request = request
+    process = copy.process(user: request.query("user").first)
+  }
+
+  /// - Parameters:
+  ///   - session: of ``process``.
+  ///   - held: kept for as long as the copying lasts.
+  public func response(_ session: any CommandSession, holding held: (any Sendable)? = nil) async throws -> HTTPResponse
+  {
+    let run = CopyRun(session, holding: held)
+    return try await request.method == .put ? write(run) : read(run)
+  }
+
+  private func read(_ run: CopyRun) async throws -> HTTPResponse {
     // A failure before the first byte has a status of its own.
     let first = try await run.next()
     let body = HTTPResponse.Body.stream(length: nil) { writer in
@@ -27,14 +53,7 @@ extension CellRoutes {
     return HTTPResponse(headers: ["content-type": "application/x-tar"], body: body)
   }
 
-  @Sendable func writeFiles(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
-    try request.checkQuery(["path", "user", "name", "keepOwners"])
-    let name = request.query("name").first
-    if let name, ["", ".", ".."].contains(name) || name.utf8.contains(UInt8(ascii: "/")) || name.utf8.contains(0) {
-      throw APIError.invalid("name", "is not the name of a file")
-    }
-    let copy = FileCopy.write(try Self.path(request), name: name, keepsOwners: try request.queryFlag("keepOwners"))
-    let run = try await start(copy, request, context)
+  private func write(_ run: CopyRun) async throws -> HTTPResponse {
     pieces: for try await piece in request.body {
       // Content of a request within this process comes in one piece, which may be too long for one message.
       for start in stride(from: 0, to: piece.count, by: 64 << 10) {
@@ -52,24 +71,19 @@ extension CellRoutes {
     }
     return path
   }
-
-  private func start(_ copy: FileCopy, _ request: HTTPRequest, _ context: HTTPContext) async throws -> CopyRun {
-    let cell = try await startedCell(try gateway.key(kind: V1.Cell.kind, context)).metadata.uid
-    let process = copy.process(user: request.query("user").first)
-    let host = node.host(of: cell)
-    do throws(NodeError) { return CopyRun(try await host.exec(cell: cell, process)) } catch {
-      throw APIError(node: error)
-    }
-  }
 }
 
 /// The program of a ``FileCopy``, which is killed when nobody reads it any more.
 private actor CopyRun {
   nonisolated let session: any CommandSession
+  private let held: (any Sendable)?
   private var message: [UInt8] = []
   private var hasEnded = false
 
-  init(_ session: any CommandSession) { self.session = session }
+  init(_ session: any CommandSession, holding held: (any Sendable)?) {
+    self.session = session
+    self.held = held
+  }
 
   deinit { if !hasEnded { Self.abandon(session) } }
 

@@ -1,0 +1,23 @@
+import CommonSchema
+import Model
+
+extension APIClient {
+  /// What a word of the user stands for, with the routes that carry out a verb for it.
+  ///
+  /// - Parameter word: `NAME`, `KIND/NAME` or `POD/CONTAINER`.
+  public func workload(_ word: String, kind: String? = nil, for verb: Verb) async throws -> V1.WorkloadMatch {
+    guard !word.isEmpty else { throw APIError.invalid("name", "is empty", accepted: ResourceName.accepted) }
+    let query = "?verb=\(verb)" + (kind.map { "&kind=" + Self.segment($0) } ?? "")
+    return V1.WorkloadMatch(try await call("GET", "/v1/workloads/" + Self.segment(word) + query))
+  }
+
+  /// For the verbs that go to one place: `exec`, `copy` and `ports`.
+  public func part(of word: String, for verb: Verb) async throws -> V1.WorkloadPart {
+    try await workload(word, for: verb).parts.first ?? .empty
+  }
+}
+
+extension V1.WorkloadPart: CustomStringConvertible {
+  /// `pod shop`
+  public var description: String { "\(kind.lowercased()) \(name)" }
+}

@@ -1,0 +1,24 @@
+/// What can be done with a workload besides declaring it. A kind has those that make sense for it.
+public enum Verb: String, CaseIterable, Sendable {
+  case logs, exec, copy, ports, start, stop, restart, usage, events
+
+  /// The last segment of its route.
+  public var segment: String {
+    switch self {
+    case .logs, .exec, .usage, .events: rawValue
+    case .copy: "files"
+    case .ports: "port-forward"
+    case .start, .stop, .restart: "control"
+    }
+  }
+
+  /// The right that it needs.
+  public var action: AccessAction {
+    switch self {
+    case .logs: .logs
+    case .exec, .copy, .ports: .exec
+    case .start, .stop, .restart: .control
+    case .usage, .events: .get
+    }
+  }
+}

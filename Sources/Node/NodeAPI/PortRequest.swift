@@ -1,0 +1,60 @@
+import HTTP
+import HTTPServer
+import JSON
+import Model
+import Net
+import Node
+import Tunnels
+import WebSocket
+
+/// A request for one connection to a port inside a workload.
+public struct PortRequest: Sendable {
+  public let port: UInt16
+  /// The client is on another machine, and must not come from loopback.
+  public let isOutside: Bool
+  private let request: HTTPRequest
+
+  public init(_ request: HTTPRequest) throws(APIError) {
+    try request.checkQuery(["port", "outside"])
+    guard let port = try request.queryInteger("port", 1...65_535) else {
+      throw .invalid("port", "is missing", accepted: "1 to 65535")
+    }
+    self.port = UInt16(port)
+    self.request = request
+    isOutside = try request.queryFlag("outside")
+  }
+
+  /// In the jail of a machine, 127.0.0.1 is the guest.
+  public func response(in cell: String, of node: NodeRuntime) throws -> HTTPResponse {
+    try response { loop, relay in
+      let stream: TCPStream
+      do {
+        stream = try await TCPStream(toLoopbackPort: port, on: loop) {
+          try await isOutside ? node.openProxySocket(cell: cell, family: $0) : node.openSocket(cell: cell, family: $0)
+        }
+      } catch { throw APIError(.unavailable, error is NodeError ? "the cell does not run" : "\(error)") }
+      await relay(stream.bytes)
+    }
+  }
+
+  /// - Parameter connect: passes its connection to `relay`. What it throws is the client's first message.
+  public func response(
+    _ connect:
+      @escaping @Sendable (EventLoop, _ relay: @escaping @Sendable (any ClosingTunnel) async -> Void) async throws ->
+      Void
+  ) throws -> HTTPResponse {
+    try WebSocketUpgrade.response(to: request, configuration: PortTunnel.configuration) { socket in
+      do {
+        try await connect(socket.loop) { server in
+          // If it fails, the client is gone, which the relay finds.
+          try? await socket.send("{}")
+          guard await server.relay(through: PortTunnel(socket)) else {
+            return await socket.close(.internalError, reason: "the connection was reset")
+          }
+          // The client may still have much to read, and answers pings as it comes to them.
+          _ = try? await socket.receive()
+        }
+      } catch { try await socket.send(APIError(wrapping: error).json().text()) }
+    }
+  }
+}

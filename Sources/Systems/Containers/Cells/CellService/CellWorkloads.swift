@@ -1,0 +1,113 @@
+import CommonSchema
+import ContainersSchema
+import Gateway
+import Model
+import Store
+
+/// The verbs of deployments, pods, processes and cells. Logs are those of processes; commands, files and ports those of
+/// a cell.
+extension CellRoutes {
+  var workloads: [Workload] {
+    func control(_ kind: String) -> Workload.Answer { .fromStore { try await self.control(kind, $0, $1) } }
+    func replicated(_ kind: String) -> Workload {
+      var workload = Workload(
+        kind, logs: .parts, exec: .parts, copy: .parts, ports: .parts, control: control(kind), usage: .parts)
+      workload.parts = parts(ofReplicated:for:container:)
+      workload.hasContainers = kind == V1.Pod.kind
+      return workload
+    }
+    var process = Workload(
+      V1.Process.kind, logs: .own(logs), exec: .parts, copy: .parts, ports: .parts, control: control(V1.Process.kind),
+      usage: .parts)
+    process.parts = { process, verb, _ in
+      guard verb.action == .exec, let cell = ResourceName.parent(process.metadata.name) else { return .one(process) }
+      return .one(try await gateway.find(ResourceKey(owner: process.metadata.owner, kind: V1.Cell.kind, name: cell)))
+    }
+    var cell = Workload(
+      V1.Cell.kind, logs: .parts, exec: .own(exec), copy: .own(copy), ports: .own(forwardPort), control: .parts,
+      usage: .parts)
+    cell.parts = { cell, verb, _ in try await parts(ofCell: cell, for: verb) }
+    return [replicated(V1.Deployment.kind), replicated(V1.Pod.kind), process, cell].map { workload in
+      var workload = workload
+      workload.isPreferred = true
+      return workload
+    }
+  }
+
+  private func parts(ofCell cell: Resource, for verb: Verb) async throws -> Workload.Parts {
+    let name = cell.metadata.name
+    switch verb.action {
+    case .exec:
+      guard let first = cell.cellSpec.containers.first else { return .one(cell) }
+      return .one(try await gateway.find(ResourceKey(owner: cell.key.owner, kind: cell.kind, name: "\(name)/\(first)")))
+    case .logs, .control:
+      if verb == .start, cell.cellSpec.stopped == true, ResourceName.parent(name) == nil {
+        throw APIError(.failedPrecondition, "cell \(name) is stopped; remove spec.stopped, as aether start does")
+      }
+      func isOwn(_ process: Resource) -> Bool { ResourceName.parent(process.metadata.name) == name }
+      var processes = try await processes(in: cell)
+      // The runs of jobs are not for starting again.
+      if verb != .logs { processes.removeAll { !isOwn($0) || $0.metadata.labels["aether/job"] != nil } }
+      guard let first = processes.first else { throw APIError(.notFound, "cell \(name) has no processes") }
+      return processes.count == 1 && isOwn(first) ? .one(first) : .all(processes)
+    default: return .one(cell)
+    }
+  }
+
+  @Sendable private func parts(ofReplicated whole: Resource, for verb: Verb, container: String?) async throws
+    -> Workload.Parts?
+  {
+    let name = whole.metadata.name
+    let replicas = whole.deploymentStatus.replicas?.cells ?? []
+    let containers =
+      whole.kind == V1.Pod.kind ? whole.podSpec.containers.map(\.name) + whole.podSpec.initContainers.map(\.name) : []
+    if let container, !containers.contains(container) {
+      if replicas.contains("\(name)/\(container)") { return nil }
+      throw APIError(
+        .notFound, "pod \(name) has no container \(container); it has \(containers.joined(separator: ", "))")
+    }
+    func cells(_ container: String?) async throws -> [Resource] {
+      // Those of the current revision stay longest.
+      let current = "\(name)/v\(whole.deploymentStatus.revision ?? 0)-"
+      var cells: [Resource] = []
+      for replica in replicas.filter({ $0.hasPrefix(current) }) + replicas.filter({ !$0.hasPrefix(current) }) {
+        let key = ResourceKey(
+          owner: whole.key.owner, kind: V1.Cell.kind, name: replica + (container.map { "/" + $0 } ?? ""))
+        if let cell = try await gateway.present(key) { cells.append(cell) }
+      }
+      return cells
+    }
+    let none = APIError(
+      .failedPrecondition, "\(whole.kind.lowercased()) \(name) has no replica; it is \(whole.phase ?? "Pending")")
+    switch verb.action {
+    case .exec:
+      guard let cell = try await liveliest(of: cells(container ?? containers.first)) else { throw none }
+      return .one(cell)
+    case .control where container == nil: return .one(whole)
+    case .logs, .control:
+      let processes = try await processes(in: whole).filter {
+        container == nil || $0.metadata.labels["aether/container"] == container
+      }
+      guard verb == .logs || !processes.isEmpty else { throw none }
+      return .all(processes)
+    default: return .all(try await cells(container))
+    }
+  }
+
+  private func processes(in outer: Resource) async throws -> [Resource] {
+    try await gateway.store.all(kind: V1.Process.kind, inside: outer.key)
+  }
+
+  /// The first cell whose process runs, or else the first that is not being deleted.
+  private func liveliest(of cells: [Resource]) async throws -> Resource? {
+    var idle: Resource?
+    for cell in cells {
+      let main = ResourceKey(owner: cell.key.owner, kind: V1.Process.kind, name: cell.key.name + "/main")
+      let process = try await gateway.present(main)
+      if process?.isDeleting == true { continue }
+      if process?.phase == "Running" { return cell }
+      idle = idle ?? cell
+    }
+    return idle
+  }
+}
