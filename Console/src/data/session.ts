@@ -66,6 +66,11 @@ export function resourcePath(resource: Resource): string {
   return `${kindOf(resource.kind)?.path}/${encodeURIComponent(resource.metadata.name)}`;
 }
 
+/** A route of a resource beyond those of every kind. `logs`, `exec`, `files`, `control` and `usage` are alike for all workloads. */
+export function routeOf(resource: Resource, route: string): string {
+  return `/v1/${kindOf(resource.kind)?.plural}/${encodeURIComponent(resource.metadata.name)}/${route}`;
+}
+
 /** Whether the caller may do that with at least some resources of the kind. */
 export function can(verb: Verb, kind: string): boolean {
   return session.isAdministrator || (session.rights[kind]?.includes(verb) ?? false);

@@ -1,4 +1,4 @@
-import type { Resource } from "aether";
+import type { Kinds, Resource } from "aether";
 
 /** One colour per meaning: works, is on its way, needs a look, is broken, rests. */
 export type Tone = "good" | "busy" | "warn" | "bad" | "idle";
@@ -22,9 +22,11 @@ export interface Status {
   usage?: { cpu?: number; memory?: number };
 }
 
+type StatusOf<P extends keyof Kinds> = Status & ([P] extends [never] ? unknown : Partial<Kinds[P]["status"]>);
+
 /** The status of a resource, with the members that its kind adds. */
-export function statusOf<More = unknown>(resource: Resource): Status & Partial<More> {
-  return (resource.status ?? {}) as Status & Partial<More>;
+export function statusOf<P extends keyof Kinds = never>(resource: Resource): StatusOf<P> {
+  return (resource.status ?? {}) as StatusOf<P>;
 }
 
 export function specOf<Spec>(resource: Resource): Partial<Spec> {

@@ -1,11 +1,11 @@
 // What buttons of several kinds do.
 import type { Fields, Manifest, Resource } from "aether";
 import { client } from "@/data/client";
-import { kindOf, resourcePath } from "@/data/session";
+import { kindOf, routeOf } from "@/data/session";
 import { manifestOf, replace } from "./apply/applying";
 
 export function control<Answer = unknown>(resource: Resource, action: string): Promise<Answer> {
-  return client.request("POST", `${resourcePath(resource)}/control`, { json: { action } });
+  return client.request("POST", routeOf(resource, "control"), { json: { action } });
 }
 
 /** A field that is `undefined` is removed. */

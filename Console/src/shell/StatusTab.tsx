@@ -103,7 +103,7 @@ export function StatusTab({ resource }: ResourceProps) {
 
 /** The status in words. */
 function Sentence({ resource }: ResourceProps) {
-  const status = statusOf<{ nextRestartAt: string; nextRetryAt: string }>(resource);
+  const status = statusOf<"processes">(resource);
   const phase = phaseOf(resource);
   if (!phase) return null;
   const tone = toneOf(resource);

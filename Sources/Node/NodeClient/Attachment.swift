@@ -81,7 +81,8 @@ public struct Attachment {
     defer { for source in signals { source.cancel() } }
     if hasTerminal { TerminalSize.follow(socket) }
     if hasInput { Input.forward(to: socket) }
-    return try await receive() ?? 1
+    // A machine first says that it is ready.
+    while true { if let status = try await receive() { return status } }
   }
 
   /// Passes a signal on to the command. The second one ends this program, and so the command.

@@ -18,7 +18,7 @@ export default function Summary({ resource }: ResourceProps) {
   });
   const { model, speaks, image, from, memory = "512Mi", cpu = "500m", disk = "10Gi", sleepAfter = "30m", tools } =
     specOf<AgentSpec>(resource);
-  const { lastFault } = statusOf<{ lastFault: { at: string; message: string } }>(resource);
+  const { lastFault } = statusOf<"agents">(resource);
   const figure = (label: string, name: Exclude<keyof Usage, "recordHash">, format = number) => (
     <Figure label={label} value={data ? format(data[name]) : "–"} />
   );

@@ -1,4 +1,5 @@
 import { type AgentSpec, path, type Resource } from "aether";
+import { routeOf } from "@/data/session";
 import { specOf } from "@/data/status";
 
 export interface Usage {
@@ -17,7 +18,7 @@ export interface Checkpoint {
   takenAt: string;
 }
 
-export const routeOf = (agent: Resource, route: string): string => path`/v1/agents/${agent.metadata.name}/${route}`;
+export { routeOf };
 
 export const checkpointRoute = (agent: Resource, name: string): string =>
   routeOf(agent, "checkpoints") + path`/${name}`;

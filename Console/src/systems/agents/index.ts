@@ -7,12 +7,11 @@ import play from "bootstrap-icons/svg/play.svg";
 import robot from "bootstrap-icons/svg/robot.svg";
 import stop from "bootstrap-icons/svg/stop.svg";
 import sun from "bootstrap-icons/svg/sun.svg";
-import { client } from "@/data/client";
 import { can } from "@/data/session";
+import { control } from "@/parts/actions";
 import type { Action, System } from "@/shell/registry";
-import { routeOf } from "./agent";
 
-function control(title: string, icon: string, phases: string[]): Action {
+function button(title: string, icon: string, phases: string[]): Action {
   const action = title.toLowerCase();
   return {
     title,
@@ -20,7 +19,7 @@ function control(title: string, icon: string, phases: string[]): Action {
     needs: "control",
     when: (agent) => phases.includes(agent.status.phase ?? ""),
     command: (agent) => ["agent", action, agent.metadata.name],
-    run: (agent) => client.request("POST", routeOf(agent, "control"), { json: { action } }),
+    run: (agent) => control(agent, action),
   };
 }
 
@@ -42,11 +41,11 @@ export const agents: System = {
         { path: "logs", title: "Logs", needs: "logs", component: lazy(() => import("./AgentLogs")) },
       ],
       actions: [
-        control("Hibernate", moon, ["Running", "Idle"]),
-        control("Wake", sun, ["Hibernating"]),
-        control("Start", play, ["Stopped", "Error"]),
-        control("Restart", restart, ["Running", "Idle"]),
-        control("Stop", stop, ["Provisioning", "Running", "Idle", "Hibernating", "Error"]),
+        button("Hibernate", moon, ["Running", "Idle"]),
+        button("Wake", sun, ["Hibernating"]),
+        button("Start", play, ["Stopped", "Error"]),
+        button("Restart", restart, ["Running", "Idle"]),
+        button("Stop", stop, ["Provisioning", "Running", "Idle", "Hibernating", "Error"]),
         {
           title: "Fork",
           icon: fork,

@@ -59,7 +59,7 @@ function Delivery({ receiver: { sentAt, error, failures = 1 } = {} }: { receiver
 }
 
 export default function AlertSummary({ resource }: ResourceProps) {
-  const { problems = [], receivers = {} } = statusOf<{ problems: Problem[]; receivers: Record<string, Receiver> }>(
+  const { problems = [], receivers = {} } = statusOf<"alerts">(
     resource,
   );
   const { watch = {}, when, webhook, mail } = specOf<Spec>(resource);

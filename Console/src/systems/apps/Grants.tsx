@@ -3,13 +3,13 @@ import { useCan } from "@/data/session";
 import { statusOf } from "@/data/status";
 import type { ResourceProps } from "@/shell/registry";
 import { Badge, Button, Empty, perform, Section, useCommand } from "@/ui";
-import { type AppStatus, routeOf } from "./app";
+import { routeOf } from "./app";
 import { allows, isPrivileged } from "./capabilities";
 import "./apps.css";
 
 export default function Grants({ resource }: ResourceProps) {
   const can = useCan(resource);
-  const { granted = [], denied = [] } = statusOf<AppStatus>(resource).capabilities ?? {};
+  const { granted = [], denied = [] } = statusOf<"apps">(resource).capabilities ?? {};
   const names = [...granted, ...denied].sort();
   useCommand(["app", "info", resource.metadata.name]);
   const change = (verb: string, name: string) =>

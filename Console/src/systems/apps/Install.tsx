@@ -4,7 +4,6 @@ import { go } from "@/data/route";
 import { statusOf } from "@/data/status";
 import { useResource } from "@/data/store";
 import { Badge, bytes, DropZone, Facts, Field, FileButton, FormDialog, Notice, Problem } from "@/ui";
-import type { AppStatus } from "./app";
 import { allows, isPrivileged } from "./capabilities";
 import { inspect, type Inspection } from "./inspect";
 import { install } from "./installing";
@@ -54,7 +53,7 @@ export default function Install({ resource, files, onClose }: InstallProps) {
     return () => stop.abort();
   }, []);
 
-  const { granted = [], denied = [] } = (present && statusOf<AppStatus>(present).capabilities) ?? {};
+  const { granted = [], denied = [] } = (present && statusOf<"apps">(present).capabilities) ?? {};
   const isChosen = (each: string) =>
     choices[each] ?? (granted.includes(each) || !(isPrivileged(each) || denied.includes(each)));
   const submit = async () => {

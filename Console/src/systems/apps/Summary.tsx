@@ -6,7 +6,7 @@ import { useCan } from "@/data/session";
 import { statusOf } from "@/data/status";
 import type { ResourceProps } from "@/shell/registry";
 import { Button, currentCommand, errorText, Notice, perform, Section } from "@/ui";
-import { type AppStatus, routeOf } from "./app";
+import { routeOf } from "./app";
 import "./apps.css";
 
 interface AppState {
@@ -18,7 +18,7 @@ interface AppState {
 export default function Summary({ resource }: ResourceProps) {
   const can = useCan(resource);
   const { data } = useFetch<AppState>(routeOf(resource, "state"), { version: resource.metadata.revision });
-  const denied = statusOf<AppStatus>(resource).capabilities?.denied ?? [];
+  const denied = statusOf<"apps">(resource).capabilities?.denied ?? [];
   const rollBack = () =>
     perform(
       ["app", "rollback", resource.metadata.name],

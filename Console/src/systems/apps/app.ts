@@ -1,11 +1,3 @@
-import { path, type Resource } from "aether";
-
-export interface AppStatus {
-  version: string;
-  capabilities: { granted: string[]; denied: string[] };
-  lastCrash: Crash;
-}
-
 export interface Crash {
   at: string;
   kind: string;
@@ -15,4 +7,4 @@ export interface Crash {
   backTrace?: string[];
 }
 
-export const routeOf = (app: Resource, route: string): string => path`/v1/apps/${app.metadata.name}/${route}`;
+export { routeOf } from "@/data/session";

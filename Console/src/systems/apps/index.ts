@@ -5,12 +5,11 @@ import restart from "bootstrap-icons/svg/arrow-clockwise.svg";
 import play from "bootstrap-icons/svg/play.svg";
 import stop from "bootstrap-icons/svg/stop.svg";
 import upload from "bootstrap-icons/svg/upload.svg";
-import { client } from "@/data/client";
 import { isPlaced, statusOf } from "@/data/status";
+import { control } from "@/parts/actions";
 import type { Action, System } from "@/shell/registry";
-import { type AppStatus, routeOf } from "./app";
 
-function control(title: string, icon: string, phases: string[]): Action {
+function button(title: string, icon: string, phases: string[]): Action {
   const action = title.toLowerCase();
   return {
     title,
@@ -18,7 +17,7 @@ function control(title: string, icon: string, phases: string[]): Action {
     needs: "control",
     when: (app) => phases.includes(app.status.phase ?? ""),
     command: (app) => ["app", action, app.metadata.name],
-    run: (app) => client.request("POST", routeOf(app, "control"), { json: { action } }),
+    run: (app) => control(app, action),
   };
 }
 
@@ -41,7 +40,7 @@ export const apps: System = {
           title: "Screen",
           needs: "logs",
           when: (app) =>
-            onNode(app) && Object.values(statusOf<AppStatus>(app).capabilities ?? {}).flat().includes("display.write"),
+            onNode(app) && Object.values(statusOf<"apps">(app).capabilities ?? {}).flat().includes("display.write"),
           component: lazy(() => import("./Screen")),
         },
         { path: "capabilities", title: "Capabilities", component: lazy(() => import("./Grants")) },
@@ -56,9 +55,9 @@ export const apps: System = {
         },
       ],
       actions: [
-        control("Start", play, ["Installed", "Stopped", "Completed", "Failed"]),
-        control("Restart", restart, ["Running"]),
-        control("Stop", stop, ["Starting", "Running", "BackOff"]),
+        button("Start", play, ["Installed", "Stopped", "Completed", "Failed"]),
+        button("Restart", restart, ["Running"]),
+        button("Stop", stop, ["Starting", "Running", "BackOff"]),
         { title: "Update", icon: upload, needs: "apply", dialog: Install },
       ],
     },

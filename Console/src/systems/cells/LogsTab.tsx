@@ -1,14 +1,12 @@
-import { path, type Resource } from "aether";
+import type { Resource } from "aether";
 import { go } from "@/data/route";
-import { kindOf } from "@/data/session";
+import { kindOf, routeOf } from "@/data/session";
 import { useResources } from "@/data/store";
 import { Logs } from "@/parts/Logs";
 import { mergedSourcesMax } from "@/parts/logs/feeds";
 import type { ResourceProps } from "@/shell/registry";
 import { Empty, useCommand } from "@/ui";
 import { hasReplicas, parentOf, processesOf } from "./members";
-
-const routeOf = (process: Resource) => path`/v1/processes/${process.metadata.name}/logs`;
 
 /** The log of a process; of a cell, deployment or pod those of all its processes, or of the one in the address. */
 export default function LogsTab({ resource, rest: [wanted] }: ResourceProps & { rest: string[] }) {
@@ -27,9 +25,9 @@ export default function LogsTab({ resource, rest: [wanted] }: ResourceProps & { 
     <Logs
       key={one?.metadata.uid}
       name={one?.metadata.name ?? name}
-      path={one && routeOf(one)}
+      path={one && routeOf(one, "logs")}
       version={(one ? [one] : processes).map(({ status }) => status?.phase).join()}
-      sources={processes.map((process) => ({ name: short(process), path: routeOf(process) }))}
+      sources={processes.map((process) => ({ name: short(process), path: routeOf(process, "logs") }))}
     >
       {(canMerge || processes.length > 1) && (
         <select

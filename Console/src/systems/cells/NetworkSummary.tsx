@@ -26,7 +26,7 @@ interface Spec {
 
 interface Member {
   name: string;
-  address: string;
+  address?: string;
   address6?: string;
 }
 
@@ -62,9 +62,7 @@ const ruleColumns: Column<Rule>[] = [
 
 export default function NetworkSummary({ resource }: ResourceProps) {
   const { internal, bandwidth, policy } = specOf<Spec>(resource);
-  const { range, range6, members = [], memberCount = 0 } = statusOf<
-    { range: string; range6: string; members: Member[]; memberCount: number }
-  >(resource);
+  const { range, range6, members = [], memberCount = 0 } = statusOf<"networks">(resource);
   const rules = [...policy?.rules ?? [], { action: policy?.default }];
   const empty = (
     <Empty title="No members">

@@ -26,12 +26,6 @@ interface Spec {
   probes: Record<string, Probe>;
 }
 
-interface Exit {
-  reason: string;
-  message?: string;
-  finishedAt: string;
-}
-
 function probeText({ tcp, http, grpc, exec, port, interval = "5s", failures }: Probe): string {
   const request = http === undefined ? `gRPC health of "${grpc}"` : `GET ${http}`;
   const check = exec ? `runs ${commandText(exec)}` : tcp ? `connects to port ${tcp}` : `${request} on port ${port}`;
@@ -41,7 +35,7 @@ function probeText({ tcp, http, grpc, exec, port, interval = "5s", failures }: P
 
 export default function ProcessSummary({ resource }: ResourceProps) {
   const { command = [], args = [], user, directory, limits, restart, probes = {} } = specOf<Spec>(resource);
-  const { lastExit } = statusOf<{ lastExit: Exit }>(resource);
+  const { lastExit } = statusOf<"processes">(resource);
   const cell = parentOf(resource);
   const ended = lastExit && (
     <>

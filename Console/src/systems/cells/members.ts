@@ -9,8 +9,7 @@ export const parentOf = ({ metadata: { name } }: Resource) => above(name);
 
 export const hasReplicas = ({ kind }: Resource) => kind === "Deployment" || kind === "Pod";
 
-export const replicasOf = (resource: Resource) =>
-  statusOf<{ replicas: { cells: string[] } }>(resource).replicas?.cells ?? [];
+export const replicasOf = (resource: Resource) => statusOf<"deployments">(resource).replicas?.cells ?? [];
 
 /** The names of a deployment's replicas, of a pod's containers that run, a process's cell, or the cell itself. */
 export function cellsOf(resource: Resource): string[] {

@@ -18,17 +18,10 @@ interface Revision {
   template: string;
 }
 
-interface Status {
-  revision: number;
-  replicas: { wanted: number; ready: number; updated: number };
-  history: Revision[];
-  templates: Record<string, Fields>;
-}
-
 const tones: Record<string, Tone> = { RollingOut: "busy", Complete: "good", RolledBack: "warn" };
 
 export function ReplicaFigures({ resource }: ResourceProps) {
-  const { replicas = { wanted: 0, ready: 0, updated: 0 }, revision } = statusOf<Status>(resource);
+  const { replicas = { wanted: 0, ready: 0, updated: 0 }, revision } = statusOf<"deployments">(resource);
   const { wanted, ready, updated } = replicas;
   const isShort = ready < wanted && statusOf(resource).phase !== "Completed";
   return (
@@ -42,7 +35,7 @@ export function ReplicaFigures({ resource }: ResourceProps) {
 
 /** `templated` are the fields of `spec` that a revision consists of. */
 export function History({ resource, templated }: ResourceProps & { templated: (field: string) => boolean }) {
-  const { history = [], templates = {}, revision: current } = statusOf<Status>(resource);
+  const { history = [], templates = {}, revision: current } = statusOf<"deployments">(resource);
   const mayApply = useCan(resource)("apply");
   const [undo, setUndo] = useState<{ base: Resource; to: number; template: Fields }>();
   const declared = Object.fromEntries(Object.entries(resource.spec).filter(([field]) => templated(field)));

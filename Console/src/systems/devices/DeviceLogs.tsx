@@ -1,9 +1,9 @@
-import { resourcePath } from "@/data/session";
+import { routeOf } from "@/data/session";
 import { Logs } from "@/parts/Logs";
 import type { ResourceProps } from "@/shell/registry";
 import { useCommand } from "@/ui";
 
 export default function DeviceLogs({ resource }: ResourceProps) {
   useCommand(["device", "logs", "-f", resource.metadata.name]);
-  return <Logs name={resource.metadata.name} path={`${resourcePath(resource)}/logs`} />;
+  return <Logs name={resource.metadata.name} path={routeOf(resource, "logs")} />;
 }

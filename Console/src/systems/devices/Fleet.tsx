@@ -1,6 +1,6 @@
 import { useMemo, useState } from "react";
 import plus from "bootstrap-icons/svg/plus-lg.svg";
-import type { Resource } from "aether";
+import type { Device, Resource } from "aether";
 import { go } from "@/data/route";
 import { can } from "@/data/session";
 import { statusOf } from "@/data/status";
@@ -8,7 +8,7 @@ import { useLoading, useResources } from "@/data/store";
 import { Button, Command, counted, Empty, Loading, PageFrame, ResourceTable, Section, Tabs, useCommand } from "@/ui";
 import { Bar } from "./Bar";
 import { ConnectionMap } from "./ConnectionMap";
-import { type DeviceStatus, shares } from "./device";
+import { type Firmware, shares } from "./device";
 import Enrol from "./Enrol";
 import { Timeline } from "./Timeline";
 
@@ -41,8 +41,8 @@ export default function Fleet({ rest }: { rest: string[] }) {
 }
 
 /** Names of labels cannot have the space of these. */
-const properties: Record<string, (status: Partial<DeviceStatus>) => string | undefined> = {
-  "Firmware version": ({ firmware }) => firmware?.version,
+const properties: Record<string, (status: Partial<Device["status"]>) => string | undefined> = {
+  "Firmware version": ({ firmware }) => (firmware as Firmware | undefined)?.version,
   "Transport in use": ({ transport }) => transport,
   "Type of board": ({ board }) => board,
 };
@@ -65,7 +65,7 @@ function Groups({ devices }: { devices: readonly Resource[] }) {
   const groups = useMemo(() => {
     const groups = new Map<string, Resource[]>();
     for (const device of devices) {
-      const value = isLabel ? device.metadata.labels?.[by] : properties[by](statusOf(device));
+      const value = isLabel ? device.metadata.labels?.[by] : properties[by](statusOf<"devices">(device));
       const name = typeof value !== "string" ? "Others" : isLabel ? `${by}=${value}` : value;
       if (!groups.get(name)?.push(device)) groups.set(name, [device]);
     }

@@ -9,12 +9,6 @@ import { Age, Badge, type Column, counted, Figure, number, Problem, Section, Tab
 import { Bar } from "./Bar";
 import { useSlowly } from "./slowly";
 
-interface RolloutStatus {
-  version: string;
-  stage: number;
-  devices: Partial<Record<string, number>>;
-  stages: { size: number; updating: number; updated: number; failed: number; reverted: number }[];
-}
 type Member = Schemas["RolloutDevice"];
 
 const tones: Record<Member["state"], Tone> = {
@@ -50,7 +44,7 @@ const columns: Column<Member>[] = [
 ];
 
 export default function Progress({ resource }: ResourceProps) {
-  const { version, stage, devices = {}, stages = [] } = statusOf<RolloutStatus>(resource);
+  const { version, stage, devices = {}, stages = [] } = statusOf<"rollouts">(resource);
   useCommand(["rollout", "status", resource.metadata.name]);
   const count = (label: string, name: string, tone: Tone) => (
     <Figure label={label} value={number(devices[name] ?? 0)} tone={devices[name] ? tone : undefined} />
@@ -91,7 +85,7 @@ export default function Progress({ resource }: ResourceProps) {
 
 function Members({ rollout }: { rollout: Resource }) {
   const [state, setState] = useState("");
-  const { devices } = statusOf<RolloutStatus>(rollout);
+  const { devices } = statusOf<"rollouts">(rollout);
   const { data, error } = useFetch<Schemas["RolloutDeviceList"]>(`${resourcePath(rollout)}/devices`, {
     query: { state: state || undefined, limit: shownMax },
     version: useSlowly(rollout.metadata.revision),

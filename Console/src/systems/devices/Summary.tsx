@@ -1,11 +1,13 @@
 import { statusOf } from "@/data/status";
 import type { ResourceProps } from "@/shell/registry";
 import { Facts, label, Notice, Section } from "@/ui";
-import type { DeviceStatus } from "./device";
+import type { Firmware } from "./device";
 import Placements from "./Placements";
 
 export default function Summary({ resource }: ResourceProps) {
-  const { problems = [], firmware } = statusOf<DeviceStatus>(resource);
+  const status = statusOf<"devices">(resource);
+  const problems = status.problems ?? [];
+  const firmware: Firmware | undefined = status.firmware;
   // What a device says of itself may be of any type.
   const text = (value: unknown) => typeof value === "string" ? value : "";
   return (

@@ -1,20 +1,19 @@
 import type { Resource } from "aether";
 import { statusOf, type Tone } from "@/data/status";
 
-export interface DeviceStatus {
-  transport: string;
-  board: string;
-  protocol: number;
-  healthy: boolean;
-  problems: string[];
-  firmware: { version?: string; state?: string; reason?: string; previous?: { version?: string } };
+/** As the device describes it. */
+export interface Firmware {
+  version?: string;
+  state?: string;
+  reason?: string;
+  previous?: { version?: string };
 }
 
 export const conditions = { online: "good", unhealthy: "bad", offline: "warn", pending: "idle" } as const;
 export type Condition = keyof typeof conditions;
 
 export function conditionOf(device: Resource): Condition {
-  const { phase, healthy } = statusOf<DeviceStatus>(device);
+  const { phase, healthy } = statusOf<"devices">(device);
   if (phase === "Online") return healthy === false ? "unhealthy" : "online";
   return phase === "Offline" ? "offline" : "pending";
 }
@@ -30,4 +29,4 @@ export function shares(devices: readonly Resource[]): [Condition, number, Tone][
 
 export const isOnline = (device: Resource) => device.status.phase === "Online";
 /** Only version 2 of the protocol has a shell, a screen, reboots and updates. */
-export const hasOperations = (device: Resource) => statusOf<DeviceStatus>(device).protocol === 2;
+export const hasOperations = (device: Resource) => statusOf<"devices">(device).protocol === 2;

@@ -15,7 +15,7 @@ export default function JobSummary({ resource }: ResourceProps) {
   const { schedule, timeZone = "UTC", command } = specOf<{ schedule: string; timeZone: string; command: string[] }>(
     resource,
   );
-  const { nextRunAt } = statusOf<{ nextRunAt: string }>(resource);
+  const { nextRunAt } = statusOf<"jobs">(resource);
   const columns: Column<Run>[] = [
     {
       title: "Run",

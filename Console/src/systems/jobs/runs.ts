@@ -14,5 +14,5 @@ export interface Run {
 }
 
 /** The latest first. */
-export const runsOf = (job: Resource): Run[] => [...statusOf<{ runs: Run[] }>(job).runs ?? []].reverse();
+export const runsOf = (job: Resource): Run[] => [...statusOf<"jobs">(job).runs ?? []].reverse();
 export const runInProgress = (job: Resource) => runsOf(job).find((run) => !run.finishedAt);

@@ -1,5 +1,5 @@
 import { useState } from "react";
-import { path } from "aether";
+import { routeOf } from "@/data/session";
 import { Logs } from "@/parts/Logs";
 import type { ResourceProps } from "@/shell/registry";
 import { useCommand } from "@/ui";
@@ -10,7 +10,7 @@ export default function MachineLogs({ resource }: ResourceProps) {
   const isConsole = source === "Console";
   useCommand(["machine", "logs", "-f", name, ...isConsole ? ["--console"] : []]);
   return (
-    <Logs name={name} path={path`/v1/machines/${name}/logs`} query={{ console: isConsole }}>
+    <Logs name={name} path={routeOf(resource, "logs")} query={{ console: isConsole }}>
       {!!resource.spec.process && (
         <select
           aria-label="Source"

@@ -4,14 +4,13 @@ import { href } from "@/data/route";
 import { specOf, statusOf } from "@/data/status";
 import type { ResourceProps } from "@/shell/registry";
 import { Age, bytes, duration, Facts, Figure, Section, time } from "@/ui";
-import type { MachineStatus } from "./machine";
 
 const size = (amount: string | number) =>
   typeof amount === "number" ? bytes(amount) : amount.replace(/(\d)([KMGT]i)$/, "$1 $2B");
 
 export default function Summary({ resource }: ResourceProps) {
   const { name, revision } = resource.metadata;
-  const { phase, booted, saved, process, lastLoss } = statusOf<MachineStatus>(resource);
+  const { phase, booted, saved, process, lastLoss } = statusOf<"machines">(resource);
   const spec = specOf<MachineSpec>(resource);
   const isUp = phase === "Running" || phase === "Paused";
   const { data } = useFetch<{ items: { kind: string; name: string; cpuNanoseconds: number }[] }>(

@@ -8,13 +8,13 @@ import pcDisplay from "bootstrap-icons/svg/pc-display.svg";
 import play from "bootstrap-icons/svg/play.svg";
 import stop from "bootstrap-icons/svg/stop.svg";
 import sun from "bootstrap-icons/svg/sun.svg";
-import { path, type Resource } from "aether";
-import { client } from "@/data/client";
+import type { Resource } from "aether";
 import { can } from "@/data/session";
+import { control } from "@/parts/actions";
 import type { Action, System } from "@/shell/registry";
 import { canBeCopied } from "./machine";
 
-function control(title: string, icon: string, when: (machine: Resource) => boolean): Action {
+function button(title: string, icon: string, when: (machine: Resource) => boolean): Action {
   const action = title.toLowerCase();
   return {
     title,
@@ -22,7 +22,7 @@ function control(title: string, icon: string, when: (machine: Resource) => boole
     needs: "control",
     when,
     command: (machine) => ["machine", action, machine.metadata.name],
-    run: (machine) => client.request("POST", path`/v1/machines/${machine.metadata.name}/control`, { json: { action } }),
+    run: (machine) => control(machine, action),
   };
 }
 
@@ -53,12 +53,12 @@ export const machines: System = {
         { path: "snapshots", title: "Snapshots", when: hasGuest, component: lazy(() => import("./Snapshots")) },
       ],
       actions: [
-        control("Start", play, shouldBe("stopped")),
-        control("Resume", play, shouldBe("paused")),
-        control("Wake", sun, shouldBe("hibernated")),
-        control("Pause", pause, isIn("Running")),
-        control("Hibernate", moon, (machine) => isIn("Running", "Paused")(machine) && hasGuest(machine)),
-        control("Stop", stop, (machine) => machine.spec.state !== "stopped"),
+        button("Start", play, shouldBe("stopped")),
+        button("Resume", play, shouldBe("paused")),
+        button("Wake", sun, shouldBe("hibernated")),
+        button("Pause", pause, isIn("Running")),
+        button("Hibernate", moon, (machine) => isIn("Running", "Paused")(machine) && hasGuest(machine)),
+        button("Stop", stop, (machine) => machine.spec.state !== "stopped"),
         { title: "Resize", icon: resize, needs: "apply", dialog: lazy(() => import("./Resize")) },
         {
           title: "Clone",

@@ -3,13 +3,6 @@ import { client } from "@/data/client";
 import { can } from "@/data/session";
 import { specOf } from "@/data/status";
 
-export interface MachineStatus {
-  booted: { at: string; memory: number; cpus: number };
-  saved: { bytes: number; onDisk: boolean };
-  process: { startedAt: string; finishedAt?: string; message?: string };
-  lastLoss: { at: string; message: string };
-}
-
 /** Whether the caller can take a snapshot of it now. Files of the node cannot be part of one. */
 export function canBeCopied(machine: Resource): boolean {
   const { kernel, disks = [], mounts = [] } = specOf<MachineSpec>(machine);

@@ -7,19 +7,11 @@ import { specOf, statusOf } from "@/data/status";
 import type { ResourceProps } from "@/shell/registry";
 import { bytes, type Column, Empty, Facts, Figure, number, Phase, Problem, Section, Table } from "@/ui";
 
-type Amounts = Partial<Record<"cpu" | "memory" | "workloads", number>>;
 interface Taint {
   key: string;
   value?: string;
   effect?: string;
 }
-interface Reported {
-  capacity: Amounts;
-  allocated: Amounts;
-  labels: Record<string, string>;
-  taints: Taint[];
-}
-
 /** Of each kind. */
 const shownMax = 200;
 const cores = (thousandths: number) => number(thousandths / 1000);
@@ -55,7 +47,7 @@ function useWork({ metadata: { name, revision } }: Resource) {
 }
 
 export default function NodeSummary({ resource }: ResourceProps) {
-  const { capacity = {}, allocated = {}, labels, taints = [] } = statusOf<Reported>(resource);
+  const { capacity, allocated, labels, taints = [] } = statusOf<"nodes">(resource);
   const spec = specOf<{ taints: Taint[]; capacity: Record<string, string | number> }>(resource);
   const { rows, isCut, error } = useWork(resource);
   const allTaints = [...spec.taints ?? [], ...taints].map(({ key, value, effect = "noSchedule" }) =>
@@ -68,8 +60,8 @@ export default function NodeSummary({ resource }: ResourceProps) {
         {figures.map(([field, title, format]) => (
           <Figure
             key={field}
-            label={`${title}, of ${spec.capacity?.[field] ?? format(capacity[field] ?? 0)}`}
-            value={format(allocated[field] ?? 0)}
+            label={`${title}, of ${spec.capacity?.[field] ?? format(capacity?.[field] ?? 0)}`}
+            value={format(allocated?.[field] ?? 0)}
           />
         ))}
       </div>

@@ -48,7 +48,7 @@ const columns: Column<Resource>[] = [
     title: "Status",
     from: 800,
     cell: (row) => {
-      const text = messageOf(row) || statusOf<{ state: string }>(row).state;
+      const text = messageOf(row) || statusOf<"automata">(row).state;
       return <span title={text}>{text}</span>;
     },
   },

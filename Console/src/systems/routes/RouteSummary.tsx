@@ -14,18 +14,6 @@ interface Path extends Partial<Record<typeof targetKinds[number], string>> {
   replicas?: number;
 }
 
-interface Certificate {
-  source: string;
-  state: string;
-  issuer?: string;
-  /** Of the node's own authority, in PEM. */
-  authority?: string;
-  notAfter?: string;
-  renewAt?: string;
-  retryAt?: string;
-  message?: string;
-}
-
 interface Spec {
   host: string;
   paths: Path[];
@@ -67,7 +55,7 @@ const moment = (at?: string) =>
 
 export default function RouteSummary({ resource }: ResourceProps) {
   const { host, paths = [], tls } = specOf<Spec>(resource);
-  const status = statusOf<{ url: string; paths: { replicas: number }[]; certificate: Certificate }>(resource);
+  const status = statusOf<"routes">(resource);
   const { url, certificate } = status;
   const isCurrent = status.observedGeneration === resource.metadata.generation;
   const rows = paths.map((path, at) => ({ ...path, replicas: isCurrent ? status.paths?.[at]?.replicas : undefined }));

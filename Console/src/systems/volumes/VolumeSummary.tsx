@@ -24,7 +24,7 @@ const columns: Column<Use>[] = [
 
 export default function VolumeSummary({ resource }: ResourceProps) {
   const { name } = resource.metadata;
-  const { used, free, size, users = [] } = statusOf<Record<"used" | "free" | "size", number> & { users: string[] }>(
+  const { used, free, size, users = [] } = statusOf<"volumes">(
     resource,
   );
   const cells = new Map(useResources("Cell").map((cell) => [cell.metadata.name, specOf<CellSpec>(cell)]));

@@ -29,7 +29,7 @@ function pageOf({ automaton, app, process }: End = {}): string | undefined {
 
 export default function WireSummary({ resource }: ResourceProps) {
   const spec = specOf<{ from: End; to: End }>(resource);
-  const status = statusOf<{ from: string; to: string; value: unknown; valueAt: string }>(resource);
+  const status = statusOf<"wires">(resource);
   const [readings, setReadings] = useState<Reading[]>([]);
   useEffect(() => {
     const { value, valueAt: at } = status;
