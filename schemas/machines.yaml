@@ -172,6 +172,7 @@ components:
         - {$ref: "#/components/schemas/ResourceStatus"}
         - type: object
           properties:
+            spares: {type: integer, description: "Clones that are kept ready"}
             version: {type: integer}
             driver: {type: string}
             bytes: {type: integer}

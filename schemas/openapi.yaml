@@ -1295,10 +1295,12 @@ components:
         parts: {type: array, items: {$ref: "#/components/schemas/WorkloadPart"}}
     WorkloadUsage:
       type: object
-      required: [cpuMillicores, memoryBytes]
+      required: [cpuMillicores, memoryBytes, parts, measured]
       properties:
         cpuMillicores: {type: integer}
         memoryBytes: {type: integer}
+        parts: {type: integer, description: "How many cells, processes or machines it has"}
+        measured: {type: integer, description: "How many of them run and have reported; the figures are theirs"}
   responses:
     CommandOutput:
       description: "The output as it is written; closing the connection kills the command. As text, both streams, and a last line `aether: …` if the command has failed. As JSON, lines with `stdout` or `stderr` in Base64, and a last one with `code`, `signal` or `error`."

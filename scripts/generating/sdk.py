@@ -186,6 +186,7 @@ class Python(Language):
         self.definitions["Manifest"] = "Manifest: TypeAlias = " + union(
             [name + "Manifest" for name in self.contract.kinds]
         )
+        self.definitions["Manifests"] = self.definitions.pop("Manifests")
         methods = {
             "call": [self.operation(operation) for operation in self.contract.operations],
             "get": [f"(self, plural: {plural}, name: str) -> {name}" for plural, name in kinds.items()],

@@ -23,16 +23,19 @@ export interface LogOptions extends Cancellable {
   follow?: boolean;
   /** Only so many lines of the history. */
   tail?: number;
-  /** Not for apps. */
   since?: Date | string;
   /** Not for apps. */
   stream?: "stdout" | "stderr" | "all";
   /** Of a machine: its console instead of its process. */
   console?: boolean;
+  /** Of a pod: only this one. */
+  container?: string;
 }
 
-export type RunOptions = Pick<ExecOptions, "user" | "directory" | "env" | "signal"> & { input?: string | Uint8Array };
-export type Sandboxes = "cells" | "machines" | "agents";
+export type RunOptions = Pick<ExecOptions, "user" | "directory" | "env" | "container" | "signal"> & {
+  input?: string | Uint8Array;
+};
+export type Sandboxes = "cells" | "processes" | "deployments" | "pods" | "machines" | "agents";
 
 type Parts<Key extends keyof Operations> = Omit<Operations[Key], "answer"> & Pick<RequestOptions, "headers" | "signal">;
 /** The parts may be left out if none of them is required. */
@@ -108,7 +111,7 @@ export class Client extends Connection {
     return wait(this, plural, name, until, options);
   }
 
-  /** The output of a process, a machine or an app. */
+  /** The output of a workload. */
   async *logs(plural: string, name: string, options: LogOptions = {}): AsyncGenerator<LogEntry, void> {
     const { signal, since, ...rest } = options;
     const query = { ...rest, since: since instanceof Date ? since.toISOString() : since };
@@ -118,11 +121,11 @@ export class Client extends Connection {
     }
   }
 
-  /** Starts a command in a cell, a machine or an agent. */
+  /** Starts a command in a container, a machine or an agent. */
   async exec(plural: Sandboxes, name: string, command: readonly string[], options: ExecOptions = {}): Promise<Exec> {
-    const { stdin, tty, columns, rows, user, directory, signal } = options;
+    const { stdin, tty, columns, rows, user, directory, container, signal } = options;
     const env = Object.entries(options.env ?? {}).map(([key, value]) => `${key}=${value}`);
-    const query = { command, stdin, tty, columns, rows, user, directory, env };
+    const query = { command, stdin, tty, columns, rows, user, directory, env, container };
     const socket = await this.socket(path`/v1/${plural}/${name}/exec`, { query, protocols: [execProtocol], signal });
     return new Exec(socket, options, plural === "machines");
   }

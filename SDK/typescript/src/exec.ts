@@ -15,6 +15,8 @@ export interface ExecOptions {
   user?: string;
   directory?: string;
   env?: Record<string, string>;
+  /** Of a pod; otherwise its first. */
+  container?: string;
   onStdout?: (bytes: Uint8Array) => void;
   onStderr?: (bytes: Uint8Array) => void;
   /** Closes the connection, which ends the command. */

@@ -68,6 +68,8 @@ export type ApplyResult = ApplyResults["results"][number];
 
 export interface LogEntry {
   time: string;
+  /** Where the log is that of several. */
+  process?: string;
   /** Apps have none. */
   stream?: "stdout" | "stderr";
   /** Only of apps. */

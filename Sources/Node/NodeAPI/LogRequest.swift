@@ -49,8 +49,15 @@ public struct LogRequest: Sendable {
           }
         }
         defer { group.cancelAll() }
+        var isInsideLine = false
         while let batch = try await lines.next() {
-          try await writer.write(batch.flatMap { $0.bytes(isJSON: isJSON, hasTime: hasTimes) })
+          var bytes: [UInt8] = []
+          for entry in batch {
+            // A timestamp begins a line.
+            if exchange(&isInsideLine, with: entry.isPartial), hasTimes, !isJSON { bytes.append(0x0A) }
+            bytes += entry.bytes(isJSON: isJSON, hasTime: hasTimes)
+          }
+          try await writer.write(bytes)
         }
         // The client must not mistake a lost connection for the end of the log.
         try Task.checkCancellation()

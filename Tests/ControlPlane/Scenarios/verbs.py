@@ -96,6 +96,16 @@ def containers_pass_requests_to_their_parts(node):
     ]:
         assert message in ada.call("GET", "/v1/" + path, status=status)["error"]["message"], path
 
+    tool = {"name": "run", "arguments": {"kind": "pod", "name": "shop/side", "command": "cat /who"}}
+    call = {"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": tool}
+    headers = {"Accept": "application/json, text/event-stream", "MCP-Protocol-Version": "2025-06-18"}
+    assert '"stdout":"side\\n"' in (answer := ada.send("POST", "/mcp", call, headers).text), answer
+
+    node.apply("Cell", "pod", root={"image": "box"})
+    node.apply("Process", "pod/shop", wait="Completed", command=["sh", "-c", "printf out; printf err >&2"], restart={"policy": "never"})
+    assert "beside" in node.sh("aether logs pod/shop")
+    same(sorted(line.split()[1] for line in node.sh("aether logs -t process/pod/shop").splitlines()), ["err", "out"])
+
     ada.call("POST", "/v1/cells/chores/control", {"action": "stop"})
     node.sh("aether wait process chores/server --for phase=Stopped")
 
@@ -123,12 +133,16 @@ def parts_decide_about_rights(node):
     same([bob.send(method, "/v1/" + path).status_code for method, path in calls], [403] * 3)
     bob.call("POST", "/v1/cells/chores/control", {"action": "stop"}, 403)
     bob.call("GET", "/v1/cells/chores/usage", status=403)
-    same(bob.call("GET", "/v1/workloads/shop?verb=logs")["parts"], [])
+    node.refuses(f"AETHER_TOKEN={bob.token} aether logs web", "may not logs Process")
     node.sh("aether user allow bob --actions logs,exec --kinds cells,processes")
     same([bob.send(method, "/v1/" + path).status_code for method, path in calls], [200] * 3)
     node.sh("aether user allow bob --reset --actions get,logs --kinds processes")
     same([bob.send(method, "/v1/" + path).status_code for method, path in calls], [403] * 3)
     assert "beside" in node.sh(f"AETHER_TOKEN={bob.token} aether logs shop")
+    follower = node.spawn(f"env AETHER_TOKEN={bob.token} aether logs -f shop", stdout=subprocess.PIPE)
+    Collected(follower.stdout).until(lambda line: "beside" in line)
+    node.sh("aether user remove bob")
+    assert follower.wait(60) != 0
 
 
 @scenario

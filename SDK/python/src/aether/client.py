@@ -15,7 +15,7 @@ from .errors import ApiError, invalid
 from .resource import Resource
 from .watch import WatchEvent, watch
 
-Sandboxes: TypeAlias = Literal["cells", "machines", "agents"]
+Sandboxes: TypeAlias = Literal["cells", "processes", "deployments", "pods", "machines", "agents"]
 Progress: TypeAlias = Callable[[int, int], object]
 PART_BYTES = 1 << 20
 PART_ATTEMPTS_MAX = 20
@@ -28,6 +28,8 @@ class LogEntry(TypedDict):
     stream: NotRequired[Literal["stdout", "stderr"]]
     level: NotRequired[str]
     number: NotRequired[int]
+    # Where the log is that of several.
+    process: NotRequired[str]
 
 
 class Client(contract.Typed):
@@ -114,11 +116,13 @@ class Client(contract.Typed):
         since: datetime | str | None = None,
         stream: Literal["stdout", "stderr", "all"] | None = None,
         console: bool = False,
+        container: str | None = None,
     ) -> Generator[LogEntry, None, None]:
-        """The output of a process, a machine or an app. `since` and `stream` are not for apps; `console` is for machines."""
+        """The output of a workload. `stream` is not for apps; `console` is for machines, `container` for pods."""
         if isinstance(since, datetime):
             since = since.astimezone(timezone.utc).strftime("%Y-%m-%dT%H:%M:%S.%fZ")
         query = {"follow": follow, "tail": tail, "since": since, "stream": stream, "console": console or None}
+        query["container"] = container
         lines = self.lines(
             path("/v1/{}/{}/logs", plural, name), query=query, headers={"accept": "application/x-ndjson"}
         )
@@ -126,7 +130,7 @@ class Client(contract.Typed):
             yield from (json.loads(line) for line in lines if line)
 
     def exec(self, plural: Sandboxes, name: str, command: Sequence[str], **options: Unpack[ExecOptions]) -> Exec:
-        """Starts a command in a cell, a machine or an agent."""
+        """Starts a command in a container, a machine or an agent."""
         if isinstance(command, str):
             raise invalid("command", "is one string", 'a list of words, such as ["sh", "-c", "ls /"]')
         variables = [f"{key}={value}" for key, value in options.get("env", {}).items()]

@@ -34,6 +34,8 @@ class RunOptions(TypedDict, total=False):
     user: str
     directory: str
     env: Mapping[str, str]
+    # Of a pod; otherwise its first.
+    container: str
 
 
 class ExecOptions(RunOptions, total=False):

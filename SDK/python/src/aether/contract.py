@@ -272,7 +272,7 @@ MachineResourceStatusSaved = TypedDict("MachineResourceStatusSaved", {"bytes": R
 MachineResourceStatusProcess = TypedDict("MachineResourceStatusProcess", {"startedAt": Required[str], "finishedAt": str, "message": str, "exitCode": int}, total=False)
 MachineResourceStatus = TypedDict("MachineResourceStatus", {"phase": str, "observedGeneration": int, "reason": str, "message": str, "notice": str, "nextRetryAt": str, "dataOn": str, "usage": AgentResourceStatusUsage, "kubernetes": KubernetesPlace, "conditions": list[Condition], "driver": str, "restarts": int, "pid": int, "lastLoss": AgentResourceStatusLastFault, "addresses": list[str], "accelerator": Literal["kvm", "emulation"], "booted": MachineSize, "saved": MachineResourceStatusSaved, "process": MachineResourceStatusProcess, "ports": list[PortClaim]}, total=False)
 MachineSnapshotResourceStatusClones = TypedDict("MachineSnapshotResourceStatusClones", {"memory": Required[str], "cpus": Required[int], "booted": Required[MachineSize], "process": dict[str, Any], "mounts": list[dict[str, Any]]}, total=False)
-MachineSnapshotResourceStatus = TypedDict("MachineSnapshotResourceStatus", {"phase": str, "observedGeneration": int, "reason": str, "message": str, "notice": str, "nextRetryAt": str, "dataOn": str, "usage": AgentResourceStatusUsage, "kubernetes": KubernetesPlace, "conditions": list[Condition], "version": int, "driver": str, "bytes": int, "memory": int, "cpus": int, "clones": MachineSnapshotResourceStatusClones}, total=False)
+MachineSnapshotResourceStatus = TypedDict("MachineSnapshotResourceStatus", {"phase": str, "observedGeneration": int, "reason": str, "message": str, "notice": str, "nextRetryAt": str, "dataOn": str, "usage": AgentResourceStatusUsage, "kubernetes": KubernetesPlace, "conditions": list[Condition], "spares": int, "version": int, "driver": str, "bytes": int, "memory": int, "cpus": int, "clones": MachineSnapshotResourceStatusClones}, total=False)
 Roles: TypeAlias = list[str]
 Team: TypeAlias = str
 NewUser = TypedDict("NewUser", {"name": Required[str], "roles": Roles, "team": Team}, total=False)
@@ -301,7 +301,6 @@ CertificateStatus = TypedDict("CertificateStatus", {"serial": Required[str], "re
 DaemonCertificates = TypedDict("DaemonCertificates", {"trustDomain": Required[str], "certificate": Required[str], "authority": Required[str], "renewalAt": Required[str]}, total=False)
 Rotation = TypedDict("Rotation", {"authority": bool}, total=False)
 NodePlacement = TypedDict("NodePlacement", {"node": str, "selector": str, "tolerations": list[str], "spreadGroup": str, "spreadBy": str, "onNodeLoss": Literal["move", "wait"], "moveAfter": str}, total=False)
-Manifests: TypeAlias = list[Manifest]
 ResourceList = TypedDict("ResourceList", {"items": Required[list[Resource]], "revision": Required[int], "continue": str}, total=False)
 ApplyResultsResultsItemChangesItem = TypedDict("ApplyResultsResultsItemChangesItem", {"path": Required[str], "type": Required[Literal["added", "changed", "removed"]], "old": Any, "new": Any}, total=False)
 Reference: TypeAlias = InitiativeSpecTasksItemDeleteItem
@@ -328,7 +327,7 @@ Error = TypedDict("Error", {"error": Required[ErrorError]}, total=False)
 ResourceStatus = TypedDict("ResourceStatus", {"phase": str, "observedGeneration": int, "reason": str, "message": str, "notice": str, "nextRetryAt": str, "dataOn": str, "usage": AgentResourceStatusUsage, "kubernetes": KubernetesPlace, "conditions": list[Condition]}, total=False)
 WorkloadPart = TypedDict("WorkloadPart", {"kind": Required[str], "name": Required[str], "path": Required[str], "route": Required[str]}, total=False)
 WorkloadMatch = TypedDict("WorkloadMatch", {"kind": Required[str], "name": Required[str], "several": Required[bool], "parts": Required[list[WorkloadPart]]}, total=False)
-WorkloadUsage = TypedDict("WorkloadUsage", {"cpuMillicores": Required[int], "memoryBytes": Required[int]}, total=False)
+WorkloadUsage = TypedDict("WorkloadUsage", {"cpuMillicores": Required[int], "memoryBytes": Required[int], "parts": Required[int], "measured": Required[int]}, total=False)
 Placement = TypedDict("Placement", {"device": Required[str], "phase": Required[Literal["Pending", "Waiting", "Running", "Paused", "Stopped", "Failed", "Refused", "Offline"]], "updated": Required[bool], "state": str, "message": str, "kind": Literal["Automaton", "App"], "name": str, "generation": int, "execution": str, "inputs": dict[str, Any], "outputs": dict[str, Any], "variables": dict[str, Any], "version": str}, total=False)
 PlacementList = TypedDict("PlacementList", {"items": Required[list[Placement]]}, total=False)
 DeviceRewindRequest = TypedDict("DeviceRewindRequest", {"to": Required[str], "automata": list[str] | None, "network": bool | None, "dryRun": bool | None}, total=False)
@@ -410,6 +409,7 @@ VolumeManifest = TypedDict("VolumeManifest", {"apiVersion": str, "kind": Require
 Wire: TypeAlias = ResourceWith[WireSpec, WireResourceStatus]
 WireManifest = TypedDict("WireManifest", {"apiVersion": str, "kind": Required[Literal["Wire"]], "metadata": Required[DeclaredMetadata], "spec": WireSpec}, total=False)
 Manifest: TypeAlias = AgentManifest | AlertManifest | AppManifest | AutomatonManifest | BackupManifest | CellManifest | ConfigManifest | DeploymentManifest | DeviceManifest | FirmwareManifest | JobManifest | MachineSnapshotManifest | MachineManifest | NetworkManifest | NodeManifest | PodManifest | ProcessManifest | RolloutManifest | RouteManifest | SecretManifest | SwarmManifest | VolumeManifest | WireManifest
+Manifests: TypeAlias = list[Manifest]
 ListAgentsAnswer = TypedDict("ListAgentsAnswer", {"agents": Required[list[AgentView]]}, total=False)
 CreateAgentJson = TypedDict("CreateAgentJson", {"name": Required[str], "spec": AgentSize}, total=False)
 DeleteAgentQuery = TypedDict("DeleteAgentQuery", {"force": bool}, total=False)

@@ -1,4 +1,5 @@
 import AgentsSchema
+import CommonSchema
 import Gateway
 import HTTP
 import HTTPServer
@@ -28,6 +29,18 @@ struct API: Sendable {
     workloads.filter { isOwn ? $0.answersItself(verb) : $0.verbs.contains(verb) }.compactMap { kinds[$0.kind] }
   }
 
+  /// Where a verb goes for a workload, or for `POD/CONTAINER`.
+  func route(of verb: Verb, _ target: Target) async throws -> String {
+    guard target.name.contains("/"), workloads.contains(where: { $0.kind == target.kind.kind && $0.hasContainers })
+    else {
+      return target.route(verb.segment)
+    }
+    let query = [("verb", verb.rawValue), ("kind", target.kind.kind)]
+    let match = V1.WorkloadMatch(try await call(.get, "/v1/workloads/" + PercentCoding.encode(target.name), query))
+    let whole = Target(kind: target.kind, name: match.name).route(verb.segment)
+    return match.name == target.name ? whole : whole + "?container=" + ResourceName.leaf(target.name)
+  }
+
   func kind(_ name: String) throws(APIError) -> KindDefinition {
     guard let kind = kinds[name.lowercased()] ?? kinds[name] else {
       throw .invalid(
@@ -48,9 +61,10 @@ struct API: Sendable {
   ) async throws -> HTTPResponse {
     var headers: HTTPHeaders = ["content-type": type, "content-length": String(content.count), "accept": accept]
     for name in ["authorization", "aether-owner"] { if let value = origin.headers[name] { headers.add(name, value) } }
-    let pairs = query.map { "\($0.name)=\(PercentCoding.encode($0.value))" }
+    let parts = path.split(separator: "?", maxSplits: 1).map(String.init)
+    let pairs = parts.dropFirst() + query.map { "\($0.name)=\(PercentCoding.encode($0.value))" }
     let head = HTTPRequestHead(
-      method: method, path: path, query: pairs.isEmpty ? nil : pairs.joined(separator: "&"),
+      method: method, path: parts[0], query: pairs.isEmpty ? nil : pairs.joined(separator: "&"),
       authority: origin.authority, headers: headers)
     let response = try await router.respond(
       to: HTTPRequest(head: head, body: HTTPRequestBody(content: content)), from: context.peer,

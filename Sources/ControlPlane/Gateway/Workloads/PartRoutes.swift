@@ -66,7 +66,8 @@ struct PartRoutes: Sendable {
     return .json(
       V1.WorkloadUsage(
         cpuMillicores: samples.reduce(0) { $0 + ($1.cpuMillicores ?? 0) },
-        memoryBytes: samples.reduce(0) { $0 + Int64(clamping: $1.usage.memoryBytes) }
+        memoryBytes: samples.reduce(0) { $0 + Int64(clamping: $1.usage.memoryBytes) },
+        parts: Int64(keys.count), measured: Int64(samples.count)
       ).json)
   }
 

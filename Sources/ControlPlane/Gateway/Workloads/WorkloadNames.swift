@@ -20,10 +20,17 @@ extension Gateway {
       throw APIError.invalid("name", "is \"\(word.prefix(80))\"", accepted: ResourceName.accepted)
     }
     var readings = [(name: word, workloads: workloads)]
+    var meant = readings[0]
     if let given = request.query("kind").first {
-      readings[0].workloads = [try workload(kinds.require(given), for: verb)]
+      meant.workloads = [try workload(kinds.require(given), for: verb)]
+      readings = [meant]
     } else if let slash = word.firstIndex(of: "/"), let kind = kinds[String(word[..<slash])] {
-      readings.append((String(word[slash...].dropFirst()), workloads.filter { $0.kind == kind.kind }))
+      meant = (String(word[slash...].dropFirst()), workloads.filter { $0.kind == kind.kind })
+      // `app/main` is a process of the cell `app` if there is one; `pod/main` is a pod, or for commands first a cell.
+      readings.insert(meant, at: meant.workloads.contains(where: \.isPreferred) ? 0 : 1)
+      if verb.action == .exec {
+        readings.insert((word, workloads.filter { $0.isPreferred && $0.answersItself(verb) }), at: 0)
+      }
     }
 
     var unable: Resource?
@@ -43,7 +50,7 @@ extension Gateway {
       unable = unable ?? found.first?.resource
     }
     if let unable { _ = try workload(kinds.require(unable.kind), for: verb) }
-    throw try absence(of: readings[readings.count - 1], word: word, verb, caller)
+    throw try absence(of: meant, word: word, verb, caller)
   }
 
   /// What the caller may neither read nor use is passed over.
@@ -79,6 +86,9 @@ extension Gateway {
     if case .all = parts {
       match.several = true
       resources.removeAll { !knows($0.kind, $0.metadata.name, verb, caller) }
+      if resources.isEmpty, let hidden = parts.resources.first {
+        try authorize(verb.action, kind: hidden.kind, name: hidden.metadata.name, by: caller)
+      }
     }
     match.parts = try resources.map { part in
       V1.WorkloadPart(

@@ -983,13 +983,19 @@ extension V1 {
   public struct WorkloadUsage: Fields {
     public var object: JSONObject
     public init(object: JSONObject) { self.object = object }
-    public init(cpuMillicores: Int64, memoryBytes: Int64) {
+    public init(cpuMillicores: Int64, memoryBytes: Int64, parts: Int64, measured: Int64) {
       object = [:]
       object.add("cpuMillicores", cpuMillicores)
       object.add("memoryBytes", memoryBytes)
+      object.add("parts", parts)
+      object.add("measured", measured)
     }
-    public enum Field: String, CaseIterable, Sendable { case cpuMillicores, memoryBytes }
+    public enum Field: String, CaseIterable, Sendable { case cpuMillicores, memoryBytes, parts, measured }
     public var cpuMillicores: Int64 { get { object.value("cpuMillicores", or: nil) } set { object.set("cpuMillicores", newValue) } }
     public var memoryBytes: Int64 { get { object.value("memoryBytes", or: nil) } set { object.set("memoryBytes", newValue) } }
+    /// How many cells, processes or machines it has
+    public var parts: Int64 { get { object.value("parts", or: nil) } set { object.set("parts", newValue) } }
+    /// How many of them run and have reported; the figures are theirs
+    public var measured: Int64 { get { object.value("measured", or: nil) } set { object.set("measured", newValue) } }
   }
 }

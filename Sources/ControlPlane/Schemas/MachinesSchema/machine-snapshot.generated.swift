@@ -23,7 +23,7 @@ extension V1 {
     public struct Status: Fields {
       public var object: JSONObject
       public init(object: JSONObject) { self.object = object }
-      public init(phase: String? = nil, observedGeneration: Int64? = nil, reason: String? = nil, message: String? = nil, notice: String? = nil, nextRetryAt: Timestamp? = nil, dataOn: String? = nil, usage: V1.MachineSnapshot.Status.Usage? = nil, kubernetes: V1.KubernetesPlace? = nil, conditions: [V1.Condition]? = nil, version: Int64? = nil, driver: String? = nil, bytes: Int64? = nil, memory: Int64? = nil, cpus: Int64? = nil, clones: V1.MachineSnapshot.Status.Clones? = nil) {
+      public init(phase: String? = nil, observedGeneration: Int64? = nil, reason: String? = nil, message: String? = nil, notice: String? = nil, nextRetryAt: Timestamp? = nil, dataOn: String? = nil, usage: V1.MachineSnapshot.Status.Usage? = nil, kubernetes: V1.KubernetesPlace? = nil, conditions: [V1.Condition]? = nil, spares: Int64? = nil, version: Int64? = nil, driver: String? = nil, bytes: Int64? = nil, memory: Int64? = nil, cpus: Int64? = nil, clones: V1.MachineSnapshot.Status.Clones? = nil) {
         object = [:]
         object.add("phase", phase)
         object.add("observedGeneration", observedGeneration)
@@ -35,6 +35,7 @@ extension V1 {
         object.add("usage", usage)
         object.add("kubernetes", kubernetes)
         object.add("conditions", conditions)
+        object.add("spares", spares)
         object.add("version", version)
         object.add("driver", driver)
         object.add("bytes", bytes)
@@ -42,7 +43,7 @@ extension V1 {
         object.add("cpus", cpus)
         object.add("clones", clones)
       }
-      public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, nextRetryAt, dataOn, usage, kubernetes, conditions, version, driver, bytes, memory, cpus, clones }
+      public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, nextRetryAt, dataOn, usage, kubernetes, conditions, spares, version, driver, bytes, memory, cpus, clones }
       /// Such as Pending, Running, Failed, Terminating
       public var phase: String? { get { object.value("phase") } set { object.set("phase", newValue) } }
       /// The `metadata.generation` that this status is about
@@ -59,6 +60,8 @@ extension V1 {
       public var usage: V1.MachineSnapshot.Status.Usage? { get { object.value("usage") } set { object.set("usage", newValue) } }
       public var kubernetes: V1.KubernetesPlace? { get { object.value("kubernetes") } set { object.set("kubernetes", newValue) } }
       public var conditions: [V1.Condition] { get { object.value("conditions", or: nil) } set { object.set("conditions", newValue) } }
+      /// Clones that are kept ready
+      public var spares: Int64? { get { object.value("spares") } set { object.set("spares", newValue) } }
       public var version: Int64? { get { object.value("version") } set { object.set("version", newValue) } }
       public var driver: String? { get { object.value("driver") } set { object.set("driver", newValue) } }
       public var bytes: Int64? { get { object.value("bytes") } set { object.set("bytes", newValue) } }

@@ -125,8 +125,8 @@ struct AutomatonCore: WorkloadCore {
     _ progress: Progress, _ automaton: AutomatonObservation?, _ view: WorkloadView
   ) -> JSONObject {
     noteConnections(automaton, at: view.now)
-    var status = V1.Automaton.Status(object: automaton?.live ?? [:])
-    status.startedAt = automaton?.startedAt
+    var status = V1.Automaton.Status(startedAt: automaton?.startedAt)
+    for member in automaton?.live.members ?? [] { status.object[member.name] = member.value }
     if history.restarts > 0 { status.restarts = history.restarts }
     if progress.phase == "BackOff" { status.nextRestartAt = history.nextRestartAt }
     if hasState { status[.dataOn] = DataLocation(placing: view.resource.metadata).json }

@@ -1,9 +1,7 @@
 import Automata
-import AutomataSchema
 import AutomatonFiles
 import AutomatonRuns
 import JSON
-import Model
 import YAML
 
 /// A file with an automaton or a system, beside which it may hold manifests, such as wires.
@@ -96,7 +94,7 @@ struct OuterWire {
   var peer: String
 
   init?(_ manifest: JSON) {
-    guard manifest["kind"].text == V1.Wire.kind else { return nil }
+    guard manifest["kind"] == "Wire" else { return nil }
     isInput = manifest["spec"]?["to"]?["automaton"] != nil
     let end = (manifest["spec"]?[isInput ? "to" : "from"]?["automaton"]).text
     let other = manifest["spec"]?[isInput ? "from" : "to"]?.objectValue?.members.first

@@ -12,7 +12,7 @@ import Testing
   func reasons(when job: @escaping @Sendable (NodeSession) async throws -> Void) async -> [String?] {
     let node = Resource(kind: "Node", metadata: Metadata(name: "w1", owner: "root"))
     let session = NodeSession(
-      .worker("w1"), of: node, Link.Hello(), facts: [:], outbox: Channel(capacity: 1), timeout: .seconds(60))
+      .worker("w1"), of: node, Link.Hello(), facts: .empty, outbox: Channel(capacity: 1), timeout: .seconds(60))
     let thrown = await #expect(throws: APIError.self) {
       defer { session.end(session.peer.notConnected) }
       try await session.run([untilCancelled, { try await job(session) }])

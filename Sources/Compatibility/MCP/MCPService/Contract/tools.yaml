@@ -44,7 +44,7 @@
     additionalProperties: false
     required: [kind, name, command]
     properties:
-      kind: &runs {type: string, x-verb: exec, description: The kind of sandbox.}
+      kind: &runs {type: string, x-verb: exec, description: The kind of sandbox. A container of a pod has the name POD/CONTAINER.}
       name: &name {type: string, minLength: 1, maxLength: 512, description: Its name.}
       command: {type: string, minLength: 1, maxLength: 65536, description: A command line or script.}
       input: {type: string, maxLength: 4194304, description: Its standard input.}

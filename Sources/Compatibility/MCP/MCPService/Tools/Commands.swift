@@ -47,7 +47,7 @@ extension API {
     progress.set("waiting for \(target)")
     let command: Query = (["sh", "-c", script, "sh"] + words).map { ("command", $0) }
     let response = try await send(
-      .post, target.route("exec"), command + query, content: input, type: "application/octet-stream",
+      .post, route(of: .exec, target), command + query, content: input, type: "application/octet-stream",
       accept: "application/x-ndjson")
     progress.set("running in \(target)")
     let collected = Mutex(CommandOutcome(stdout: stdout))

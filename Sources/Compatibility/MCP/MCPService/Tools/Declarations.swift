@@ -96,7 +96,7 @@ extension API {
   func log(of target: Target, lines: Int64) async throws -> String {
     let log = Mutex(Excerpt(head: 0, tail: API.logBytesMax))
     let query = [("tail", String(lines)), ("timestamps", "true")]
-    try await send(.get, target.route("logs"), query, accept: "text/plain").read { piece in
+    try await send(.get, route(of: .logs, target), query, accept: "text/plain").read { piece in
       log.withLock { $0.append(piece) }
     }
     return log.withLock { $0.text }

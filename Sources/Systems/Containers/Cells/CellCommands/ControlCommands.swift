@@ -75,7 +75,6 @@ enum ControlCommands {
       guard verb != nil || kinds.contains(match.kind) else {
         throw APIError(.invalid, "\(match.kind.lowercased()) \(match.name) cannot be reloaded; restart it")
       }
-      guard !match.parts.isEmpty else { throw APIError(.notFound, "\(word) has no processes that you may read") }
       all += match.parts
     }
     return all

@@ -50,6 +50,9 @@ enum LogsCommand {
     if !match.several, selector == nil, let log = match.parts.first {
       return try await LogOutput.run(arguments) { _ in log.route + "?" }
     }
+    guard !match.parts.isEmpty || arguments.flag("follow") else {
+      throw APIError(.notFound, "\(match.kind.lowercased()) \(match.name) has no processes")
+    }
     func chosen(_ match: V1.WorkloadMatch) async throws -> [Log] {
       let own = match.parts.map { Log(name: $0.name, route: $0.route) }
       return selector == nil ? own : try await logs(selector, client).filter(Set(own).contains)
@@ -74,18 +77,21 @@ enum LogsCommand {
     -> Int32
   {
     if arguments.flag("follow") { try await follow(logs, arguments, list: list) }
-    for log in logs { try await print(log, arguments, isNew: false) }
+    var unreachable: APIError?
+    for log in logs {
+      if let error = try await print(log, arguments, isNew: false), error.code == .unavailable { unreachable = error }
+    }
+    if let unreachable { throw unreachable }
     return 0
   }
 
-  /// - Returns: false if it has no log, or no longer.
-  @discardableResult
-  private static func print(_ log: Log, _ arguments: ParsedArguments, isNew: Bool) async throws -> Bool {
+  /// - Returns: why it has no log now.
+  private static func print(_ log: Log, _ arguments: ParsedArguments, isNew: Bool) async throws -> APIError? {
     do {
       _ = try await LogOutput.run(arguments, of: log.name, isWhole: isNew) { _ in log.route + "?" }
-      return true
+      return nil
     } catch let error as APIError where [.notFound, .failedPrecondition, .unavailable].contains(error.code) {
-      return false
+      return error
     }
   }
 
@@ -95,13 +101,14 @@ enum LogsCommand {
   {
     var (names, followed) = (first, Set<Log>())
     try await withThrowingDiscardingTaskGroup { group in
-      while true {
+      // The failure of one log cancels the group.
+      while !group.isCancelled {
         followed.formIntersection(names)
         for name in names where followed.insert(name).inserted {
           group.addTask {
             // One that is declared may not have started yet.
             for _ in 0..<3600 {
-              if try await print(name, arguments, isNew: !first.contains(name)) { return }
+              if try await print(name, arguments, isNew: !first.contains(name)) == nil { return }
               try await Task.sleep(for: .seconds(1))
             }
           }
