@@ -106,6 +106,7 @@ def containers_pass_requests_to_their_parts(node):
     assert "beside" in node.sh("aether logs pod/shop")
     same(sorted(line.split()[1] for line in node.sh("aether logs -t process/pod/shop").splitlines()), ["err", "out"])
 
+    same([part["route"] for part in ada.call("GET", "/v1/workloads/web?verb=events")["parts"]], ["/v1/deployments/web/events"])
     ada.call("POST", "/v1/cells/chores/control", {"action": "stop"})
     node.sh("aether wait process chores/server --for phase=Stopped")
 

@@ -20,7 +20,10 @@ struct API: Sendable {
   private let context: HTTPContext
 
   init(_ router: Router, _ gateway: Gateway, as request: HTTPRequest, _ context: HTTPContext) {
-    (self.router, kinds, origin, self.context) = (router, gateway.kinds, request.head, context)
+    self.router = router
+    self.context = context
+    origin = request.head
+    kinds = gateway.kinds
     workloads = gateway.workloads
   }
 

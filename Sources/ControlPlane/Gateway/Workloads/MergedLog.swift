@@ -57,13 +57,20 @@ struct MergedLog: Sendable {
       defer { isWriting.update { $0 = false } }
       try await writer.write(lines)
     }
+    // The group reports the failure of a log only when this loop has ended.
+    let failure = Latch()
     try await withThrowingDiscardingTaskGroup { group in
       var new = first
       var followed: Set<String> = []
-      while true {
+      while !failure.isOpen {
         for log in new {
           followed.insert(log.part.metadata.uid)
-          group.addTask { try await copy(log, to: shared) }
+          group.addTask {
+            do { try await copy(log, to: shared) } catch {
+              failure.open()
+              throw error
+            }
+          }
         }
         let revision = store.revision
         guard try await isPresent(whole) else { return }
@@ -71,7 +78,8 @@ struct MergedLog: Sendable {
         followed.formIntersection(parts.map(\.metadata.uid))
         new = try await logs(of: parts.filter { !followed.contains($0.metadata.uid) }, request.without(["tail"]))
         guard new.isEmpty else { continue }
-        try await store.nextChange(after: revision, ChangeFilter(owner: whole.metadata.owner))
+        let filter = ChangeFilter(owner: whole.metadata.owner)
+        try await race([{ try await store.nextChange(after: revision, filter) }, failure.wait])
         try await Task.sleep(for: Self.listingPause)
       }
     }

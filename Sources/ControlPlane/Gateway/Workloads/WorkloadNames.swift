@@ -37,7 +37,8 @@ extension Gateway {
     for (name, candidates) in readings {
       let found = try await matches(name, among: candidates, verb, caller)
       if let match = try choose(found.filter { $0.workload.verbs.contains(verb) }, verb),
-        let parts = try await match.workload.parts(match.resource, verb, nil)
+        // Events are always its own.
+        let parts = verb == .events ? .one(match.resource) : try await match.workload.parts(match.resource, verb, nil)
       {
         return try answer(match.resource, parts, verb, caller)
       }

@@ -180,8 +180,14 @@ def rights_and_failures(cluster):
         ada.send("GET", logs + "?follow=true", stream=True).iter_lines(1)
     )
     followed.until(lambda line: line == b"up")
+    merged = Collected(
+        ada.send("GET", "/v1/cells/web/logs?follow=true&tail=1", stream=True).iter_lines(1)
+    )
+    merged.until(lambda line: line.startswith(b"web/main | "))
     worker.relay.cut()
-    followed.until(lambda line: isinstance(line, requests.RequestException))
+    for log in [followed, merged]:
+        log.until(lambda line: isinstance(line, requests.RequestException))
+    leader.refuses("aether --owner blue logs web", "node w1")
     assert "node w1" in ada.call("GET", logs, status=503)["error"]["message"]
     assert ada.call("POST", control, {"action": "stop"})["spec"]["stopped"]
     worker.relay.heal()
