@@ -28,7 +28,7 @@ struct BuildBench {
     symlink(runtime + "/builds", directory + "/daemon/run")
     let daemon = try await BenchDaemon(directory)
     defer { daemon.stop() }
-    try Files.replace(context + "/Containerfile", with: Array(containerfile.utf8))
+    try Files.replace(context + "/Containerfile", with: Array(containerfile.utf8), durable: false)
     let files = """
       cd "$0"; mkdir -p base/bin base/etc; cp /bin/busybox base/bin; chroot base /bin/busybox --install -s /bin
       tar -C base -cf base.tar .
@@ -54,7 +54,7 @@ struct BuildBench {
     for (name, options, changes) in cases {
       var times = [Samples(), Samples()]
       for run in 0..<runs {
-        if changes { try Files.replace(context + "/version", with: Array("\(name) \(run)".utf8)) }
+        if changes { try Files.replace(context + "/version", with: Array("\(name) \(run)".utf8), durable: false) }
         for (index, command) in commands.enumerated() {
           // Otherwise one would write out the files of the other.
           sync()

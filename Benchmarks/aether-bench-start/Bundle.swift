@@ -24,11 +24,11 @@ struct Bundle: Sendable {
     try compile(
       "#include <unistd.h>\nint main(void) { return write(1, \"hello\\n\", 6) != 6; }", to: root + "/bin/hello")
     try compile("#include <unistd.h>\nint main(void) { for (;;) pause(); }", to: root + "/bin/sleep")
-    try Files.replace(directory + "/config.json", with: Array(Bundle.configuration.utf8), mode: 0o644)
+    try Files.replace(directory + "/config.json", with: Array(Bundle.configuration.utf8), mode: 0o644, durable: false)
   }
 
   private func compile(_ source: String, to program: String) throws {
-    try Files.replace(directory + "/program.c", with: Array(source.utf8))
+    try Files.replace(directory + "/program.c", with: Array(source.utf8), durable: false)
     let compiler = Peer(
       name: "musl-gcc", arguments: ["musl-gcc", "-static", "-Os", "-s", "-o", program, directory + "/program.c"])
     guard compiler.run() else { throw BenchFailure(message: "musl-gcc cannot build \(program)") }

@@ -115,7 +115,7 @@ struct NetworkBench {
       daemon off; master_process off; pid \(scratch)/nginx.pid; user root root; events {}
       http { access_log off; keepalive_requests 100000000; \(temporary) server { listen 80 backlog=4096; return 200 hello; } }
       """
-    try Files.replace(scratch + "/nginx.conf", with: Array(configuration.utf8))
+    try Files.replace(scratch + "/nginx.conf", with: Array(configuration.utf8), durable: false)
     let running = [
       try iperf(in: server.enter),
       try Command(server.enter + ["/usr/sbin/nginx", "-e", "stderr", "-c", scratch + "/nginx.conf"]).start(),

@@ -27,7 +27,7 @@ struct PodBench {
     _ = try Command(["tar", "-C", bundle.root, "-cf", directory + "/hello.tar", "."]).run()
     // Its default limits need CAP_SYS_RESOURCE, and a pod's own container has no option for them.
     let settings = "[containers]\ndefault_ulimits = [\"nofile=1024:1024\", \"nproc=1024:1024\"]\n"
-    try Files.replace(directory + "/containers.conf", with: Array(settings.utf8))
+    try Files.replace(directory + "/containers.conf", with: Array(settings.utf8), durable: false)
     podman =
       ["env", "CONTAINERS_CONF=\(directory)/containers.conf"]
       + ImageBench.podman(root: directory + "/podman", runRoot: runtime + "/podman-pods")

@@ -137,7 +137,7 @@ public actor ArtifactStore {
       guard try Files.names(in: folder).count < 2 * limits.uploadsMax else {
         throw SystemError("begin", folder, errno: EMFILE)
       }
-      try Files.replace("\(uploadPath(key)).json", with: announced.json.bytes(), mode: 0o600)
+      try Files.replace("\(uploadPath(key)).json", with: announced.json.bytes(), mode: 0o600, durable: false)
       uploads[key] = try OpenUpload(path: uploadPath(key), announced)
     } catch {
       throw error.call == "begin" ? .tooManyUploads(max: limits.uploadsMax) : .storage(error)

@@ -147,7 +147,7 @@ public struct APIClient: Sendable {
     let server = context.server
     if let refusal = context.refusal { return refusal }
     switch error.kind {
-    case .serverNotTrusted where error.message.contains("subject name"):
+    case .serverNotTrusted where error.isForAnotherHost:
       return APIError(
         .failedPrecondition,
         "\(server): the daemon's certificate is not valid for this address; add it to serverNames in the daemon's "

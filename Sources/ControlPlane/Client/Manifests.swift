@@ -120,13 +120,10 @@ public struct Manifest: Sendable {
     guard var field = error.field else { return error }
     var manifest = manifests.count == 1 ? manifests.first : nil
     var message = error.message
-    if field.hasPrefix("["), let end = field.firstIndex(of: "]"),
-      let index = Int(field[field.index(after: field.startIndex)..<end]),
-      manifests.indices.contains(index)
-    {
+    if let (index, own) = error.document, manifests.indices.contains(index) {
       manifest = manifests[index]
-      field = String(field[field.index(after: end)...].drop { $0 == "." })
-      if let space = message.firstIndex(of: " ") { message = String(message[message.index(after: space)...]) }
+      field = own.field ?? ""
+      message = own.message
     }
     guard let manifest else { return error }
     if field == "spec.source",

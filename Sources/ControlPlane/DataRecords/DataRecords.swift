@@ -104,7 +104,9 @@ public actor DataRecords {
       }
       guard written[uid] != hash else { return }
       // Not synced: after a power cut the next review writes it again.
-      if (try? Files.read(path, limit: .max)) != bytes { try Files.replace(path, with: bytes, mode: 0o600) }
+      if (try? Files.read(path, limit: .max)) != bytes {
+        try Files.replace(path, with: bytes, mode: 0o600, durable: false)
+      }
       written[uid] = hash
       try Files.removeTree("\(orphaned)/\(uid)")
     }
@@ -112,8 +114,8 @@ public actor DataRecords {
 
   private func forget(_ uid: String, asOrphan: Bool) throws {
     let path = "\(declared)/\(uid)"
-    if asOrphan, Files.exists(path) {
-      try Files.replace("\(orphaned)/\(uid)", with: Files.read(path, limit: .max), mode: 0o600, durable: true)
+    if asOrphan, let bytes = try Files.readIfPresent(path, limit: .max) {
+      try Files.replace("\(orphaned)/\(uid)", with: bytes, mode: 0o600, durable: true)
     }
     try Files.removeTree(path)
     written[uid] = nil

@@ -110,7 +110,7 @@ public struct Access: Sendable {
   private static func failure(_ error: IdentityError) -> APIError {
     APIError(
       error.isRefusal ? .unauthenticated : .unavailable, error.description,
-      field: error.isRefusal ? nil : "Authorization")
+      field: error.isRefusal ? nil : "Authorization", cause: error.isExpiry ? .expired : nil)
   }
 
   /// The holder of a valid token.

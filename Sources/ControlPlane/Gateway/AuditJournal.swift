@@ -3,6 +3,7 @@ import Glibc
 import JSON
 import Model
 import Synchronization
+import System
 
 /// A log of lines in files with mode 0600 that rotate by size.
 ///
@@ -19,16 +20,18 @@ final class AuditJournal: Sendable {
 
   private let pending = Mutex(Pending())
   private let writing = DispatchQueue(label: "aether.audit")
-  private let output: Output
+  private let file: Mutex<RotatingFile>
   /// The newest file first.
   let paths: [String]
 
   init(path: String, sizeMax: Int, fileCountMax: Int) throws(APIError) {
-    guard let output = Output(path: path, sizeMax: sizeMax, fileCountMax: fileCountMax) else {
-      throw APIError(.unavailable, "audit file \(path): \(String(cString: strerror(errno)))")
+    let opened: RotatingFile
+    do { opened = try RotatingFile(path, sizeMax: sizeMax, fileCountMax: fileCountMax) } catch {
+      throw APIError(.unavailable, "audit file \(path): \(String(cString: strerror(error.errno)))")
     }
-    self.output = output
-    paths = (0..<max(1, fileCountMax)).map { $0 == 0 ? path : "\(path).\($0)" }
+    opened.cutUnfinishedLine()
+    paths = opened.paths
+    file = Mutex(opened)
   }
 
   /// - Parameter line: created on the writing queue.
@@ -68,9 +71,10 @@ final class AuditJournal: Sendable {
         ["time": .string(Timestamp.now().description), "lost": .integer(Int64(taken.lostCount))], to: &bytes)
     }
     for line in taken.lines { AuditJournal.write(line(), to: &bytes) }
-    guard !output.append(bytes) else { return }
-    // A full disk must not stop the daemon: the next line that can be written reports how many are missing.
-    pending.withLock { $0.lostCount += taken.lines.count + taken.lostCount }
+    do { try file.withLock { try $0.append(bytes) } } catch {
+      // A full disk must not stop the daemon: the next line that can be written reports how many are missing.
+      pending.withLock { $0.lostCount += taken.lines.count + taken.lostCount }
+    }
   }
 
   /// Appends a line of plain text. Characters that some programs treat as line ends, or that change how text is
@@ -90,74 +94,5 @@ final class AuditJournal: Sendable {
       }
     }
     output.append(0x0A)
-  }
-
-  /// The file. Used on the log's queue only.
-  private final class Output: @unchecked Sendable {
-    // Sendable: used on the serial queue `writing` only.
-    private let path: String
-    private let sizeMax: Int
-    private let fileCountMax: Int
-    private var descriptor: Int32
-
-    init?(path: String, sizeMax: Int, fileCountMax: Int) {
-      self.path = path
-      self.sizeMax = sizeMax
-      self.fileCountMax = fileCountMax
-      descriptor = Output.open(path)
-      if descriptor < 0 { return nil }
-    }
-
-    deinit { close(descriptor) }
-
-    private static func open(_ path: String) -> Int32 {
-      let descriptor = Glibc.open(path, O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0o600)
-      if descriptor >= 0 { cutUnfinishedLine(descriptor) }
-      return descriptor
-    }
-
-    /// Removes an incomplete last line, which a killed daemon may have left.
-    private static func cutUnfinishedLine(_ descriptor: Int32) {
-      var end = length(descriptor)
-      var byte: UInt8 = 0
-      while end > 0, pread(descriptor, &byte, 1, end - 1) == 1, byte != 0x0A { end -= 1 }
-      if end < length(descriptor) { ftruncate(descriptor, end) }
-    }
-
-    private static func length(_ descriptor: Int32) -> Int {
-      var status = stat()
-      return fstat(descriptor, &status) == 0 ? Int(status.st_size) : 0
-    }
-
-    /// - Returns: true if everything was written, false if nothing was.
-    func append(_ bytes: [UInt8]) -> Bool {
-      rotateIfNeeded(adding: bytes.count)
-      let start = Output.length(descriptor)
-      var offset = 0
-      while offset < bytes.count {
-        let count = bytes.withUnsafeBytes { bytes in
-          Glibc.write(descriptor, bytes.baseAddress?.advanced(by: offset), bytes.count - offset)
-        }
-        if count > 0 {
-          offset += count
-        } else if errno != EINTR {
-          ftruncate(descriptor, start)
-          return false
-        }
-      }
-      return true
-    }
-
-    private func rotateIfNeeded(adding count: Int) {
-      let length = Output.length(descriptor)
-      guard length > 0, length + count > sizeMax else { return }
-      for index in stride(from: fileCountMax - 1, through: 1, by: -1) {
-        rename(index == 1 ? path : "\(path).\(index - 1)", "\(path).\(index)")
-      }
-      let next = Output.open(path)
-      guard next >= 0 else { return }
-      close(descriptor)
-      descriptor = next
-    }
   }
 }

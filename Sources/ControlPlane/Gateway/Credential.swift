@@ -51,7 +51,7 @@ extension Access {
       caller = try self.caller(name, roles, of: issuer, expiresAt: expiresAt)
     case .certificate(let der): caller = try authenticate(certificate: der)
     }
-    guard caller.expiresAt > .now() else { throw APIError(.unauthenticated, "the token has expired") }
+    guard caller.expiresAt > .now() else { throw APIError(.unauthenticated, "the token has expired", cause: .expired) }
     return caller
   }
 }

@@ -164,14 +164,14 @@ extension Gateway {
         resources[place] = try await checked(
           try set?.joined(by: resource, previous: previous) ?? resource, try kinds.require(resource.kind),
           previous: previous, among: together, by: caller)
-      } catch let error as APIError { throw error.prefixed(documents.count == 1 ? nil : "[\(index)]") }
+      } catch let error as APIError { throw documents.count == 1 ? error : error.inDocument(index) }
     }
     return (resources, order)
   }
 
   /// Adds the index of the document to errors.
   private func told(of index: Int, _ count: Int, _ body: () throws -> Void) throws {
-    do { try body() } catch let error as APIError { throw error.prefixed(count == 1 ? nil : "[\(index)]") }
+    do { try body() } catch let error as APIError { throw count == 1 ? error : error.inDocument(index) }
   }
 
   /// Validates a declared resource.
@@ -433,16 +433,5 @@ extension Gateway {
       names += rule.references(peer)
     }
     try rule.check(resource, peers.values.sorted { $0.key < $1.key })
-  }
-}
-
-extension APIError {
-  /// Adds the position in an array to an error.
-  fileprivate func prefixed(_ prefix: String?) -> APIError {
-    guard let prefix else { return self }
-    var error = self
-    error.field = field.map { "\(prefix).\($0)" } ?? prefix
-    error.message = "\(prefix): \(message)"
-    return error
   }
 }

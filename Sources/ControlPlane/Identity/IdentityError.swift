@@ -58,6 +58,16 @@ extension IdentityError: CustomStringConvertible {
     }
   }
 
+  private static let expiry = "the token expired at "
+
+  static func expired(at time: some CustomStringConvertible) -> Self {
+    .claimRejected(claim: "exp", reason: expiry + time.description)
+  }
+
+  public var isExpiry: Bool {
+    if case .claimRejected("exp", let reason) = self { reason.hasPrefix(Self.expiry) } else { false }
+  }
+
   /// Whether the caller's credentials were rejected (401), as opposed to an error on this side (503, 500).
   public var isRefusal: Bool {
     switch self {

@@ -29,6 +29,13 @@ public struct APIError: Error, Codable, Sendable, Equatable, CustomStringConvert
     case `internal` = "INTERNAL"
   }
 
+  /// For code that must tell apart errors with the same ``Code``. Clients do not get it.
+  public enum Cause: Codable, Sendable, Equatable {
+    case expired, neverCreated, diskFull
+    /// In the words of whoever has refused.
+    case refused(reason: String)
+  }
+
   public var code: Code
   public var message: String
   /// Path of the invalid field, such as `spec.limits.memory`.
@@ -37,21 +44,50 @@ public struct APIError: Error, Codable, Sendable, Equatable, CustomStringConvert
   public var accepted: String?
   /// Seconds after which the client should retry.
   public var retryAfterSeconds: Int?
+  public var cause: Cause?
 
   public init(
-    _ code: Code, _ message: String, field: String? = nil, accepted: String? = nil, retryAfterSeconds: Int? = nil
+    _ code: Code, _ message: String, field: String? = nil, accepted: String? = nil, retryAfterSeconds: Int? = nil,
+    cause: Cause? = nil
   ) {
     self.code = code
     self.message = message
     self.field = field
     self.accepted = accepted
     self.retryAfterSeconds = retryAfterSeconds
+    self.cause = cause
   }
 
   /// An invalid field. The message reads `FIELD PROBLEM; accepted: ACCEPTED`.
   public static func invalid(_ field: String, _ problem: String, accepted: String? = nil) -> APIError {
     let tail = accepted.map { "; accepted: \($0)" } ?? ""
     return APIError(.invalid, "\(field) \(problem)\(tail)", field: field, accepted: accepted)
+  }
+
+  /// The same about a field that is named without `parent` and the dot after it; `nil` if it is about another field.
+  public func inside(_ parent: String) -> APIError? {
+    guard let field, field.hasPrefix(parent + ".") else { return nil }
+    var error = self
+    error.field = String(field.trimmingPrefix(parent + "."))
+    error.message = String(message.trimmingPrefix(parent + "."))
+    return error
+  }
+
+  /// The error of one of several documents of a request.
+  public func inDocument(_ index: Int) -> APIError {
+    var error = self
+    error.field = field.map { "[\(index)].\($0)" } ?? "[\(index)]"
+    error.message = "[\(index)]: \(message)"
+    return error
+  }
+
+  /// Undoes ``inDocument(_:)``; the field is empty if it had none.
+  public var document: (index: Int, error: APIError)? {
+    guard let field, field.hasPrefix("["), let index = Int(field.dropFirst().prefix { $0 != "]" }) else { return nil }
+    var error = self
+    error.field = String(field.trimmingPrefix("[\(index)]").trimmingPrefix("."))
+    error.message = String(message.trimmingPrefix("[\(index)]: "))
+    return (index, error)
   }
 
   public var description: String { "\(code.rawValue): \(message)" }

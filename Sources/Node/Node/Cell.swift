@@ -1,8 +1,9 @@
-import System
+import Async
 import CLinux
 import Glibc
 import Linux
 import Net
+import System
 
 /// An existing cell: its supervisor, control groups, processes and ports. Runs on an event loop of the node on which
 /// calls may block for the few milliseconds that the kernel takes.
@@ -61,7 +62,7 @@ actor Cell {
   var isPaused = false
   /// The ports that are open, by their declaration.
   var openPorts: [PublishedPort: OpenPort] = [:]
-  var isOpeningPorts = false
+  let openingPorts = Turns(1)
   var serving = CellStatus.Serving() { didSet { if let isOn = serving.isOn { context.clients.setServing(id, isOn) } } }
   /// Declared ports that another program occupies at present.
   var waitingPorts: [PublishedPort: NodeError] = [:]
@@ -256,7 +257,7 @@ actor Cell {
     if let refusal { throw refusal }
     labels = wantedLabels
     do {
-      try Files.replace(context.directories.configuration(id), with: present.json.bytes(.compact))
+      try Files.replace(context.directories.configuration(id), with: present.json.bytes(.compact), durable: false)
     } catch { throw NodeError(error, step: "configuration") }
   }
 

@@ -70,7 +70,7 @@ extension Cell {
         }
         for (name, bytes) in mount.files where (try? Files.read("\(path)/\(name)")) != bytes {
           // No value has a name that begins with two dots.
-          try Files.replace(path + "/..new", with: bytes, mode: 0o644)
+          try Files.replace(path + "/..new", with: bytes, mode: 0o644, durable: false)
           guard chown(path + "/..new", owner.st_uid, owner.st_gid) == 0,
             rename(path + "/..new", "\(path)/\(name)") == 0
           else { throw SystemError("replace", "\(mount.target)/\(name)", errno: errno) }

@@ -57,6 +57,22 @@ extension ClosingTunnel {
     other.close()
   }
 
+  /// Copies both ways between this connection and a stream to another node. The end of either closes the other, after
+  /// what it has sent.
+  ///
+  /// - Parameter isClient: this connection leads to the client, whose last bytes no longer matter when it is gone.
+  public func carry(over stream: some Tunnel, isClient: Bool) async {
+    await withTaskGroup(of: Void.self) { group in
+      group.addTask {
+        // A failure of either side ends this direction, and the other one learns of it by itself.
+        _ = await stream.pump(from: self)
+        await stream.endOutput()
+      }
+      if await pump(from: stream) == .targetFailed, isClient { group.cancelAll() }
+      close()
+    }
+  }
+
   /// A server may answer and close without reading everything; its answer is still delivered.
   private func take(from source: some Tunnel) async {
     if case .sourceFailed = await copy(from: source) { close() }
@@ -66,13 +82,19 @@ extension ClosingTunnel {
 private enum CopyEnd { case ended, sourceFailed, targetFailed }
 
 extension Tunnel {
+  /// Passes on the end, too.
   fileprivate func copy(from source: some Tunnel) async -> CopyEnd {
+    let end = await pump(from: source)
+    if end == .ended { await endOutput() }
+    return end
+  }
+
+  fileprivate func pump(from source: some Tunnel) async -> CopyEnd {
     do {
       while let piece = try await source.read() {
         do { try await write(piece) } catch { return .targetFailed }
       }
     } catch { return .sourceFailed }
-    await endOutput()
     return .ended
   }
 }

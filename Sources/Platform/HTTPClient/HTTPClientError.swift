@@ -49,6 +49,9 @@ public struct HTTPClientError: Error, Sendable, Equatable, CustomStringConvertib
 
   public var description: String { message }
 
+  /// Whether the certificate is trusted, but not valid for that host. libcurl has no code for this.
+  public var isForAnotherHost: Bool { kind == .serverNotTrusted && message.contains("subject name") }
+
   /// Whether the same request may succeed later without a change on this side.
   public var isTransient: Bool {
     switch kind {

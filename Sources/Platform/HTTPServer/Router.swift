@@ -4,7 +4,7 @@ import HTTP
 public struct Route: Sendable {
   /// What those who wrap a handler must know about it.
   public enum Trait: Sendable {
-    /// It reads the request's body while it works.
+    /// It reads the request's body while it works, or not at all.
     case streamsBody
     /// It changes how a workload behaves, whichever permission it needs.
     case controlsWorkload

@@ -88,6 +88,24 @@ public struct FileDescriptor: ~Copyable, Sendable {
 
   public func writeAll(_ bytes: UnsafeRawBufferPointer) throws(SystemError) {
     var done = 0
+    try writeAll(bytes, done: &done)
+  }
+
+  /// Writes all bytes or none, so that a full disk leaves no half line.
+  ///
+  /// The file is open with `O_APPEND`, and has no other writer.
+  public func appendWhole(_ bytes: [UInt8]) throws(SystemError) {
+    var done = 0
+    let failure: SystemError? = bytes.withUnsafeBytes { buffer in
+      do throws(SystemError) { try writeAll(buffer, done: &done) } catch { return error }
+      return nil
+    }
+    guard let failure else { return }
+    if done > 0 { ftruncate(raw, lseek(raw, 0, SEEK_END) - done) }
+    throw failure
+  }
+
+  private func writeAll(_ bytes: UnsafeRawBufferPointer, done: inout Int) throws(SystemError) {
     while done < bytes.count {
       let wrote = write(raw, bytes.baseAddress.map { $0 + done }, bytes.count - done)
       if wrote < 0, errno == EINTR { continue }

@@ -12,6 +12,14 @@ public enum Files {
     }
   }
 
+  /// For records: `nil` only if there is none. One that cannot be read is an error, and must not be taken for absent.
+  public static func readIfPresent(_ path: String, limit: Int = 1 << 20) throws(SystemError) -> [UInt8]? {
+    do { return try read(path, limit: limit) } catch {
+      guard error.errno == ENOENT, !exists(path) else { throw error }
+      return nil
+    }
+  }
+
   /// The contents of a small text file without its trailing newline.
   public static func text(_ path: String) throws(SystemError) -> String {
     var bytes = try read(path)
@@ -34,7 +42,7 @@ public enum Files {
   ///   - syncsDirectory: whether a durable file is certain to be the new one when this returns.
   ///   - suffix: suffix of the temporary file; must be unique if several processes may write concurrently.
   public static func replace(
-    _ path: String, with bytes: [UInt8], mode: UInt32 = 0o640, durable: Bool = false, syncsDirectory: Bool = true,
+    _ path: String, with bytes: [UInt8], mode: UInt32 = 0o640, durable: Bool = true, syncsDirectory: Bool = true,
     suffix: String = ".new"
   ) throws(SystemError) {
     let result: SystemError? = bytes.withUnsafeBytes { bytes in

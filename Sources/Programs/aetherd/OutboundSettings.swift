@@ -62,7 +62,7 @@ struct OutboundSettings: Sendable {
       }
       let path = runtime + "/authorities.pem"
       let usual = try Self.systemAuthorities.first(where: Files.exists).map { try read($0, "ca") } ?? ""
-      try Files.replace(path, with: Array("\(own)\n\(usual)".utf8), mode: 0o644)
+      try Files.replace(path, with: Array("\(own)\n\(usual)".utf8), mode: 0o644, durable: false)
       dialer.authorities = path
       // The file may have a key too, and agents get this.
       dialer.companyAuthorities = try Certificate.bundle(pem: own).map(\.pem).joined()

@@ -125,7 +125,7 @@ enum RepositoryRestore {
       return (restic, try await restic.snapshots().filter(\.hasManifest))
     }
     do { return (restic.forWorker(node), try await restic.forWorker(node).snapshots().filter(\.hasManifest)) } catch {
-      guard "\(error)".contains("Is there a repository") else { throw error }
+      guard (error as? APIError)?.cause == .neverCreated else { throw error }
       return (restic, try await restic.snapshots().filter { $0.hasManifest && $0.host == node })
     }
   }

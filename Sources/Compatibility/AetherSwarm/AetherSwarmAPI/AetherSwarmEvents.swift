@@ -1,3 +1,4 @@
+import Async
 import Bytes
 import Crypto
 import Gateway
@@ -21,8 +22,11 @@ extension SwarmRoutes {
       try await withThrowingTaskGroup(of: Void.self) { group in
         group.addTask {
           while true {
+            let seen = swarms.changes.value
             for frame in await follower.news() { try await socket.send(frame.text()) }
+            // A busy swarm's events are sent together.
             try await Task.sleep(for: .milliseconds(200))
+            try await swarms.changes.wait { $0 != seen }
           }
         }
         group.addTask {

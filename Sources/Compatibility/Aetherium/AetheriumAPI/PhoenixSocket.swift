@@ -69,7 +69,7 @@ extension APIError {
   /// In Aetherium's words.
   var reason: String {
     switch code {
-    case .unauthenticated: message.contains("expired") ? "expired" : "invalid_token"
+    case .unauthenticated: cause == .expired ? "expired" : "invalid_token"
     case .invalid: "invalid_payload"
     default: code.rawValue.lowercased()
     }

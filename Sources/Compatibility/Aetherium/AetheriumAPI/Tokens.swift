@@ -56,7 +56,7 @@ struct Tokens: Sendable {
     guard let expiry = claims["exp"] else { return Caller(user: user, expiresAt: never) }
     let seconds = min(max(expiry.doubleValue ?? 0, 0), Double(never.milliseconds / 1000))
     let expiresAt = Timestamp(milliseconds: Int64(seconds) * 1000)
-    guard expiresAt > .now() else { throw APIError(.unauthenticated, "the token has expired") }
+    guard expiresAt > .now() else { throw APIError(.unauthenticated, "the token has expired", cause: .expired) }
     return Caller(user: user, expiresAt: expiresAt)
   }
 }

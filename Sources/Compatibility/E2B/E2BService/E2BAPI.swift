@@ -27,10 +27,12 @@ struct E2BAPI: Sendable {
   var settings: E2BSettings { fleet.settings.e2b }
 
   var routes: [Route] {
-    sandboxRoutes + inspectionRoutes + templateRoutes + trafficRoutes
-      + [HTTPMethod.get, .post, .put, .patch, .delete].flatMap {
-        [Route($0, "/e2b/{path...}", refuse), Route($0, "/e2b/templates/tags", refuse)]
-      }
+    var all = sandboxRoutes + inspectionRoutes + templateRoutes + trafficRoutes
+    for method in [HTTPMethod.get, .post, .put, .patch, .delete] {
+      all.append(Route(method, "/e2b/{path...}", refuse).with(.streamsBody))
+      all.append(Route(method, "/e2b/templates/tags", refuse))
+    }
+    return all
   }
 
   @Sendable func refuse(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {

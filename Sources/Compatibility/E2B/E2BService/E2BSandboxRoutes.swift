@@ -29,8 +29,9 @@ extension E2BAPI {
       Route(.post, "/e2b/sandboxes/{id}/timeout") { try await setTimeout("timeout", shortens: true, $0, $1) },
       Route(.post, "/e2b/sandboxes/{id}/refreshes") { try await setTimeout("duration", shortens: false, $0, $1) },
       Route(.post, "/e2b/sandboxes/{id}/pause", pause),
-      Route(.post, "/e2b/sandboxes/{id}/connect", connect), Route(.post, "/e2b/v2/sandboxes/{id}/connect", connect),
-      Route(.post, "/e2b/sandboxes/{id}/resume", connect),
+      Route(.post, "/e2b/sandboxes/{id}/connect") { try await connect($0, $1, isResume: false) },
+      Route(.post, "/e2b/v2/sandboxes/{id}/connect") { try await connect($0, $1, isResume: false) },
+      Route(.post, "/e2b/sandboxes/{id}/resume") { try await connect($0, $1, isResume: true) },
       Route(.post, "/e2b/sandboxes/{id}/fork", fork),
       Route(.put, "/e2b/sandboxes/{id}/network", setNetwork),
       Route(.post, "/e2b/relayed/{name}", readyForGateway),
@@ -186,13 +187,12 @@ extension E2BAPI {
   }
 
   /// Also for `resume`, which older SDKs call.
-  @Sendable private func connect(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+  private func connect(_ request: HTTPRequest, _ context: HTTPContext, isResume: Bool) async throws -> HTTPResponse {
     var reader = try await Self.fields(of: request)
     let (seconds, keepsMemory) = (try reader.seconds("timeout"), try reader.optionalBool("memory"))
     for field in ["cpuCount", "memoryMB"] {
       try reader.refuse(field, "a new size needs a restart; change spec.cpu or spec.memory of the agent")
     }
-    let isResume = request.path.hasSuffix("/resume")
     // They send false for "as it was".
     if isResume, try reader.optionalBool("autoPause") == true {
       throw APIError(.unimplemented, "autoPause is not supported here: it stays as it was at the creation")

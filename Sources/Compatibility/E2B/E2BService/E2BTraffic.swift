@@ -145,7 +145,7 @@ struct E2BTraffic: HTTPContextKey, Sendable {
 }
 
 extension E2BAPI {
-  var trafficRoutes: [Route] { PortTicket.methods.map { Route($0, "/e2b/traffic/{path...}", pass) } }
+  var trafficRoutes: [Route] { PortTicket.methods.map { Route($0, "/e2b/traffic/{path...}", pass).with(.streamsBody) } }
 
   @Sendable private func pass(_: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     guard let traffic = context[E2BTraffic.self] else { throw HTTPFailure(.notFound) }

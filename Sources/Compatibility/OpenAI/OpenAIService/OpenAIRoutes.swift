@@ -22,12 +22,13 @@ extension AgentAPI {
         }
       ),
     ]
-    let others = [HTTPMethod.get, .post, .delete].map { ($0, "{rest...}", unknown as HTTPHandler.Asynchronous) }
-    return (table + others).map { method, path, handler in
+    func route(_ method: HTTPMethod, _ path: String, _ handler: @escaping HTTPHandler.Asynchronous) -> Route {
       Route(method, "/v1/agents/{name}/openai/" + path) { request, context in
         do { return try await handler(request, context) } catch let error as OpenAIError { return error.response }
       }
     }
+    return table.map(route)
+      + [HTTPMethod.get, .post, .delete].map { route($0, "{rest...}", unknown).with(.streamsBody) }
   }
 
   @Sendable private func unknown(_ request: HTTPRequest, _ context: HTTPContext) throws -> HTTPResponse {

@@ -75,7 +75,7 @@ private struct FolderMerge {
     parts[.top] = Array(layers.indices)
     for layer in layers {
       let file = "\(store.layers)/\(layer)/\(LayerWriter.impliedName)"
-      let list = Files.exists(file) ? try Files.read(file, limit: .max) : []
+      let list = try Files.readIfPresent(file, limit: .max) ?? []
       implied.append(
         Set(list.split(separator: 0, omittingEmptySubsequences: false).dropLast().compactMap { TreePath(Array($0)) }))
     }

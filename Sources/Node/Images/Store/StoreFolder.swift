@@ -72,11 +72,7 @@ struct StoreFolder: Sendable {
   /// `nil` if it is missing or damaged.
   func configuration(_ digest: String) throws(SystemError) -> ImageConfiguration? {
     let file = "\(configurations)/\(Self.digits(digest))"
-    let bytes: [UInt8]
-    do { bytes = try Files.read(file, limit: Limits.configurationBytesMax) } catch {
-      guard error.errno == ENOENT else { throw error }
-      return nil
-    }
+    guard let bytes = try Files.readIfPresent(file, limit: Limits.configurationBytesMax) else { return nil }
     guard JSON.digest(bytes) == digest,
       let json = try? JSON.document(bytes, "configuration", sizeMax: bytes.count)
     else { return nil }

@@ -1,3 +1,4 @@
+import Async
 import CLinux
 import Dialer
 import Glibc
@@ -78,9 +79,8 @@ extension Cell {
   ///
   /// - Returns: the ports that are not available.
   private func alignPorts() async -> [PublishedPort: NodeError] {
-    while isOpeningPorts { await pause(.milliseconds(1)) }
-    isOpeningPorts = true
-    defer { isOpeningPorts = false }
+    await openingPorts.enter()
+    defer { openingPorts.leave() }
     let wanted = ports
     await closePorts(otherThan: wanted.filter { $0.reservation == nil })
     var faults: [PublishedPort: NodeError] = [:]

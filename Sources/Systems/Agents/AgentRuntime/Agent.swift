@@ -65,7 +65,7 @@ final class Agent: Sendable {
       let others = ["wgetrc": "ca_certificate = \(path)\n", "apt.conf": "Acquire::https::CAInfo \"\(path)\";\n"]
       for (path, bytes) in [(path, bundle)] + others.map({ ("\(directory)/config/\($0)", Array($1.utf8)) })
       where (try? Files.read(path, limit: 8 << 20)) != bytes {
-        try Files.replace(path, with: bytes, mode: 0o644)
+        try Files.replace(path, with: bytes, mode: 0o644, durable: false)
       }
     }
     try state.withLock { state in
@@ -143,7 +143,7 @@ final class Agent: Sendable {
       ])
     }
     try record.sync()
-    if let summary { try Files.replace(summaryPath, with: summary.bytes(), mode: 0o600) }
+    if let summary { try Files.replace(summaryPath, with: summary.bytes(), mode: 0o600, durable: false) }
   }
 
   // MARK: What the node is told

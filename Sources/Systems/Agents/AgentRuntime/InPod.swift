@@ -8,7 +8,7 @@ public enum InPod {
 
   /// For the init container.
   public static func install(at path: String) throws {
-    try Files.replace(path, with: Files.read(program, limit: 1 << 30), mode: 0o755)
+    try Files.replace(path, with: Files.read(program, limit: 1 << 30), mode: 0o755, durable: false)
   }
 
   /// The first process: runs `serve`, passes SIGTERM on to it, and reaps orphans.

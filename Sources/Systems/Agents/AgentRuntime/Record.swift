@@ -118,9 +118,9 @@ public final class Record: Sendable {
         throw Failure("an entry of \(body.count) bytes is too large", code: "internal_error")
       }
       let next = head.followed(by: body, seq: seq)
-      do { try file.writeAll(body + next.ending + [10]) } catch {
+      do { try file.appendWhole(body + next.ending + [10]) } catch {
         // Nothing may follow half a line; a new start repairs it.
-        if ftruncate(file.raw, head.offset) != 0 { exit(1) }
+        if size != head.offset { exit(1) }
         throw Failure("the record cannot be written: \(error)", code: "internal_error")
       }
       if next.offset / Self.reservedBytes > head.offset / Self.reservedBytes {

@@ -1,4 +1,5 @@
 import AgentsSchema
+import Async
 import Control
 import Gateway
 import Glibc
@@ -37,7 +38,7 @@ public struct AgentService: Service {
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
     let router = gateway.router()
-    fleet.entrance.withLock { $0 = (gateway, router) }
+    fleet.entrance.update { $0 = (gateway, router) }
     let server = try fleet.settings.listen.map {
       try HTTPServer.bind($0, group: group, configuration: gateway.serverConfiguration(), router: router)
     }

@@ -71,7 +71,7 @@ extension AgentAPI {
       },
     ]
       + PortTicket.methods.map {
-        Route($0, PortTicket.prefix + "{ticket}/{path...}", passToPort)
+        Route($0, PortTicket.prefix + "{ticket}/{path...}", passToPort).with(.streamsBody)
       }
   }
 

@@ -128,7 +128,7 @@ public actor AutomatonHost {
     for shard in shards { feeds += await shard.finishTraces() }
     await traces?.flush()
     // Readers have a second to take the last lines.
-    for _ in 0..<100 where !feeds.allSatisfy(\.isDrained) { try? await Task.sleep(for: .milliseconds(10)) }
+    _ = try? await atMost(.seconds(1)) { [feeds] in for feed in feeds { try await feed.drained.wait() } }
   }
 
   /// Halts, and stops the threads.

@@ -21,21 +21,7 @@ final class OpenTrace: Sendable {
 
   /// Appends lines atomically.
   func append(_ bytes: [UInt8]) throws(SystemError) {
-    let raw = descriptor.raw
-    var done = 0
-    let problem: Int32? = bytes.withUnsafeBytes { buffer in
-      while done < buffer.count {
-        let wrote = Glibc.write(raw, buffer.baseAddress.map { $0 + done }, buffer.count - done)
-        if wrote < 0, errno == EINTR { continue }
-        if wrote < 0 { return errno }
-        done += wrote
-      }
-      return nil
-    }
-    guard let problem else { return }
-    // A partial line would look like damage.
-    if done > 0 { ftruncate(raw, lseek(raw, 0, SEEK_END) - off_t(done)) }
-    throw SystemError("write", path, errno: problem)
+    do { try descriptor.appendWhole(bytes) } catch { throw SystemError(error.call, path, errno: error.errno) }
   }
 }
 

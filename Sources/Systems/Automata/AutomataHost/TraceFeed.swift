@@ -1,3 +1,4 @@
+import Async
 import Synchronization
 
 /// Selects lines of a trace.
@@ -33,6 +34,8 @@ public final class TraceFeed: AsyncSequence, Sendable {
   }
 
   let filter: TraceFilter
+  /// Opens when it is finished, and its reader has taken the last lines.
+  let drained = Latch()
   private let state = Mutex(State())
 
   init(_ filter: TraceFilter) { self.filter = filter }
@@ -62,10 +65,10 @@ public final class TraceFeed: AsyncSequence, Sendable {
       state.isFinished = true
       state.reader?.resume(returning: nil)
       state.reader = nil
+      if state.waiting.isEmpty { drained.open() }
     }
   }
 
-  var isDrained: Bool { state.withLock { $0.waiting.isEmpty } }
   var isFinished: Bool { state.withLock { $0.isFinished } }
 
   private static func dropLine(_ count: inout UInt64) -> [UInt8] {
@@ -89,6 +92,7 @@ public final class TraceFeed: AsyncSequence, Sendable {
           if !state.waiting.isEmpty {
             continuation.resume(returning: state.waiting)
             state.waiting = []
+            if state.isFinished { drained.open() }
           } else if state.isFinished || Task.isCancelled {
             continuation.resume(returning: nil)
           } else {

@@ -26,7 +26,7 @@ final class FirmwareProgram: DevicePart {
       fail("would be replaced by an image that is not a program")
       return
     }
-    try Files.replace(path, with: code, mode: isProgram ? 0o700 : 0o600)
+    try Files.replace(path, with: code, mode: isProgram ? 0o700 : 0o600, durable: false)
     if isProgram { start(path) }
   }
 

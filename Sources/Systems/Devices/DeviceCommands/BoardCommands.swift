@@ -50,7 +50,7 @@ enum BoardCommands {
         ("flash.bin", flash.bytes),
       ]
       for (name, bytes) in files {
-        try Files.replace("\(folder)/\(name)", with: bytes, mode: 0o644)
+        try Files.replace("\(folder)/\(name)", with: bytes, mode: 0o644, durable: false)
         try Output.write("\(folder)/\(name): \(bytes.count) bytes\n")
       }
       try Output.write("Signed with \(path).\n")

@@ -29,7 +29,7 @@ enum FirmwareCommands {
       for path in [path, "\(path).pub"] where Files.exists(path) { throw FirmwareFileError("\(path) exists already") }
       let key = try PrivateKey.generate(.ed25519)
       try key.store(path)
-      try Files.replace("\(path).pub", with: Array(try key.publicKey.pem().utf8), mode: 0o644)
+      try Files.replace("\(path).pub", with: Array(try key.publicKey.pem().utf8), mode: 0o644, durable: false)
       try Output.write("\(path)\n\(path).pub\n")
     }
   }
@@ -190,7 +190,7 @@ enum FirmwareCommands {
     guard (try? Files.read(path, limit: 1 << 16))?.firstRange(of: "-----BEGIN ".utf8) == nil else {
       throw FirmwareFileError("\(path) is a key, and is not overwritten; choose another --output")
     }
-    try Files.replace(path, with: file.bytes, mode: 0o644)
+    try Files.replace(path, with: file.bytes, mode: 0o644, durable: false)
     try Output.write("\(path): \(file.format.rawValue) of \(file.version), \(file.bytes.count) bytes\n")
   }
 

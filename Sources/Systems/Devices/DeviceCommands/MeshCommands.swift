@@ -218,7 +218,7 @@ enum MeshCommands {
     guard present.count < 64 || present.contains(file) else {
       return try write("dropped", source, ["reason": .string("\(folder) holds 64 files")])
     }
-    try Files.replace(folder + "/" + file, with: module)
+    try Files.replace(folder + "/" + file, with: module, durable: false)
     try write(
       "app", source, ["file": .string(folder + "/" + file), "sha256": .string(Hex.encode(SHA256.digest(module)))])
   }

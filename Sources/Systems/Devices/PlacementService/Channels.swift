@@ -34,7 +34,8 @@ struct Inbox {
   static let countMax = 64
 
   var waiting: [Delivery] = []
-  var isSending = false
+  /// Runs until nothing waits.
+  var sender: Task<Void, Never>?
 
   /// Drops the oldest value of the same connection if it is full, so that the last value of each always arrives.
   mutating func add(_ delivery: Delivery) {

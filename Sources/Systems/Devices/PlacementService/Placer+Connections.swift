@@ -1,3 +1,4 @@
+import Async
 import Automata
 import DeviceProtocol
 import DevicesSchema
@@ -149,11 +150,10 @@ extension Placer {
       if let target { body(&target.inbox) } else { body(&wiring.nodeInboxes[name, default: Inbox()]) }
     }
     let delivery = Delivery(channel: channel, sample: sample, value: value)
-    let isSending = withInbox { inbox in
-      inbox.add(delivery)
-      return Swift.exchange(&inbox.isSending, with: true)
-    }
-    if !isSending { Task { if let target { await emptyInbox(of: target) } else { await emptyInbox(onNode: name) } } }
+    withInbox { $0.add(delivery) }
+    guard withInbox({ $0.sender == nil }) else { return }
+    let sender = Task { if let target { await emptyInbox(of: target) } else { await emptyInbox(onNode: name) } }
+    withInbox { $0.sender = sender }
   }
 
   private func emptyInbox(of target: Instance) async {
@@ -170,7 +170,7 @@ extension Placer {
       } else {
         target.inbox.waiting = []
       }
-      await deliveries.leave()
+      deliveries.leave()
     }
   }
 

@@ -24,7 +24,7 @@ extension Placer {
         await passes.enter()
         site.isDue = false
         await attemptPass(site)
-        await passes.leave()
+        passes.leave()
       }
       site.isBusy = false
     }
@@ -229,7 +229,8 @@ extension Placer {
       guard site.session == session else { throw error }
       instance.loadFailures += 1
       let delay = Self.loadBackoff.spreadDelay(failures: instance.loadFailures, workload: site.name)
-      let reason = String(error.message.trimmingPrefix("device \(site.name): ").prefix(500))
+      let text = if case .refused(let reason) = error.cause { reason } else { error.message }
+      let reason = String(text.prefix(500))
       instance.obstacle = .failed(reason, retryAt: .now() + delay)
       record(["type": "refused", "message": .string(reason)], of: work.name, on: site)
       // What it has now.

@@ -1,3 +1,4 @@
+import Async
 import Automata
 import DataItems
 import DeviceModel
@@ -179,7 +180,9 @@ extension Placer {
     do throws(APIError) {
       for member in members {
         // A value that is on its way arrives first.
-        for _ in 0..<500 where member.inbox.isSending { try? await Task.sleep(for: .milliseconds(10)) }
+        if let sender = member.inbox.sender {
+          _ = try? await atMost(.seconds(5)) { try await leavable { await sender.value } }
+        }
         try await refresh(member)
         if member.execution == .running { _ = try await exchange(.pause(run: member.run), with: member.site) }
       }

@@ -1,3 +1,4 @@
+import Async
 import Control
 import DeviceModel
 import DevicesSchema
@@ -25,6 +26,8 @@ actor Placer {
   /// Devices that are worked on, and that are sent a value, at a time.
   let passes = Turns(256)
   let deliveries = Turns(256)
+  /// Work without content so far.
+  private let uncompiled = Monitor<Set<WorkloadID>>([])
   private nonisolated let intake = Mutex(Intake())
 
   private(set) var isActive: Bool
@@ -44,9 +47,7 @@ actor Placer {
 
   /// Waits a moment for work to be compiled, so that what devices have buffered can be given its names.
   func begin() async {
-    for _ in 0..<100 where works.values.contains(where: { $0.content == nil }) {
-      try? await Task.sleep(for: .milliseconds(20))
-    }
+    await uncompiled.wait(atMost: .seconds(2)) { $0.isEmpty }
     guard !Task.isCancelled else { return }
     isActive = true
     drain()
@@ -73,6 +74,9 @@ actor Placer {
       work.set(content)
       work.revision = PlacementObservation.revision(of: resource)
     }
+    uncompiled.update { ids in
+      if work.content == nil { ids.insert(work.id) } else { ids.remove(work.id) }
+    }
     if !work.isApp {
       automata[work.name] = work
       setConnections(to: work.name, work.automaton?.connections ?? [])
@@ -92,6 +96,7 @@ actor Placer {
 
   func withdraw(_ id: WorkloadID) async {
     guard let work = works.removeValue(forKey: id) else { return }
+    uncompiled.update { $0.remove(id) }
     for instance in work.instances.values { detach(instance) }
     hold(work, [])
     guard automata[work.name] === work else { return }
@@ -254,25 +259,5 @@ actor Placer {
 
   private func observation(of work: Work) -> PlacementObservation {
     work.observation(number: surroundings.reportCount.add(1, ordering: .relaxed).newValue)
-  }
-}
-
-/// Lets a number of tasks in at a time, in the order of their arrival.
-actor Turns {
-  private var free: Int
-  private var arriving: [CheckedContinuation<Void, Never>] = []
-  /// Last first.
-  private var next: [CheckedContinuation<Void, Never>] = []
-
-  init(_ count: Int) { free = count }
-
-  func enter() async {
-    guard free == 0 else { return free -= 1 }
-    await withCheckedContinuation { arriving.append($0) }
-  }
-
-  func leave() {
-    if next.isEmpty { next = Swift.exchange(&arriving, with: []).reversed() }
-    if let waiting = next.popLast() { waiting.resume() } else { free += 1 }
   }
 }

@@ -34,7 +34,9 @@ struct Presence {
       try Files.write(cpu < new.cpuCount ? "1" : "0", to: "/sys/devices/system/cpu/cpu\(cpu)/online")
     }
     try Files.makeDirectory(InGuest.identity, mode: 0o700)
-    for (name, bytes) in new.identity { try Files.replace("\(InGuest.identity)/\(name)", with: bytes, mode: 0o600) }
+    for (name, bytes) in new.identity {
+      try Files.replace("\(InGuest.identity)/\(name)", with: bytes, mode: 0o600, durable: false)
+    }
     (last, isDone) = (new, true)
     try Self.setFrozen(new.staysFrozen)
   }

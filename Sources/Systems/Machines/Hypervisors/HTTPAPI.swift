@@ -25,44 +25,35 @@ struct HTTPAPI {
     if !content.isEmpty { head += "Content-Type: application/json\r\nContent-Length: \(content.count)\r\n" }
     let channel = try sockets.connect(Self.socket)
     channel.deadline = .now + patience
-    let answer = Answer()
+    let answer: HTTP1Message
     do {
       try channel.write(Array("\(head)\r\n".utf8) + content)
-      try answer.read(from: channel)
+      answer = try Self.answer(on: channel)
     } catch {
       throw MachineError("\(title) failed at \(method) \(path): \(error)")
     }
-    let result = (try? JSON.parse(answer.body)) ?? .null
-    if answer.status.isSuccess { return result }
-    let text = reason(result) ?? String(decoding: answer.body, as: UTF8.self)
-    throw MachineError("\(title) refused \(method) \(path): \(text.isEmpty ? "\(answer.status)" : printable(text))")
+    let status = answer.response?.status ?? HTTPStatus(0)
+    let bytes = answer.takeContent() ?? []
+    let result = (try? JSON.parse(bytes)) ?? .null
+    if status.isSuccess { return result }
+    let text = reason(result) ?? String(decoding: bytes, as: UTF8.self)
+    throw MachineError("\(title) refused \(method) \(path): \(text.isEmpty ? "\(status)" : printable(text))")
+  }
+
+  private static func answer(on channel: Channel) throws -> HTTP1Message {
+    let message = HTTP1Message(.responses)
+    var bytesLeft = answerBytesMax
+    while !message.isComplete {
+      guard bytesLeft > 0 else { throw MachineError("the answer is too long") }
+      let bytes = try channel.read(upTo: min(bytesLeft, 16_384))
+      do { try message.feed(bytes) } catch { throw MachineError("the answer is not valid HTTP") }
+      bytesLeft -= bytes.count
+    }
+    return message
   }
 
   /// The text is not trusted, and ends up on terminals.
   private func printable(_ text: String) -> String {
     String(text.unicodeScalars.prefix(500).map { $0.properties.generalCategory == .control ? " " : Character($0) })
   }
-}
-
-private final class Answer: HTTP1ParserDelegate {
-  private(set) var status = HTTPStatus(0)
-  private(set) var body: [UInt8] = []
-
-  func read(from channel: Channel) throws {
-    let parser = HTTP1Parser(role: .responses, delegate: self)
-    var bytesLeft = HTTPAPI.answerBytesMax
-    while bytesLeft > 0 {
-      let bytes = try channel.read(upTo: min(bytesLeft, 16_384))
-      switch bytes.withUnsafeBytes(parser.execute) {
-      case .needsMore: bytesLeft -= bytes.count
-      case .paused: return
-      case .upgrade, .failed: throw MachineError("the answer is not valid HTTP")
-      }
-    }
-    throw MachineError("the answer is too long")
-  }
-
-  func http1(_ parser: HTTP1Parser, received head: HTTPResponseHead, body: HTTP1BodyLength) { status = head.status }
-  func http1(_ parser: HTTP1Parser, received content: UnsafeRawBufferPointer) { body += content }
-  func http1Ended(_ parser: HTTP1Parser, trailers: HTTPHeaders) -> Bool { false }
 }

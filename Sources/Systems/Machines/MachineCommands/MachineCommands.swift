@@ -68,8 +68,9 @@ public enum MachineCommands {
   private static func showBuild(of path: String, _ client: APIClient) async throws {
     var shown = ""
     try await Waiting.poll(.now + .seconds(3600)) {
-      let message = try await client.resource(path).commonStatus.message ?? ""
-      guard message.hasPrefix("building the guest image") else { return (true, message) }
+      let status = try await client.resource(path).commonStatus
+      let message = status.message ?? ""
+      guard status.reason == V1.Machine.buildingGuest else { return (true, message) }
       if exchange(&shown, with: message) != message { Output.error(message) }
       return (false, message)
     }

@@ -153,7 +153,8 @@ public actor Machine {
     if !lines.isEmpty {
       do {
         try Files.replace(
-          folder.console, with: lines.flatMap { Array("\($0.time) ".utf8) + $0.bytes.prefix(1000) + [10] })
+          folder.console, with: lines.flatMap { Array("\($0.time) ".utf8) + $0.bytes.prefix(1000) + [10] },
+          durable: false)
       } catch {
         warn("cannot keep the console's output", error)
       }

@@ -156,7 +156,9 @@ struct MachineDriver: Driver {
     for (id, notice) in await fleet.node.exposures(of: workloads) { live[id] = ["notice": .string(notice)] }
     guard let progress = MachineOptions.guestProgress else { return live }
     for id in workloads where live[id] == nil {
-      if await fleet.machine(id)?.record.state ?? .stopped == .stopped { live[id] = ["message": .string(progress)] }
+      if await fleet.machine(id)?.record.state ?? .stopped == .stopped {
+        live[id] = V1.Machine.Status(reason: V1.Machine.buildingGuest, message: progress).object
+      }
     }
     return live
   }

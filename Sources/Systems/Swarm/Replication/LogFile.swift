@@ -48,8 +48,7 @@ public final class LogFile: @unchecked Sendable {
 
   /// `nil` if it is missing or damaged.
   func read() throws(SystemError) -> [Record]? {
-    guard Files.exists(folder + "/log") else { return nil }
-    return LogFormat.read(try Files.read(folder + "/log", limit: .max), in: cluster)
+    try Files.readIfPresent(folder + "/log", limit: .max).flatMap { LogFormat.read($0, in: cluster) }
   }
 
   /// - Parameters:

@@ -26,6 +26,8 @@ package actor LocalSwarm {
   }
 
   private static let patience = Duration.seconds(15)
+  /// Of the rounds that see to what time brings: leases, sources, and members that start again.
+  private static let tick = Duration.milliseconds(500)
   private static let restartDelay = Duration.seconds(5)
 
   package nonisolated let key: ResourceKey
@@ -49,11 +51,17 @@ package actor LocalSwarm {
   package private(set) var startedAt = ContinuousClock.now
 
   /// As it is stored now.
-  private nonisolated let resource: Mutex<Resource>
+  nonisolated let resource: Mutex<Resource>
+  private nonisolated let changes: Monitor<Int>
   private let verifier = Verifier()
   private let executor = QueueExecutor("swarm")
   private let wakeups = WorkQueue<Never>()
-  private var hosts: [String: Host] = [:] { didSet { noteMembersDown() } }
+  private var hosts: [String: Host] = [:] {
+    didSet {
+      noteMembersDown()
+      changes.update { $0 += 1 }
+    }
+  }
   /// Members of this node that do not listen. Another service may have their port, so the others do not connect to it.
   private nonisolated let down = Mutex<Set<Consensus.ID>>([])
   private var attemptedAt: [String: ContinuousClock.Instant] = [:]
@@ -68,7 +76,8 @@ package actor LocalSwarm {
 
   private let mayFound: Bool
 
-  init(_ resource: Resource, folder: SwarmFolder, mayFound: Bool) {
+  init(_ resource: Resource, folder: SwarmFolder, mayFound: Bool, changes: Monitor<Int>) {
+    self.changes = changes
     self.mayFound = mayFound
     key = resource.key
     self.resource = Mutex(resource)
@@ -110,15 +119,12 @@ package actor LocalSwarm {
     startMembers()
     // Detached, so that it inherits nothing from the request that happened to start it.
     worker = Task.detached { [self, wakeups] in
-      let clock = Task {
-        while (try? await Task.sleep(for: .milliseconds(500))) != nil { wakeups.wake() }
-      }
       await wakeups.run { _ in
         await maintain()
-        return nil
+        return Self.tick
       }
-      clock.cancel()
     }
+    wakeups.wake()
   }
 
   package func stop() async {
@@ -209,7 +215,10 @@ package actor LocalSwarm {
           setup, verifier: verifier,
           application: SwarmApplication(SwarmState(genesis.charter, in: verifier.cluster(genesis.id))),
           contacts: { $0.state.charter.seats.flatMap(\.contacts) },
-          onExecuted: { [wakeups] _ in wakeups.wake() })
+          onExecuted: { [wakeups, changes] _ in
+            wakeups.wake()
+            changes.update { $0 += 1 }
+          })
       }
     }
   }
@@ -356,8 +365,8 @@ package actor LocalSwarm {
         .unavailable, "swarm \(key.name) has no quorum at present, and \(outcome); see aether swarm status \(key.name)")
     }
     var state = await member.host.read(\.state)
-    for _ in 0..<500 where state.height < answer.seq {
-      try await Task.sleep(for: .milliseconds(2))
+    if state.height < answer.seq {
+      try await atMost(.seconds(1)) { [seq = answer.seq] in try await self.untilExecuted(seq, by: member.host) }
       state = await member.host.read(\.state)
     }
     guard answer.outcome.code != .ok else { return (try JSON.parse(answer.outcome.value), receipt) }
@@ -367,6 +376,12 @@ package actor LocalSwarm {
     // The copy refuses it for the same reason, and says which.
     _ = try state.perform(payload, by: member.name)
     throw APIError(.conflict, "swarm \(key.name) has changed meanwhile; try again")
+  }
+
+  private nonisolated func untilExecuted(_ seq: UInt64, by host: Host) async throws {
+    while case let seen = changes.value, await host.read(\.state).height < seq {
+      try await changes.wait { $0 != seen }
+    }
   }
 }
 

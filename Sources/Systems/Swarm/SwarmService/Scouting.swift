@@ -118,6 +118,8 @@ struct Scouting {
   /// By name. A source whose entry has changed starts anew.
   fileprivate var sources: [String: (fields: V1.Swarm.Spec.Source, due: ContinuousClock.Instant, urls: Set<String>)] =
     [:]
+  /// As the specification of that generation has them.
+  fileprivate var declared: (generation: Int64, sources: [Source])?
   /// By URL.
   fileprivate var proposals: [String: Task<Initiative, any Error>] = [:]
 }
@@ -136,15 +138,17 @@ extension LocalSwarm {
   private static let retryDelay = Duration.seconds(30)
 
   func startScouting() {
-    run("sources") {
-      try await self.startDueSources()
-      try await Task.sleep(for: .milliseconds(400))
+    let sources = sources()
+    guard latest.withLock({ $0.contains { $0.status.mode == .normal } }) else { return }
+    for source in sources where scouting.sources[source.name].map({ $0.due <= .now }) == true {
+      run("reading \(source.name)") { _ = await self.scout(source) }
     }
   }
 
   /// Reads all sources now, side by side.
   package func scout() async throws -> [Reading] {
-    await withTaskGroup(of: Reading.self) { [sources = try await sources()] group in
+    if let stored = try await gateway().present(key) { update(stored) }
+    return await withTaskGroup(of: Reading.self) { [sources = sources()] group in
       for source in sources { group.addTask { await self.scout(source) } }
       var readings: [Reading] = []
       for await reading in group { readings.append(reading) }
@@ -176,9 +180,12 @@ extension LocalSwarm {
     return try await running.value
   }
 
-  /// From the store, since they change without an initiative.
-  private func sources() async throws -> [Source] {
-    let sources = try await gateway().present(key).map(Source.all) ?? []
+  /// From the resource, since they change without an initiative.
+  private func sources() -> [Source] {
+    let resource = resource.withLock { $0 }
+    if let declared = scouting.declared, declared.generation == resource.metadata.generation { return declared.sources }
+    let sources = Source.all(of: resource)
+    scouting.declared = (resource.metadata.generation, sources)
     for name in scouting.sources.keys where !sources.contains(where: { $0.name == name }) {
       (scouting.sources[name], problems["source \(name)"]) = (nil, nil)
     }
@@ -186,14 +193,6 @@ extension LocalSwarm {
       (scouting.sources[source.name], problems[source.part]) = ((source.fields, .now, []), nil)
     }
     return sources
-  }
-
-  private func startDueSources() async throws {
-    let sources = try await sources()
-    guard latest.withLock({ $0.contains { $0.status.mode == .normal } }) else { return }
-    for source in sources where scouting.sources[source.name].map({ $0.due <= .now }) == true {
-      run("reading \(source.name)") { _ = await self.scout(source) }
-    }
   }
 
   private func scout(_ source: Source) async -> Reading {

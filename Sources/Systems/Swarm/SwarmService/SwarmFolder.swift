@@ -36,8 +36,8 @@ package struct SwarmFolder: Sendable {
 
   /// `nil` if the swarm has not been founded or joined yet.
   func read() throws -> SwarmRecord? {
-    guard Files.exists(path + "/swarm.json") else { return nil }
-    let json = try JSON.parse(Files.read(path + "/swarm.json", limit: 16 << 20))
+    guard let bytes = try Files.readIfPresent(path + "/swarm.json", limit: 16 << 20) else { return nil }
+    let json = try JSON.parse(bytes)
     let members = try json["members"].items.map { member in
       let keys = try member["keys"].words.map { try SigningKey(PrivateKey(der: Secret(Hex.decode($0)))) }
       guard let id = ID(hex: member["id"].text), !keys.isEmpty else {

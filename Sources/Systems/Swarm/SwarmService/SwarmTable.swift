@@ -1,3 +1,4 @@
+import Async
 import Control
 import Logging
 import Model
@@ -12,6 +13,8 @@ import System
 /// and a second copy of a member would vote twice.
 package actor SwarmTable {
   nonisolated let folder: String
+  /// Counts what any swarm executes, and the starts and ends of swarms and members.
+  package nonisolated let changes = Monitor(0)
   private let store: ResourceStore
   private let membership: Membership
   private nonisolated let table = Mutex<[String: LocalSwarm]>([:])
@@ -37,7 +40,9 @@ package actor SwarmTable {
     let path = folder + ".since"
     let since = (try? Files.text(path)).flatMap(Timestamp.init)
     // On a full disk the next start writes it.
-    if since == nil { try? Files.replace(path, with: Array(Timestamp.now().description.utf8), mode: 0o600) }
+    if since == nil {
+      try? Files.replace(path, with: Array(Timestamp.now().description.utf8), mode: 0o600, durable: false)
+    }
     let swarms = try await store.all(kind: V1.Swarm.kind).filter { swarm in
       since.map { swarm.metadata.createdAt < $0 } ?? true
     }
@@ -126,10 +131,12 @@ package actor SwarmTable {
       let uid = resource.metadata.uid
       now[uid] =
         before[uid]
-        ?? LocalSwarm(resource, folder: SwarmFolder(path: "\(folder)/\(uid)"), mayFound: !earlier.contains(uid))
+        ?? LocalSwarm(
+          resource, folder: SwarmFolder(path: "\(folder)/\(uid)"), mayFound: !earlier.contains(uid), changes: changes)
       now[uid]?.update(resource)
     }
     table.withLock { [now] in $0 = now }
+    changes.update { $0 += 1 }
     hosted = Set(page.items.filter(membership.hosts).map(\.metadata.uid))
     let gone = before.filter { now[$0.key] == nil }
     for swarm in gone.values { await swarm.stop() }

@@ -33,7 +33,7 @@ final class LogCopy: Sendable {
             try await Thread.run(name: "cri-log") {
               Result {
                 try Self.append(entries, to: path)
-                try Files.replace(mark, with: Array("\(time)".utf8))
+                try Files.replace(mark, with: Array("\(time)".utf8), durable: false)
               }
             }.get()
             last = time
@@ -62,7 +62,7 @@ final class LogCopy: Sendable {
 
   /// Opens the file anew each time, since the kubelet rotates it.
   static func append(_ entries: [LogEntry], to path: String) throws {
-    try FileDescriptor.open(path, O_WRONLY | O_APPEND | O_CREAT, mode: 0o640).writeAll(entries.flatMap(records))
+    try FileDescriptor.open(path, O_WRONLY | O_APPEND | O_CREAT, mode: 0o640).appendWhole(entries.flatMap(records))
   }
 
   /// `TIME STREAM F|P TEXT`. A guest cannot be trusted to send lines without newlines.

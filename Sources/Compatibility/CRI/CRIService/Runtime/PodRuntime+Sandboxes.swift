@@ -33,7 +33,7 @@ extension PodRuntime {
     var sandbox = try sandboxes.get(id)
     // A network of cells has a resolver of its own.
     if let text = plan.resolver ?? (plan.cell.network == nil ? try? Files.text("/etc/resolv.conf") + "\n" : nil) {
-      try Files.replace(resolverFile(of: id), with: Array(text.utf8), mode: 0o644)
+      try Files.replace(resolverFile(of: id), with: Array(text.utf8), mode: 0o644, durable: false)
     }
     let cell = try await host(for: sandbox).createCell(plan.cell, secrets: [])
     sandbox.addresses = node.addresses(cell: id).map(\.description)

@@ -124,7 +124,7 @@ actor PodRuntime {
     guard !wanted.isEmpty, wanted != ranges else { return }
     do {
       try Files.makeDirectories(folder, mode: 0o700)
-      try Files.replace(folder + "/ranges", with: Array(text.utf8))
+      try Files.replace(folder + "/ranges", with: Array(text.utf8), durable: false)
     } catch { throw GRPCError(error) }
     ranges = wanted
     guard cni == nil else { return }

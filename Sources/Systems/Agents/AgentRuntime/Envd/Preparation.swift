@@ -32,12 +32,15 @@ struct Preparation {
 
     let program = Files.runningExecutable() ?? "aether-agent"
     let script = Array("#!/bin/sh\nexec \(program) sudo \(socket) \"$@\"\n".utf8)
-    if (try? Files.read(Self.sudo)) != script { try Files.replace(Self.sudo, with: script, mode: 0o755) }
+    if (try? Files.read(Self.sudo)) != script {
+      try Files.replace(Self.sudo, with: script, mode: 0o755, durable: false)
+    }
     try Sudo.listen(at: socket)
   }
 
   private func append(_ line: String, to path: String) throws {
-    let old = Files.exists(path) ? try Files.read(path, limit: 64 << 20) : []
-    try Files.replace(path, with: old + (old.last ?? 10 == 10 ? [] : [10]) + line.utf8 + [10], mode: 0o644)
+    let old = try Files.readIfPresent(path, limit: 64 << 20) ?? []
+    try Files.replace(
+      path, with: old + (old.last ?? 10 == 10 ? [] : [10]) + line.utf8 + [10], mode: 0o644, durable: false)
   }
 }

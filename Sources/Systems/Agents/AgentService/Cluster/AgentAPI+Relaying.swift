@@ -16,7 +16,7 @@ extension AgentAPI {
     guard let relay = gateway.relay else { return route }
     // These handlers may read their document before they look for the agent.
     let hasDocument =
-      [.post, .patch].contains(route.method) && !route.traits.contains(.streamsBody) && !route.pattern.hasSuffix("...}")
+      [.post, .patch].contains(route.method) && !route.traits.contains(.streamsBody)
     return Route(route.method, route.pattern) { request, context in
       var request = request
       if hasDocument {

@@ -1,4 +1,5 @@
 import AgentsSchema
+import Async
 import Crypto
 import Gateway
 import JSON
@@ -43,11 +44,11 @@ extension Agent {
       while true {
         // The wall clock may be set meanwhile.
         while endsAt > .now() { try await Task.sleep(for: min(endsAt - .now(), .seconds(60))) }
+        // Until the daemon serves, nothing can be written.
+        try await fleet.entrance.wait { $0 != nil }
         do { return try await expire(at: endsAt) } catch {
-          // Until the daemon serves, nothing can be written.
-          let isServing = fleet.entrance.withLock { $0 != nil }
-          if isServing, !Task.isCancelled { warn("cannot end a sandbox at its timeout", error) }
-          try await Task.sleep(for: isServing ? .seconds(10) : .milliseconds(100))
+          if !Task.isCancelled { warn("cannot end a sandbox at its timeout", error) }
+          try await Task.sleep(for: .seconds(10))
         }
       }
     }

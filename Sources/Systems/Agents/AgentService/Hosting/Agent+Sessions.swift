@@ -58,7 +58,8 @@ extension Agent {
     guard !isLeaving else { return }
     try Files.makeDirectories(sessionFolder, mode: 0o700)
     try Files.replace(
-      "\(sessionFolder)/\(session.id)", with: CBOR.encode(record: session.record(agent: id, user: userID)), mode: 0o600)
+      "\(sessionFolder)/\(session.id)", with: CBOR.encode(record: session.record(agent: id, user: userID)), mode: 0o600,
+      durable: false)
   }
 
   func createSession() throws -> Session {

@@ -86,8 +86,8 @@ package actor Agent {
   func adopt() async -> [String]? {
     do {
       try takeOver()
-      if Files.exists(folder + "/record") {
-        let stored = try Kept.Agent(serialized: Files.read(folder + "/record"))
+      if let bytes = try Files.readIfPresent(folder + "/record") {
+        let stored = try Kept.Agent(serialized: bytes)
         guard stored.version == Self.version else {
           throw APIError(.internal, "its version is \(stored.version); this daemon reads \(Self.version)")
         }

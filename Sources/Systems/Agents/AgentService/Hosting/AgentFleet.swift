@@ -1,4 +1,5 @@
 import AgentsSchema
+import Async
 import Control
 import Egress
 import Gateway
@@ -48,7 +49,7 @@ package final class AgentFleet: Driver {
   package let index = Mutex(Index())
   let observations = AsyncStream.makeStream(of: NodeReport.self)
   /// Known once the daemon serves.
-  let entrance = Mutex<(gateway: Gateway, router: Router)?>(nil)
+  let entrance = Monitor<(gateway: Gateway, router: Router)?>(nil)
   private let tls = Mutex<TLSContext?>(nil)
   private let tasks = Mutex<[Task<Void, Never>]>([])
 
@@ -220,7 +221,7 @@ package final class AgentFleet: Driver {
   }
 
   package func gateway() throws -> (gateway: Gateway, router: Router) {
-    guard let entrance = entrance.withLock({ $0 }) else { throw APIError(.unavailable, "the daemon is starting") }
+    guard let entrance = entrance.value else { throw APIError(.unavailable, "the daemon is starting") }
     return entrance
   }
 

@@ -33,6 +33,6 @@ extension AgentService {
     record.checkpoints = try record.checkpoints.map(renamed)
     record.discarded = []
     record.portKey = []
-    try Files.replace(folder + "/agent/record", with: record.serialized(), mode: 0o600)
+    try Files.replace(folder + "/agent/record", with: record.serialized(), mode: 0o600, durable: false)
   }
 }

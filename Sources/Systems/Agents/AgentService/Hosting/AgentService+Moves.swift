@@ -49,7 +49,7 @@ extension AgentService: DataKeeper {
     else { throw APIError(.failedPrecondition, "the record of agent \(resource.metadata.name) is not valid") }
     try requireFree(record.sandboxes, for: resource)
     record.discarded = []
-    try Files.replace(folder + "/agent/record", with: record.serialized(), mode: 0o600)
+    try Files.replace(folder + "/agent/record", with: record.serialized(), mode: 0o600, durable: false)
     let mayWriteOverNode =
       spec.fields.image == nil && (AgentKind.writesOverNode(spec.fields) || spec.fields.from != nil)
     for part in parts.dropFirst() {
@@ -105,7 +105,7 @@ extension AgentService: DataKeeper {
   }
 
   static func record(in folder: String) throws -> Kept.Agent? {
-    Files.exists(folder + "/record") ? try Kept.Agent(serialized: Files.read(folder + "/record")) : nil
+    try Files.readIfPresent(folder + "/record").map { try Kept.Agent(serialized: $0) }
   }
 
   /// The image that a sandbox was made from, although its name may stand for another one by now.

@@ -1,5 +1,4 @@
 import Async
-import Glibc
 import JSON
 import Logging
 import Model
@@ -37,10 +36,9 @@ package final class Journal: Sendable {
       let path = "\(folder)/\(source).log"
       do {
         try Files.makeDirectory(folder, mode: 0o700)
-        let file = try FileDescriptor.open(path, O_WRONLY | O_CREAT | O_APPEND, mode: 0o600)
+        var file = try RotatingFile(path, sizeMax: Self.fileBytesMax, fileCountMax: 2)
         // The line break comes first, in case the last entry was torn.
-        try file.writeAll([10] + entry.bytes())
-        if lseek(file.raw, 0, SEEK_END) > Self.fileBytesMax { rename(path, path + ".1") }
+        try file.append([10] + entry.bytes())
       } catch { Logger("agents").warning("cannot write the log of an agent", ["error": .string("\(error)")]) }
     }
   }

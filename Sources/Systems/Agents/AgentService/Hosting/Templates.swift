@@ -99,7 +99,7 @@ package actor Templates {
       try await host.start(template, origin.size, main: RuntimeLink.main)
       try await rehearse(template)
       try await host.makeTemplate(template)
-      try Files.replace("\(directory)/\(template)", with: Array(origin.owner.utf8))
+      try Files.replace("\(directory)/\(template)", with: Array(origin.owner.utf8), durable: false)
     }
     try await collect()
   }

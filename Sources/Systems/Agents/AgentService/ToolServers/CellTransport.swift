@@ -64,7 +64,7 @@ actor CellTransport: ToolTransport {
     if authority != nil || Dialer.shared.companyAuthorities != nil {
       let usual = try Files.read(fleet.settings.authorities, limit: 4 << 20)
       let own = Array((authority?.certificate.pem ?? "").utf8)
-      try Files.replace(folder + "/trust/authorities.pem", with: own + usual, mode: 0o644)
+      try Files.replace(folder + "/trust/authorities.pem", with: own + usual, mode: 0o644, durable: false)
       cell.provided = [.bind(source: folder + "/trust", target: Self.trustFolder)]
       for name in Agent.bundleVariables { process.environment[name] = Self.trustFolder + "/authorities.pem" }
     }

@@ -74,25 +74,3 @@ extension Tunnel {
     return all
   }
 }
-
-extension ByteStream {
-  /// Copies both ways between a connection and a stream of a link. The end of either closes the other, after what it has
-  /// sent.
-  ///
-  /// - Parameter isClient: the connection leads to the client, whose last bytes no longer matter when it is gone.
-  nonisolated func carry(over stream: some Tunnel, isClient: Bool) async {
-    await withTaskGroup(of: Void.self) { group in
-      group.addTask {
-        // A failure of either side ends this direction, and the other one learns of it by itself.
-        while let piece = try? await self.read(), (try? await stream.write(piece)) != nil {}
-        await stream.endOutput()
-      }
-      while let piece = try? await stream.read() {
-        guard (try? await write(piece)) == nil else { continue }
-        if isClient { group.cancelAll() }
-        break
-      }
-      close()
-    }
-  }
-}

@@ -105,7 +105,7 @@ final class Planes: Sendable {
     leadership.withLock { $0 = won }
     context.store.fence(won)
     do {
-      try Files.replace(leaseFile, with: Array(String(won.lease.id).utf8))
+      try Files.replace(leaseFile, with: Array(String(won.lease.id).utf8), durable: false)
       try await context.store.catchUp()
       try await files.synchronize()
       try await context.membership.prepareToLead()

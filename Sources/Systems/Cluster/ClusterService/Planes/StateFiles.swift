@@ -41,10 +41,7 @@ struct StateFiles: Sendable {
 
   /// `nil`: it does not exist.
   func read(_ path: String) throws(SystemError) -> Secret? {
-    do { return Secret(try Files.read("\(state)/\(path)", limit: .max)) } catch {
-      guard error.errno == ENOENT else { throw error }
-      return nil
-    }
+    try Files.readIfPresent("\(state)/\(path)", limit: .max).map { Secret($0) }
   }
 
   func write(_ content: Secret, to path: String, mode: UInt32) throws {

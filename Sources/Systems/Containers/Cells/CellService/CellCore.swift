@@ -154,8 +154,8 @@ struct CellCore: WorkloadCore {
       plan.isTransient = true
       let name = ResourceName.parent(declared.key.name) ?? ""
       return Progress(
-        phase: "Pending", reason: "CellNotReady",
-        message: "cell \(name) is not ready yet" + (parent.problem.isEmpty ? "" : ": \(parent.problem)"),
+        phase: "Pending", reason: CellWait.reason,
+        message: CellWait.message("cell \(name)", problem: parent.problem),
         isUpdated: false)
     }
     if view.inFlight == nil, let waiting = spec.waitForVolumes(view) {

@@ -212,7 +212,7 @@ struct ProcessCore: WorkloadCore {
     case .notYet:
       let problem = view.parent.map(\.problem) ?? ""
       return Obstacle(
-        reason: "CellNotReady", message: "the cell is not ready yet" + (problem.isEmpty ? "" : ": \(problem)"))
+        reason: CellWait.reason, message: CellWait.message("the cell", problem: problem))
     case .paused: return Obstacle(reason: "CellPaused", message: "the cell is paused")
     case .ready: return nil
     }

@@ -45,7 +45,7 @@ extension Build {
         }
       }
       if let script = step.script {
-        try Files.replace("\(folder)/script", with: Array(script.utf8), mode: 0o755)
+        try Files.replace("\(folder)/script", with: Array(script.utf8), mode: 0o755, durable: false)
         cell.provided.append(.bind(source: "\(folder)/script", target: RunStep.scriptPath))
       }
       // Overlayfs needs a layer, also for `scratch`.

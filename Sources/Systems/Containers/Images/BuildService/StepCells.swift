@@ -177,7 +177,7 @@ struct StepCells: Sendable {
   private func create(_ cell: CellConfiguration, _ process: Process) async throws {
     for secret in process.secrets {
       try Files.makeDirectories("\(secrets)/\(cell.id)", mode: 0o700)
-      try Files.replace(secret.path, with: secret.value, mode: secret.mount.mode & 0o777)
+      try Files.replace(secret.path, with: secret.value, mode: secret.mount.mode & 0o777, durable: false)
     }
     guard let first = try await node.createCell(cell).configuration.userMap.first?.outside, geteuid() == 0 else {
       return

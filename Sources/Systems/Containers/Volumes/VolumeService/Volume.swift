@@ -118,7 +118,7 @@ actor Volume {
 
   private func makeFolder() throws(SystemError) {
     try Files.makeDirectory(folder.path, mode: 0o700)
-    try Files.replace(folder.path + "/name", with: Array("\(key.owner) \(key.name)\n".utf8))
+    try Files.replace(folder.path + "/name", with: Array("\(key.owner) \(key.name)\n".utf8), durable: false)
   }
 
   private func grow() throws(SystemError) {

@@ -27,9 +27,13 @@ extension Hub {
     APIError(.failedPrecondition, "device \(key.name) is not online")
   }
 
-  private static func refusal(_ code: FailureCode, _ reason: [UInt8], by peer: Peer) -> APIError {
+  private static func refusal(_ code: FailureCode, _ reason: [UInt8], by peer: Peer, as own: APIError.Code? = nil)
+    -> APIError
+  {
     let text = reason.isEmpty ? "error \(code.rawValue)" : String(decoding: reason.prefix(1024), as: UTF8.self)
-    return APIError(code == .timeout ? .unavailable : .failedPrecondition, "\(peer.name): \(text)")
+    return APIError(
+      own ?? (code == .timeout ? .unavailable : .failedPrecondition), "\(peer.name): \(text)",
+      cause: .refused(reason: text))
   }
 
   /// - Returns: the id of the message.
@@ -96,7 +100,7 @@ extension Hub {
     while now < deadline, let answer = try await next(in: inbox, of: peer, until: deadline) {
       switch (message, answer) {
       case (_, .nak(id, let code, let reason)), (_, .error(let code, let reason, _, id)):
-        throw APIError(.failedPrecondition, Self.refusal(code, reason, by: peer).message)
+        throw Self.refusal(code, reason, by: peer, as: .failedPrecondition)
       case (.statusRequest(let run), .status(let status)) where run == status.run || run == 0 || peer.session == nil:
         return answer
       case (.statusRequest, _): break
@@ -162,7 +166,7 @@ extension Hub {
       switch outcome {
       case .done(let result): return result
       case .failed(let code, let reason):
-        throw APIError(.failedPrecondition, Self.refusal(code, reason, by: peer).message)
+        throw Self.refusal(code, reason, by: peer, as: .failedPrecondition)
       case .busy(let retryAfter): sendAt = min(deadline, now + UInt64(max(20, retryAfter)))
       }
     }

@@ -39,11 +39,7 @@ struct Folder: Sendable {
 
   /// - Returns: `nil` for an incomplete folder.
   func read() throws -> Wire.Record? {
-    let bytes: [UInt8]
-    do { bytes = try Files.read(path + "/record", limit: 256 << 20) } catch {
-      guard error.errno == ENOENT else { throw error }
-      return nil
-    }
+    guard let bytes = try Files.readIfPresent(path + "/record", limit: 256 << 20) else { return nil }
     var record = try Wire.Record(serialized: bytes)
     // The record of a snapshot has the state that its machine was in.
     if !record.digests.isEmpty { record.state = .hibernated }

@@ -132,8 +132,11 @@ public struct Restic: Sendable {
       // Files that were skipped must be known by name.
       guard exit == .code(0) || exit == .code(accepted) && lines.contains(where: { $0["message_type"] == "error" })
       else {
-        throw APIError(
-          .unavailable, "restic \(words[0]): \(errors.isEmpty ? "it was killed" : errors.joined(separator: " "))")
+        let text = errors.isEmpty ? "it was killed" : errors.joined(separator: " ")
+        // Version 0.14 has no exit status for these.
+        let cause: APIError.Cause? =
+          text.contains("Is there a repository") ? .neverCreated : text.contains("no space left") ? .diskFull : nil
+        throw APIError(.unavailable, "restic \(words[0]): \(text)", cause: cause)
       }
       return lines
     }

@@ -69,7 +69,7 @@ struct Capture: Sendable {
     guard SystemClock.wall - SystemClock.monotonic > clockOffset - 1_000_000_000 else {
       throw APIError(.unavailable, "the clock was set back, so that changed files cannot be found; run it again")
     }
-    try Files.replace("\(staging)/\(Manifest.fileName)", with: manifest.json.bytes(), mode: 0o600)
+    try Files.replace("\(staging)/\(Manifest.fileName)", with: manifest.json.bytes(), mode: 0o600, durable: false)
     try await upload(manifest.problems.isEmpty ? .complete : .incomplete)
   }
 
@@ -86,7 +86,8 @@ struct Capture: Sendable {
     }
     let excluded = layout.own + "/excluded"
     try Files.replace(
-      excluded, with: Array(lacking.map { Download.pattern($0).replacing("$", with: "$$") + "\n" }.joined().utf8))
+      excluded, with: Array(lacking.map { Download.pattern($0).replacing("$", with: "$$") + "\n" }.joined().utf8),
+      durable: false)
     let options = ["--exclude-file=" + excluded, parent.map { "--parent=" + $0 } ?? "--force"]
     let (summary, unread) = try await restic.store(arguments(.base) + options + based.sorted(), as: "reading", tell)
     for path in unread {

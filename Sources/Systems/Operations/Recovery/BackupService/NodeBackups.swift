@@ -83,7 +83,7 @@ actor NodeBackups {
       let earlier = try await open(restic, creates: request["creates"] == true && !Files.exists(used)).filter {
         $0.plan == plan && $0.host == host
       }
-      if !Files.exists(used) { try Files.replace(used, with: []) }
+      if !Files.exists(used) { try Files.replace(used, with: [], durable: false) }
       let lastRun = earlier.last { $0.role == .complete }?.run
       var capture = Capture(
         layout, restic, pauseLimit: spec.pauseLimit,
@@ -94,7 +94,7 @@ actor NodeBackups {
           parent: earlier.last { $0.run == lastRun && $0.role == .base }?.id, problems: request["problems"].words)
       } catch {
         // So that a smaller `keep` makes room for the next attempt. The error to report is the first one.
-        if error.message.contains("no space left"), try !Files.exists(mark("unverified", restic)) {
+        if (error as? APIError)?.cause == .diskFull, try !Files.exists(mark("unverified", restic)) {
           try? await prune(earlier.filter { $0.run <= lastRun ?? "" }, plan: plan, spec, restic, tell)
         }
         throw error
@@ -122,8 +122,7 @@ actor NodeBackups {
       // Only the locks of processes that have ended.
       try await restic.run(["unlock"])
       return snapshots
-    } catch {
-      guard error.message.contains("Is there a repository") else { throw error }
+    } catch let error as APIError where error.cause == .neverCreated {
       guard creates else {
         throw APIError(
           .unavailable,

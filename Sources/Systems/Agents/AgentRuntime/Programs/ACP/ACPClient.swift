@@ -113,7 +113,7 @@ final class ACPClient {
   /// - Parameter loss: why an earlier one cannot be used.
   private func startSession(_ name: String, loss: String?, _ exchange: ACPTurn) throws -> JSON {
     let id = try newSession(exchange)
-    try Files.replace(path(ofSession: name), with: Array(id.utf8), mode: 0o600)
+    try Files.replace(path(ofSession: name), with: Array(id.utf8), mode: 0o600, durable: false)
     if let loss {
       try agent.add([
         "type": "notice",

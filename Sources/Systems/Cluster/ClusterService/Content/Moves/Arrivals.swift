@@ -20,8 +20,8 @@ struct Arrivals {
 
   init(in state: String) throws {
     path = Self.path(in: state)
-    guard Files.exists(path) else { return }
-    for member in try JSON.parse(Files.read(path, limit: 256 << 20)).objectValue?.members ?? [] {
+    guard let bytes = try Files.readIfPresent(path, limit: 256 << 20) else { return }
+    for member in try JSON.parse(bytes).objectValue?.members ?? [] {
       revisions[member.name] = member.value.integerValue
     }
   }

@@ -40,7 +40,7 @@ extension Family {
   private mutating func run(_ cell: Resource, _ reports: inout Reports) throws(Refusal) {
     guard cell.metadata.labels["aether/container"] == nil else {
       // Its pod arrives with a later change.
-      return reports.obstacle = Progress(pending: "CellNotReady", "waits for the cell around it")
+      return reports.obstacle = Progress(pending: CellWait.reason, "waits for the cell around it")
     }
     try cell.checkCell()
     var networks: [String: JSON] = [:]

@@ -45,7 +45,7 @@ public struct LayerFolder: Sendable {
   func note(_ process: Resource?, uid: String) throws {
     guard let process else { return try Files.removeTree("\(processes)/\(uid)") }
     try Files.makeDirectory(processes, mode: 0o700)
-    try Files.replace("\(processes)/\(uid)", with: process.json.bytes(), mode: 0o600)
+    try Files.replace("\(processes)/\(uid)", with: process.json.bytes(), mode: 0o600, durable: false)
   }
 
   /// With names relative to the cell's. Those that were meant to run once are stopped.
