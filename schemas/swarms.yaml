@@ -18,7 +18,7 @@ paths:
       parameters:
         - {$ref: "#/components/parameters/Swarm"}
       responses:
-        "200": {description: "In the order of their ids", content: {application/json: {schema: {$ref: "#/components/schemas/SwarmList"}}}}
+        "200": {description: "In the order of their ids", content: {application/json: {schema: {type: object, required: [items, height], properties: {items: {type: array, items: {$ref: "#/components/schemas/InitiativeSummary"}}, height: {type: integer}}}}}}
         "404": {$ref: "#/components/responses/NotFound"}
     post:
       operationId: propose
@@ -89,7 +89,7 @@ paths:
       parameters:
         - {$ref: "#/components/parameters/Swarm"}
       responses:
-        "200": {description: "The tasks", content: {application/json: {schema: {$ref: "#/components/schemas/SwarmList"}}}}
+        "200": {description: "The tasks", content: {application/json: {schema: {type: object, required: [items, height], properties: {items: {type: array, items: {$ref: "#/components/schemas/SwarmTask"}}, height: {type: integer}}}}}}
         "404": {$ref: "#/components/responses/NotFound"}
   /v1/swarms/{name}/audit:
     get:
@@ -100,7 +100,7 @@ paths:
         - {$ref: "#/components/parameters/Swarm"}
         - {name: after, in: query, description: "Only events with a higher number", schema: {type: integer, minimum: 0}}
       responses:
-        "200": {description: "The events, oldest first", content: {application/json: {schema: {$ref: "#/components/schemas/SwarmList"}}}}
+        "200": {description: "The events, oldest first", content: {application/json: {schema: {type: object, required: [items, height], properties: {items: {type: array, items: {$ref: "#/components/schemas/SwarmEvent"}}, height: {type: integer}}}}}}
         "404": {$ref: "#/components/responses/NotFound"}
   /v1/swarms/{name}/join:
     post:
@@ -136,7 +136,7 @@ paths:
         - {$ref: "#/components/parameters/Swarm"}
         - {name: limit, in: query, description: "At most so many", schema: {type: integer, minimum: 0}}
       responses:
-        "200": {description: "Newest first, with title, url, description, category, score, source, member, createdAt and initiative", content: {application/json: {schema: {$ref: "#/components/schemas/SwarmList"}}}}
+        "200": {description: "Newest first", content: {application/json: {schema: {type: object, required: [items, height], properties: {items: {type: array, items: {$ref: "#/components/schemas/SwarmDiscovery"}}, height: {type: integer}}}}}}
         "404": {$ref: "#/components/responses/NotFound"}
     post:
       operationId: scout
@@ -154,7 +154,7 @@ components:
   schemas:
     SwarmState:
       type: object
-      required: [name, id, fingerprint, epoch, view, primary, height, logHash, quorum, members, voters, validators, evidence]
+      required: [name, id, fingerprint, epoch, view, primary, height, checkpoint, logHash, quorum, seenBy, mode, members, voters, validators, validation, voting, execution, stake, open, totals, evidence, accused, problems]
       properties:
         name: {type: string}
         id: {type: string, description: "What ballots are bound to"}
@@ -163,13 +163,24 @@ components:
         view: {type: integer}
         primary: {type: string}
         height: {type: integer}
+        checkpoint: {type: integer}
         logHash: {type: string, description: "Equal at all honest members at one height"}
         quorum: {type: boolean, description: "Whether this node hears enough members"}
-        members: {type: array, items: {type: object}}
-        voters: {type: array, items: {type: object}}
-        validators: {type: array, items: {type: object}}
-        evidence: {type: array, items: {type: object}}
+        seenBy: {type: string}
+        mode: {type: string}
+        members: {type: array, items: {$ref: "#/components/schemas/SwarmMember"}}
+        voters: {type: array, items: {$ref: "#/components/schemas/SwarmVoter"}}
+        validators: {type: array, items: {$ref: "#/components/schemas/SwarmValidator"}}
+        validation: {type: object}
+        voting: {$ref: "#/components/schemas/SwarmVoting"}
+        execution: {type: object}
+        stake: {type: object, required: [deposit, penalty], properties: {deposit: {type: integer}, penalty: {type: integer}, allowDominant: {type: boolean}}}
+        open: {type: integer}
+        totals: {type: object, additionalProperties: {type: integer}}
+        evidence: {type: array, items: {$ref: "#/components/schemas/SwarmConviction"}}
+        accused: {type: array, items: {type: string}}
         problems: {type: array, items: {type: string}}
+        genesis: {type: object}
     SwarmList:
       type: object
       required: [items, height]
@@ -178,18 +189,29 @@ components:
         height: {type: integer}
     Initiative:
       type: object
-      required: [id, title, phase, proposer, proposal, swarm, votes, attestations, tasks]
+      required: [id, title, phase, proposer, member, createdAt, message, proposal, swarm, height, validators, attestationsNeeded, attestations, electorate, votes, tasks]
       properties:
         id: {type: integer}
         title: {type: string}
         phase: {type: string, enum: [validating, voting, approved, executing, executed, failed, rejected, expired, withdrawn]}
         proposer: {type: string}
+        member: {type: string}
+        createdAt: {type: string, format: date-time}
+        deadline: {type: string, format: date-time}
+        closedAt: {type: string, format: date-time}
+        message: {type: string}
+        tally: {type: object, required: [heads, stake], properties: {heads: {$ref: "#/components/schemas/VoteCount"}, stake: {$ref: "#/components/schemas/VoteCount"}}}
         proposal: {type: string, description: "JSON; ballots are signed over these bytes"}
         swarm: {type: string}
-        tally: {type: object}
-        votes: {type: array, items: {$ref: "#/components/schemas/Ballot"}}
+        height: {type: integer}
+        deposit: {type: object, required: [voter, amount], properties: {voter: {type: string}, amount: {type: integer}}}
+        validators: {type: array, items: {type: string}}
+        attestationsNeeded: {type: integer}
         attestations: {type: array, items: {$ref: "#/components/schemas/Ballot"}}
-        tasks: {type: array, items: {type: object}}
+        electorate: {type: array, items: {$ref: "#/components/schemas/SwarmVoter"}}
+        voting: {$ref: "#/components/schemas/SwarmVoting"}
+        votes: {type: array, items: {$ref: "#/components/schemas/Ballot"}}
+        tasks: {type: array, items: {$ref: "#/components/schemas/SwarmTask"}}
     Ballot:
       type: object
       additionalProperties: false
@@ -206,3 +228,122 @@ components:
         initiative: {type: object}
         proposal: {type: string}
         certificate: {type: string, description: "Base64; the other fields only repeat what it proves"}
+    SwarmMember:
+      type: object
+      required: [name, id, key, address, stake, capacity, local, mode, weight, offences]
+      properties:
+        name: {type: string}
+        id: {type: string}
+        key: {type: string}
+        formerKey: {type: string}
+        address: {type: string}
+        stake: {type: integer}
+        capacity: {type: integer}
+        invited: {type: boolean}
+        awaitsKey: {type: boolean}
+        local: {type: boolean, description: "Whether it runs on this node"}
+        mode: {type: string}
+        weight: {type: integer, description: "Its stake in the present epoch; 0 until it has joined"}
+        height: {type: integer}
+        lag: {type: integer}
+        offences: {type: integer}
+        problem: {type: string}
+    SwarmVoter:
+      type: object
+      required: [name, key, stake]
+      properties:
+        name: {type: string}
+        key: {type: string}
+        stake: {type: integer}
+        number: {type: integer, description: "Of the last proposal that this voter has signed"}
+    SwarmValidator:
+      type: object
+      required: [name]
+      properties:
+        name: {type: string}
+        key: {type: string}
+        automaton: {type: string}
+        app: {type: string}
+        agent: {type: string}
+        member: {type: string}
+        instructions: {type: string}
+    SwarmConviction:
+      type: object
+      required: [member, offence, epoch, view, slot, burned, time]
+      properties:
+        member: {type: string}
+        offence: {type: string}
+        epoch: {type: integer}
+        view: {type: integer}
+        slot: {type: integer}
+        burned: {type: integer}
+        time: {type: string, format: date-time}
+        proof: {type: string}
+    SwarmVoting:
+      type: object
+      required: [tally, threshold, participation, quadratic, mode, period]
+      properties:
+        tally: {type: string, enum: [pbft, stake_weighted, hybrid]}
+        threshold: {oneOf: [{type: number}, {type: string}]}
+        participation: {oneOf: [{type: number}, {type: string}]}
+        quadratic: {type: boolean}
+        mode: {type: string}
+        period: {oneOf: [{type: number}, {type: string}]}
+    VoteCount:
+      type: object
+      required: [total, needed, approve, reject, abstain]
+      properties:
+        total: {type: integer}
+        needed: {type: integer}
+        approve: {type: integer}
+        reject: {type: integer}
+        abstain: {type: integer}
+    InitiativeSummary:
+      type: object
+      required: [id, title, phase, proposer, member, createdAt, message]
+      properties:
+        id: {type: integer}
+        title: {type: string}
+        phase: {type: string, enum: [validating, voting, approved, executing, executed, failed, rejected, expired, withdrawn]}
+        proposer: {type: string}
+        member: {type: string}
+        createdAt: {type: string, format: date-time}
+        deadline: {type: string, format: date-time}
+        closedAt: {type: string, format: date-time}
+        message: {type: string}
+        tally: {type: object, required: [heads, stake], properties: {heads: {$ref: "#/components/schemas/VoteCount"}, stake: {$ref: "#/components/schemas/VoteCount"}}}
+    SwarmTask:
+      type: object
+      required: [name, state, compensation, members, message]
+      properties:
+        name: {type: string}
+        state: {type: string, enum: [waiting, running, done, failed]}
+        until: {type: string, format: date-time}
+        limit: {type: string, format: date-time}
+        compensation: {type: boolean}
+        members: {type: array, items: {type: string}, description: "One for each attempt"}
+        message: {type: string}
+        initiative: {type: integer, description: "In the list of all tasks"}
+    SwarmEvent:
+      type: object
+      required: [number, height, time, kind, text]
+      properties:
+        number: {type: integer}
+        height: {type: integer}
+        time: {type: string, format: date-time}
+        kind: {type: string}
+        initiative: {type: integer}
+        text: {type: string}
+    SwarmDiscovery:
+      type: object
+      required: [title, url, category, score, source, createdAt]
+      properties:
+        title: {type: string}
+        url: {type: string}
+        description: {type: string}
+        category: {type: string}
+        score: {type: integer}
+        source: {type: string}
+        member: {type: string}
+        createdAt: {type: string, format: date-time}
+        initiative: {type: integer}

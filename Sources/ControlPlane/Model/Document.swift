@@ -68,6 +68,18 @@ public protocol Fields: Document {
 }
 
 extension Fields {
+  /// From values as they are written, in this order; without those that are `nil`.
+  public init(fields: KeyValuePairs<Field, JSON?>) {
+    self = Self.empty.with(fields)
+  }
+
+  /// With these fields replaced or added; `nil` removes one.
+  public func with(_ fields: KeyValuePairs<Field, JSON?>) -> Self {
+    var changed = self
+    for (field, value) in fields { changed[field] = value }
+    return changed
+  }
+
   /// The field as it is written; `nil` if it is absent.
   public subscript(field: Field) -> JSON? {
     get { object[field.rawValue] }

@@ -352,11 +352,24 @@ RouteResourceStatusPathsItem = TypedDict("RouteResourceStatusPathsItem", {"path"
 RouteResourceStatusCertificate = TypedDict("RouteResourceStatusCertificate", {"source": Required[str], "state": Required[Literal["Pending", "Valid", "Expired", "Failed"]], "issuer": str, "notAfter": str, "renewAt": str, "failures": int, "retryAt": str, "message": str, "authority": str}, total=False)
 RouteResourceStatus = TypedDict("RouteResourceStatus", {"phase": str, "observedGeneration": int, "reason": str, "message": str, "notice": str, "nextRetryAt": str, "dataOn": str, "usage": AgentResourceStatusUsage, "kubernetes": KubernetesPlace, "conditions": list[Condition], "url": str, "ready": str, "paths": list[RouteResourceStatusPathsItem], "certificate": RouteResourceStatusCertificate}, total=False)
 SecretRotation = TypedDict("SecretRotation", {"sealed": Required[int], "unreadable": Required[int]}, total=False)
-SwarmState = TypedDict("SwarmState", {"name": Required[str], "id": Required[str], "fingerprint": Required[str], "epoch": Required[int], "view": Required[int], "primary": Required[str], "height": Required[int], "logHash": Required[str], "quorum": Required[bool], "members": Required[list[dict[str, Any]]], "voters": Required[list[dict[str, Any]]], "validators": Required[list[dict[str, Any]]], "evidence": Required[list[dict[str, Any]]], "problems": list[str]}, total=False)
+SwarmMember = TypedDict("SwarmMember", {"name": Required[str], "id": Required[str], "key": Required[str], "formerKey": str, "address": Required[str], "stake": Required[int], "capacity": Required[int], "invited": bool, "awaitsKey": bool, "local": Required[bool], "mode": Required[str], "weight": Required[int], "height": int, "lag": int, "offences": Required[int], "problem": str}, total=False)
+SwarmVoter = TypedDict("SwarmVoter", {"name": Required[str], "key": Required[str], "stake": Required[int], "number": int}, total=False)
+SwarmValidator = TypedDict("SwarmValidator", {"name": Required[str], "key": str, "automaton": str, "app": str, "agent": str, "member": str, "instructions": str}, total=False)
+SwarmVoting = TypedDict("SwarmVoting", {"tally": Required[Literal["pbft", "stake_weighted", "hybrid"]], "threshold": Required[float | str], "participation": Required[float | str], "quadratic": Required[bool], "mode": Required[str], "period": Required[float | str]}, total=False)
+SwarmStateStake = TypedDict("SwarmStateStake", {"deposit": Required[int], "penalty": Required[int], "allowDominant": bool}, total=False)
+SwarmConviction = TypedDict("SwarmConviction", {"member": Required[str], "offence": Required[str], "epoch": Required[int], "view": Required[int], "slot": Required[int], "burned": Required[int], "time": Required[str], "proof": str}, total=False)
+SwarmState = TypedDict("SwarmState", {"name": Required[str], "id": Required[str], "fingerprint": Required[str], "epoch": Required[int], "view": Required[int], "primary": Required[str], "height": Required[int], "checkpoint": Required[int], "logHash": Required[str], "quorum": Required[bool], "seenBy": Required[str], "mode": Required[str], "members": Required[list[SwarmMember]], "voters": Required[list[SwarmVoter]], "validators": Required[list[SwarmValidator]], "validation": Required[dict[str, Any]], "voting": Required[SwarmVoting], "execution": Required[dict[str, Any]], "stake": Required[SwarmStateStake], "open": Required[int], "totals": Required[dict[str, int]], "evidence": Required[list[SwarmConviction]], "accused": Required[list[str]], "problems": Required[list[str]], "genesis": dict[str, Any]}, total=False)
 SwarmList = TypedDict("SwarmList", {"items": Required[list[dict[str, Any]]], "height": Required[int]}, total=False)
+VoteCount = TypedDict("VoteCount", {"total": Required[int], "needed": Required[int], "approve": Required[int], "reject": Required[int], "abstain": Required[int]}, total=False)
+InitiativeTally = TypedDict("InitiativeTally", {"heads": Required[VoteCount], "stake": Required[VoteCount]}, total=False)
+InitiativeDeposit = TypedDict("InitiativeDeposit", {"voter": Required[str], "amount": Required[int]}, total=False)
 Ballot = TypedDict("Ballot", {"text": Required[str], "signature": Required[str]}, total=False)
-Initiative = TypedDict("Initiative", {"id": Required[int], "title": Required[str], "phase": Required[Literal["validating", "voting", "approved", "executing", "executed", "failed", "rejected", "expired", "withdrawn"]], "proposer": Required[str], "proposal": Required[str], "swarm": Required[str], "tally": dict[str, Any], "votes": Required[list[Ballot]], "attestations": Required[list[Ballot]], "tasks": Required[list[dict[str, Any]]]}, total=False)
+SwarmTask = TypedDict("SwarmTask", {"name": Required[str], "state": Required[Literal["waiting", "running", "done", "failed"]], "until": str, "limit": str, "compensation": Required[bool], "members": Required[list[str]], "message": Required[str], "initiative": int}, total=False)
+Initiative = TypedDict("Initiative", {"id": Required[int], "title": Required[str], "phase": Required[Literal["validating", "voting", "approved", "executing", "executed", "failed", "rejected", "expired", "withdrawn"]], "proposer": Required[str], "member": Required[str], "createdAt": Required[str], "deadline": str, "closedAt": str, "message": Required[str], "tally": InitiativeTally, "proposal": Required[str], "swarm": Required[str], "height": Required[int], "deposit": InitiativeDeposit, "validators": Required[list[str]], "attestationsNeeded": Required[int], "attestations": Required[list[Ballot]], "electorate": Required[list[SwarmVoter]], "voting": SwarmVoting, "votes": Required[list[Ballot]], "tasks": Required[list[SwarmTask]]}, total=False)
 Receipt = TypedDict("Receipt", {"format": Required[str], "fingerprint": Required[str], "initiative": Required[dict[str, Any]], "proposal": Required[str], "certificate": Required[str]}, total=False)
+InitiativeSummary = TypedDict("InitiativeSummary", {"id": Required[int], "title": Required[str], "phase": Required[Literal["validating", "voting", "approved", "executing", "executed", "failed", "rejected", "expired", "withdrawn"]], "proposer": Required[str], "member": Required[str], "createdAt": Required[str], "deadline": str, "closedAt": str, "message": Required[str], "tally": InitiativeTally}, total=False)
+SwarmEvent = TypedDict("SwarmEvent", {"number": Required[int], "height": Required[int], "time": Required[str], "kind": Required[str], "initiative": int, "text": Required[str]}, total=False)
+SwarmDiscovery = TypedDict("SwarmDiscovery", {"title": Required[str], "url": Required[str], "description": str, "category": Required[str], "score": Required[int], "source": Required[str], "member": str, "createdAt": Required[str], "initiative": int}, total=False)
 TrashItemsItem = TypedDict("TrashItemsItem", {"id": Required[str], "kind": Required[str], "name": Required[str], "owner": Required[str], "node": str, "bytes": Required[int], "deletedAt": Required[str], "expiresAt": Required[str]}, total=False)
 Trash = TypedDict("Trash", {"items": Required[list[TrashItemsItem]], "unreachable": Required[list[str]]}, total=False)
 VolumeResourceStatus = TypedDict("VolumeResourceStatus", {"phase": str, "observedGeneration": int, "reason": str, "message": str, "notice": str, "nextRetryAt": str, "dataOn": str, "usage": AgentResourceStatusUsage, "kubernetes": KubernetesPlace, "conditions": list[Condition], "size": int, "sharedByDefault": bool, "used": int, "free": int, "diskPressure": str, "users": list[str]}, total=False)
@@ -479,11 +492,15 @@ ControlRolloutJson = TypedDict("ControlRolloutJson", {"action": Required[Literal
 ListFirmwareTokensAnswer = TypedDict("ListFirmwareTokensAnswer", {"items": Required[list[FirmwareToken]]}, total=False)
 CreateFirmwareTokenJson = TypedDict("CreateFirmwareTokenJson", {"device": str | None, "gateway": bool | None, "labels": dict[str, str] | None}, total=False)
 SwarmStateQuery = TypedDict("SwarmStateQuery", {"genesis": bool}, total=False)
+ListInitiativesAnswer = TypedDict("ListInitiativesAnswer", {"items": Required[list[InitiativeSummary]], "height": Required[int]}, total=False)
 ProposeJson = TypedDict("ProposeJson", {"initiative": Required[Any], "ballot": Ballot}, total=False)
+ListTasksAnswer = TypedDict("ListTasksAnswer", {"items": Required[list[SwarmTask]], "height": Required[int]}, total=False)
 SwarmAuditQuery = TypedDict("SwarmAuditQuery", {"after": int}, total=False)
+SwarmAuditAnswer = TypedDict("SwarmAuditAnswer", {"items": Required[list[SwarmEvent]], "height": Required[int]}, total=False)
 JoinSwarmJson = TypedDict("JoinSwarmJson", {"token": Required[str], "listen": str}, total=False)
 ControlSwarmJson = TypedDict("ControlSwarmJson", {"action": Required[Literal["suspect", "rejoin"]], "member": str}, total=False)
 ListDiscoveriesQuery = TypedDict("ListDiscoveriesQuery", {"limit": int}, total=False)
+ListDiscoveriesAnswer = TypedDict("ListDiscoveriesAnswer", {"items": Required[list[SwarmDiscovery]], "height": Required[int]}, total=False)
 
 
 class Typed(Untyped):
@@ -790,7 +807,7 @@ class Typed(Untyped):
     @overload
     def call(self, operation: Literal["GET /v1/swarms/{name}/state"], /, *, name: str | int, query: SwarmStateQuery = ..., headers: Headers = ...) -> SwarmState: ...
     @overload
-    def call(self, operation: Literal["GET /v1/swarms/{name}/initiatives"], /, *, name: str | int, headers: Headers = ...) -> SwarmList: ...
+    def call(self, operation: Literal["GET /v1/swarms/{name}/initiatives"], /, *, name: str | int, headers: Headers = ...) -> ListInitiativesAnswer: ...
     @overload
     def call(self, operation: Literal["POST /v1/swarms/{name}/initiatives"], /, *, name: str | int, json: ProposeJson, headers: Headers = ...) -> Initiative: ...
     @overload
@@ -802,15 +819,15 @@ class Typed(Untyped):
     @overload
     def call(self, operation: Literal["GET /v1/swarms/{name}/initiatives/{id}/receipt"], /, *, name: str | int, id: str | int, headers: Headers = ...) -> Receipt: ...
     @overload
-    def call(self, operation: Literal["GET /v1/swarms/{name}/tasks"], /, *, name: str | int, headers: Headers = ...) -> SwarmList: ...
+    def call(self, operation: Literal["GET /v1/swarms/{name}/tasks"], /, *, name: str | int, headers: Headers = ...) -> ListTasksAnswer: ...
     @overload
-    def call(self, operation: Literal["GET /v1/swarms/{name}/audit"], /, *, name: str | int, query: SwarmAuditQuery = ..., headers: Headers = ...) -> SwarmList: ...
+    def call(self, operation: Literal["GET /v1/swarms/{name}/audit"], /, *, name: str | int, query: SwarmAuditQuery = ..., headers: Headers = ...) -> SwarmAuditAnswer: ...
     @overload
     def call(self, operation: Literal["POST /v1/swarms/{name}/join"], /, *, name: str | int, json: JoinSwarmJson, headers: Headers = ...) -> Resource: ...
     @overload
     def call(self, operation: Literal["POST /v1/swarms/{name}/control"], /, *, name: str | int, json: ControlSwarmJson, headers: Headers = ...) -> SwarmState: ...
     @overload
-    def call(self, operation: Literal["GET /v1/swarms/{name}/discoveries"], /, *, name: str | int, query: ListDiscoveriesQuery = ..., headers: Headers = ...) -> SwarmList: ...
+    def call(self, operation: Literal["GET /v1/swarms/{name}/discoveries"], /, *, name: str | int, query: ListDiscoveriesQuery = ..., headers: Headers = ...) -> ListDiscoveriesAnswer: ...
     @overload
     def call(self, operation: Literal["POST /v1/swarms/{name}/discoveries"], /, *, name: str | int, headers: Headers = ...) -> SwarmList: ...
     @overload

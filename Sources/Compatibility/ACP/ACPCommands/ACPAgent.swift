@@ -1,5 +1,7 @@
 import AgentCommands
+import AgentsSchema
 import Client
+import CommonSchema
 import JSON
 import JSONRPC
 import Model
@@ -123,8 +125,8 @@ actor ACPAgent {
 
   /// A new agent of the same name has another id.
   private func conversation() async throws -> (id: String, hasRecord: Bool) {
-    let resource = try await client.client.call("GET", AgentCommands.resource(name))
-    return ((resource["metadata"]?["uid"]).text, resource["spec"]?["speaks"] != "websocket")
+    let resource = try await client.client.resource(AgentCommands.resource(name))
+    return (resource.metadata.uid, resource.agentSpec.speaks != .websocket)
   }
 
   private func known(_ parameters: JSON) throws -> String {

@@ -1,10 +1,12 @@
 import Arguments
 import Client
+import CommonSchema
 import Governance
 import JSON
 import Model
 import SwarmCommands
 import SwarmFormats
+import SwarmSchema
 
 /// The commands of Aether Swarm, on our swarms.
 public enum AetherSwarmCommands {
@@ -50,20 +52,17 @@ public enum AetherSwarmCommands {
   private static let list = Command("list", "List the swarms on this node", options: [SwarmClient.output]) {
     arguments in
     var items: [JSON] = []
-    for resource in try await APIClient(arguments).call("GET", "/v1/swarms")["items"].items {
-      let metadata = resource["metadata"]
-      let state: JSON
+    for resource in V1.ResourceList(try await APIClient(arguments).call("GET", "/v1/swarms")).items {
+      var state: V1.SwarmState?
       do {
-        state = try await SwarmClient(arguments, name: (metadata?["name"]).text).call("GET", "state")
-      } catch let error as APIError where [.unavailable, .notFound].contains(error.code) { state = [:] }
-      let absence: JSON = resource["spec"]?["stopped"] == true ? "stopped" : "unavailable"
+        state = try await SwarmClient(arguments, name: resource.metadata.name).state()
+      } catch let error as APIError where [.unavailable, .notFound].contains(error.code) {}
+      let absence: JSON = resource.swarmSpec.stopped == true ? "stopped" : "unavailable"
       items.append(
         .fields([
-          "name": metadata?["name"],
-          "status": state["quorum"].map { $0 == true ? "running" : "no quorum" } ?? absence,
-          "members": state["members"]?.arrayValue.map { .count($0.count) },
-          "voters": state["voters"]?.arrayValue.map { .count($0.count) }, "open": state["open"],
-          "createdAt": metadata?["createdAt"],
+          "name": resource.metadata[.name], "status": state.map { $0.quorum ? "running" : "no quorum" } ?? absence,
+          "members": state.map { .count($0.members.count) }, "voters": state.map { .count($0.voters.count) },
+          "open": state?[.open], "createdAt": resource.metadata[.createdAt],
         ]))
     }
     let rows = items.map { item in
@@ -88,9 +87,9 @@ public enum AetherSwarmCommands {
   private static func setStopped(_ isStopped: Bool, _ arguments: ParsedArguments) async throws -> Int32 {
     let swarm = try SwarmClient(arguments)
     let path = "/v1/swarms/" + APIClient.segment(swarm.name)
-    let resource = try await swarm.client.call("GET", path)
-    let spec = (resource["spec"] ?? [:]).with(["stopped": isStopped ? true : .none])
-    _ = try await swarm.client.call("PUT", path, body: resource.with(["spec": spec]))
+    var resource = try await swarm.client.resource(path)
+    resource.swarmSpec.stopped = isStopped ? true : nil
+    _ = try await swarm.client.call("PUT", path, body: resource.json)
     try Output.write("swarm \(swarm.name) \(isStopped ? "stopped; its keys and logs are kept" : "started")\n")
     return 0
   }
@@ -103,11 +102,10 @@ public enum AetherSwarmCommands {
     var last: Int64 = 0
     if follows { Output.endWithReader() }
     while true {
-      for event in try await swarm.call("GET", "audit?after=\(last)")["items"].items {
-        let subject = event["initiative"].map { "initiative \($0.text()) " } ?? ""
-        try Output.write(
-          Readable.whole("\(event["time"].text) \(subject)\(event["kind"].text): \(event["text"].text)") + "\n")
-        last = event["number"].whole
+      for event in V1.SwarmAuditAnswer(try await swarm.call("GET", "audit?after=\(last)")).items {
+        let subject = event.initiative.map { "initiative \($0) " } ?? ""
+        try Output.write(Readable.whole("\(event[.time].text) \(subject)\(event.kind): \(event.text)") + "\n")
+        last = event.number
       }
       guard follows else { return 0 }
       try await Task.sleep(for: .milliseconds(250))
@@ -154,15 +152,15 @@ public enum AetherSwarmCommands {
     operands: [SwarmClient.operand]
   ) { arguments in
     let (template, swarm) = (try configuration(arguments), try SwarmClient(arguments))
-    let state = try await swarm.call("GET", "state")
-    let rules = (template.voting.objectValue?.members ?? []).filter { state["voting"]?[$0.name] != $0.value }
+    let state = try await swarm.state()
+    let rules = (template.voting.objectValue?.members ?? []).filter { state.voting.json[$0.name] != $0.value }
     var voters = try template.voters.compactMap { voter -> JSON? in
-      guard let old = state["voters"].items.first(where: { $0["name"] == voter["name"] }) else {
+      guard let old = state.voters.first(where: { $0[.name] == voter["name"] }) else {
         return voter.with(["key": .string(try Keyring.key(of: voter["name"].text).key.hex)])
       }
-      return voter["stake"] ?? old["stake"] == old["stake"] ? JSON?.none : voter
+      return voter["stake"] ?? old[.stake] == old[.stake] ? JSON?.none : voter
     }
-    let leaving = state["voters"].items.map { $0["name"].text }.filter { name in
+    let leaving = state.voters.map(\.name).filter { name in
       !template.voters.contains { $0["name"].text == name }
     }
     voters += leaving.map { ["name": .string($0), "stake": 0] }
@@ -191,7 +189,7 @@ public enum AetherSwarmCommands {
     let failed = readings.filter { $0["problem"] != nil }
     for reading in failed { Output.error("source \(reading["source"].text): \(reading["problem"].text)") }
     let list = try await swarm.call("GET", "discoveries" + (limit.map { "?limit=\($0.text())" } ?? ""))
-    try SwarmClient.print(list, arguments, or: table(list["items"].items))
+    try SwarmClient.print(list, arguments, or: table(V1.ListDiscoveriesAnswer(list).items))
     return failed.isEmpty ? 0 : 1
   }
 
@@ -200,16 +198,16 @@ public enum AetherSwarmCommands {
     operands: [SwarmClient.operand]
   ) { arguments in
     let swarm = try SwarmClient(arguments)
-    let totals = try await swarm.call("GET", "state")["totals"]
-    let found = try await swarm.call("GET", "discoveries")["items"].items
-    let (recent, sum) = (Array(found.prefix(3)), found.reduce(0) { $0 + Double($1["score"].whole) })
-    func total(_ name: String) -> Int64 { (totals?[name]).whole }
+    let totals = try await swarm.state().totals
+    let found = V1.ListDiscoveriesAnswer(try await swarm.call("GET", "discoveries")).items
+    let (recent, sum) = (Array(found.prefix(3)), found.reduce(0) { $0 + Double($1.score) })
+    func total(_ name: String) -> Int64 { totals[name] ?? 0 }
     let mean = sum / Double(max(1, found.count))
     let json: JSON = [
       "swarm_id": .string(swarm.name), "total_tasks": .integer(total("proposed")),
       "total_outputs": .integer(total("tasksDone")), "total_discoveries": .integer(total("discovered")),
       "total_consensus": .integer(total("decided")), "average_confidence": .number(mean / 100),
-      "generated_at": .string(Timestamp.now().description), "recent_discoveries": .array(recent),
+      "generated_at": .string(Timestamp.now().description), "recent_discoveries": recent.json,
     ]
     let text = Reports.fields([
       "Swarm": swarm.name, "Initiatives": "\(total("proposed"))",
@@ -236,18 +234,17 @@ public enum AetherSwarmCommands {
   }
 
   private static func propose(_ fields: JSON, to swarm: SwarmClient, _ arguments: ParsedArguments) async throws {
-    let initiative = try await Deciding.submit(fields, to: swarm, arguments)
+    let initiative = V1.Initiative(try await Deciding.submit(fields, to: swarm, arguments))
     try Output.write(
-      Reports.line(initiative)
-        + "until \(initiative["deadline"].text): aether swarm vote \(swarm.name) \(initiative["id"].whole) approve\n")
+      Reports.line(initiative.json)
+        + "until \(initiative[.deadline].text): aether swarm vote \(swarm.name) \(initiative.id) approve\n")
   }
 
-  private static func table(_ discoveries: [JSON]) -> String {
+  private static func table(_ discoveries: [V1.SwarmDiscovery]) -> String {
     Reports.table(
       ["AGE", "SOURCE", "CATEGORY", "SCORE", "INITIATIVE", "TITLE", "URL"],
       discoveries.map { item in
-        [Reports.age(item["createdAt"])]
-          + ["source", "category", "score", "initiative", "title", "url"].map { Reports.shown(item[$0]) }
+        [Reports.age(item[.createdAt])] + Reports.shown(item, .source, .category, .score, .initiative, .title, .url)
       })
   }
 }

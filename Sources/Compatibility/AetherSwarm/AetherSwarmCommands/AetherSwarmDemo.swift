@@ -7,6 +7,7 @@ import Model
 import Replication
 import SwarmCommands
 import SwarmFormats
+import SwarmSchema
 
 /// One initiative from proposal to execution, in a swarm of its own whose keys are only in memory.
 struct Demo {
@@ -64,7 +65,7 @@ struct Demo {
       "tasks": isFull ? [["name": "start", "apply": [work], "timeout": "15s"]] : .none,
     ])
     var initiative = try await Deciding.submit(proposal, to: swarm, arguments)
-    let (path, subject) = ("initiatives/\(initiative["id"].whole)", Reports.digest(initiative))
+    let (path, subject) = ("initiatives/\(V1.Initiative(initiative).id)", Reports.digest(initiative))
     try Output.write(Reports.line(initiative))
     for (role, people) in [(Ballot.Role.validator, validators), (.voter, voters)] {
       for (person, key) in people {
@@ -75,12 +76,13 @@ struct Demo {
     }
     try await Waiting.poll(.now + .seconds(60)) {
       initiative = try await swarm.call("GET", path)
-      return (try !Initiative(initiative).phase.isOpen, "the initiative is \(initiative["phase"].text)")
+      let phase = try Initiative(initiative).phase
+      return (!phase.isOpen, "the initiative is \(phase)")
     }
-    for task in initiative["tasks"].items {
-      try Output.write("task \(task["name"].text) on \(task["members"].words.last ?? ""): \(task["message"].text)\n")
+    for task in V1.Initiative(initiative).tasks {
+      try Output.write("task \(task.name) on \(task.members.last ?? ""): \(task.message)\n")
     }
-    guard initiative["phase"] == "executed" else {
+    guard V1.Initiative(initiative).phase == "executed" else {
       throw APIError(.failedPrecondition, String(Reports.line(initiative).dropLast()))
     }
     if isFull { try Output.write(Reports.line(initiative)) }

@@ -193,21 +193,22 @@ extension OperatorRequest {
     -> Outcome
   {
     while Timestamp.now() < deadline {
-      let placed = await parts.placements.automata(of: caller.user, on: deployment.device).first {
-        $0["name"].text == definition.name && $0["generation"].whole >= definition.resource.metadata.generation
-      }
-      switch placed?["phase"].text ?? "" {
+      let placed = await parts.placements.automata(of: caller.user, on: deployment.device).lazy.map { V1.Placement($0) }
+        .first {
+          $0.name == definition.name && $0.generation ?? 0 >= definition.resource.metadata.generation
+        }
+      switch placed?.phase ?? "" {
       case "Refused", "Failed":
-        let failure = deployment.address.with(["error": placed?["message"], "message": placed?["message"]])
+        let failure = deployment.address.with(["error": placed?[.message], "message": placed?[.message]])
         await workspace.broadcast("deployment_error", failure, to: .automata)
-        return .error(placed?["message"].text ?? "", failure)
+        return .error(placed?[.message].text ?? "", failure)
       // It stays declared, and is loaded when the device is back or its maintenance window opens.
       case "Offline": return .error("device_not_connected", deployment.address)
-      case "Waiting": return .error("maintenance_window", deployment.address.with(["message": placed?["message"]]))
+      case "Waiting": return .error("maintenance_window", deployment.address.with(["message": placed?[.message]]))
       case "Running", "Paused", "Stopped":
-        guard placed?["updated"] == true else { break }
+        guard placed?.updated == true else { break }
         // Deploying again what has ended starts it anew.
-        return try await perform(placed?["phase"] == "Stopped" ? .start : nil, definition, on: deployment.device)
+        return try await perform(placed?.phase == "Stopped" ? .start : nil, definition, on: deployment.device)
       default: break
       }
       try await Task.sleep(for: .milliseconds(50))

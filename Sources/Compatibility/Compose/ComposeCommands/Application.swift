@@ -1,5 +1,6 @@
 import Arguments
 import Client
+import CommonSchema
 import ComposeTranslation
 import ContainersSchema
 import HTTPClient
@@ -23,17 +24,21 @@ struct Application: Sendable {
   }
 
   /// `nil` if there is none.
-  func get(_ kind: String, _ name: String) async throws -> JSON? {
-    do { return try await client.call("GET", Self.path(kind, name)) } catch let error as APIError
+  func get(_ kind: String, _ name: String) async throws -> V1.Resource? {
+    do { return try await client.resource(Self.path(kind, name)) } catch let error as APIError
       where error.code == .notFound
     {
       return .none
     }
   }
 
-  func list(_ kind: String) async throws -> [JSON] {
+  func list(_ kind: String) async throws -> [V1.Resource] {
     try await client.list(KindDescription.find(kind, among: kinds), selector: "\(Names.projectLabel)=\(name)").items
-      .map(\.json)
+  }
+
+  /// Also those of no project, and of others.
+  func listAll(_ kind: String) async throws -> [V1.Resource] {
+    try await client.list(KindDescription.find(kind, among: kinds), selector: nil).items
   }
 
   /// Its pods with their processes, each after those that it depends on.
@@ -58,23 +63,23 @@ struct Application: Sendable {
     return ordered.filter { services.isEmpty || $0.services.contains(where: services.contains) }
   }
 
-  func apply(_ resources: [JSON], isDryRun: Bool = false) async throws -> [JSON] {
+  func apply(_ resources: [V1.Manifest], isDryRun: Bool = false) async throws -> [V1.ApplyResults.Result] {
     let path = "/v1/apply?set=\(Names.resource(name))" + (isDryRun ? "&dryRun=true" : "")
-    return try await client.call("POST", path, body: .array(resources))["results"].items
+    return V1.ApplyResults(try await client.call("POST", path, body: resources.json)).results
   }
 
   /// Deletes resources at the same time, and waits until they are gone.
-  func delete(_ resources: [JSON]) async throws {
-    func present(_ resource: JSON) async throws -> JSON? { try await get(resource["kind"].text, resource.name) }
+  func delete(_ resources: [V1.Resource]) async throws {
+    func present(_ resource: V1.Resource) async throws -> V1.Resource? { try await get(resource.kind, resource.name) }
     for resource in resources where try await present(resource) != nil {
-      _ = try await client.call("DELETE", Self.path(resource["kind"].text, resource.name))
+      _ = try await client.call("DELETE", Self.path(resource.kind, resource.name))
     }
     for resource in resources {
       try await Waiting.poll(Pod(resource: resource, processes: []).deadline) {
         let now = try await present(resource)
         return (
-          now?["metadata"]?["uid"] != resource["metadata"]?["uid"],
-          "\(resource.identity) is still there: \((now?["status"]?["message"]).text)"
+          now?.metadata.uid != resource.metadata.uid,
+          "\(resource.identity) is still there: \(now?.message ?? "")"
         )
       }
       Progress.print("\(resource.identity) deleted")
@@ -82,18 +87,18 @@ struct Application: Sendable {
   }
 
   /// Starts, stops or restarts processes where they are, so that their files and logs stay, and waits for it.
-  func control(_ action: String, _ processes: [JSON], of pod: Pod) async throws {
+  func control(_ action: String, _ processes: [V1.Resource], of pod: Pod) async throws {
     for process in processes {
       _ = try await client.call(
         "POST", Self.path(V1.Process.kind, process.name) + "/control", body: ["action": .string(action)])
     }
-    func run(_ process: JSON) -> [JSON?] { [process["status"]?["startedAt"], process["status"]?["finishedAt"]] }
+    func run(_ process: V1.Resource) -> V1.Process.Status { process.processStatus.only(.startedAt, .finishedAt) }
     for process in processes {
       try await Waiting.poll(pod.deadline) {
         guard let now = try await get(V1.Process.kind, process.name) else { return (true, "") }
         let isDone = action == "stop" ? now.phase == "Stopped" : run(now) != run(process) && now.phase != "Stopped"
         return (
-          now.isObserved && isDone, "process \(process.name) is \(now.phase): \((now["status"]?["message"]).text)"
+          now.isObserved && isDone, "process \(process.name) is \(now.phase): \(now.message)"
         )
       }
     }
@@ -108,12 +113,11 @@ struct Application: Sendable {
   }
 }
 
-extension JSON {
-  var name: String { (self["metadata"]?["name"]).text }
-  var phase: String { self["status"]?["phase"]?.stringValue ?? "Pending" }
-  func label(_ name: String) -> String { (self["metadata"]?["labels"]?[name]).text }
-  func annotation(_ name: String) -> String { (self["metadata"]?["annotations"]?[name]).text }
-
-  /// Whether the status is about the latest specification.
-  var isObserved: Bool { (self["status"]?["observedGeneration"]).whole >= (self["metadata"]?["generation"]).whole }
+extension V1.Resource {
+  var name: String { metadata.name }
+  var identity: String { V1.Manifest(json).identity }
+  var phase: String { commonStatus.phase ?? "Pending" }
+  var message: String { commonStatus.message ?? "" }
+  func label(_ name: String) -> String { metadata.labels[name] ?? "" }
+  func annotation(_ name: String) -> String { metadata.annotations[name] ?? "" }
 }

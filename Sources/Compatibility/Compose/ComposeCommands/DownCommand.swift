@@ -1,5 +1,6 @@
 import Arguments
 import Client
+import CommonSchema
 import ComposeFormat
 import ComposeTranslation
 import ContainersSchema
@@ -32,27 +33,25 @@ enum DownCommand {
       pods.removeAll { !file.declares($0) }
     }
     for wave in pods.waves { try await application.delete(wave.map(\.resource)) }
-    var declared: [JSON] = []
+    var declared: [V1.Resource] = []
     for kind in [V1.Secret.kind, V1.Config.kind, V1.Network.kind] + (arguments.flag("volumes") ? [V1.Volume.kind] : [])
     {
       declared += try await application.list(kind)
     }
     // With names, only what those services had.
     if !named.isEmpty {
-      let own = Set(pods.flatMap { uses(of: $0.resource["spec"]) })
+      let own = Set(pods.flatMap { uses(of: $0.resource) })
       declared.removeAll { !own.contains($0.identity) }
     }
     if let file {
-      let foreign = declared.filter { $0["kind"].text == V1.Volume.kind && !file.declares(volume: $0.name) }
+      let foreign = declared.filter { $0.kind == V1.Volume.kind && !file.declares(volume: $0.name) }
       for volume in foreign { Progress.print("\(volume.identity) is kept: no active service of the file uses it") }
       declared.removeAll(where: foreign.contains)
     }
     var users: [String: String] = [:]
     for kind in [V1.Cell.kind, V1.Pod.kind] {
-      for other in try await application.client.list(
-        KindDescription.find(kind, among: application.kinds), selector: nil
-      ).items.map(\.json) {
-        for identity in uses(of: other["spec"]) { users[identity] = other.identity }
+      for other in try await application.listAll(kind) {
+        for identity in uses(of: other) { users[identity] = other.identity }
       }
     }
     for resource in declared where named.isEmpty {
@@ -77,14 +76,17 @@ enum DownCommand {
   }
 
   /// What a cell or pod refers to, such as `volume shop-data`.
-  private static func uses(of spec: JSON?) -> [String] {
-    let parts: [JSON] = (spec?["containers"]).items + (spec?["initContainers"]).items + [spec ?? [:]]
-    let variables: [JSON] = parts.flatMap { $0["environment"]?.objectValue?.members ?? [] }.map(\.value)
-    let references: [JSON] = parts.flatMap { $0["mounts"].items } + variables
-    let networks: [JSON] = [spec?["network"] ?? [:]] + (spec?["network"]?["others"]).items
-    let values: [String] = references.flatMap { item in ["volume", "secret", "config"].map { "\($0) \(item[$0].text)" }
-    }
-    return values + networks.map { "network \($0["name"].text)" }
+  private static func uses(of resource: V1.Resource) -> [String] {
+    let spec = resource.podSpec
+    let containers = spec.containers + spec.initContainers.map { V1.Pod.Spec.Container($0.json) }
+    let mounts = containers.flatMap(\.mounts) + resource.cellSpec.mounts
+    let variables = containers.flatMap { $0.environment.compactMap(\.value.value) }
+    let names = [
+      "volume": mounts.map(\.volume), "secret": mounts.map(\.secret) + variables.map(\.secret),
+      "config": mounts.map(\.config) + variables.map(\.config),
+      "network": [spec.network?.name] + (spec.network?.others ?? []).map(\.name),
+    ]
+    return names.flatMap { kind, names in names.compactMap(\.self).map { "\(kind) \($0)" } }
   }
 }
 

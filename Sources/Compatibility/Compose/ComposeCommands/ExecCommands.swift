@@ -1,5 +1,6 @@
 import Arguments
 import Client
+import CommonSchema
 import ComposeFormat
 import ComposeTranslation
 import ContainersSchema
@@ -90,49 +91,42 @@ enum ExecCommands {
   }
 
   /// The pod and its first container as a cell with one command.
-  private static func request(for workload: Translation.Workload, mounts: [JSON], _ arguments: ParsedArguments) throws
+  private static func request(
+    for workload: Translation.Workload, mounts: [V1.Cell.Spec.Mount], _ arguments: ParsedArguments
+  ) throws
     -> JSON
   {
-    let spec = workload.pod["spec"] ?? [:]
-    let container = spec["containers"].items.first ?? [:]
-    var network = spec["network"]
-    if !arguments.flag("use-aliases") {
+    let spec = workload.spec
+    let container = spec.containers.first ?? .empty
+    var network = spec.network
+    if !arguments.flag("use-aliases"), let own = network {
       // The service may run at the same time.
-      func anonymous(_ json: JSON) -> JSON { json.with(["aliases": .none, "address": .none, "address6": .none]) }
-      network = network.map {
-        anonymous($0).with(["others": $0["others"]?.arrayValue.map { .array($0.map(anonymous)) }])
-      }
+      network = own.without(.aliases, .address, .address6)
+      network?[.others] = own.others.map { $0.without(.aliases, .address, .address6) }.nonEmpty?.json
     }
-    let root = JSON.object([:]).with([
-      "image": container["image"], "pull": container["pull"],
-      "mode": container["readOnly"] == true ? "readOnly" : .none,
+    let root = V1.Cell.Spec.Root(
+      image: container.image, pull: container.pull, mode: container.readOnly == true ? .readOnly : nil)
+    let cell = V1.Cell.Spec(spec.without(.replicas, .rollout, .containers, .services).json).with([
+      .autoRemove: true, .root: root.json, .mounts: mounts.json, .devices: container[.devices], .network: network?.json,
+      .ports: arguments.flag("service-ports") ? spec[.ports] : .none,
     ])
-    let cell = spec.with([
-      "replicas": .none, "rollout": .none, "containers": .none, "services": .none, "autoRemove": true, "root": root,
-      "mounts": .array(mounts), "devices": container["devices"], "network": network,
-      "ports": arguments.flag("service-ports") ? spec["ports"] : .none,
-    ])
-    var process = container.objectValue ?? [:]
-    for field in ["name", "image", "pull", "readOnly", "mounts", "devices", "restart", "stop", "probes", "log", "tty"] {
-      process[field] = nil
-    }
-    if !arguments.rest.isEmpty { process["args"] = .array(arguments.rest.map { .string($0) }) }
+    var process = V1.Process.Spec(
+      container.without(.name, .image, .pull, .readOnly, .mounts, .devices, .restart, .stop, .probes, .log, .tty).json)
+    if !arguments.rest.isEmpty { process.args = arguments.rest }
     if let text = arguments.value("entrypoint") {
       guard let words = ShellWords.split(text)?.words else {
         throw UsageError("--entrypoint has a quote that is not closed")
       }
-      (process["command"], process["args"]) = (.array((words + arguments.rest).map { .string($0) }), nil)
+      process = process.with([.command: (words + arguments.rest).json, .args: .none])
     } else if workload.services[0].value["entrypoint"]?.words == [], !arguments.rest.isEmpty {
-      (process["command"], process["args"]) = (process["args"], nil)
+      process = process.with([.command: arguments.rest.json, .args: .none])
     }
-    var environment = process["environment"]?.objectValue ?? [:]
     for text in arguments.all("env") {
-      if let (name, value) = try RunOptions.variable(text, arguments) { environment[name] = .string(value) }
+      if let (name, value) = try RunOptions.variable(text, arguments) { process.environment[name] = .text(value) }
     }
-    process["environment"] = .object(environment)
-    if let user = arguments.value("user") { process["user"] = .string(user) }
-    if let directory = arguments.value("workdir") { process["directory"] = .string(directory) }
+    if let user = arguments.value("user") { process.user = .text(user) }
+    if let directory = arguments.value("workdir") { process.directory = directory }
     let name = Names.resource("\(workload.name)-run-\(String(UInt32.random(in: 0x1000_0000 ... .max), radix: 16))")
-    return ["name": .string(name), "cell": cell, "process": .object(process)]
+    return ["name": .string(name), "cell": cell.json, "process": process.json]
   }
 }

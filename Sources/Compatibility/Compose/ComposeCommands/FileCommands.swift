@@ -1,7 +1,9 @@
 import Arguments
 import Client
+import CommonSchema
 import ComposeFormat
 import ComposeTranslation
+import ContainersSchema
 import JSON
 import Model
 import YAML
@@ -56,13 +58,14 @@ enum FileCommands {
     }
     try translation.findings.check()
     var seen = Set<String>()
-    var resources: [JSON] = translation.shared.filter { !$0.isExternal }.map(\.resource)
+    var resources = translation.shared.filter { !$0.isExternal }.map(\.resource)
     for workload in translation.workloads {
       resources += workload.values.filter { seen.insert($0.identity).inserted }
       resources.append(workload.pod)
     }
     try Output.write(
-      arguments.value("format") == "json" ? JSON.array(resources).text(.pretty) + "\n" : YAML.text(documents: resources)
+      arguments.value("format") == "json"
+        ? resources.json.text(.pretty) + "\n" : YAML.text(documents: resources.map(\.json))
     )
     return 0
   }

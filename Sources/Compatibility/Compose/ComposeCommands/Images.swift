@@ -1,6 +1,8 @@
 import Client
+import CommonSchema
 import ComposeFormat
 import ComposeTranslation
+import ContainersSchema
 import JSON
 import Model
 import NodeClient
@@ -11,10 +13,11 @@ struct Images {
   let client: APIClient
 
   /// Those that the node has, by name.
-  func present() async throws -> [String: JSON] {
-    var images: [String: JSON] = [:]
+  func present() async throws -> [String: V1.Image] {
+    var images: [String: V1.Image] = [:]
     for name in Set(project.services.map(project.image)) {
-      do { images[name] = try await client.call("GET", "/v1/images/" + APIClient.segment(name)) } catch let error
+      do { images[name] = V1.Image(try await client.call("GET", "/v1/images/" + APIClient.segment(name))) } catch let
+        error
         as APIError
         where error.code == .notFound || error.code == .invalid
       {
@@ -28,7 +31,7 @@ struct Images {
   ///   - builds: also what the node has already.
   ///   - pull: instead of each service's `pull_policy`.
   /// - Throws: for all images that are missing in the end.
-  func provide(builds: Bool, pull policy: String?) async throws -> [String: JSON] {
+  func provide(builds: Bool, pull policy: String?) async throws -> [String: V1.Image] {
     let before = try await present()
     var (done, findings) = (Set<String>(), Findings())
     // An image that one service builds is not fetched for another.

@@ -1,4 +1,6 @@
+import CommonSchema
 import ComposeTranslation
+import ContainersSchema
 import JSON
 import Model
 
@@ -11,51 +13,49 @@ struct Pod: Sendable {
     case failed(String, process: String?)
   }
 
-  let resource: JSON
-  let processes: [JSON]
+  let resource: V1.Resource
+  let processes: [V1.Resource]
 
   var name: String { resource.name }
   var services: [String] { resource.annotation(Names.servicesAnnotation).split(separator: " ").map(String.init) }
-  var dependencies: [Dependency] { Dependency.list(of: resource) }
-  var revision: Int64 { (resource["status"]?["revision"]).whole }
-  var containers: [JSON] { (resource["spec"]?["containers"]).items }
+  var dependencies: [Dependency] { Dependency.list(in: resource.metadata.annotations) }
+  var revision: Int64 { resource.podStatus.revision ?? 0 }
+  var containers: [V1.Pod.Spec.Container] { resource.podSpec.containers }
 
   /// How long its containers may take to end.
-  var gracePeriod: Duration { containers.map { Self.duration($0["stop"]?["gracePeriod"]) }.reduce(.zero, +) }
+  var gracePeriod: Duration { containers.map(\.stop.gracePeriod).reduce(.zero, +) }
   /// For stopping or starting it now.
   var deadline: ContinuousClock.Instant { ContinuousClock.now + gracePeriod + Duration.seconds(120) }
   /// How long it may take to get healthy.
-  var patience: Duration { Self.duration(resource["spec"]?["rollout"]?["timeout"]) }
-
-  private static func duration(_ json: JSON?) -> Duration { .milliseconds(Quantity.parse(json.text, .duration) ?? 0) }
+  var patience: Duration { resource.podSpec.rollout.timeout }
 
   /// - Parameter services: empty: all.
-  func processes(of services: [String]) -> [JSON] {
+  func processes(of services: [String]) -> [V1.Resource] {
     let names = services.map(Names.resource)
     return processes.filter {
-      $0["metadata"]?["deletedAt"] == nil && (names.isEmpty || names.contains($0.label("aether/container")))
+      $0.metadata.deletedAt == nil && (names.isEmpty || names.contains($0.label("aether/container")))
     }
   }
 
-  func service(of process: JSON) -> String {
+  func service(of process: V1.Resource) -> String {
     services.first { Names.resource($0) == process.label("aether/container") } ?? process.label("aether/container")
   }
 
   /// `web`, or `web-2` for one of several replicas.
-  func title(of process: JSON) -> String {
+  func title(of process: V1.Resource) -> String {
     let number = process.name.split(separator: "/").dropFirst().first?.split(separator: "-").last ?? ""
-    return service(of: process) + ((resource["spec"]?["replicas"]).whole > 1 ? "-\(number)" : "")
+    return service(of: process) + (resource.podSpec.replicas > 1 ? "-\(number)" : "")
   }
 
   /// - Parameter mayEnd: a service that has completed counts as healthy.
   func verdict(_ service: String, _ condition: Dependency.Condition, mayEnd: Bool) -> Verdict {
-    let status = resource["status"]
-    let message = (status?["message"]).text
+    let status = resource.podStatus
+    let message = resource.message
     guard resource.isObserved else { return .waiting("is starting", isChecked: false, process: nil) }
-    if status?["reason"] == "RolledBack" { return .failed(message, process: nil) }
-    let wanted = Int((status?["replicas"]?["wanted"]).whole)
-    let (updated, cells) = (Int((status?["replicas"]?["updated"]).whole), (status?["replicas"]?["cells"]).items)
-    let isReplaced = updated == wanted && cells.count == wanted
+    if status.reason == "RolledBack" { return .failed(message, process: nil) }
+    let replicas = status.replicas ?? .empty
+    let wanted = replicas.wanted
+    let isReplaced = replicas.updated == wanted && replicas.cells.count == wanted
     let current = processes(of: [service]).filter { isReplaced || $0.name.hasPrefix("\(name)/v\(revision)-") }
     // Until the rollout is complete, a new replica has to get healthy so that the next one follows.
     let verdicts = current.map {
@@ -67,11 +67,12 @@ struct Pod: Sendable {
       ? .reached : .waiting("is starting: \(message)", isChecked: false, process: nil)
   }
 
-  private static func verdict(of process: JSON, _ condition: Dependency.Condition, _ mayEnd: Bool) -> Verdict {
-    let (exit, message) = (process["status"]?["lastExit"], (process["status"]?["message"]).text)
-    let ending = exit?["message"]?.stringValue ?? message
+  private static func verdict(of process: V1.Resource, _ condition: Dependency.Condition, _ mayEnd: Bool) -> Verdict {
+    let exit = process.processStatus.lastExit
+    let message = process.message
+    let ending = exit?[.message]?.stringValue ?? message
     switch (process.phase, condition) {
-    case ("Failed", _) where exit?["reason"] == "StartFailed", ("BackOff", _) where exit?["reason"] == "StartFailed":
+    case ("Failed", _) where exit?.reason == .startFailed, ("BackOff", _) where exit?.reason == .startFailed:
       return .failed("cannot be started: \(ending)", process: nil)
     case ("Running", .started), ("Running", .healthy), ("Completed", .started), ("Completed", .completed),
       ("Unready", .started), ("BackOff", .started), ("Failed", .started):

@@ -1,5 +1,6 @@
 import Arguments
 import Client
+import CommonSchema
 import ComposeFormat
 import ComposeTranslation
 import ContainersSchema
@@ -14,7 +15,7 @@ struct Preparation {
   let application: Application
   private(set) var translation: Translation
   /// Networks and volumes that are the project's own.
-  private var declared: [JSON] = []
+  private var declared: [V1.Manifest] = []
 
   /// Changes nothing but the images, and those only when no fault has been found.
   init(_ project: Project, _ arguments: ParsedArguments) async throws {
@@ -37,7 +38,7 @@ struct Preparation {
   private mutating func checkWithDaemon() async throws {
     declared = []
     for shared in translation.shared {
-      let present = try await application.get(shared.resource["kind"].text, shared.resource.name)
+      let present = try await application.get(shared.resource.kind, shared.resource.metadata.name)
       if shared.isExternal {
         guard present == nil else { continue }
         translation.findings.error(
@@ -45,7 +46,7 @@ struct Preparation {
       } else if let present, present.label(Names.projectLabel) != project.name {
         let owner = present.label(Names.projectLabel)
         // Only a name that the file gives is meant to be shared: a-b_c and a_b-c are not.
-        if owner.isEmpty || !shared.resource.name.hasPrefix(Names.resource(project.name) + "-") {
+        if owner.isEmpty || !shared.resource.metadata.name.hasPrefix(Names.resource(project.name) + "-") {
           translation.findings.warn(
             shared.place, "\(present.identity) is there already, and is used as it is; write external: true")
         } else {
@@ -60,7 +61,7 @@ struct Preparation {
     for workload in translation.workloads {
       let service = workload.services[0].value
       for resource in workload.values + [workload.pod] {
-        guard let present = try await application.get(resource["kind"].text, resource.name),
+        guard let present = try await application.get(resource.kind, resource.metadata.name),
           present.label(Names.projectLabel) != project.name
         else { continue }
         translation.findings.error(
@@ -70,21 +71,21 @@ struct Preparation {
     }
   }
 
-  private static func advice(_ resource: JSON) -> String {
-    switch resource["kind"].text {
-    case V1.Secret.kind: "create it: aether secret create \(resource.name) value=@FILE"
+  private static func advice(_ resource: V1.Manifest) -> String {
+    switch resource.kind {
+    case V1.Secret.kind: "create it: aether secret create \(resource.metadata.name) value=@FILE"
     case V1.Config.kind: "declare a Config with that name, and the content in data.value"
-    case let kind: "create it: echo '{kind: \(kind), metadata: {name: \(resource.name)}, spec: {}}' | aether apply -f -"
+    case let kind:
+      "create it: echo '{kind: \(kind), metadata: {name: \(resource.metadata.name)}, spec: {}}' | aether apply -f -"
     }
   }
 
-  private mutating func validate(_ resources: [JSON], place: (_ field: String) -> Place) async throws {
+  private mutating func validate(_ resources: [V1.Manifest], place: (_ field: String) -> Place) async throws {
     do { _ = try await application.apply(resources, isDryRun: true) } catch let error as APIError
       where [.invalid, .forbidden, .conflict, .failedPrecondition, .tooLarge].contains(error.code)
     {
       // The position in the request means nothing to the author of the file.
-      let message = error.message.hasPrefix("[") ? error.message.drop { $0 != " " }.dropFirst() : error.message[...]
-      translation.findings.error(place(error.field ?? ""), String(message))
+      translation.findings.error(place(error.field ?? ""), (error.document?.error ?? error).message)
     }
   }
 
@@ -97,11 +98,9 @@ struct Preparation {
       }
     }
     guard !declared.isEmpty else { return }
-    let created = try await application.apply(declared).filter { $0["action"] == "created" }.compactMap {
-      $0["resource"]
-    }
+    let created = try await application.apply(declared).filter { $0.action == "created" }.map(\.resource)
     for resource in created { Progress.print("\(resource.identity) created") }
-    if created.contains(where: { $0["kind"].text == V1.Network.kind && $0["spec"]?["internal"] != true }) {
+    if created.contains(where: { $0.kind == V1.Network.kind && $0.networkSpec.internal != true }) {
       Progress.print(
         "note: services reach each other and public addresses; this machine and private networks stay closed (x-aether opens those)"
       )
@@ -113,11 +112,8 @@ extension Surroundings {
   mutating func learn(from application: Application) async throws {
     let context = application.client.context
     isAdministrator = context.isLocalAdministrator || context.isDevelopmentAdministrator
-    for pod in try await application.client.list(
-      KindDescription.find(V1.Pod.kind, among: application.kinds), selector: nil
-    )
-    .items.map(\.json) {
-      ports[pod.name] = Set((pod["spec"]?["ports"]).items.map { $0["hostPort"].whole })
+    for pod in try await application.listAll(V1.Pod.kind) {
+      ports[pod.name] = Set(pod.podSpec.ports.map(\.hostPort))
     }
   }
 }

@@ -1,3 +1,4 @@
+import CommonSchema
 import ComposeTranslation
 import ContainersSchema
 import JSON
@@ -7,33 +8,29 @@ import NodeClient
 /// The anonymous volumes of one `compose run`. They are its own, since the service may be using the service's.
 struct RunVolumes {
   /// Those of the service, with these volumes.
-  private(set) var mounts: [JSON] = []
-  private var volumes: [JSON] = []
+  private(set) var mounts: [V1.Cell.Spec.Mount] = []
+  private var volumes: [V1.Manifest] = []
   private let application: Application
 
   init(of workload: Translation.Workload, in application: Application) {
     self.application = application
     let run = UInt64.random(in: 0 ... .max)
-    for mount in ((workload.pod["spec"]?["containers"]).items.first?["mounts"]).items {
-      let target = mount["target"].text
-      guard mount["volume"].text == Names.anonymousVolume(of: workload.name, target) else {
-        mounts.append(mount)
-        continue
+    for var mount in workload.spec.containers.first?.mounts ?? [] {
+      if mount.volume == Names.anonymousVolume(of: workload.name, mount.target) {
+        let name = Names.anonymousVolume(of: workload.name, "\(mount.target) \(run)")
+        let metadata = V1.Manifest.Metadata(
+          name: name, labels: [Names.projectLabel: application.name], annotations: ["aether/purge": "true"])
+        volumes.append(V1.Manifest(kind: V1.Volume.kind, metadata: metadata))
+        mount.volume = name
       }
-      let name = JSON.string(Names.anonymousVolume(of: workload.name, "\(target) \(run)"))
-      let labels = JSON.object([Names.projectLabel: .string(application.name)])
-      mounts.append(mount.with(["volume": name]))
-      volumes.append([
-        "kind": .string(V1.Volume.kind),
-        "metadata": ["name": name, "labels": labels, "annotations": ["aether/purge": "true"]],
-      ])
+      mounts.append(mount)
     }
   }
 
   /// Creates them for the time of `run`. If this process is killed, `down -v` deletes them.
   func provide(to run: () async throws -> Int32) async throws -> Int32 {
     guard !volumes.isEmpty else { return try await run() }
-    let created = try await application.apply(volumes).compactMap { $0["resource"] }
+    let created = try await application.apply(volumes).map(\.resource)
     let status: Result<Int32, any Error>
     do {
       for volume in created { try await NamedVolume(volume.name, application.client).untilReady() }

@@ -1,5 +1,6 @@
 import Arguments
 import Client
+import CommonSchema
 import ComposeFormat
 import ComposeTranslation
 import ContainersSchema
@@ -17,51 +18,62 @@ enum ServiceCommands {
   ) { arguments in
     let named = arguments.allOperands("SERVICE")
     let pods = try await Application(try Project.name(arguments), arguments).pods(of: named)
-    let rows: [JSON] = pods.flatMap { (pod: Pod) -> [JSON] in
-      pod.services.filter { named.isEmpty || named.contains($0) }.flatMap { (service: String) -> [JSON] in
-        let processes = pod.processes(of: [service])
-        return processes.isEmpty ? [row(service, .none, pod)] : processes.map { row(service, $0, pod) }
+    let rows = pods.flatMap { (pod: Pod) -> [Row] in
+      pod.services.filter { named.isEmpty || named.contains($0) }.flatMap { (service: String) -> [Row] in
+        pod.processes(of: [service]).map { Row(service, $0, pod) }.nonEmpty ?? [Row(service, nil, pod)]
       }
-    }.sorted { ($0["service"].text, $0["cell"].text) < ($1["service"].text, $1["cell"].text) }
+    }.sorted { ($0.service, $0.cell ?? "") < ($1.service, $1.cell ?? "") }
     var table = Table(["SERVICE", "CELL", "IMAGE", "STATUS", "RESTARTS", "PORTS"])
     for row in rows {
-      let detail = row["health"]?.stringValue ?? row["exitCode"]?.integerValue.map { String($0) }
-      let status: String = row["state"].text + (detail.map { " (\($0))" } ?? "")
+      let detail = row.health ?? row.exitCode.map { String($0) }
+      let status: String = row.state + (detail.map { " (\($0))" } ?? "")
       table.add([
-        row["service"].text, row["cell"].text, row["image"].text, status,
-        String(row["restarts"].whole), row["ports"].words.joined(separator: ", "),
+        row.service, row.cell ?? "", row.image ?? "", status, String(row.restarts), row.ports.joined(separator: ", "),
       ])
     }
-    let cells = rows.compactMap { $0["cell"]?.stringValue }.map { $0 + "\n" }.joined()
+    let cells = rows.compactMap(\.cell).map { $0 + "\n" }.joined()
     try Output.write(
       arguments.flag("quiet")
-        ? cells : arguments.value("format") == "json" ? JSON.array(rows).text(.pretty) + "\n" : table.text)
+        ? cells : arguments.value("format") == "json" ? JSON.array(rows.map(\.json)).text(.pretty) + "\n" : table.text)
     return 0
   }
 
-  private static func row(_ service: String, _ process: JSON?, _ pod: Pod) -> JSON {
-    let container = pod.containers.first { $0["name"].text == Names.resource(service) }
-    let phase = process?.phase ?? (pod.resource.phase == "Stopped" ? "Stopped" : "Pending")
-    let states = [
+  private struct Row {
+    static let states = [
       "Running": "running", "Unready": "running", "BackOff": "restarting", "Completed": "exited", "Failed": "exited",
       "Stopped": "stopped", "Stopping": "stopping", "Terminating": "stopping",
     ]
-    let (state, exit) = (states[phase] ?? "starting", process?["status"]?["lastExit"])
-    let ports = (pod.resource["spec"]?["ports"]).items.map { port in
-      let address = port["hostAddress"].text
-      let shown = address == "::" ? "*" : address.contains(":") ? "[\(address)]" : address
-      return JSON.string(
-        "\(shown):\(port["hostPort"].whole)->\(port["port"].whole)/\(port["protocol"]?.stringValue ?? "tcp")")
+
+    let service, state: String
+    let cell, image, health: String?
+    let exitCode: Int64?
+    let restarts: Int64
+    let ports: [String]
+
+    init(_ service: String, _ process: V1.Resource?, _ pod: Pod) {
+      let container = pod.containers.first { $0.name == Names.resource(service) }
+      let phase = process?.phase ?? (pod.resource.phase == "Stopped" ? "Stopped" : "Pending")
+      self.service = service
+      state = Self.states[phase] ?? "starting"
+      cell = process.flatMap { ResourceName.parent($0.name) }
+      image = container?.image
+      let isChecked = state == "running" && container?.probes?.readiness != nil
+      health = isChecked ? phase == "Running" ? "healthy" : "unhealthy" : nil
+      exitCode = state == "exited" || state == "restarting" ? process?.processStatus.lastExit?.exitCode : nil
+      restarts = process?.processStatus.restarts ?? 0
+      ports = (service == pod.services.first ? pod.resource.podSpec.ports : []).map { port in
+        let address = port.hostAddress
+        let shown = address == "::" ? "*" : address.contains(":") ? "[\(address)]" : address
+        return "\(shown):\(port.hostPort)->\(port.port)/\(port.protocol)"
+      }
     }
-    let isChecked = state == "running" && container?["probes"]?["readiness"] != nil
-    return JSON.object([:]).with([
-      "service": .string(service), "cell": process.flatMap { ResourceName.parent($0.name) }.map { .string($0) },
-      "image": container?["image"], "state": .string(state),
-      "health": isChecked ? .string(phase == "Running" ? "healthy" : "unhealthy") : .none,
-      "exitCode": state == "exited" || state == "restarting" ? exit?["exitCode"] : .none,
-      "restarts": .integer((process?["status"]?["restarts"]).whole),
-      "ports": .array(service == pod.services.first ? ports : []),
-    ])
+
+    var json: JSON {
+      JSON.object([:]).with([
+        "service": service.json, "cell": cell?.json, "image": image?.json, "state": state.json, "health": health?.json,
+        "exitCode": exitCode?.json, "restarts": restarts.json, "ports": ports.json,
+      ])
+    }
   }
 
   static let stop = Command(
@@ -112,7 +124,7 @@ enum ServiceCommands {
       let steps = all.map { pod in
         let services = pod.services.filter { named.isEmpty || !given.contains(pod.name) || named.contains($0) }
         return Startup.Step(pod: pod.name, services: services, dependencies: pod.dependencies) { _ in
-          if pod.resource["spec"]?["stopped"] == true {
+          if pod.resource.podSpec.stopped == true {
             _ = try await application.client.call(
               "POST", Application.path(V1.Pod.kind, pod.name) + "/control", body: ["action": "start"])
             return true

@@ -1,5 +1,6 @@
 import Arguments
 import Client
+import CommonSchema
 import ComposeFormat
 import ContainersSchema
 import JSON
@@ -42,7 +43,7 @@ struct ServiceLogs: Sendable {
 
   /// - Returns: false if it has no log, or no longer.
   @discardableResult
-  private func print(_ process: JSON, of pod: Pod, follows: Bool, since: Timestamp?) async throws -> Bool {
+  private func print(_ process: V1.Resource, of pod: Pod, follows: Bool, since: Timestamp?) async throws -> Bool {
     let route = Application.path(V1.Process.kind, process.name) + "/logs?"
     do {
       _ = try await LogOutput.run(arguments, of: pod.title(of: process), follows: follows, since: since) { _ in route }
@@ -63,7 +64,7 @@ struct ServiceLogs: Sendable {
       group.addTask { .tick }
       var (isWorking, isFirst, followed) = (true, true, Set<String>())
       // A process that is started again is followed from where its last run ended.
-      var printed: [String: (run: JSON?, until: Timestamp?)] = [:]
+      var printed: [String: (run: Timestamp?, until: Timestamp?)] = [:]
       while let event = try await group.next() {
         switch event {
         case .worked: isWorking = false
@@ -78,7 +79,8 @@ struct ServiceLogs: Sendable {
             let processes = pod.processes(of: services)
             isBusy = isBusy || !pod.resource.isObserved || pod.resource.phase == "Progressing" && processes.isEmpty
             for process in processes {
-              let (uid, run) = ((process["metadata"]?["uid"]).text, process["status"]?["startedAt"])
+              let uid = process.metadata.uid
+              let run = process.processStatus.startedAt
               isBusy = isBusy || !["Stopped", "Completed", "Failed"].contains(process.phase)
               guard run != nil, printed[uid]?.run != run, followed.insert(uid).inserted else { continue }
               let begin = printed[uid]?.until ?? since ?? (isFirst ? nil : Timestamp(milliseconds: 0))

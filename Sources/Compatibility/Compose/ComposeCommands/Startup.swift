@@ -1,4 +1,5 @@
 import Client
+import CommonSchema
 import ComposeTranslation
 import ContainersSchema
 import JSON
@@ -107,7 +108,6 @@ struct Startup: Sendable {
   private func problem(of pod: Pod) async throws -> String? {
     try await application.list(V1.Cell.kind).first {
       $0.name.hasPrefix("\(pod.name)/v\(pod.revision)-") && $0.phase == "Failed"
-    }
-    .map { ($0["status"]?["message"]).text }
+    }?.message
   }
 }

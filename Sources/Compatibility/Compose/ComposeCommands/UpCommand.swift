@@ -1,5 +1,6 @@
 import Arguments
 import Client
+import CommonSchema
 import ComposeFormat
 import ComposeTranslation
 import ContainersSchema
@@ -64,12 +65,12 @@ enum UpCommand {
     -> Startup.Step
   {
     let (name, resources, services) = (workload.name, workload.values + [workload.pod], workload.services.map(\.name))
-    let images = workload.pod.annotation(Names.imagesAnnotation)
-    return Startup.Step(pod: name, services: services, dependencies: Dependency.list(of: workload.pod)) { restarts in
+    let images = workload.pod.metadata.annotations[Names.imagesAnnotation] ?? ""
+    return Startup.Step(pod: name, services: services, dependencies: workload.dependencies) { restarts in
       let before = try await application.pods().first { $0.name == name }
       let results = try await application.apply(resources)
       guard let before,
-        results.last?["resource"]?["metadata"]?["generation"] == before.resource["metadata"]?["generation"]
+        results.last?.resource.metadata.generation == before.resource.metadata.generation
       else {
         Progress.print("pod \(name) \(before == nil ? "created" : "updated")")
         // Replicas and rollout are no part of a revision.
@@ -77,14 +78,14 @@ enum UpCommand {
         try await Waiting.poll(.now + .seconds(120)) {
           (try await application.get(V1.Pod.kind, name)?.isObserved != false, name)
         }
-        if try await application.get(V1.Pod.kind, name)?["status"]?["revision"] == .integer(before.revision) {
+        if try await application.get(V1.Pod.kind, name)?.podStatus.revision == before.revision {
           try await replace(before, application)
         }
         return true
       }
-      let hasNewValues = results.dropLast().contains { $0["action"] == "updated" }
+      let hasNewValues = results.dropLast().contains { $0.action == "updated" }
       if recreates || hasNewValues || before.resource.annotation(Names.imagesAnnotation) != images
-        || before.resource["status"]?["reason"] == "RolledBack"
+        || before.resource.podStatus.reason == "RolledBack"
       {
         try await replace(before, application)
         Progress.print("pod \(name) updated")
@@ -102,8 +103,8 @@ enum UpCommand {
     _ = try await application.client.call(
       "POST", Application.path(V1.Pod.kind, pod.name) + "/control", body: ["action": "restart"])
     try await Waiting.poll(.now + .seconds(120)) {
-      let count = try await application.get(V1.Pod.kind, pod.name)?["status"]?["restartCount"]
-      return (count != pod.resource["status"]?["restartCount"], "pod \(pod.name) is not being replaced")
+      let count = try await application.get(V1.Pod.kind, pod.name)?.podStatus.restartCount
+      return (count != pod.resource.podStatus.restartCount, "pod \(pod.name) is not being replaced")
     }
   }
 
@@ -111,7 +112,7 @@ enum UpCommand {
     let (project, application) = (preparation.project, preparation.application)
     // A service that has moved into another's pod must not run twice.
     let moved = Set(preparation.translation.workloads.flatMap { $0.services.dropFirst().map(\.name) })
-    func isOrphan(_ resource: JSON) -> Bool {
+    func isOrphan(_ resource: V1.Resource) -> Bool {
       let service = resource.label(Names.serviceLabel)
       return !service.isEmpty && project.service(service) == nil
     }

@@ -1,3 +1,4 @@
+import CommonSchema
 import ComposeFormat
 import JSON
 import Model
@@ -77,9 +78,9 @@ public struct Dependency: Sendable, Equatable {
     ]
   }
 
-  public static func list(of pod: JSON) -> [Dependency] {
+  public static func list(in annotations: V1.Labels) -> [Dependency] {
     // Somebody may have edited the annotation; the pod then has no dependencies.
-    (try? JSON.parse((pod["metadata"]?["annotations"]?[annotation]).text)).items.map { json in
+    (try? JSON.parse(annotations[annotation] ?? "")).items.map { json in
       var dependency = Dependency(
         service: json["service"].text, pod: json["pod"].text,
         condition: Condition(rawValue: json["condition"].text) ?? .started)

@@ -1,4 +1,6 @@
+import CommonSchema
 import ComposeFormat
+import ContainersSchema
 import JSON
 import Model
 import OperationsSchema
@@ -16,12 +18,12 @@ extension Translation {
     "SYS_TIME",
   ]
 
-  mutating func container(_ name: String, _ service: Value) -> JSON {
+  mutating func container(_ name: String, _ service: Value) -> Container {
     let imageName = project.image(of: (name, service))
-    let image = surroundings.images[imageName]?["configuration"]
+    let image = surroundings.images[imageName]?.configuration
     checkPlatform(service, image)
     var (command, arguments) = (service["entrypoint"]?.words, service["command"]?.words ?? [])
-    if command == [] { (command, arguments) = (arguments.isEmpty ? (image?["command"]).words : arguments, []) }
+    if command == [] { (command, arguments) = (arguments.isEmpty ? image?.command ?? [] : arguments, []) }
     for field in ["entrypoint", "command"]
     where service[field]?.words.contains(where: { $0.contains("/proc/1/fd/") }) == true {
       findings.warn(service[field]?.place, "/proc/1 is not the program here; write /dev/stdout and /dev/stderr")
@@ -32,35 +34,35 @@ extension Translation {
     let signal = service["stop_signal"]?.filled?.text.map { Int32($0).map(SignalName.name) ?? $0.uppercased() }
     let grace = service["stop_grace_period"]?.milliseconds ?? 10_000
     let devices = (service["devices"]?.items ?? []).map { device($0) }
-    return .some(of: [
-      "name": .string(Names.resource(name)), "image": .string(imageName),
-      "pull": service["build"] != nil || service["pull_policy"]?.text == "never" ? "never" : .none,
-      "readOnly": service["read_only"]?.flag == true ? true : .none,
-      "command": command.flatMap { JSON.words($0).unlessEmpty }, "args": JSON.words(arguments).unlessEmpty,
-      "environment": environment(name, service).unlessEmpty,
-      "directory": service["working_dir"]?.filled?.text.map { .string(Paths.resolved($0)) },
-      "user": service["user"]?.filled?.json, "supplementaryGroups": groups(service).unlessEmpty,
-      "tty": service["tty"]?.flag == true ? true : .none, "capabilities": capabilities(service, image),
-      "seccomp": seccomp(service), "mounts": JSON.array(mounts(name, service, image)).unlessEmpty,
-      "devices": JSON.array(devices).unlessEmpty, "limits": limits(service).unlessEmpty, "restart": restart(service),
-      "stop": .some(of: [
-        "signal": signal.map { .string($0.hasPrefix("SIG") ? $0 : "SIG" + $0) },
-        "gracePeriod": .time(milliseconds: grace),
-      ]),
+    return Container(fields: [
+      .name: .string(Names.resource(name)), .image: .string(imageName),
+      .pull: service["build"] != nil || service["pull_policy"]?.text == "never" ? "never" : .none,
+      .readOnly: service["read_only"]?.flag == true ? true : .none,
+      .command: command.flatMap { JSON.words($0).unlessEmpty }, .args: JSON.words(arguments).unlessEmpty,
+      .environment: environment(name, service).unlessEmpty,
+      .directory: service["working_dir"]?.filled?.text.map { .string(Paths.resolved($0)) },
+      .user: service["user"]?.filled?.json, .supplementaryGroups: groups(service).unlessEmpty,
+      .tty: service["tty"]?.flag == true ? true : .none, .capabilities: capabilities(service, image),
+      .seccomp: seccomp(service), .mounts: mounts(name, service, image).json.unlessEmpty,
+      .devices: JSON.array(devices).unlessEmpty, .limits: limits(service).unlessEmpty, .restart: restart(service),
+      .stop: Container.Stop(fields: [
+        .signal: signal.map { .string($0.hasPrefix("SIG") ? $0 : "SIG" + $0) },
+        .gracePeriod: .time(milliseconds: grace),
+      ]).json,
       // Docker passes clients on to an unhealthy service, whose check may well use its own name.
-      "probes": JSON.some(of: [
-        "readiness": HealthCheck(service, image)?.probe, "holdClients": service.startsFirst ? .none : false,
-      ]).unlessEmpty,
-      "log": log(service).unlessEmpty,
+      .probes: Container.Probes(fields: [
+        .readiness: HealthCheck(service, image)?.probe, .holdClients: service.startsFirst ? .none : false,
+      ]).json.unlessEmpty,
+      .log: log(service).unlessEmpty,
     ])
   }
 
-  private mutating func checkPlatform(_ service: Value, _ image: JSON?) {
+  private mutating func checkPlatform(_ service: Value, _ image: V1.Image.Configuration?) {
     guard let platform = service["platform"]?.filled, let text = platform.text else { return }
     let parts = text.lowercased().split(separator: "/").map {
       ["x86_64": "amd64", "aarch64": "arm64"][$0] ?? String($0)
     }
-    let own = (image?["architecture"]).text
+    let own = image?.architecture ?? ""
     if parts.count > 1 && parts[0] != "linux" || !own.isEmpty && !parts.contains(own) && parts != ["linux"] {
       findings.error(platform.place, "is not that of the node, and nothing is emulated; remove it")
     }
@@ -76,11 +78,11 @@ extension Translation {
         all.appendUnique(key, .string(text))
         continue
       }
-      all.appendUnique(key, ["secret": .string(secret), "key": .string(key)])
+      all.appendUnique(key, Container.EnvironmentValue(secret: secret, key: key).json)
       confidential.appendUnique(key, .string(text))
     }
     if !confidential.isEmpty, let place = service["environment"] {
-      let spec: JSON = ["data": .object(confidential)]
+      let spec = V1.Secret.Spec(fields: [.data: .object(confidential)]).json
       values.append(
         resource(V1.Secret.kind, secret, spec, for: "the environment of \(name)", of: place.bare, service: name))
     }
@@ -112,10 +114,12 @@ extension Translation {
     if let permissions = device["permissions"]?.text, !permissions.contains("r") || !permissions.contains("w") {
       findings.error(device.place, "a device is given for reading and writing; write rw, or remove it")
     }
-    return .some(of: ["source": device["source"]?.json, "target": (device["target"] ?? device["source"])?.json])
+    return Container.Device(fields: [
+      .source: device["source"]?.json, .target: (device["target"] ?? device["source"])?.json,
+    ]).json
   }
 
-  private mutating func capabilities(_ service: Value, _ image: JSON?) -> JSON? {
+  private mutating func capabilities(_ service: Value, _ image: V1.Image.Configuration?) -> JSON? {
     func names(_ field: String) -> Set<String> {
       Set((service[field]?.words ?? []).map { String($0.uppercased().trimmingPrefix("CAP_")) })
     }
@@ -130,7 +134,7 @@ extension Translation {
       findings.warn(place, "mount and ptrace stay filtered despite \(name); add security_opt: [seccomp=unconfined]")
     }
     // Other users would really get what is listed, while in Docker they get nothing of the default set.
-    let user = (service["user"]?.filled?.text ?? (image?["user"]).text).prefix { $0 != ":" }
+    let user = (service["user"]?.filled?.text ?? image?.user ?? "").prefix { $0 != ":" }
     let keepsDefault = ["", "0", "root"].contains(user) && !dropped.contains("ALL")
     return .words(
       (keepsDefault ? Self.defaultCapabilities : []).subtracting(dropped).union(added).subtracting(["ALL"]).sorted())
@@ -169,32 +173,32 @@ extension Translation {
         swap = .integer(bytes < 0 ? 1 << 40 : bytes - memory.whole)
       }
     }
-    return .some(of: [
-      "memory": memory, "swap": swap, "cpu": cores.map { .string("\(Int64(min(max($0 * 1000, 1), 1e9).rounded()))m") },
+    return Container.Limits(fields: [
+      .memory: memory, .swap: swap, .cpu: cores.map { .string("\(Int64(min(max($0 * 1000, 1), 1e9).rounded()))m") },
       // 1024 shares and a weight of 100 are the defaults.
-      "cpuWeight": positive("cpu_shares")?.integerValue.map { .integer(max(1, min($0, 102_400) * 100 / 1024)) },
-      "processes": positive("deploy.resources.limits.pids", "pids_limit"),
-      "ulimits": service["ulimits"]?.json.unlessEmpty,
-    ])
+      .cpuWeight: positive("cpu_shares")?.integerValue.map { .integer(max(1, min($0, 102_400) * 100 / 1024)) },
+      .processes: positive("deploy.resources.limits.pids", "pids_limit"),
+      .ulimits: service["ulimits"]?.json.unlessEmpty,
+    ]).json
   }
 
   private mutating func restart(_ service: Value) -> JSON {
     if let policy = service.at("deploy.restart_policy") {
       let delay = policy["delay"]?.milliseconds.flatMap { $0 > 0 ? JSON.time(milliseconds: $0) : .none }
-      return .some(of: [
-        "policy": ["none": "never", "on-failure": "onFailure"][policy["condition"]?.text ?? ""] ?? "always",
-        "limit": policy["max_attempts"]?.integer == 0 ? .none : policy["max_attempts"]?.json, "backoffMin": delay,
-        "backoffMax": delay, "resetAfter": policy["window"]?.milliseconds.map(JSON.time),
-      ])
+      return Container.Restart(fields: [
+        .policy: ["none": "never", "on-failure": "onFailure"][policy["condition"]?.text ?? ""] ?? "always",
+        .limit: policy["max_attempts"]?.integer == 0 ? .none : policy["max_attempts"]?.json, .backoffMin: delay,
+        .backoffMax: delay, .resetAfter: policy["window"]?.milliseconds.map(JSON.time),
+      ]).json
     }
     let text = service["restart"]?.text ?? ""
     switch text {
-    case "", "no", "false", "none": return ["policy": "never"]
-    case "always", "unless-stopped": return ["policy": "always"]
-    case "on-failure", "on-failure:0": return ["policy": "onFailure"]
+    case "", "no", "false", "none": return Container.Restart(policy: .never).json
+    case "always", "unless-stopped": return Container.Restart(policy: .always).json
+    case "on-failure", "on-failure:0": return Container.Restart(policy: .onFailure).json
     default:
       if text.hasPrefix("on-failure:"), let limit = Int64(text.dropFirst(11)) {
-        return ["policy": "onFailure", "limit": .integer(limit)]
+        return Container.Restart(policy: .onFailure, limit: limit).json
       }
       findings.error(
         service["restart"]?.place, "is \"\(text.prefix(80))\"; write no, always, unless-stopped or on-failure")
@@ -212,18 +216,18 @@ extension Translation {
       }
       return [:]
     }
-    var log = JSONObject()
+    var log = Container.Log.empty
     for (name, option) in service.at("logging.options")?.members ?? [] {
       let text = option.text ?? ""
       if name == "max-size", let bytes = Amounts.bytes(text), bytes > 0 {
-        log["maxSize"] = .integer(bytes)
+        log[.maxSize] = .integer(bytes)
       } else if name == "max-file", let count = Int64(text) {
-        log["maxFiles"] = .integer(min(count, 100))
+        log.maxFiles = min(count, 100)
       } else {
         findings.warn(option.place, "has no effect: logs know max-size, such as 10m, and max-file")
       }
     }
-    return .object(log)
+    return log.json
   }
 }
 
@@ -234,26 +238,27 @@ struct HealthCheck {
   var interval, timeout, startPeriod: Int64
   var retries: Int64
 
-  init?(_ service: Value, _ image: JSON?) {
-    let (own, inherited) = (service["healthcheck"], image?["healthCheck"])
-    let test = own?["test"].flatMap { $0.words.isEmpty ? nil : $0.words } ?? (inherited?["test"]).words
+  init?(_ service: Value, _ image: V1.Image.Configuration?) {
+    let (own, inherited) = (service["healthcheck"], image?.healthCheck)
+    let test = own?["test"].flatMap { $0.words.isEmpty ? nil : $0.words } ?? inherited?.test ?? []
     guard own?["disable"]?.flag != true, test.count > 1, test[0] != "NONE" else { return nil }
     command = test[0] == "CMD" ? Array(test.dropFirst()) : ["/bin/sh", "-c"] + test.dropFirst()
     func first(_ values: Int64?...) -> Int64 { values.compactMap { $0 }.first { $0 > 0 } ?? 0 }
-    func time(_ field: String, _ ofImage: String) -> Int64 {
-      min(max(first(own?[field]?.milliseconds, inherited?[ofImage]?.integerValue, 30_000), 100), 3_600_000)
+    func time(_ field: String, _ ofImage: Int64?) -> Int64 {
+      min(max(first(own?[field]?.milliseconds, ofImage, 30_000), 100), 3_600_000)
     }
-    (interval, timeout) = (time("interval", "intervalMilliseconds"), time("timeout", "timeoutMilliseconds"))
+    interval = time("interval", inherited?.intervalMilliseconds)
+    timeout = time("timeout", inherited?.timeoutMilliseconds)
     startPeriod = min(
-      first(own?["start_period"]?.milliseconds, inherited?["startPeriodMilliseconds"]?.integerValue), 86_400_000)
-    retries = min(first(own?["retries"]?.integer, inherited?["retries"]?.integerValue, 3), 1000)
+      first(own?["start_period"]?.milliseconds, inherited?.startPeriodMilliseconds), 86_400_000)
+    retries = min(first(own?["retries"]?.integer, inherited?.retries, 3), 1000)
   }
 
   var probe: JSON {
-    [
-      "exec": .words(command), "interval": .time(milliseconds: interval), "timeout": .time(milliseconds: timeout),
-      "failures": .integer(retries),
-    ]
+    Container.Probes.Readiness(fields: [
+      .exec: .words(command), .interval: .time(milliseconds: interval), .timeout: .time(milliseconds: timeout),
+      .failures: .integer(retries),
+    ]).json
   }
 
   /// After so long without a success Docker would have called the service unhealthy.

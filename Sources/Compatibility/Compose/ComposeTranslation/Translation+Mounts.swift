@@ -1,4 +1,5 @@
 import Bytes
+import CommonSchema
 import ComposeFormat
 import ContainersSchema
 import JSON
@@ -7,6 +8,8 @@ import OperationsSchema
 
 /// Volumes, folders, tmpfs, secrets and configs.
 extension Translation {
+  typealias Mount = V1.Cell.Spec.Mount
+
   /// The only value of the secrets and configs of a project.
   private static let valueKey: JSON = "value"
   /// What a secret or config holds; a larger file is mounted where it is.
@@ -28,7 +31,7 @@ extension Translation {
       }
     }
     // As with Docker, all services and `compose run` may write to it.
-    share(V1.Volume.kind, .some(of: ["size": size, "shared": true]), volume)
+    share(V1.Volume.kind, V1.Volume.Spec(size: size, shared: true).json, volume)
   }
 
   /// The folder that a volume stands for with `o: bind`.
@@ -37,28 +40,28 @@ extension Translation {
     return options["device"]?.text.map { Paths.resolved($0, in: project.directory) }
   }
 
-  mutating func mounts(_ name: String, _ service: Value, _ image: JSON?) -> [JSON] {
-    var all: [String: JSON] = [:]
-    func add(_ mount: JSON?) { if let mount { all[mount["target"].text] = mount } }
+  mutating func mounts(_ name: String, _ service: Value, _ image: V1.Image.Configuration?) -> [Mount] {
+    var all: [String: Mount] = [:]
+    func add(_ mount: Mount?) { if let mount { all[mount.target] = mount } }
     for from in service["volumes_from"]?.items ?? [] {
       let parts = (from.text ?? "").split(separator: ":").map(String.init)
       if parts.first == "container" {
         findings.error(from.place, "names a container; write a service, or share a volume")
       }
       for mount in mountsByService[parts.first ?? ""] ?? [] {
-        add(parts.last == "ro" ? mount.with(["mode": "readOnly"]) : mount)
+        add(parts.last == "ro" ? mount.with([.mode: "readOnly"]) : mount)
       }
     }
     for item in service["volumes"]?.items ?? [] { add(mount(item, of: name, service)) }
     for item in service["tmpfs"]?.items ?? [] { add(tmpfs(item)) }
     // Replicas keep these to themselves, in their writable layers.
-    for target in (image?["volumes"]).words.map({ Paths.resolved($0) })
+    for target in (image?.volumes ?? []).map({ Paths.resolved($0) })
     where all[target] == nil && target != "/" && (service.replicas <= 1 || service["read_only"]?.flag == true) {
-      add(["volume": anonymous(target, of: name, service), "target": .string(target)])
+      add(Mount(fields: [.volume: anonymous(target, of: name, service), .target: .string(target)]))
     }
-    mountsByService[name] = all.values.filter { $0["tmpfs"] == nil }
-    for item in service["secrets"]?.items ?? [] { add(file(item, "secret", in: "/run/secrets")) }
-    for item in service["configs"]?.items ?? [] { add(file(item, "config", in: "/")) }
+    mountsByService[name] = all.values.filter { !$0.has(.tmpfs) }
+    for item in service["secrets"]?.items ?? [] { add(file(item, .secret, in: "/run/secrets")) }
+    for item in service["configs"]?.items ?? [] { add(file(item, .config, in: "/")) }
     add(resolver(name, service))
     // A mount must not hide those below it.
     return all.sorted { $0.key < $1.key }.map(\.value)
@@ -67,11 +70,11 @@ extension Translation {
   /// Its name follows from service and target, so that the next `up` finds it.
   private mutating func anonymous(_ target: String, of name: String, _ service: Value) -> JSON {
     let volume = Names.anonymousVolume(of: project.pod(of: name), target)
-    share(V1.Volume.kind, ["shared": true], service.bare, name: volume)
+    share(V1.Volume.kind, V1.Volume.Spec(shared: true).json, service.bare, name: volume)
     return .string(volume)
   }
 
-  private mutating func mount(_ item: Value, of name: String, _ service: Value) -> JSON? {
+  private mutating func mount(_ item: Value, of name: String, _ service: Value) -> Mount? {
     Unsupported.report(item, Unsupported.ofMounts, &findings)
     let (source, target) = (item["source"]?.text ?? "", Paths.resolved(item["target"]?.text ?? ""))
     let isReadOnly = item["read_only"]?.flag == true
@@ -94,15 +97,15 @@ extension Translation {
         return bind(Paths.resolved(item.at("volume.subpath")?.text ?? "", in: folder), target, isReadOnly: isReadOnly)
       }
       if source.isEmpty, service.replicas > 1 { findings.warn(item.place, "the replicas share this volume") }
-      return .some(of: [
-        "volume": source.isEmpty ? anonymous(target, of: name, service) : .string(self.name(of: source, in: "volumes")),
-        "target": .string(target), "mode": isReadOnly ? "readOnly" : .none,
-        "subPath": item.at("volume.subpath")?.filled?.json,
-        "copy": item.at("volume.nocopy")?.flag == true ? false : .none,
+      return Mount(fields: [
+        .volume: source.isEmpty ? anonymous(target, of: name, service) : .string(self.name(of: source, in: "volumes")),
+        .target: .string(target), .mode: isReadOnly ? "readOnly" : .none,
+        .subPath: item.at("volume.subpath")?.filled?.json,
+        .copy: item.at("volume.nocopy")?.flag == true ? false : .none,
       ])
     case "tmpfs":
       let size = item.at("tmpfs.size")?.integer ?? 0
-      return ["tmpfs": .integer(size > 0 ? size : Self.tmpfsBytes), "target": .string(target)]
+      return Mount(fields: [.tmpfs: .integer(size > 0 ? size : Self.tmpfsBytes), .target: .string(target)])
     case let type?:
       findings.error(item.place, "is of the type \(type), which is not offered; write bind, volume or tmpfs")
     case nil: break
@@ -110,15 +113,15 @@ extension Translation {
     return .none
   }
 
-  private func bind(_ source: String, _ target: String, isReadOnly: Bool) -> JSON {
-    .some(of: [
-      "source": .string(source), "target": .string(target), "mode": isReadOnly ? "readOnly" : "readWrite",
-      "keepOwners": isReadOnly && surroundings.isAdministrator ? true : .none,
+  private func bind(_ source: String, _ target: String, isReadOnly: Bool) -> Mount {
+    Mount(fields: [
+      .source: .string(source), .target: .string(target), .mode: isReadOnly ? "readOnly" : "readWrite",
+      .keepOwners: isReadOnly && surroundings.isAdministrator ? true : .none,
     ])
   }
 
   /// `TARGET[:OPTIONS]`
-  private mutating func tmpfs(_ item: Value) -> JSON {
+  private mutating func tmpfs(_ item: Value) -> Mount {
     let parts = (item.text ?? "").split(separator: ":", maxSplits: 1)
     var size = Self.tmpfsBytes
     for option in parts.dropFirst().flatMap({ $0.split(separator: ",") })
@@ -132,16 +135,16 @@ extension Translation {
         findings.error(item.place, "has no valid size; write size=64m")
       }
     }
-    return ["tmpfs": .integer(size), "target": .string(Paths.resolved(String(parts.first ?? "")))]
+    return Mount(fields: [.tmpfs: .integer(size), .target: .string(Paths.resolved(String(parts.first ?? "")))])
   }
 
   /// - Parameter kind: `secret` or `config`.
-  private mutating func file(_ item: Value, _ kind: String, in directory: String) -> JSON? {
+  private mutating func file(_ item: Value, _ kind: Mount.Field, in directory: String) -> Mount? {
     let key = item["source"]?.text ?? ""
-    guard let declaration = project.declarations[kind + "s"]?[key] else { return .none }
+    guard let declaration = project.declarations[kind.rawValue + "s"]?[key] else { return .none }
     Unsupported.report(declaration, Unsupported.ofValues, &findings)
     let (target, path) = (Paths.resolved(item["target"]?.text ?? key, in: directory), declaration["file"]?.text)
-    let (name, title) = (name(of: key, in: kind + "s"), kind == "secret" ? V1.Secret.kind : V1.Config.kind)
+    let (name, title) = (name(of: key, in: kind.rawValue + "s"), kind == .secret ? V1.Secret.kind : V1.Config.kind)
     if declaration["external"]?.flag == true {
       share(title, [:], declaration)
     } else {
@@ -157,23 +160,22 @@ extension Translation {
       return .none
     }
     let mode = item["mode"]?.integer ?? (path.map(surroundings.entry) == .program ? 0o555 : nil)
-    var mount: JSONObject = ["key": Self.valueKey, "target": .string(target)]
-    mount[kind] = .string(name)
-    return JSON.object(mount).with([
-      "permissions": mode.map { .string(String(String(0o1000 | $0 & 0o777, radix: 8).dropFirst())) },
-      "user": number("uid"), "group": number("gid"),
+    return Mount(fields: [
+      .key: Self.valueKey, .target: .string(target), kind: .string(name),
+      .permissions: mode.map { .string(String(String(0o1000 | $0 & 0o777, radix: 8).dropFirst())) },
+      .user: number("uid"), .group: number("gid"),
     ])
   }
 
   private static func spec(_ bytes: [UInt8]) -> JSON {
     guard let text = String(validating: bytes, as: UTF8.self), !text.hasPrefix("sealed:"), !bytes.contains(0) else {
-      return ["binary": ["value": .string(Base64.encode(bytes))]]
+      return V1.Secret.Spec(binary: ["value": Base64.encode(bytes)]).json
     }
-    return ["data": ["value": .string(text)]]
+    return V1.Secret.Spec(fields: [.data: ["value": .string(text)]]).json
   }
 
   /// `/etc/resolv.conf` for `dns`, `dns_search` and `dns_opt`.
-  private mutating func resolver(_ name: String, _ service: Value) -> JSON? {
+  private mutating func resolver(_ name: String, _ service: Value) -> Mount? {
     var servers = service["dns"]?.words.filter { !$0.isEmpty } ?? []
     let (domains, options) = (service["dns_search"]?.words.filter { $0 != "." } ?? [], service["dns_opt"]?.words ?? [])
     if service["network_mode"]?.text != "host" {
@@ -202,7 +204,7 @@ extension Translation {
       resource(
         V1.Config.kind, config, Self.spec(Array(lines.joined().utf8)), for: "the DNS of \(name)", of: service.bare,
         service: name))
-    return ["config": .string(config), "key": Self.valueKey, "target": "/etc/resolv.conf"]
+    return Mount(fields: [.config: .string(config), .key: Self.valueKey, .target: "/etc/resolv.conf"])
   }
 }
 

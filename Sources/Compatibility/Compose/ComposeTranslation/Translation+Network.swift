@@ -1,3 +1,4 @@
+import CommonSchema
 import ComposeFormat
 import ContainersSchema
 import JSON
@@ -21,7 +22,7 @@ extension Translation {
           option.place, "is not offered; remove it. Addresses go into ports, and internal: true closes a network")
       }
     }
-    var spec = JSONObject()
+    var spec = V1.Network.Spec.empty
     let hasIPv6 = network["enable_ipv6"]?.flag == true
     for pool in network.at("ipam.config")?.items ?? [] {
       for field in ["ip_range", "aux_addresses", "gateway"] {
@@ -35,13 +36,13 @@ extension Translation {
       guard let subnet = pool["subnet"]?.filled, let text = subnet.text, hasIPv6 || !text.contains(":") else {
         continue
       }
-      let field = text.contains(":") ? "range6" : "range"
+      let field: V1.Network.Spec.Field = text.contains(":") ? .range6 : .range
       if spec[field] != nil { findings.error(subnet.place, "is a second subnet; write one for IPv4, and one for IPv6") }
       spec[field] = .string(text)
     }
-    if hasIPv6 { spec["ipv6"] = true }
-    if network["internal"]?.flag == true { spec["internal"] = true }
-    share(V1.Network.kind, .object(spec), network)
+    if hasIPv6 { spec.ipv6 = true }
+    if network["internal"]?.flag == true { spec.internal = true }
+    share(V1.Network.kind, spec.json, network)
   }
 
   /// `spec.network` of a pod; `nil` with `network_mode` `host` or `none`.
@@ -66,7 +67,7 @@ extension Translation {
         }
       case "bridge", "default":
         // Docker's own bridge knows no names.
-        return .some(of: ["egress": "all", "hosts": JSON.object(hosts).unlessEmpty])
+        return V1.Pod.Spec.Network(fields: [.egress: "all", .hosts: JSON.object(hosts).unlessEmpty]).json
       case let text? where text.hasPrefix("service:"): break
       default: findings.error(mode.place, "is not offered; write host, none, bridge or service:NAME, or use networks")
       }
@@ -88,25 +89,24 @@ extension Translation {
       let aliases = (names + (attachment["aliases"]?.words ?? [])).filter {
         !$0.isEmpty && seen.insert($0.lowercased()).inserted
       }
-      return JSON.some(of: [
-        "name": .string(self.name(of: key, in: "networks")), "aliases": .words(aliases), "address": address?.json,
-        "address6": project.declarations["networks"]?[key]?["enable_ipv6"]?.flag == false ? .none : address6?.json,
+      return V1.Pod.Spec.Network(fields: [
+        .name: .string(self.name(of: key, in: "networks")), .aliases: .words(aliases), .address: address?.json,
+        .address6: project.declarations["networks"]?[key]?["enable_ipv6"]?.flag == false ? .none : address6?.json,
       ])
     }
     return all.first?.with([
-      "others": JSON.array(Array(all.dropFirst())).unlessEmpty, "hosts": JSON.object(hosts).unlessEmpty,
-      "egress": "all",
-    ])
+      .others: Array(all.dropFirst()).json.unlessEmpty, .hosts: JSON.object(hosts).unlessEmpty, .egress: "all",
+    ]).json
   }
 
-  mutating func ports(_ name: String, _ service: Value) -> [JSON] {
+  mutating func ports(_ name: String, _ service: Value) -> [V1.Pod.Spec.Port] {
     if service["network_mode"]?.text == "host" {
       if let ports = service["ports"], !ports.items.isEmpty {
         findings.warn(ports.place, "has no effect with network_mode: host, as in Docker")
       }
       return []
     }
-    var all: [JSON] = []
+    var all: [V1.Pod.Spec.Port] = []
     for port in service["ports"]?.items ?? [] {
       let transport = port["protocol"]?.text?.lowercased() ?? "tcp"
       guard transport == "tcp" || transport == "udp" else {
@@ -116,13 +116,13 @@ extension Translation {
       guard let hostPort = hostPort(port, of: name) else { continue }
       let address = port["host_ip"]?.filled?.text ?? (surroundings.hasIPv6 ? "::" : "0.0.0.0")
       all.append(
-        .some(of: [
-          "port": port["target"]?.json, "hostPort": .integer(hostPort), "hostAddress": .string(address),
-          "protocol": transport == "udp" ? "udp" : .none, "loopback": false,
+        V1.Pod.Spec.Port(fields: [
+          .port: port["target"]?.json, .hostPort: .integer(hostPort), .hostAddress: .string(address),
+          .protocol: transport == "udp" ? "udp" : .none, .loopback: false,
         ]))
     }
     // `::` takes the port for IPv4 as well.
-    return all.filter { $0["hostAddress"] == "::" || !all.contains($0.with(["hostAddress": "::"])) }
+    return all.filter { $0.hostAddress == "::" || !all.contains($0.with([.hostAddress: "::"])) }
   }
 
   /// Where the file leaves a choice, the same port at each `up`, as long as nothing else has it.

@@ -1,3 +1,4 @@
+import CommonSchema
 import ComposeFormat
 import ContainersSchema
 import JSON
@@ -25,40 +26,39 @@ extension Translation {
     let sysctls = (service["sysctls"]?.members ?? []).map { ($0.name, JSON.string($0.value.text ?? "")) }
     let isAlone = members.count == 1
     let reserved = service.at("deploy.resources.reservations.memory") ?? service["mem_reservation"]
-    var spec = JSON.some(of: [
-      "replicas": .integer(service.replicas), "rollout": rollout(members),
-      "hostname": service["hostname"]?.filled?.json, "domainname": service["domainname"]?.filled?.json,
-      "namespaces": namespaces(members).unlessEmpty, "sysctls": JSON.object(JSONObject(sysctls)).unlessEmpty,
-      "shmSize": service["shm_size"]?.integer ?? 0 > 0 ? service["shm_size"]?.json : .none,
-      "limits": JSON.some(of: [
+    var spec = V1.Pod.Spec(fields: [
+      .replicas: .integer(service.replicas), .rollout: rollout(members),
+      .hostname: service["hostname"]?.filled?.json, .domainname: service["domainname"]?.filled?.json,
+      .namespaces: namespaces(members).unlessEmpty, .sysctls: JSON.object(JSONObject(sysctls)).unlessEmpty,
+      .shmSize: service["shm_size"]?.integer ?? 0 > 0 ? service["shm_size"]?.json : .none,
+      .limits: V1.Pod.Spec.Limits(fields: [
         // Quotas count these two.
-        "memory": isAlone ? members[0].container["limits"]?["memory"] : .none,
-        "cpu": isAlone ? members[0].container["limits"]?["cpu"] : .none,
-        "swap": isAlone ? members[0].container["limits"]?["swap"] : .none,
-        "cpuWeight": isAlone ? members[0].container["limits"]?["cpuWeight"] : .none,
-        "cpus": service["cpuset"]?.filled?.json, "memoryLow": reserved?.integer ?? 0 > 0 ? reserved?.json : .none,
-      ]).unlessEmpty,
-      "ports": JSON.array(ports(name, service)).unlessEmpty, "network": network(of: members),
-      "containers": .array(members.map(\.container)),
-    ])
+        .memory: isAlone ? members[0].container.limits[.memory] : .none,
+        .cpu: isAlone ? members[0].container.limits[.cpu] : .none,
+        .swap: isAlone ? members[0].container.limits[.swap] : .none,
+        .cpuWeight: isAlone ? members[0].container.limits[.cpuWeight] : .none,
+        .cpus: service["cpuset"]?.filled?.json, .memoryLow: reserved?.integer ?? 0 > 0 ? reserved?.json : .none,
+      ]).json.unlessEmpty,
+      .ports: ports(name, service).json.unlessEmpty, .network: network(of: members),
+      .containers: members.map(\.container).json,
+    ]).json
     if let own = service["x-aether"] { spec = spec.overlaid(with: own.json) }
-    let pod = resource(V1.Pod.kind, project.pod(of: name), spec, for: "the service \(name)", of: service, service: name)
-    var annotations = pod["metadata"]?["annotations"]?.objectValue ?? [:]
-    annotations[Names.servicesAnnotation] = .string(members.map(\.name).joined(separator: " "))
-    annotations[Dependency.annotation] = JSON.array(dependencies(members, hosts).map(\.json)).unlessEmpty.map {
-      .string($0.text())
-    }
-    let digests = members.compactMap { surroundings.images[$0.container["image"].text]?["digest"]?.stringValue }
-    annotations[Names.imagesAnnotation] = digests.isEmpty ? .none : .string(digests.joined(separator: " "))
+    var pod = resource(V1.Pod.kind, project.pod(of: name), spec, for: "the service \(name)", of: service, service: name)
+    var annotations = pod.metadata.annotations
+    annotations[Names.servicesAnnotation] = members.map(\.name).joined(separator: " ")
+    annotations[Dependency.annotation] = JSON.array(dependencies(members, hosts).map(\.json)).unlessEmpty?.text()
+    let digests = members.compactMap { surroundings.images[$0.container.image ?? ""]?.digest.nonEmpty }
+    annotations[Names.imagesAnnotation] = digests.nonEmpty?.joined(separator: " ")
+    pod.metadata.annotations = annotations
     var seen = Set<String>()
     return Workload(
       services: members.map { ($0.name, $0.service) },
       values: members.flatMap(\.values).filter { seen.insert($0.identity).inserted },
-      pod: pod.with(["metadata": pod["metadata"]?.with(["annotations": .object(annotations)])]))
+      pod: pod)
   }
 
   private func healthCheck(_ name: String, _ service: Value) -> HealthCheck? {
-    HealthCheck(service, surroundings.images[project.image(of: (name, service))]?["configuration"])
+    HealthCheck(service, surroundings.images[project.image(of: (name, service))]?.configuration)
   }
 
   private mutating func dependencies(_ members: [Member], _ hosts: [String: String]) -> [Dependency] {
@@ -94,20 +94,21 @@ extension Translation {
     let minReady = max(
       update?["delay"]?.milliseconds ?? 0, update?["monitor"]?.milliseconds ?? (startsFirst ? 1000 : 0))
     let patience = members.compactMap { healthCheck($0.name, $0.service)?.patience }.max() ?? 120_000
-    return [
-      "surge": .integer(!startsFirst ? 0 : parallelism > 0 ? min(parallelism, 100) : 100),
-      "minReady": .time(milliseconds: minReady), "timeout": .time(milliseconds: minReady + patience),
-      "onFailure": update?["failure_action"]?.text == "rollback" ? "rollback" : "wait",
-    ]
+    return V1.Pod.Spec.Rollout(fields: [
+      .surge: .integer(!startsFirst ? 0 : parallelism > 0 ? min(parallelism, 100) : 100),
+      .minReady: .time(milliseconds: minReady), .timeout: .time(milliseconds: minReady + patience),
+      .onFailure: update?["failure_action"]?.text == "rollback" ? "rollback" : "wait",
+    ]).json
   }
 
   private mutating func namespaces(_ members: [Member]) -> JSON {
     let service = members[0].service
-    var shared = JSONObject()
-    if service["network_mode"]?.text == "host" { shared["network"] = false }
-    for (field, namespace) in [
-      ("pid", "pid"), ("ipc", "ipc"), ("uts", "uts"), ("cgroup", "cgroup"), ("userns_mode", "user"),
-    ] {
+    var shared = V1.Pod.Spec.Namespaces.empty
+    if service["network_mode"]?.text == "host" { shared.network = false }
+    let fields: KeyValuePairs<String, V1.Pod.Spec.Namespaces.Field> = [
+      "pid": .pid, "ipc": .ipc, "uts": .uts, "cgroup": .cgroup, "userns_mode": .user,
+    ]
+    for (field, namespace) in fields {
       if service[field]?.text == "host" { shared[namespace] = false }
       for member in members {
         guard let given = member.service[field]?.filled, !["host", "private", "shareable"].contains(given.text) else {
@@ -119,8 +120,8 @@ extension Translation {
         findings.error(given.place, "is not offered; write host\(more), or remove it")
       }
     }
-    if service.sharesUsers { shared["user"] = false }
-    return .object(shared)
+    if service.sharesUsers { shared.user = false }
+    return shared.json
   }
 }
 

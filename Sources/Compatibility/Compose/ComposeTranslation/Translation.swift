@@ -1,4 +1,6 @@
+import CommonSchema
 import ComposeFormat
+import ContainersSchema
 import JSON
 import Model
 
@@ -7,7 +9,7 @@ public struct Surroundings {
   public enum Entry: Sendable { case missing, directory, file, program }
 
   /// By name, as the API describes them. A missing one counts as one without volumes, health check and user.
-  public var images: [String: JSON] = [:]
+  public var images: [String: V1.Image] = [:]
   /// Published ports by the pod or cell that has them.
   public var ports: [String: Set<Int64>] = [:]
   /// Known to be one, who may mount private files for reading, too.
@@ -23,7 +25,7 @@ public struct Surroundings {
 public struct Translation {
   /// A network or volume; also a secret or config that is `external`.
   public struct Shared {
-    public var resource: JSON
+    public var resource: V1.Manifest
     /// It must exist already.
     public var isExternal: Bool
     public var place: Place
@@ -33,10 +35,12 @@ public struct Translation {
   public struct Workload {
     public var services: [Value.Member]
     /// The secrets and configs that the pod reads.
-    public var values: [JSON]
-    public var pod: JSON
+    public var values: [V1.Manifest]
+    public var pod: V1.Manifest
 
-    public var name: String { (pod["metadata"]?["name"]).text }
+    public var name: String { pod.metadata.name }
+    public var spec: V1.Pod.Spec { V1.Pod.Spec(pod.spec) }
+    public var dependencies: [Dependency] { Dependency.list(in: pod.metadata.annotations) }
   }
 
   public internal(set) var shared: [Shared] = []
@@ -51,9 +55,9 @@ public struct Translation {
   /// What each name of a resource, after its kind, was made for.
   private var origins: [String: String] = [:]
   /// Of the services so far, for `volumes_from`.
-  var mountsByService: [String: [JSON]] = [:]
+  var mountsByService: [String: [Mount]] = [:]
   /// The secrets and configs of the pod that is being made.
-  var values: [JSON] = []
+  var values: [V1.Manifest] = []
   var chosenPorts: Set<Int64> = []
 
   public init(_ project: Project, _ surroundings: Surroundings) {
@@ -79,7 +83,7 @@ public struct Translation {
 
   /// Services that share a pod wait together, so a pod may have to follow one that comes later in the project.
   private mutating func order(_ all: [Workload]) {
-    var (open, done) = (all.map { ($0, Dependency.list(of: $0.pod).map(\.pod)) }, Set<String>())
+    var (open, done) = (all.map { ($0, $0.dependencies.map(\.pod)) }, Set<String>())
     while let index = open.firstIndex(where: { $0.1.allSatisfy(done.contains) }) {
       workloads.append(open.remove(at: index).0)
       done.insert(workloads[workloads.count - 1].name)
@@ -94,7 +98,7 @@ public struct Translation {
   /// - Parameter origin: tells apart two things whose names become the same.
   mutating func resource(
     _ kind: String, _ name: String, _ spec: JSON, for origin: String, of declaration: Value, service: String? = nil
-  ) -> JSON {
+  ) -> V1.Manifest {
     if let other = origins.updateValue(origin, forKey: "\(kind) \(name)"), other != origin {
       findings.error(declaration.place, "gives the \(kind.lowercased()) \(name), as \(other) does; rename one of them")
     }
@@ -114,11 +118,9 @@ public struct Translation {
       }
     }
     (labels[Names.projectLabel], labels[Names.serviceLabel]) = (.string(project.name), service.map { .string($0) })
-    let metadata: JSON = ["name": .string(name), "labels": .object(labels)]
-    return [
-      "apiVersion": "aether/v1", "kind": .string(kind),
-      "metadata": metadata.with(["annotations": annotations.isEmpty ? .none : .object(annotations)]), "spec": spec,
-    ]
+    let metadata = V1.Manifest.Metadata(
+      name: name, labels: .init(object: labels), annotations: annotations.isEmpty ? nil : .init(object: annotations))
+    return V1.Manifest(apiVersion: "aether/v1", kind: kind, metadata: metadata, spec: spec)
   }
 
   /// The name of the resource for a network, volume, secret or config of the project.
@@ -135,18 +137,22 @@ public struct Translation {
   }
 }
 
+typealias Container = V1.Pod.Spec.Container
+
 /// A service in its pod.
 struct Member {
   var name: String
   var service: Value
-  var container: JSON
-  var values: [JSON]
+  var container: Container
+  var values: [V1.Manifest]
+}
+
+extension V1.Manifest {
+  /// Kind and name, such as `volume shop-data`.
+  public var identity: String { "\(kind.lowercased()) \(metadata.name)" }
 }
 
 extension JSON {
-  /// Kind and name of a resource, such as `volume shop-data`.
-  public var identity: String { "\(self["kind"].text.lowercased()) \((self["metadata"]?["name"]).text)" }
-
   /// `nil` for an empty object or array, which a specification leaves out.
   var unlessEmpty: JSON? { objectValue?.isEmpty == true || arrayValue?.isEmpty == true ? .none : self }
 
@@ -154,9 +160,6 @@ extension JSON {
   static func time(milliseconds: Int64) -> JSON {
     .string(milliseconds % 1000 == 0 ? "\(milliseconds / 1000)s" : "\(milliseconds)ms")
   }
-
-  /// An object of the members that are there.
-  static func some(of members: KeyValuePairs<String, JSON?>) -> JSON { JSON.object([:]).with(members) }
 }
 
 extension Value {

@@ -1,4 +1,5 @@
 import Bytes
+import CommonSchema
 import HTTP
 import JSON
 import JSONRPC
@@ -32,14 +33,14 @@ struct Resources {
     var (found, token) = ([JSON](), cursor.map { String($0.drop { $0 != ":" }.dropFirst()) })
     for kind in kinds {
       let page = try await translatingErrors { try await api.page(of: kind, from: exchange(&token, with: nil)) }
-      found += page["items"].items.map { item in
-        let target = Target(kind: kind, name: (item["metadata"]?["name"]).text)
+      found += page.items.map { item in
+        let target = Target(kind: kind, name: item.metadata.name)
         return [
           "uri": .string("\(Resources.scheme)\(kind.singular)/\(PercentCoding.encode(target.name))/logs"),
           "name": .string("log of \(target)"), "mimeType": "text/plain",
         ]
       }
-      if let next = page["continue"]?.stringValue {
+      if let next = page.continue {
         return ["resources": .array(found), "nextCursor": .string("\(kind.singular):\(next)")]
       }
     }

@@ -1,9 +1,11 @@
 import Arguments
 import Client
+import CommonSchema
 import Consensus
 import Governance
 import JSON
 import Model
+import SwarmSchema
 
 /// Proposing, validating and voting.
 package enum Deciding {
@@ -20,29 +22,30 @@ package enum Deciding {
       throw UsageError("one initiative is needed: -f FILE with one document, or --title TEXT", path: arguments.path)
     }
     var fields = manifests.first?.json ?? [:]
-    if fields["kind"] == "Initiative" { (fields, manifests[0].place) = (fields["spec"] ?? [:], "spec") }
+    if manifests.first?.kind == "Initiative" {
+      fields = V1.Manifest(fields).spec ?? [:]
+      manifests[0].place = "spec"
+    }
     if let title = arguments.value("title") { fields = fields.with(["title": .string(title)]) }
     let swarm = try SwarmClient(arguments)
     do {
       let initiative = try await submit(fields, to: swarm, arguments)
       try SwarmClient.print(initiative, arguments, or: Reports.line(initiative))
-    } catch var error as APIError {
-      guard error.field?.hasPrefix("initiative.") == true else { throw error }
-      error.field = error.field?.replacing("initiative.", with: "", maxReplacements: 1)
-      if error.message.hasPrefix("initiative.") { error.message.removeFirst("initiative.".count) }
-      throw Manifest.located(error, in: manifests)
+    } catch let error as APIError {
+      throw error.inside("initiative").map { Manifest.located($0, in: manifests) } ?? error
     }
     return 0
   }
 
   package static func submit(_ fields: JSON, to swarm: SwarmClient, _ arguments: ParsedArguments) async throws -> JSON {
-    let (state, text) = (try await swarm.call("GET", "state"), fields.text())
+    let state = try await swarm.state()
+    let text = fields.text()
     var ballot: Ballot?
-    if (state["stake"]?["deposit"]).whole > 0 {
-      let (name, key) = try Keyring.choose(among: state["voters"].items, role: "voter", arguments)
-      let subject = Ballot.subject(swarm: ID(hex: state["id"].text) ?? .zero, proposal: text)
-      let last = state["voters"].items.first { $0["name"].text == name }?["number"]
-      ballot = try Ballot(.proposer, name, .approve, on: subject, number: UInt64(clamping: last.whole) + 1, key: key)
+    if state.stake.deposit > 0 {
+      let (name, key) = try Keyring.choose(among: state.voters.map { ($0.name, $0.key) }, role: "voter", arguments)
+      let subject = Ballot.subject(swarm: ID(hex: state.id) ?? .zero, proposal: text)
+      let last = state.voters.first { $0.name == name }?.number ?? 0
+      ballot = try Ballot(.proposer, name, .approve, on: subject, number: UInt64(clamping: last) + 1, key: key)
     }
     return try await swarm.call("POST", "initiatives", .fields(["initiative": .string(text), "ballot": ballot?.json]))
   }
@@ -102,12 +105,12 @@ package enum Deciding {
       "impact": try arguments.integer("impact"),
     ])
     let (swarm, path) = (try SwarmClient(arguments), SwarmClient.path(arguments))
-    let state = try await swarm.call("GET", "state")
+    let state = try await swarm.state()
     var json = try await swarm.call("GET", path)
     // Automata and apps answer in a moment.
     for _ in 0..<30
-    where role == .voter && json["phase"] == "validating"
-      && state["validators"].items.contains(where: { $0["key"] == nil })
+    where role == .voter && V1.Initiative(json).phase == "validating"
+      && state.validators.contains(where: { $0.key == nil })
     {
       try await Task.sleep(for: .milliseconds(100))
       json = try await swarm.call("GET", path)
@@ -125,7 +128,11 @@ package enum Deciding {
     let (names, ballots) =
       role == .voter
       ? (initiative.electorate.map(\.name), initiative.votes) : (initiative.validators, initiative.attestations)
-    let people = state["\(role)s"].items.filter { $0["key"] != nil && names.contains($0["name"].text) }
+    let everybody: [Keyring.Person] =
+      role == .voter
+      ? state.voters.map { ($0.name, $0.key) }
+      : state.validators.compactMap { validator in validator.key.map { (validator.name, $0) } }
+    let people = everybody.filter { names.contains($0.name) }
     let (name, key) = try Keyring.choose(among: people, spoken: ballots.map(\.name), role: role.rawValue, arguments)
     let number = UInt64(clamping: (ballots.last { $0.name == name }?.fields["number"]).whole) + 1
     let ballot = try Ballot(role, name, choice, on: subject, number: number, details: details, key: key)

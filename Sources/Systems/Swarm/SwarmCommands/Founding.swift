@@ -45,14 +45,12 @@ package enum Founding {
       try Output.write("\(result.resource.kind.lowercased()) \(result.resource.metadata.name) \(result.action)\n")
     }
     try await Waiting.poll(.now + .seconds(20)) {
-      let state = try await client.call("GET", "state")
-      let problems = state["members"].items.compactMap { member in
-        member["local"] == true && member["height"] == nil ? "\(member["name"].text): \(member["problem"].text)" : nil
-      }
+      let state = try await client.state()
+      let problems = state.members.filter { $0.local && $0.height == nil }.map { "\($0.name): \($0.problem ?? "")" }
       guard problems.isEmpty else { throw APIError(.unavailable, problems.joined(separator: "; ")) }
-      return (state["quorum"] == true && state["height"].whole > 0, "the members have not found each other")
+      return (state.quorum && state.height > 0, "the members have not found each other")
     }
-    try Output.write("fingerprint \(try await client.call("GET", "state")["fingerprint"].text)\n")
+    try Output.write("fingerprint \(try await client.state().fingerprint)\n")
   }
 
   /// Adds name, members and keys.

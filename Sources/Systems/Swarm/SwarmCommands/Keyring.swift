@@ -39,16 +39,16 @@ package enum Keyring {
     return key
   }
 
-  /// - Parameters:
-  ///   - people: with `name` and `key`.
-  ///   - spoken: those who have cast a ballot.
-  static func choose(among people: [JSON], spoken: [String] = [], role: String, _ arguments: ParsedArguments) throws
+  typealias Person = (name: String, key: String)
+
+  /// - Parameter spoken: those who have cast a ballot.
+  static func choose(among people: [Person], spoken: [String] = [], role: String, _ arguments: ParsedArguments) throws
     -> (
       name: String, key: PrivateKey
     )
   {
-    let names = people.map { $0["name"].text }.joined(separator: ", ")
-    let wanted = people.filter { arguments.value("as") ?? $0["name"].text == $0["name"].text }
+    let names = people.map(\.name).joined(separator: ", ")
+    let wanted = people.filter { arguments.value("as") ?? $0.name == $0.name }
     guard !wanted.isEmpty else {
       throw APIError(.forbidden, "no such \(role) with a key; these are: \(names.isEmpty ? "none" : names)")
     }
@@ -65,7 +65,7 @@ package enum Keyring {
       }
     }
     let held = wanted.compactMap { person in
-      keys.first { $0.key == Key(hex: person["key"].text) }.map { (name: person["name"].text, key: $0.privateKey) }
+      keys.first { $0.key == Key(hex: person.key) }.map { (name: person.name, key: $0.privateKey) }
     }
     guard let first = held.first else {
       throw APIError(

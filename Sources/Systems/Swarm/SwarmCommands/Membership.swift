@@ -73,9 +73,9 @@ enum Membership {
       throw UsageError("--address HOST:PORT is missing", path: arguments.path)
     }
     let (swarm, key) = (try SwarmClient(arguments), try SigningKey())
-    let state = try await swarm.call("GET", "state?genesis=true")
+    let state = V1.SwarmState(try await swarm.call("GET", "state?genesis=true"))
     let token = JoinToken(
-      genesis: try Genesis(state["genesis"] ?? [:]), seats: state["members"].items.map(Seat.init),
+      genesis: try Genesis(state.genesis ?? [:]), seats: state.members.map { Seat($0.json) },
       name: arguments.operand("MEMBER") ?? "", address: address, key: key.privateKey)
     let initiative = try await propose("add", to: swarm, invitation: .string(key.key.hex), arguments)
     if !isLoopback(address), token.seats.contains(where: { isLoopback($0.address) }) {

@@ -4,6 +4,7 @@ import Consensus
 import Governance
 import JSON
 import Model
+import SwarmSchema
 import YAML
 
 /// Commands that only read.
@@ -12,9 +13,9 @@ package enum Reports {
     "status", "Print members, stakes, view, primary, height, lag and evidence; fails without a quorum",
     options: [SwarmClient.output], operands: [SwarmClient.operand]
   ) { arguments in
-    let state = try await SwarmClient(arguments).call("GET", "state")
-    try SwarmClient.print(state, arguments, or: text(ofState: state))
-    return state["quorum"] == true ? 0 : 1
+    let state = try await SwarmClient(arguments).state()
+    try SwarmClient.print(state.json, arguments, or: text(of: state))
+    return state.quorum ? 0 : 1
   }
 
   static let show = Command(
@@ -23,18 +24,21 @@ package enum Reports {
   ) { arguments in
     guard arguments.operand("ID") != nil else {
       return try await list("initiatives", ["ID", "PHASE", "PROPOSER", "AGE", "TITLE"], arguments) {
-        [shown($0["id"]), $0["phase"].text, $0["proposer"].text, age($0["createdAt"]), $0["title"].text]
+        (item: V1.InitiativeSummary) in
+        ["\(item.id)", item.phase, item.proposer, age(item[.createdAt]), item.title]
       }
     }
     let initiative = try await SwarmClient(arguments).call("GET", SwarmClient.path(arguments))
-    try SwarmClient.print(initiative, arguments, or: text(ofInitiative: initiative))
+    try SwarmClient.print(initiative, arguments, or: text(of: V1.Initiative(initiative)))
     return 0
   }
 
   static let tasks = Command(
     "tasks", "List the tasks of approved initiatives", options: [SwarmClient.output], operands: [SwarmClient.operand]
   ) { arguments in
-    try await list("tasks", ["INITIATIVE"] + taskTitles, arguments) { [shown($0["initiative"])] + row(ofTask: $0) }
+    try await list("tasks", ["INITIATIVE"] + taskTitles, arguments) { (task: V1.SwarmTask) in
+      [shown(task[.initiative])] + row(ofTask: task)
+    }
   }
 
   static let audit = Command(
@@ -43,36 +47,35 @@ package enum Reports {
   ) { arguments in
     let path = "audit?after=\(try arguments.integer("after").whole)"
     return try await list(path, ["NUMBER", "TIME", "HEIGHT", "INITIATIVE", "EVENT", ""], arguments) {
-      [
-        shown($0["number"]), $0["time"].text, shown($0["height"]), shown($0["initiative"]), $0["kind"].text,
-        $0["text"].text,
-      ]
+      (event: V1.SwarmEvent) in
+      shown(event, .number, .time, .height, .initiative, .kind, .text)
     }
   }
 
   /// Computed here, so that it names the words that were printed.
-  package static func digest(_ initiative: JSON) -> String {
-    Ballot.subject(
-      swarm: ID(hex: initiative["swarm"].text) ?? .zero, initiative: UInt64(clamping: initiative["id"].whole),
-      proposal: initiative["proposal"].text)
+  package static func digest(_ json: JSON) -> String {
+    let initiative = V1.Initiative(json)
+    return Ballot.subject(
+      swarm: ID(hex: initiative.swarm) ?? .zero, initiative: UInt64(clamping: initiative.id),
+      proposal: initiative.proposal)
   }
 
   /// Where an initiative stands, and what it waits for.
   package static func line(_ json: JSON) -> String {
-    var detail = json["message"].text
+    let answer = V1.Initiative(json)
+    var detail = answer.message
     if let initiative = try? Initiative(json), initiative.phase == .validating {
       let missing = initiative.validators.filter { name in !initiative.attestations.contains { $0.name == name } }
       detail = "waits for " + missing.joined(separator: ", ")
-    } else if json["phase"] == "voting" {
-      let units =
-        ["pbft": ["heads"], "stake_weighted": ["stake"]][(json["voting"]?["tally"]).text] ?? ["heads", "stake"]
-      let parts = units.map { unit in
-        "\(shown(json["tally"]?[unit]?["approve"])) of \(shown(json["tally"]?[unit]?["needed"])) "
-          + (unit == "heads" ? "votes" : unit)
-      }
-      detail = "has " + parts.joined(separator: ", ")
+    } else if answer.phase == "voting" {
+      let tally = answer.tally ?? .empty
+      let parts = [
+        answer.voting?.tally == "stake_weighted" ? nil : "\(tally.heads.approve) of \(tally.heads.needed) votes",
+        answer.voting?.tally == "pbft" ? nil : "\(tally.stake.approve) of \(tally.stake.needed) stake",
+      ]
+      detail = "has " + parts.compactMap(\.self).joined(separator: ", ")
     }
-    return "initiative \(shown(json["id"])) is \(json["phase"].text)"
+    return "initiative \(answer.id) is \(answer.phase)"
       + (detail.isEmpty ? "" : ": \(Readable.whole(detail))") + "\n"
   }
 
@@ -83,6 +86,10 @@ package enum Reports {
   }
 
   package static func shown(_ json: JSON?) -> String { json.map { $0.stringValue ?? $0.text() } ?? "" }
+  package static func shown<Item: Fields>(_ item: Item, _ fields: Item.Field...) -> [String] {
+    fields.map { shown(item[$0]) }
+  }
+
   package static func age(_ json: JSON?) -> String { Timestamp(json.text).map { Readable.age(.now() - $0) } ?? "" }
 
   package static func table(_ titles: [String], _ rows: [[String]]) -> String {
@@ -91,79 +98,68 @@ package enum Reports {
     return table.text
   }
 
-  static func list(_ path: String, _ titles: [String], _ arguments: ParsedArguments, _ row: (JSON) -> [String])
+  static func list<Item: Fields>(
+    _ path: String, _ titles: [String], _ arguments: ParsedArguments, _ row: (Item) -> [String]
+  )
     async throws -> Int32
   {
     let list = try await SwarmClient(arguments).call("GET", path)
-    try SwarmClient.print(list, arguments, or: table(titles, list["items"].items.map(row)))
+    try SwarmClient.print(list, arguments, or: table(titles, V1.SwarmList(list).items.map { row(Item($0)) }))
     return 0
   }
 
   private static let taskTitles = ["TASK", "STATE", "MEMBER", "ATTEMPTS", "RESULT"]
 
-  private static func row(ofTask task: JSON) -> [String] {
-    [
-      task["name"].text, task["state"].text, task["members"].words.last ?? "", "\(task["members"].items.count)",
-      task["message"].text,
-    ]
+  private static func row(ofTask task: V1.SwarmTask) -> [String] {
+    [task.name, task.state, task.members.last ?? "", "\(task.members.count)", task.message]
   }
 
   private static func section(_ titles: [String], _ rows: [[String]]) -> String {
     rows.isEmpty ? "" : "\n" + table(titles, rows)
   }
 
-  private static func text(ofState state: JSON) -> String {
-    let (voting, isJoining) = (state["voting"], state["mode"] == "learner" && state["height"] == 0)
+  private static func text(of state: V1.SwarmState) -> String {
+    let isJoining = state.mode == "learner" && state.height == 0
     let quorum =
-      state["quorum"] == true
+      state.quorum
       ? "yes"
       : isJoining
         ? "not joined yet: its member is not approved, or its token was used, or its key was replaced"
         : "no: members with more than two thirds of the stake must vote (docs/guides/swarm.md, Recover)"
     let head = fields([
-      "Swarm": state["name"].text, "Fingerprint": state["fingerprint"].text, "Quorum": quorum,
-      "Primary": "\(state["primary"].text), in view \(shown(state["view"])) of epoch \(shown(state["epoch"]))",
-      "Height":
-        "\(shown(state["height"])), stable up to \(shown(state["checkpoint"])), log hash \(state["logHash"].text.prefix(16))",
-      "Voting": "\(shown(voting?["tally"])), threshold \(shown(voting?["threshold"]))"
-        + (voting?["quadratic"] == true ? ", quadratic" : "")
-        + (voting?["mode"] == "legacy" ? ", legacy" : ""),
-      "Initiatives": "\(shown(state["open"])) open of \((state["totals"]?["proposed"]).whole)",
-      "Evidence": state["evidence"].items.isEmpty && state["accused"].items.isEmpty ? "none" : "",
-      "Accused": state["accused"].words.joined(separator: ", "),
-      "Problems": state["problems"].words.joined(separator: "; "),
+      "Swarm": state.name, "Fingerprint": state.fingerprint, "Quorum": quorum,
+      "Primary": "\(state.primary), in view \(state.view) of epoch \(state.epoch)",
+      "Height": "\(state.height), stable up to \(state.checkpoint), log hash \(state.logHash.prefix(16))",
+      "Voting": "\(state.voting.tally), threshold \(shown(state.voting[.threshold]))"
+        + (state.voting.quadratic ? ", quadratic" : "") + (state.voting.mode == "legacy" ? ", legacy" : ""),
+      "Initiatives": "\(state.open) open of \(state.totals["proposed"] ?? 0)",
+      "Evidence": state.evidence.isEmpty && state.accused.isEmpty ? "none" : "",
+      "Accused": state.accused.joined(separator: ", "), "Problems": state.problems.joined(separator: "; "),
     ])
-    let members = state["members"].items.map { member in
-      let offences = member["offences"].whole > 0 ? "\(shown(member["offences"])) invalid messages" : ""
-      return ["name", "mode", "stake", "capacity", "height", "lag", "address"].map { shown(member[$0]) }
-        + [member["problem"]?.stringValue ?? (offences.isEmpty && member["local"] == true ? "on this node" : offences)]
+    let members = state.members.map { member in
+      let note = member.offences > 0 ? "\(member.offences) invalid messages" : member.local ? "on this node" : ""
+      return shown(member, .name, .mode, .stake, .capacity, .height, .lag, .address) + [member.problem ?? note]
     }
-    let validators = state["validators"].items.map { validator in
-      let kind = Validator.Kind.allCases.first { validator[$0.rawValue] != nil }
+    let validators = state.validators.map { validator in
+      let kind = [V1.SwarmValidator.Field.automaton, .app, .agent].first(where: validator.has)
       return [
-        validator["name"].text,
-        kind.map { "\($0) \(validator[$0.rawValue].text) on \(validator["member"].text)" } ?? "a person",
+        validator.name, kind.map { "\($0.rawValue) \(validator[$0].text) on \(validator.member ?? "")" } ?? "a person",
       ]
     }
     return head + section(["MEMBER", "MODE", "STAKE", "CAPACITY", "HEIGHT", "LAG", "ADDRESS", "NOTE"], members)
-      + section(
-        ["VOTER", "STAKE", "KEY"],
-        state["voters"].items.map { [$0["name"].text, shown($0["stake"]), String($0["key"].text.prefix(16))] })
+      + section(["VOTER", "STAKE", "KEY"], state.voters.map { [$0.name, "\($0.stake)", String($0.key.prefix(16))] })
       + section(["VALIDATOR", "IS"], validators)
       + section(
         ["CONVICTED", "TIME", "EPOCH", "SLOT", "BURNED", "OFFENCE"],
-        state["evidence"].items.map { item in
-          ["member", "time", "epoch", "slot", "burned", "offence"].map { shown(item[$0]) }
-        })
+        state.evidence.map { shown($0, .member, .time, .epoch, .slot, .burned, .offence) })
   }
 
-  private static func text(ofInitiative json: JSON) throws -> String {
-    let initiative = try Initiative(json)
+  private static func text(of answer: V1.Initiative) throws -> String {
+    let initiative = try Initiative(answer.json)
     let head = fields([
-      "Title": initiative.proposal.title, "State": String(line(json).dropLast()),
-      "Proposer": "\(initiative.proposer) through \(initiative.member), \(json["createdAt"].text)",
-      "Deadline": json["deadline"].text,
-      "Digest": digest(json),
+      "Title": initiative.proposal.title, "State": String(line(answer.json).dropLast()),
+      "Proposer": "\(initiative.proposer) through \(initiative.member), \(answer[.createdAt].text)",
+      "Deadline": answer[.deadline].text, "Digest": digest(answer.json),
     ])
     // All of it, since a title may say anything.
     let rest = try JSON.parse(initiative.proposal.text).with(["title": .none])
@@ -180,6 +176,6 @@ package enum Reports {
     }
     return head + body + section(["VALIDATOR", "CHOICE", "FEASIBILITY", "IMPACT", "REASON"], validators)
       + section(["VOTER", "STAKE", "CHOICE", "REASON"], voters)
-      + section(taskTitles, json["tasks"].items.map(row(ofTask:)))
+      + section(taskTitles, answer.tasks.map(row(ofTask:)))
   }
 }

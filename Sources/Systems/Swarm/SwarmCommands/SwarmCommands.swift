@@ -2,6 +2,7 @@ import Arguments
 import Client
 import JSON
 import Model
+import SwarmSchema
 import YAML
 
 /// Commands for swarms, beyond those that every kind has.
@@ -36,6 +37,8 @@ package struct SwarmClient {
   package func call(_ method: String, _ path: String, _ body: JSON? = nil) async throws -> JSON {
     try await client.call(method, "/v1/swarms/\(APIClient.segment(name))/\(path)", body: body)
   }
+
+  package func state() async throws -> V1.SwarmState { V1.SwarmState(try await call("GET", "state")) }
 
   package static func path(_ arguments: ParsedArguments) -> String {
     "initiatives/" + APIClient.segment(arguments.operand("ID") ?? "")

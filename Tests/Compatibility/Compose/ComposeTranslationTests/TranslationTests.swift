@@ -1,13 +1,16 @@
+import CommonSchema
 import ComposeFormat
 import ComposeTranslation
+import ContainersSchema
 import Glibc
 import JSON
+import Model
 import Testing
 
 @Suite struct TranslationTests {
   private func translation(_ fields: String) -> Translation {
     var surroundings = Surroundings()
-    surroundings.images["x"] = ["configuration": ["command": ["cmd"]]]
+    surroundings.images["x"] = V1.Image(["configuration": ["command": ["cmd"]]] as JSON)
     return Translation(project("services: {a: {image: x, \(fields)}}"), surroundings)
   }
 
@@ -30,7 +33,7 @@ import Testing
   func containers(fields: String, name: String, expected: String) throws {
     let result = translation(fields)
     #expect(result.findings.errors.isEmpty)
-    #expect((result.workloads[0].pod["spec"]?["containers"]).items[0][name] == (try json(expected)))
+    #expect(result.workloads[0].spec.containers[0].json[name] == (try json(expected)))
   }
 
   static let fields = [

@@ -1,4 +1,5 @@
 import Async
+import CommonSchema
 import HTTPServer
 import JSON
 import Model
@@ -17,37 +18,37 @@ extension API {
         throw APIError.invalid("arguments.name", "excludes selector and cursor, which are for lists")
       }
       let path = try target(arguments).resource
-      let (resource, events) = (try await call(.get, path), try await call(.get, path + "/events")["items"].items)
-      return ["resource": resource, "events": .array(events.suffix(API.eventsMax))]
+      let (resource, events) = (try await call(.get, path), V1.EventList(try await call(.get, path + "/events")).items)
+      return ["resource": resource, "events": Array(events.suffix(API.eventsMax)).json]
     }
     let page = try await page(
       of: kind(arguments["kind"].text), selector: arguments["selector"]?.stringValue,
       from: arguments["cursor"]?.stringValue)
-    let items = page["items"].items.map { item in
+    let items = page.items.map { item in
       JSON.null.with([
-        "name": item["metadata"]?["name"], "phase": item["status"]?["phase"], "message": item["status"]?["message"],
-        "labels": item["metadata"]?["labels"], "createdAt": item["metadata"]?["createdAt"],
+        "name": item.metadata[.name], "phase": item.commonStatus[.phase], "message": item.commonStatus[.message],
+        "labels": item.metadata[.labels], "createdAt": item.metadata[.createdAt],
       ])
     }
-    return JSON.null.with(["items": .array(items), "nextCursor": page["continue"]])
+    return JSON.null.with(["items": .array(items), "nextCursor": page[.continue]])
   }
 
-  func page(of kind: KindDefinition, selector: String? = nil, from token: String?) async throws -> JSON {
+  func page(of kind: KindDefinition, selector: String? = nil, from token: String?) async throws -> V1.ResourceList {
     let query = [("limit", String(API.pageSize)), ("selector", selector), ("continue", token)]
-    return try await call(.get, kind.collection, query.compactMap { name, value in value.map { (name, $0) } })
+    return .init(try await call(.get, kind.collection, query.compactMap { name, value in value.map { (name, $0) } }))
   }
 
   func delete(_ arguments: JSON) async throws -> JSON { ["gone": .bool(try await remove(target(arguments)))] }
 
   /// - Returns: whether the resource was seen to be gone.
   func remove(_ target: Target) async throws -> Bool {
-    let uid = try await call(.delete, target.resource)["metadata"]?["uid"]
+    let uid = V1.Resource(try await call(.delete, target.resource)).metadata.uid
     progress.set("deleting \(target)")
     var backoff = Backoff(first: .milliseconds(10), last: .seconds(1))
     let deadline = ContinuousClock.now + API.removalTime
     while .now < deadline {
       do {
-        if try await call(.get, target.resource)["metadata"]?["uid"] != uid { return true }
+        if V1.Resource(try await call(.get, target.resource)).metadata.uid != uid { return true }
       } catch let error as APIError { return error.code == .notFound }
       try await Task.sleep(for: backoff.next())
     }
@@ -60,10 +61,10 @@ extension API {
       .post, "/v1/apply", [("dryRun", String(isDryRun))], content: Array(arguments["yaml"].text.utf8),
       type: "application/yaml"
     ).json()
-    let results = answer["results"].items.map { result in
-      result.with([
-        "kind": result["resource"]?["kind"], "name": result["resource"]?["metadata"]?["name"], "resource": .none,
-        "action": isDryRun ? .none : result["action"],
+    let results = V1.ApplyResults(answer).results.map { result in
+      result.json.with([
+        "kind": result.resource[.kind], "name": result.resource.metadata[.name], "resource": .none,
+        "action": isDryRun ? .none : result[.action],
       ])
     }
     return ["results": .array(results)]

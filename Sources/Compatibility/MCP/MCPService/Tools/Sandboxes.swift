@@ -1,3 +1,4 @@
+import CommonSchema
 import HTTP
 import JSON
 import MachinesSchema
@@ -117,9 +118,11 @@ extension API {
         try await Task.sleep(for: .seconds(1))
         continue
       }
-      let status = target.isAgent ? state : state["status"] ?? [:]
-      let (phase, message) = (status["phase"].text, status["message"].text)
-      let isObserved = target.isAgent || status["observedGeneration"].whole >= (state["metadata"]?["generation"]).whole
+      let resource = V1.Resource(state)
+      let status = target.isAgent ? V1.ResourceStatus(state) : resource.commonStatus
+      let phase = status.phase ?? ""
+      let message = status.message ?? ""
+      let isObserved = target.isAgent || resource.isObserved
       if isObserved, ["Error", "Failed", "BackOff", "Degraded", "Terminating"].contains(phase) {
         throw APIError(.failedPrecondition, "\(target) is in phase \(phase): \(message)")
       }
@@ -127,7 +130,7 @@ extension API {
       if target.isAgent ? state["settled"] == true : isObserved && !isBusy {
         return JSON.null.with([
           "kind": .string(target.kind.singular), "name": .string(target.name), "phase": .string(phase),
-          "isolation": status["isolation"]?.stringValue.map(JSON.string),
+          "isolation": status.json["isolation"]?.stringValue.map(JSON.string),
         ])
       }
       progress.set("\(target): \(message.isEmpty ? phase : message)")

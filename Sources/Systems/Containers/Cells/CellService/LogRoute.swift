@@ -1,3 +1,4 @@
+import CommonSchema
 import ContainersSchema
 import Control
 import Gateway
@@ -28,7 +29,6 @@ extension CellRoutes {
 extension Resource {
   /// Whether the process has ended and will not run again as it is declared now.
   fileprivate var hasEnded: Bool {
-    status["observedGeneration"]?.integerValue == metadata.generation
-      && (status["phase"] == "Completed" || status["phase"] == "Failed")
+    commonStatus.observedGeneration == metadata.generation && (phase == "Completed" || phase == "Failed")
   }
 }
