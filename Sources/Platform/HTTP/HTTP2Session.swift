@@ -207,12 +207,6 @@ public final class HTTP2Session {
     needsFlush()
   }
 
-  /// The peer's limit for concurrent streams of this side.
-  public var remoteConcurrentStreams: Int {
-    guard !isInvalidated else { return 0 }
-    return Int(nghttp2_session_get_remote_settings(library, NGHTTP2_SETTINGS_MAX_CONCURRENT_STREAMS))
-  }
-
   /// Whether `submitRequest` can still succeed (client role).
   public var acceptsRequests: Bool {
     !isInvalidated && nghttp2_session_check_request_allowed(library) != 0

@@ -25,9 +25,6 @@ extension Connection {
   /// The peer's verified certificate; parsed at each call. Nil without TLS or if the peer sent none.
   public var peerCertificate: PeerCertificate? { session.flatMap { PeerCertificate(session: $0) } }
 
-  /// Such as `TLSv1.3`; nil without TLS.
-  public var tlsVersion: String? { session.map { String(cString: SSL_get_version($0)) } }
-
   // MARK: Handshake
 
   /// Prepares TLS on a connected descriptor; the handshake starts with `start`.

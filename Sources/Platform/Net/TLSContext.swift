@@ -110,19 +110,6 @@ public final class TLSContext: Sendable {
     return true
   }
 
-  /// Calls `reloadIfChanged` at this interval until the task is cancelled; errors are passed to `onFailure`.
-  public func watchFiles(
-    every interval: Duration = .seconds(10), on loop: EventLoop, onFailure: @escaping @Sendable (TLSError) -> Void
-  ) async {
-    while (try? await loop.sleep(for: interval)) != nil {
-      do throws(TLSError) {
-        try reloadIfChanged()
-      } catch {
-        onFailure(error)
-      }
-    }
-  }
-
   /// A new session on a connected descriptor; to be freed with SSL_free.
   func makeSession(_ descriptor: Int32) -> OpaquePointer? {
     let handle = current.withLock { $0.handle }

@@ -33,9 +33,10 @@ struct Doctor {
 
   private static func text(_ found: [Diagnosis]) -> String {
     func padded(_ text: String, _ width: Int) -> String { text + String(repeating: " ", count: width - text.count) }
-    var lines = found.flatMap { diagnosis in
-      [padded(diagnosis.status, 9) + padded(diagnosis.subject, 12) + diagnosis.message]
-        + (diagnosis.fix.map { [padded("", 21) + "fix: " + $0] } ?? [])
+    var lines: [String] = []
+    for diagnosis in found {
+      lines.append(padded(diagnosis.status, 9) + padded(diagnosis.subject, 12) + diagnosis.message)
+      if let fix = diagnosis.fix { lines.append(padded("", 21) + "fix: " + fix) }
     }
     if found.contains(where: { $0.fix != nil }) { lines.append("\nRun the fixes as root, then check again.") }
     return lines.joined(separator: "\n")

@@ -42,9 +42,8 @@ import Testing
     let first = try run(Fixture.dice, "--ticks", "5", "--seed", "1", "--trace", "-").output
     #expect(first == (try run(Fixture.dice, "--ticks", "5", "--seed", "1", "--trace", "-").output))
     let other = try run(Fixture.dice, "--ticks", "5", "--seed", "2", "--trace", "-").output
-    #expect(
-      first.split(separator: "\n").dropFirst().map(String.init)
-        != other.split(separator: "\n").dropFirst().map(String.init))
+    func rest(of text: String) -> [Substring] { Array(text.split(separator: "\n").dropFirst()) }
+    #expect(rest(of: first) != rest(of: other))
   }
 
   @Test func ticksAndTheirLength() throws {

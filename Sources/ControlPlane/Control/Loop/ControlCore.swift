@@ -99,7 +99,6 @@ public struct ControlCore: Sendable {
 
   /// Number of resources that wait for a command, a write or a timer.
   public var busyCount: Int { entries.values.count { $0.inFlight != nil || $0.writing != nil || $0.isFinalizing } }
-  public var resourceCount: Int { uids.count }
 
   public mutating func step(_ event: Event, at now: Timestamp) -> [Effect] {
     var effects: [Effect] = []

@@ -74,9 +74,6 @@ final class DatagramProxy: PortListener {
     }
   }
 
-  /// Number of clients at present.
-  func flowCount() async -> Int { await loop.run { [state] in state.flows.count } }
-
   private func receive(_ cell: Cell, _ cellPort: UInt16) {
     // Limited, so that other ports of the loop get their turn.
     for _ in 0..<256 where state.socket >= 0 {

@@ -79,17 +79,17 @@ extension AppRoutes {
   @Sendable private func deviceTelemetry(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     let host = try host()
     let battery = try? apps.battery.status()
-    return .json([
-      "battery_pct": battery.map { .integer(Int64($0.percent)) } ?? .null,
-      "battery_mv": battery.map { .integer(Int64($0.millivolts)) } ?? .null,
-      "current_ma": battery.map { .integer(Int64($0.milliamperes)) } ?? .null,
-      "charging": battery.map { .bool($0.isCharging) } ?? .null,
-      "load": .array(host.load.map { .number($0) }), "memory_total": .integer(host.memoryTotalBytes),
+    func figure(_ read: (Battery.Status) -> JSON) -> JSON { battery.map(read) ?? .null }
+    let hottest: Double? = host.temperatures.map(\.celsius).max()
+    let temperatures: [JSON] = host.temperatures.map { ["sensor": .string($0.sensor), "celsius": .number($0.celsius)] }
+    let figures: JSON = [
+      "battery_pct": figure { .integer(Int64($0.percent)) }, "battery_mv": figure { .integer(Int64($0.millivolts)) },
+      "current_ma": figure { .integer(Int64($0.milliamperes)) }, "charging": figure { .bool($0.isCharging) },
+      "load": host.load.json, "memory_total": .integer(host.memoryTotalBytes),
       "memory_available": .integer(host.memoryAvailableBytes), "uptime_s": .integer(host.uptimeSeconds),
-      "temperature_c": host.temperatures.map(\.celsius).max().map { .number($0) } ?? .null,
-      "temperatures": .array(
-        host.temperatures.map { ["sensor": .string($0.sensor), "celsius": .number($0.celsius)] }),
-    ])
+      "temperature_c": hottest?.json ?? .null, "temperatures": .array(temperatures),
+    ]
+    return .json(figures)
   }
 
   // MARK: Settings

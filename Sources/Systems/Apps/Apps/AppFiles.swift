@@ -73,9 +73,6 @@ final class AppFiles {
     for case .file(let file)? in slots.lazy.map({ $0?.content }) { Glibc.close(file.descriptor) }
   }
 
-  /// Number of open handles.
-  var openCount: Int { slots.count { $0 != nil } }
-
   // MARK: Handles
 
   /// Opens a file and returns a handle of 1 or more.

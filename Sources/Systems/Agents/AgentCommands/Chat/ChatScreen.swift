@@ -70,14 +70,10 @@ struct ChatScreen {
       + [("2", keys.joined(separator: " · "))]
 
     let first = max(0, (agents.firstIndex { $0.name == selected } ?? 0) - rows / 2 + 1)
-    let list: [Line] = agents.dropFirst(first).prefix(rows).flatMap { name, phase in
-      [
-        (name == selected ? "1" : "", (name == selected ? "▸ " : "  ") + name),
-        (
-          Self.colours[phase] ?? "2",
-          "  " + (panes[name]?.transcript.open.map { $0.question == nil ? "Working" : "Asking" } ?? phase)
-        ),
-      ]
+    let list: [Line] = agents.dropFirst(first).prefix(rows).flatMap { (name: String, phase: String) -> [Line] in
+      let activity: String? = panes[name]?.transcript.open.map { $0.question == nil ? "Working" : "Asking" }
+      let title: Line = name == selected ? ("1", "▸ \(name)") : ("", "  \(name)")
+      return [title, (Self.colours[phase] ?? "2", "  \(activity ?? phase)")]
     }
     let all = main.prefix(rows).enumerated().map { row, line in
       (side == 0

@@ -29,9 +29,12 @@ struct BrowserRequest: Sendable {
   var claims: [(id: String, secretHash: String)] {
     guard let proof = head.headers[Self.proofHeader] else { return [] }
     let start = cookieName + "="
-    return head.headers.values(of: "cookie").flatMap { $0.split { $0 == ";" || $0 == " " } }
-      .filter { $0.hasPrefix(start) }.suffix(8).map { $0.dropFirst(start.count) }
-      .map { (String($0.prefix { $0 != "." }), Self.hash(cookie: String($0), proof: proof)) }
+    let pairs: [Substring] = head.headers.values(of: "cookie").flatMap { $0.split(whereSeparator: "; ".contains) }
+    let own: [Substring] = pairs.filter { $0.hasPrefix(start) }.suffix(8)
+    return own.map { pair in
+      let cookie = String(pair.dropFirst(start.count))
+      return (String(cookie.prefix { $0 != "." }), Self.hash(cookie: cookie, proof: proof))
+    }
   }
 
   /// The value of `Set-Cookie`.
