@@ -212,7 +212,8 @@ import Testing
       }
       while try !guest.isEmpty(ringAt: 8192) { _ = try guest.guest.call("delay", 500) }
       #expect(try guest.guest.call("net_close", stream) == 0)
-      #expect(try peer.readLine() == "\(sent.count) \(Self.digest(sent))")
+      let summary = "\(sent.count) \(Self.digest(sent))"
+      #expect(try peer.readLine() == summary)
     }
   }
 

@@ -80,7 +80,8 @@ struct CorpusEntry {
     }
     switch command {
     case "semantics":
-      semantics = words.dropFirst().flatMap { $0.split(separator: " ") }.compactMap {
+      let names: [Substring] = words.dropFirst().flatMap { $0.split(separator: " ") }
+      semantics = names.compactMap {
         $0 == "strict" ? .strict : $0 == "compat" ? .compat : nil
       }
     case "seed": seed = UInt64(try number(try word(1)))
