@@ -7,6 +7,7 @@ import subprocess
 import jsonschema
 import requests
 import yaml
+from answers import closed
 from chats import FAST, User
 from holders import document, fill, import_box
 from node import Collected, free_port, main, same, scenario, until
@@ -52,23 +53,6 @@ def copies_and_forwards(node, name):
     forward = node.spawn(f"aether port-forward {name} {port}:8000 >/dev/null")
     until(lambda: node.succeeds(f"curl -sf --noproxy '*' http://127.0.0.1:{port}/tmp/copy | cmp sent"))
     forward.kill()
-
-
-def closed(schema, components):
-    """The schema of OpenAPI as JSON Schema that refuses members which it does not name."""
-    if "$ref" in schema:
-        return closed(components[schema["$ref"].split("/")[-1]], components)
-    if "allOf" in schema:
-        parts = [closed(part, components) for part in schema["allOf"]]
-        return parts[0] | {"properties": {name: field for part in parts for name, field in part["properties"].items()}}
-    result = {
-        key: closed(schema[key], components) if isinstance(schema[key], dict) else schema[key]
-        for key in schema.keys() & {"items", "additionalProperties", "type", "enum", "required"}
-    }
-    if "properties" in schema:
-        result = {"additionalProperties": False} | result
-        result["properties"] = {name: closed(field, components) for name, field in schema["properties"].items()}
-    return {"anyOf": [result, {"type": "null"}]} if schema.get("nullable") else result
 
 
 @scenario

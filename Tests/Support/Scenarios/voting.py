@@ -3,6 +3,7 @@
 import json
 import re
 
+from answers import described
 from node import same, until
 
 PEOPLE = [{"name": name} for name in ["ada", "bob", "cy"]]
@@ -15,11 +16,11 @@ def found(node, name="s", prefix="", **spec):
 
 
 def status(node, swarm="s"):
-    return json.loads(node.result(f"aether swarm status {swarm} -o json").stdout)
+    return described(json.loads(node.result(f"aether swarm status {swarm} -o json").stdout), "swarms", "SwarmState")
 
 
 def show(node, number, swarm="s"):
-    return json.loads(node.sh(f"aether swarm show {swarm} {number} -o json"))
+    return described(json.loads(node.sh(f"aether swarm show {swarm} {number} -o json")), "swarms", "Initiative")
 
 
 def propose(node, swarm="s", **fields):

@@ -7,6 +7,7 @@ import threading
 import uuid
 from datetime import UTC, datetime
 
+from answers import described
 from chats import User
 from node import Collected, free_port, main, read, same, scenario, until, write
 from websockets.exceptions import InvalidStatus
@@ -94,7 +95,7 @@ def sources(node):
     closed = {"name": "closed", "url": f"http://127.0.0.1:{free_port()}/?{KEY}"}
     set_sources(node, "goods", good + [source(feeds, name) for name in failures if name != "closed"] + [closed])
     until(lambda: len(report(node, "discoveries goods")["items"]) == 2 and report(node, "show goods")["items"])
-    found = {one["source"]: one for one in report(node, "discoveries goods")["items"]}
+    found = {one["source"]: described(one, "swarms", "SwarmDiscovery") for one in report(node, "discoveries goods")["items"]}
     same([found["github"][field] for field in ["score", "category", "initiative"]], [85, "climate", 1])
     same([found["moved"].get(field) for field in ["url", "initiative"]], ["https://goods.invalid/?id=1", None])
 

@@ -9,6 +9,7 @@ import select
 import socket
 import time
 
+from answers import described
 from chats import User
 from cryptography.hazmat.primitives import serialization
 from node import PROJECT, Node, free_port, main, read, same, scenario, until, write
@@ -48,6 +49,8 @@ def the_example_from_proposal_to_receipt(node):
     audit = json.loads(node.sh("aether swarm audit grants -o json"))["items"]
     kinds = ["proposed", "validated", "voted", "voted", "approved", "task done", "executed"]
     same([event["kind"] for event in audit], kinds)
+    for command, name in [("audit", "SwarmEvent"), ("tasks", "SwarmTask"), ("show", "InitiativeSummary")]:
+        assert [described(item, "swarms", name) for item in json.loads(node.sh(f"aether swarm {command} grants -o json"))["items"]]
 
     costly = propose(node, "grants", amount=50001)
     assert "rejected: by its validators" in node.sh(f"aether swarm wait grants {costly}", status=1)
