@@ -1,3 +1,4 @@
+import Async
 import AutomataSchema
 import DeviceModel
 import DevicesSchema
@@ -193,6 +194,7 @@ extension OperatorRequest {
     -> Outcome
   {
     while Timestamp.now() < deadline {
+      let seen = parts.placements.changes.value
       let placed = await parts.placements.automata(of: caller.user, on: deployment.device).lazy.map { V1.Placement($0) }
         .first {
           $0.name == definition.name && $0.generation ?? 0 >= definition.resource.metadata.generation
@@ -211,7 +213,8 @@ extension OperatorRequest {
         return try await perform(placed?.phase == "Stopped" ? .start : nil, definition, on: deployment.device)
       default: break
       }
-      try await Task.sleep(for: .milliseconds(50))
+      await parts.placements.changes.wait(atMost: deadline - .now()) { $0 != seen }
+      try Task.checkCancellation()
     }
     return .late
   }

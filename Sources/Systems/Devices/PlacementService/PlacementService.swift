@@ -1,3 +1,4 @@
+import Async
 import Control
 import DeviceModel
 import Gateway
@@ -73,6 +74,9 @@ extension PlacementService: Placements {
 
 /// For other protocols than the REST API, with its shapes.
 extension PlacementService {
+  /// Counts up when ``automata(of:on:)`` may have another answer.
+  public var changes: Monitor<Int> { placers.surroundings.changes }
+
   /// The last known state of each automaton on each of its devices, or on one.
   public func automata(of owner: String, on device: String? = nil) async -> [JSON] {
     await placers.existing(owner)?.placedAutomata(on: device) ?? []

@@ -90,6 +90,7 @@ actor Placer {
       adoptInventory(of: instance.site)
       schedule(instance.site)
     }
+    surroundings.changes.update { $0 += 1 }
     if !work.isApp { await surroundings.automata.withLock { $0 }?.note(work.key, isPlaced: true) }
     return observation(of: work)
   }
@@ -248,6 +249,7 @@ actor Placer {
     guard changed.insert(work.id).inserted, changed.count == 1 else { return }
     Task {
       try? await Task.sleep(for: .milliseconds(50 + sites.count / 10))
+      surroundings.changes.update { $0 += 1 }
       for case let work? in Swift.exchange(&changed, with: []).map({ works[$0] }) {
         let observation = observation(of: work)
         _ = surroundings.listener.withLock { $0?.yield(.observed(observation)) }

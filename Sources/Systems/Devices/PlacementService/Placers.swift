@@ -1,4 +1,5 @@
 import AppsSchema
+import Async
 import AutomataSchema
 import Control
 import DeviceModel
@@ -18,6 +19,8 @@ final class Surroundings: Sendable {
   let apps = Mutex<(any AppCompiler)?>(nil)
   let approvals = Mutex(ApprovalPolicy())
   let listener = Mutex<AsyncStream<NodeReport>.Continuation?>(nil)
+  /// Counts the changes of what is known about placed work.
+  let changes = Monitor(0)
   /// Numbers the observations.
   let reportCount = Atomic<UInt64>(0)
 

@@ -1,9 +1,11 @@
 import Archive
+import Async
 import ClusterAPI
 import Control
 import Glibc
 import JSON
 import Model
+import Store
 import System
 import TarStreams
 
@@ -31,7 +33,10 @@ extension NodeMoves {
   /// Waits until an earlier move of these resources has ended here, and the store has followed it.
   private func claim(_ resources: [Resource], asTarget: Bool) async throws {
     var late = resources
-    for _ in 0..<200 {
+    let deadline = ContinuousClock.now + .seconds(10)
+    while .now < deadline {
+      let seen = changes.value
+      let revision = store.revision
       var rest: [Resource] = []
       for resource in late {
         if try await (hosted(resource.key, resource.metadata.uid) != nil) == asTarget { rest.append(resource) }
@@ -40,7 +45,11 @@ extension NodeMoves {
         rest + resources.filter { busy.contains($0.metadata.uid) || held[$0.metadata.uid]?.isArriving == !asTarget }
       if late.isEmpty { return busy.formUnion(resources.map(\.metadata.uid)) }
       late = Array(Dictionary(late.map { ($0.metadata.uid, $0) }) { $1 }.values)
-      try await Task.sleep(for: .milliseconds(50))
+      try await atMost(deadline - .now) { [changes, store] in
+        try await race([
+          { try await changes.wait { $0 != seen } }, { try await store.nextChange(after: revision, ChangeFilter()) },
+        ])
+      }
     }
     throw APIError(
       .unavailable, "node \(membership.node ?? "") has not finished an earlier move of \(late.first?.title ?? "")")

@@ -1,4 +1,5 @@
 import Archive
+import Async
 import ClusterAPI
 import Control
 import Gateway
@@ -23,9 +24,11 @@ actor NodeMoves {
   private let logger = Logger("moves")
   private(set) var controller: Controller?
   /// By uid, as the file has them.
-  private(set) var held: [String: HeldResource] = [:]
+  private(set) var held: [String: HeldResource] = [:] { didSet { changes.update { $0 += 1 } } }
   /// Uids that a call is working on.
-  var busy: Set<String> = []
+  var busy: Set<String> = [] { didSet { changes.update { $0 += 1 } } }
+  /// For those who wait for a change of either.
+  let changes = Monitor(0)
   /// Counts the changes of ``held``; an answer of the leader says nothing about what was changed after the question.
   private var version = 0
   private var versions: [String: Int] = [:]
