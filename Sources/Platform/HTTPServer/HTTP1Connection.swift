@@ -26,7 +26,6 @@ final class HTTP1Connection: ConnectionHandler, HTTP1ParserDelegate, ServerConne
   private var discarded = 0
   private var headTimer: TimerToken?
   private var bodyTimer: TimerToken?
-  private var bytesAtBodyTimer = 0
 
   init(_ connection: Connection, peer: HTTPPeer, context: ServerLoop) {
     self.connection = connection
@@ -99,7 +98,7 @@ final class HTTP1Connection: ConnectionHandler, HTTP1ParserDelegate, ServerConne
       if parser.isInsideHead {
         if headTimer == nil { startHeadTimer() }
       } else if let stream, stream.expectsContent {
-        startBodyTimer(stream)
+        watchRate(of: stream)
       }
     case .paused(let consumed):
       keep(bytes, from: consumed)
@@ -312,27 +311,12 @@ final class HTTP1Connection: ConnectionHandler, HTTP1ParserDelegate, ServerConne
     }
   }
 
-  private func startBodyTimer(_ stream: HTTP1Stream) {
+  private func watchRate(of stream: HTTP1Stream) {
     guard bodyTimer == nil, stream.enforcesRate, context.configuration.limits.bodyBytesPerSecond > 0 else { return }
-    bytesAtBodyTimer = stream.contentBytes
+    if stream.checkIsTooSlow(isHeldBack: connection.isReadingPaused) { return refuse(HTTPFailure(.requestTimeout)) }
     bodyTimer = connection.loop.schedule(after: context.configuration.limits.bodyRateInterval) { [self] in
-      bodyTimerFired()
-    }
-  }
-
-  private func bodyTimerFired() {
-    bodyTimer = nil
-    guard let stream, stream.expectsContent, stream.enforcesRate else { return }
-    let limits = context.configuration.limits
-    let seconds =
-      Double(limits.bodyRateInterval.components.seconds) + 1e-18
-      * Double(limits.bodyRateInterval.components.attoseconds)
-    let wanted = Double(limits.bodyBytesPerSecond) * seconds
-    // The peer is not too slow if our own reader applies back-pressure.
-    if Double(stream.contentBytes - bytesAtBodyTimer) < wanted, !connection.isReadingPaused {
-      refuse(HTTPFailure(.requestTimeout))
-    } else {
-      startBodyTimer(stream)
+      bodyTimer = nil
+      if let stream = self.stream, stream.expectsContent { watchRate(of: stream) }
     }
   }
 

@@ -6,7 +6,6 @@ final class HTTP1Stream: HTTPStream, @unchecked Sendable {
   // Sendable: confined to the loop, like its superclass.
   /// A reference cycle while the stream is active: the connection releases a stream that has ended.
   private let owner: HTTP1Connection
-  private var waitsForContinue: Bool
   private let wantsUpgrade: Bool
   private var isChunked = false
   /// Remaining bytes of the announced `content-length`; nil if chunked or until the end of the connection.
@@ -18,9 +17,9 @@ final class HTTP1Stream: HTTPStream, @unchecked Sendable {
     request: HTTPRequestHead, connection: HTTP1Connection, expectsContent: Bool, continues: Bool, upgrades: Bool
   ) {
     owner = connection
-    waitsForContinue = continues && expectsContent
     wantsUpgrade = upgrades
     super.init(request: request, peer: connection.peer, expectsContent: expectsContent, context: connection.context)
+    waitsForContinue = continues && expectsContent
   }
 
   override var isWritable: Bool { !isClosed && owner.connection.isWritable }

@@ -128,10 +128,9 @@ final class HTTP2Connection: ConnectionHandler, HTTP2SessionDelegate, ServerConn
 
   private func checkRates() {
     rateTimer = nil
-    let limits = context.configuration.limits
-    let wanted = Double(limits.bodyBytesPerSecond) * (limits.bodyRateInterval / .seconds(1))
     streams.removeAll { $0.isClosed || !$0.expectsContent || !$0.enforcesRate }
-    for stream in streams where !stream.arrives(atLeast: wanted) {
+    let isWindowShut = streams.reduce(0) { $0 + $1.unreadBytes } >= context.configuration.limits.http2.unreadBytes
+    for stream in streams where stream.checkIsTooSlow(isHeldBack: isWindowShut || stream.unreadBytes > 0) {
       if stream.hasResponded { stream.reset(.cancel) } else { stream.fail(HTTPFailure(.requestTimeout)) }
     }
     if !streams.isEmpty { startRateTimer() }

@@ -8,14 +8,13 @@ final class HTTP2ServerStream: HTTPStream, HTTP2StreamHandler, @unchecked Sendab
   private let stream: HTTP2Stream
   private var dropsContent = false
   private var discarded = 0
-  private var bytesAtLastCheck = 0
 
   init(
     request: HTTPRequestHead, stream: HTTP2Stream, peer: HTTPPeer, expectsContent: Bool, context: ServerLoop
   ) {
     self.stream = stream
     super.init(request: request, peer: peer, expectsContent: expectsContent, context: context)
-    if !expectsContent { bytesAtLastCheck = 0 }
+    waitsForContinue = expectsContent && request.headers["expect"]?.lowercased() == "100-continue"
   }
 
   // MARK: HTTPStream
@@ -23,7 +22,8 @@ final class HTTP2ServerStream: HTTPStream, HTTP2StreamHandler, @unchecked Sendab
   override var isWritable: Bool { !isClosed && stream.isWritable }
 
   override func allowContent() {
-    guard !isClosed, !hasResponded, request.headers["expect"]?.lowercased() == "100-continue" else { return }
+    guard waitsForContinue, !isClosed, !hasResponded else { return }
+    waitsForContinue = false
     stream.inform(HTTPResponseHead(status: .continue))
   }
 
@@ -90,12 +90,6 @@ final class HTTP2ServerStream: HTTPStream, HTTP2StreamHandler, @unchecked Sendab
     guard !isClosed else { return }
     stream.reset(code)
     end(.reset(code))
-  }
-
-  /// Whether enough content has arrived since the last check, or the reader applies back-pressure.
-  func arrives(atLeast bytes: Double) -> Bool {
-    defer { bytesAtLastCheck = contentBytes }
-    return Double(contentBytes - bytesAtLastCheck) >= bytes || unreadBytes > 0
   }
 
   // MARK: HTTP2StreamHandler

@@ -71,6 +71,10 @@ public class HTTPStream: @unchecked Sendable {
   public internal(set) var unreadBytes = 0
   /// Content bytes received in total.
   var contentBytes = 0
+  /// The client has asked for a 100 response before it sends content, and has not got it.
+  var waitsForContinue = false
+  /// `nil` unless the peer was free to send at the last check of its rate.
+  private var bytesAtLastCheck: Int?
   var outputEnded = false
   let context: ServerLoop
 
@@ -81,6 +85,17 @@ public class HTTPStream: @unchecked Sendable {
     self.peer = peer
     self.expectsContent = expectsContent
     self.context = context
+  }
+
+  /// Whether too little content has arrived since the last call, which was one `bodyRateInterval` ago. An interval
+  /// counts only if the peer was free to send at both of its ends, so the first call never finds it too slow.
+  func checkIsTooSlow(isHeldBack: Bool) -> Bool {
+    let isFree = !isHeldBack && !(waitsForContinue && !hasResponded)
+    defer { bytesAtLastCheck = isFree ? contentBytes : nil }
+    guard isFree, let bytesAtLastCheck else { return false }
+    let limits = context.configuration.limits
+    let wanted = Double(limits.bodyBytesPerSecond) * (limits.bodyRateInterval / .seconds(1))
+    return Double(contentBytes - bytesAtLastCheck) < wanted
   }
 
   /// Whether more output should be written; if false, wait for `HTTPStreamHandler.writable`.

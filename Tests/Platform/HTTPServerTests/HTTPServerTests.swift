@@ -227,6 +227,47 @@ import Testing
     await server.stop()
   }
 
+  /// A slow machine only makes the refusals later, so these bounds hold on any.
+  @Test func sendersHaveAWholeIntervalInWhichTheServerReads() async throws {
+    var limits = HTTPServerLimits()
+    limits.bodyRateInterval = .milliseconds(300)
+    let server = try TestServer(limits)
+    let output = try server.python(
+      Self.raw + """
+        import h2.connection, h2.events, select
+        s, client, began, refused = connect(), h2.connection.H2Connection(), {}, {}
+        client.initiate_connection()
+        def post(path, *further):
+            stream = client.get_next_available_stream_id()
+            began[stream] = time.monotonic()
+            client.send_headers(stream, [(":method", "POST"), (":scheme", "http"), (":authority", "a"), (":path", path), *further])
+            return stream
+        def listen(seconds):
+            s.sendall(client.data_to_send())
+            if not select.select([s], [], [], seconds)[0]: return False
+            for event in client.receive_data(data := s.recv(65536)):
+                if isinstance(event, h2.events.ResponseReceived):
+                    assert (b":status", b"408") in event.headers, event
+                    refused[event.stream_id] = time.monotonic() - began[event.stream_id]
+            return bool(data)
+        held, asking = post("/reads-after-750-ms"), post("/reads-after-750-ms", ("expect", "100-continue"))
+        client.send_data(held, b"a")
+        for _ in range(40):
+            post("/count")
+            listen(0.02)
+        while len(refused) < len(began): assert listen(60)
+        assert min(refused.values()) >= 0.3 and min(refused[held], refused[asking]) >= 1.05, refused
+
+        for rest in [b"\\r\\n" + bytes(65537), b"Expect: 100-continue\\r\\n\\r\\n"]:
+            start = time.monotonic()
+            answer = exchange(b"POST /reads-after-750-ms HTTP/1.1\\r\\nHost: a\\r\\nContent-Length: 99999\\r\\n" + rest)
+            assert b"HTTP/1.1 408 " in answer and time.monotonic() - start >= 1.05, answer
+        print("ok")
+        """)
+    #expect(output == "ok\n")
+    await server.stop()
+  }
+
   @Test func unreadOutputHoldsTheHandlerBackAndLossCancelsIt() async throws {
     let server = try TestServer()
     for flags in ["--http1.1", "--http2-prior-knowledge"] {

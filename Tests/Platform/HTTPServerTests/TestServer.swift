@@ -72,6 +72,11 @@ final class TestServer: Sendable {
         for try await piece in request.body { count += piece.count }
         return .text("\(count)")
       },
+      Route(.post, "/reads-after-750-ms") { request, _ in
+        try await Task.sleep(for: .milliseconds(750))
+        for try await _ in request.body {}
+        return .text("")
+      },
       Route(.post, "/ignore") { _, _ in .text("ignored") },
       Route(.post, "/never-reads") { _, _ in
         seen.started.add(1, ordering: .relaxed)
