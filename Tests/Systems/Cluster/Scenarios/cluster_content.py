@@ -5,6 +5,7 @@ import glob
 import json
 import os
 import random
+import signal
 import time
 
 import wasmtime
@@ -344,8 +345,12 @@ def deleting_makes_room_on_a_worker(cluster):
         declare(leader, [document("Volume", "big", "w1")])
         arrived(cluster, "volume big", "w1", "Ready")
         (folder,) = data_of(worker)
-        worker.refuses(f"cat /dev/zero >{folder}/filler", "No space")
+        # A node that has reported its full disk gets no new work, so this is placed first and arrives afterwards.
+        worker.daemon.send_signal(signal.SIGSTOP)
         declare(leader, [document("Volume", "next", "w1")])
+        until(lambda: cluster.node_of("volume next") == "w1")
+        worker.refuses(f"cat /dev/zero >{folder}/filler", "No space")
+        worker.daemon.send_signal(signal.SIGCONT)
         # In its next session the store tries to compact, and fails every second.
         until(lambda: worker.log().count("cannot store a resource") >= 2)
         time.sleep(8)
