@@ -22,7 +22,7 @@ export AETHER_INIT := $(CURDIR)/$(HELPER)
 export TEST_BUILD_FLAGS
 
 .DEFAULT_GOAL := help
-.PHONY: help setup setup-test programs board build run test test-release fuzz soak simulate simulate-defects test-wasm test-e2b test-kubernetes test-server test-server-machines check test-sanitize bench generate fmt clean helper console screenshots guest-image firmware sdk package install uninstall
+.PHONY: help setup setup-test programs board build run test test-release fuzz soak simulate simulate-defects test-wasm test-e2b test-kubernetes test-server test-server-machines check test-sanitize bench generate docs fmt clean helper console screenshots guest-image firmware sdk package install uninstall
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-20s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -153,8 +153,14 @@ bench: setup-test helper console ## Run all benchmarks; prints tables and writes
 bench-%: setup-test helper console ## Run one benchmark: bench-agents, bench-cluster, bench-firmware, bench-machines, bench-net, bench-start, bench-store
 	scripts/bench $*
 
-generate: setup ## Write the types of Swift and of the SDKs from schemas/
+generate: setup ## Write the types of Swift and of the SDKs, and the pages of fields and settings, from schemas/
 	.build/venv/bin/python3 scripts/generate
+
+docs: programs ## Write the pages of commands from their help, and build the manual as a searchable site in .build/site
+	@scripts/dependencies/setup-python packages.docs.pip
+	.build/venv/bin/python3 scripts/generate --commands .build/debug
+	.build/venv/bin/python3 scripts/building/build-docs
+	@echo "To read it: python3 -m http.server --bind 127.0.0.1 --directory .build/site"
 
 fmt: ## Format all Swift and TypeScript sources
 	$(SWIFT) format format --in-place --parallel --recursive Package.swift Sources Tests Benchmarks Firmware SDK/wasm \
