@@ -63,12 +63,12 @@ def literal(value: object) -> str:
 
 
 def accepted(schema: Schema) -> str:
-    if "oneOf" in schema:
-        return " or ".join(dict.fromkeys(map(accepted, schema["oneOf"])))
+    if forms := schema.get("oneOf", schema.get("anyOf")):
+        return " or ".join(dict.fromkeys(map(accepted, forms)))
     if "enum" in schema:
         return ", ".join(map(literal, schema["enum"]))
     if schema.get("format") in FORMATS:
-        return FORMATS[schema["format"]]
+        return FORMATS[schema["format"]] + bounds(schema, "x-minimum", "x-maximum")
     kind = schema.get("type", "any")
     if isinstance(kind, list):
         return " or ".join(accepted(schema | {"type": each}) for each in kind)
@@ -79,6 +79,20 @@ def accepted(schema: Schema) -> str:
     if kind == "string":
         return "string" + bounds(schema, "minLength", "maxLength", " characters")
     return str(kind) + bounds(schema, "minimum", "maximum")
+
+
+def as_documented(setting: Schema) -> Schema:
+    """With examples in the descriptions, and without the settings that only repeat others by `$ref`."""
+    result = dict(setting)
+    for example in setting.get("examples", []):
+        result["description"] += f" Example: {literal(example)}."
+    if "properties" in setting:
+        own = {name: field for name, field in setting["properties"].items() if "$ref" not in field}
+        result["properties"] = {name: as_documented(field) for name, field in own.items()}
+    for key in ["items", "additionalProperties"]:
+        if isinstance(setting.get(key), dict):
+            result[key] = as_documented(setting[key])
+    return result
 
 
 class Fields:
@@ -92,8 +106,7 @@ class Fields:
         pages[f"{FOLDER}/README.md"] = INDEX.format(
             kinds=table(["kind", "what it is"], rows), status=table(STATUS_HEAD, self.status_rows("ResourceStatus"))
         )
-        if SETTINGS.exists():
-            pages["docs/reference/settings.md"] = self.settings(json.loads(SETTINGS.read_text("utf-8")))
+        pages["docs/reference/settings.md"] = self.settings(json.loads(SETTINGS.read_text("utf-8")))
         return {name: f"<!-- {NOTICE} -->\n\n{text}" for name, text in pages.items()}
 
     def page(self, kind: str) -> str:
@@ -126,11 +139,12 @@ class Fields:
 
     def settings(self, schema: Schema) -> str:
         head = ["setting", "type", "default", "description"]
-        sections = {name: field for name, field in schema["properties"].items() if "properties" in field}
-        plain = {name: field for name, field in schema["properties"].items() if name not in sections}
+        fields = as_documented(schema)["properties"]
+        sections = {name: field for name, field in fields.items() if "properties" in field.get("items", field)}
+        plain = {name: field for name, field in fields.items() if name not in sections}
         text = f"# {schema['title']}\n\n{schema['description']}\n\n"
         text += table(head, list(self.rows({"properties": plain}, "")))
-        for name, section in sorted(sections.items()):
+        for name, section in sorted(sections.items(), key=lambda item: item[0].lower()):
             text += f"\n## {name}\n\n{section['description']}\n\n{table(head, list(self.rows(section, name)))}"
         return text
 
