@@ -2,9 +2,9 @@
 
 import glob
 import os
-import re
 import subprocess
 
+from guides import follow
 from node import PROJECT, free_port, main, read, scenario, write
 
 
@@ -23,12 +23,7 @@ def move_a_compose_application(node):
     node.sh(f"cp -r {PROJECT}/Examples/compose/web .")
     for path in glob.glob(PROJECT + "/Examples/shop/*") + [PROJECT + "/Examples/compose/compose.yaml"]:
         write(f"{node.folder}/{os.path.basename(path)}", here(path))
-    blocks = re.findall(r"```console\n(.*?)```", here(PROJECT + "/docs/guides/compose.md"), re.DOTALL)
-    for step in re.split(r"^\$ ", "".join(blocks), flags=re.MULTILINE)[1:]:
-        command, *expected = step.splitlines()
-        printed = " ".join(node.sh(command).split())
-        for line in expected:
-            assert " ".join(line.split()) in printed, (command, line, printed)
+    follow(node, here(PROJECT + "/docs/guides/compose.md"))
 
 
 main()

@@ -1,0 +1,25 @@
+"""Runs the commands that a page of the manual shows."""
+
+import re
+
+
+def blocks(page, language):
+    return re.findall(rf"```{language}\n(.*?)```", page, re.DOTALL)
+
+
+def follow(node, page, varying=None):
+    """Runs each `$ ` line of the page's console blocks, in order. The lines below a command must be in its output.
+
+    The comparison ignores the width of white space, and what the pattern `varying` matches.
+    """
+
+    def comparable(text):
+        return " ".join((re.sub(varying, "*", text) if varying else text).split())
+
+    steps = re.split(r"^\$ ", "".join(blocks(page, "console")), flags=re.MULTILINE)[1:]
+    assert steps, "the page has no commands"
+    for step in steps:
+        command, *expected = step.splitlines()
+        printed = node.sh(command)
+        for line in expected:
+            assert comparable(line) in comparable(printed), (command, line, printed)
