@@ -136,7 +136,7 @@ test-server: setup-test programs ## Install a package of the debug programs on a
 test-server-machines: setup-test guest-image ## The same for machines, with KVM on the emulated processor
 	KVM=yes LIMIT=3600 scripts/testing/server-machine Tests/Server/machines.sh "$$(scripts/release/package $(BIN) -Znone)"
 
-check: setup-test ## Formatting, linters, type checkers and the rule of layers
+check: setup-test ## Formatting, linters, type checkers, the rule of layers and the links of the manual
 	scripts/check
 
 test-sanitize: setup-test helper console ## Run the tests under ThreadSanitizer and AddressSanitizer
