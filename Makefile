@@ -25,7 +25,7 @@ export TEST_BUILD_FLAGS
 .PHONY: help setup setup-test programs board build run test test-release fuzz soak simulate simulate-defects test-wasm test-e2b test-kubernetes test-server test-server-machines check test-sanitize bench generate docs fmt clean helper console screenshots guest-image firmware sdk package install uninstall
 
 help: ## List the targets
-	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-20s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z0-9%-]+:.*## /{printf "  make %-20s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 setup: ## Install what is needed to build and run; does nothing if it is complete
 	@scripts/setup
