@@ -101,7 +101,10 @@ export class Client extends Connection {
     return watch(this, options);
   }
 
-  /** Waits until a resource is in a phase with its current specification, or until a condition holds. */
+  /**
+   * Waits until a resource is in a phase with its current specification, or until a condition holds.
+   * Waiting for a phase fails at once if the workload has ended in another one, or for Running, was rolled back.
+   */
   wait<P extends Plural>(
     plural: P,
     name: string,

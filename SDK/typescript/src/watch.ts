@@ -1,6 +1,6 @@
 import type { Connection } from "./connection.js";
 import { ApiError, type ErrorBody, errorOf, invalid } from "./errors.js";
-import type { Plural, Resource } from "./resource.js";
+import type { Plural, Resource, Status } from "./resource.js";
 import { Inbox, sleep } from "./streams.js";
 
 /** "reset": forget all resources; those that exist follow as "created", then "synced". */
@@ -87,9 +87,8 @@ export async function wait<R extends Resource<unknown>>(
   if (!(timeoutSeconds > 0 && timeoutSeconds <= 604_800)) {
     throw invalid("timeoutSeconds", `is ${timeoutSeconds}`, "more than 0, up to 604800");
   }
-  const holds = typeof until === "function"
-    ? until
-    : ({ metadata, status }: R) => status.phase === until && (status.observedGeneration ?? 0) >= metadata.generation;
+  const title = `${plural}/${name}`;
+  const holds = typeof until === "function" ? until : (resource: R) => hasReached(resource, until, title);
   const end = new AbortController();
   void sleep(timeoutSeconds * 1000, end.signal).then(() => end.abort());
   const abort = () => end.abort();
@@ -104,13 +103,33 @@ export async function wait<R extends Resource<unknown>>(
         last = event.type === "deleted" ? undefined : event.resource;
         if (last && holds(last)) return last;
       }
-      if (!last && event.type !== "reset") throw new ApiError(404, "NOT_FOUND", `${plural}/${name} does not exist`);
+      if (!last && event.type !== "reset") throw new ApiError(404, "NOT_FOUND", `${title} does not exist`);
     }
   } finally {
     signal?.removeEventListener("abort", abort);
     abort();
   }
   if (signal?.aborted) throw signal.reason;
-  const state = [last?.status.phase ?? "Pending", last?.status.message].filter(Boolean).join(": ");
-  throw new ApiError(408, "REQUEST_TIMEOUT", `after ${timeoutSeconds} s ${plural}/${name} is ${state}`);
+  throw new ApiError(408, "REQUEST_TIMEOUT", `after ${timeoutSeconds} s ${title} is ${stateOf(last?.status)}`);
+}
+
+function stateOf(status?: Status): string {
+  return [status?.phase ?? "Pending", status?.message].filter(Boolean).join(": ");
+}
+
+/** The rule of `aether wait --for phase=PHASE`. Throws if the resource can no longer reach the phase. */
+function hasReached({ metadata, status }: Resource<unknown>, phase: string, title: string): boolean {
+  if ((status.observedGeneration ?? metadata.generation) < metadata.generation) return false;
+  const condition = (type: string) => status.conditions?.find((each) => each.type === type);
+  const updated = condition("Updated");
+  // What is running then has the previous specification.
+  const isOutdated = phase === "Running" && updated?.status === "False";
+  if (isOutdated && updated.reason === "RolledBack") {
+    throw new ApiError(422, "FAILED_PRECONDITION", `${title} is rolled back: ${updated.message}`);
+  }
+  if (status.phase === phase) return !isOutdated;
+  if (condition("Ended")?.status === "True") {
+    throw new ApiError(422, "FAILED_PRECONDITION", `${title} is ${stateOf(status)}`);
+  }
+  return false;
 }

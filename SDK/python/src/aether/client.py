@@ -12,7 +12,7 @@ from .agent import AgentHandle
 from .command import PROTOCOL, Exec, ExecOptions, RunOptions, RunResult
 from .connection import Body, path
 from .errors import ApiError, invalid
-from .resource import Resource
+from .resource import Resource, has_reached, state_of
 from .watch import WatchEvent, watch
 
 Sandboxes: TypeAlias = Literal["cells", "processes", "deployments", "pods", "machines", "agents"]
@@ -75,19 +75,13 @@ class Client(contract.Typed):
     def wait(
         self, plural: str, name: str, until: str | Callable[[Resource], object], *, timeout: float = 60
     ) -> Resource:
-        """Waits until a resource is in a phase with its current specification, or until a condition holds."""
+        """Waits until a resource is in a phase with its current specification, or until a condition holds.
+
+        Waiting for a phase fails at once if the workload has ended in another one, or for Running, was rolled back.
+        """
         if not timeout > 0:
             raise invalid("timeout", f"is {timeout}", "more than 0 seconds")
-
-        def holds(resource: Resource) -> object:
-            if callable(until):
-                return until(resource)
-            status = resource["status"]
-            return (
-                status.get("phase") == until
-                and status.get("observedGeneration", 0) >= resource["metadata"]["generation"]
-            )
-
+        title = f"{plural}/{name}"
         last: Resource | None = None
         with contextlib.closing(self.watch([plural], seconds=timeout)) as events:
             for event in events:
@@ -98,13 +92,11 @@ class Client(contract.Typed):
                     if event["resource"]["metadata"]["name"] != name:
                         continue
                     last = None if event["type"] == "deleted" else event["resource"]
-                    if last and holds(last):
+                    if last and (until(last) if callable(until) else has_reached(last, until, title)):
                         return last
                 if not last:
-                    raise ApiError(404, "NOT_FOUND", f"{plural}/{name} does not exist")
-        status = last["status"] if last else {}
-        state = ": ".join(filter(None, [status.get("phase", "Pending"), status.get("message")]))
-        raise ApiError(408, "REQUEST_TIMEOUT", f"after {timeout} s {plural}/{name} is {state}")
+                    raise ApiError(404, "NOT_FOUND", f"{title} does not exist")
+        raise ApiError(408, "REQUEST_TIMEOUT", f"after {timeout} s {title} is {state_of(last)}")
 
     def logs(
         self,

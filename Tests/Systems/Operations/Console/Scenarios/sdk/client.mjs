@@ -10,6 +10,11 @@ const input = createInterface({ input: process.stdin });
 const answers = input[Symbol.asyncIterator]();
 const ask = (what) => (console.log(what), answers.next());
 const config = (name) => ({ kind: "Config", metadata: { name }, spec: { data: { a: "ü" } } });
+const deployment = (command, timeout) => ({
+  kind: "Deployment",
+  metadata: { name: "web" },
+  spec: { process: { command }, rollout: { minReady: "500ms", timeout } },
+});
 const client = connect();
 
 // Errors
@@ -55,6 +60,23 @@ const terminal = await client.exec("cells", "box", ["/bin/sh", "-c", "read x; st
 terminal.resize(300, 40);
 terminal.write("\n");
 assert.deepEqual(await terminal.exit, { signal: 15 });
+
+// Waiting ends with the workload, and with a rollback.
+const failing = { name: "a", command: ["/bin/false"], restart: { policy: "never" } };
+await client.apply({ kind: "Pod", metadata: { name: "once" }, spec: { containers: [failing] } });
+await assert.rejects(client.wait("pods", "once", "Completed"), {
+  code: "FAILED_PRECONDITION",
+  message: /pods\/once is Failed: .*code 1/,
+});
+assert.equal((await client.wait("pods", "once", "Failed")).status.replicas.ready, 0);
+assert.equal((await client.wait("pods", "once", ({ status }) => status.phase === "Failed")).kind, "Pod");
+await client.apply(deployment(["/bin/sleep", "600"], "2m"));
+await client.wait("deployments", "web", "Running");
+await client.apply(deployment(["/bin/false"], "1s"));
+await assert.rejects(client.wait("deployments", "web", "Running"), {
+  code: "FAILED_PRECONDITION",
+  message: /deployments\/web is rolled back/,
+});
 
 // Uploads
 await assert.rejects(client.loadImage(createReadStream("none.tar")), /cannot read the body: ENOENT/);

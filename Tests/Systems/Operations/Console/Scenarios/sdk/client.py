@@ -23,6 +23,11 @@ def config(name):
     return {"kind": "Config", "metadata": {"name": name}, "spec": {"data": {"a": "ü"}}}
 
 
+def deployment(command, timeout):
+    spec = {"process": {"command": command}, "rollout": {"minReady": "500ms", "timeout": timeout}}
+    return {"kind": "Deployment", "metadata": {"name": "web"}, "spec": spec}
+
+
 client = Client()
 
 # Errors
@@ -69,6 +74,19 @@ with client.exec(
     assert any(b"40 300" in shown for shown in itertools.accumulate(piece for _, piece in terminal))
     terminal.signal(15)
     same(terminal.wait().signal, 15)
+
+# Waiting ends with the workload, and with a rollback.
+failing = {"command": ["/bin/false"], "restart": {"policy": "never"}}
+client.apply({"kind": "Pod", "metadata": {"name": "once"}, "spec": {"containers": [{"name": "a", **failing}]}})
+with refused("pods/once is Failed: .*code 1", code="FAILED_PRECONDITION"):
+    client.wait("pods", "once", "Completed")
+same(client.wait("pods", "once", "Failed")["status"]["replicas"]["ready"], 0)
+same(client.wait("pods", "once", lambda pod: pod["status"]["phase"] == "Failed")["kind"], "Pod")
+client.apply(deployment(["/bin/sleep", "600"], "2m"))
+client.wait("deployments", "web", "Running")
+client.apply(deployment(["/bin/false"], "1s"))
+with refused("deployments/web is rolled back", code="FAILED_PRECONDITION"):
+    client.wait("deployments", "web", "Running")
 
 # Uploads
 with open("root.tar", "rb") as archive:

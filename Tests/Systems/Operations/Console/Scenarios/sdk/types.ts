@@ -14,6 +14,7 @@ await client.apply([
   { kind: "Process", metadata: { name: "a/b" }, spec: { command: ["true"] } },
 ]);
 await client.apply(cell);
+export const ready: number | undefined = (await client.get("pods", "a")).status.replicas?.ready;
 // @ts-expect-error: cells have no command
 (await client.list("cells"))[0].spec.command;
 // @ts-expect-error: not a field of limits
