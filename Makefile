@@ -73,8 +73,9 @@ firmware: $(if $(filter debug,$(SIGNER)),programs,build) board ## Build and sign
 run: $(if $(filter debug,$(RUN_CONFIGURATION)),programs,build) ## Build, start aetherd with default settings, apply Examples/hello.yaml; Ctrl-C stops everything
 	@AETHER_ROOT="$(ROOT)" scripts/building/run .build/$(RUN_CONFIGURATION)
 
-sdk: setup-test ## Write the packages of the TypeScript and Python SDKs to .build/sdk
-	@scripts/building/build-toolchain
+sdk: ## Write the packages of the TypeScript and Python SDKs to .build/sdk; without Swift they lack the engine
+	@if scripts/dependencies/find-swift >/dev/null 2>&1; then scripts/setup test && scripts/building/build-toolchain; fi
+	@scripts/dependencies/setup-python packages.sdk.pip
 	@scripts/building/build-sdk
 
 package: guest-image board ## Write the .deb, and the .tar.gz for other distributions, to .build/package

@@ -160,6 +160,12 @@ export class Client extends Connection {
     return this.call("POST /v1/images", { query: { name }, body: archive, signal });
   }
 
+  /** The daemon's toolchain.wasm, for `Engine.load`. The daemon serves it as a part of its console. */
+  async downloadEngine({ signal }: Cancellable = {}): Promise<Uint8Array> {
+    const response = await this.fetch("GET", "/console/toolchain.wasm", { signal });
+    return new Uint8Array(await this.reach(signal, () => response.arrayBuffer()));
+  }
+
   /** An agent that exists, by its name. */
   agent(name: string): AgentHandle {
     return new AgentHandle(this, name);

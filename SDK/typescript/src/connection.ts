@@ -147,7 +147,7 @@ export class Connection {
     throw unavailable(`the WebSocket to ${path} could not be opened`);
   }
 
-  private async reach<T>(signal: AbortSignal | undefined, attempt: () => Promise<T>): Promise<T> {
+  protected async reach<T>(signal: AbortSignal | undefined, attempt: () => Promise<T>): Promise<T> {
     try {
       return await attempt();
     } catch (error) {

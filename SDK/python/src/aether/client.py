@@ -10,7 +10,7 @@ from typing_extensions import NotRequired, TypedDict, Unpack
 from . import contract
 from .agent import AgentHandle
 from .command import PROTOCOL, Exec, ExecOptions, RunOptions, RunResult
-from .connection import Body, path
+from .connection import Body, path, reaching
 from .errors import ApiError, invalid
 from .resource import Resource, has_reached, state_of
 from .watch import WatchEvent, watch
@@ -178,6 +178,11 @@ class Client(contract.Typed):
     def load_image(self, archive: Body, *, name: str | None = None) -> contract.Image:
         """Uploads what `docker save` writes, or an archive of an OCI layout or of a root file system."""
         return self.call("POST /v1/images", query={"name": name} if name else {}, body=archive)
+
+    def download_engine(self) -> bytes:
+        """The daemon's toolchain.wasm, for `aether.engine.Engine`. The daemon serves it as a part of its console."""
+        with self.fetch("GET", "/console/toolchain.wasm") as response, reaching():
+            return response.read()
 
     def agent(self, name: str) -> AgentHandle:
         """An agent that exists, by its name."""

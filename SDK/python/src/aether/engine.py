@@ -12,6 +12,8 @@ from typing import Any, Literal, TypeAlias, cast
 
 from typing_extensions import NotRequired, Required, TypedDict
 
+from .client import Client
+
 try:
     import wasmtime
     from cryptography.exceptions import InvalidSignature
@@ -21,6 +23,8 @@ except ModuleNotFoundError as missing:
         f"the engine needs the package {missing.name}: install this one with its extra [engine]"
     ) from missing
 
+# toolchain.wasm: its path, its content, or a client of a daemon to download it from.
+Module: TypeAlias = str | os.PathLike[str] | bytes | Client
 # Text, or the bytes of a file in any encoding or binary format.
 Content: TypeAlias = str | bytes
 Value: TypeAlias = bool | int | float | str | None
@@ -149,21 +153,34 @@ def is_signed(claim: Mapping[str, str]) -> bool:
     return True
 
 
+def read_module(module: Module | None) -> bytes:
+    if isinstance(module, bytes):
+        return module
+    if isinstance(module, Client):
+        return module.download_engine()
+    file = resources.files("aether") / "toolchain.wasm" if module is None else Path(module)
+    if not file.is_file():
+        problem = "this package was built without the engine" if module is None else f"{file} does not exist"
+        raise EngineError(
+            f"{problem}; load the engine from a daemon with Engine(Client()), "
+            "or save the daemon's /console/toolchain.wasm and pass its path to Engine"
+        )
+    return file.read_bytes()
+
+
 class Engine:
     """Threads can share it; their calls take turns."""
 
-    def __init__(self, module: str | os.PathLike[str] | None = None, *, cache: bool = True) -> None:
-        """module: the path of toolchain.wasm, by default the one in this package. cache: keep its machine code in Wasmtime's cache."""
-        file = resources.files("aether") / "toolchain.wasm" if module is None else Path(module)
-        if not file.is_file():
-            raise EngineError(f"{file} does not exist; install a package of `make sdk`, or give the module's path")
+    def __init__(self, module: Module | None = None, *, cache: bool = True) -> None:
+        """module: by default the one in this package. cache: keep its machine code in Wasmtime's cache."""
+        content = read_module(module)
         configuration = wasmtime.Config()
         if cache:
             # An account without a home folder has no cache.
             with contextlib.suppress(wasmtime.WasmtimeError):
                 configuration.cache = True
         self._runtime = wasmtime.Engine(configuration)
-        self._module = wasmtime.Module(self._runtime, file.read_bytes())
+        self._module = wasmtime.Module(self._runtime, content)
         self._lock = threading.Lock()
         self._instance: tuple[wasmtime.Store, Any] | None = None
         # Counts the traps. Each discards the module's memory, and with it all simulations.

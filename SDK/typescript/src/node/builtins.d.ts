@@ -61,8 +61,8 @@ declare module "node:buffer" {
 }
 
 declare module "node:fs" {
-  export function existsSync(path: string): boolean;
-  export function readFileSync(path: URL): Uint8Array;
+  export function existsSync(path: string | URL): boolean;
+  export function readFileSync(path: string | URL): Uint8Array;
 }
 
 declare module "node:process" {

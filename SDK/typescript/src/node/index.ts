@@ -3,7 +3,7 @@ import { webcrypto } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import * as process from "node:process";
 import { Client } from "../client.js";
-import { Engine } from "../engine/index.js";
+import { Engine, EngineError } from "../engine/index.js";
 import { invalid } from "../errors.js";
 import { transport } from "./transport.js";
 
@@ -36,11 +36,21 @@ export function connect(options: ConnectOptions = {}): Client {
   return new Client({ url, token, owner, transport: transport({ ca: options.ca ?? authorityOf(token), cert, key }) });
 }
 
-/** The engine, from the module in this package. */
-export function loadEngine(): Promise<Engine> {
+/** The engine, from a client's daemon or the path of toolchain.wasm; by default from this package. */
+export async function loadEngine(source?: Client | string | URL): Promise<Engine> {
   // Receipts need WebCrypto, which Node 18 does not make global.
   if (typeof crypto === "undefined") Object.assign(globalThis, { crypto: webcrypto });
-  return Engine.load(readFileSync(new URL("../../toolchain.wasm", import.meta.url)));
+  return await Engine.load(source instanceof Client ? source.downloadEngine() : readModule(source));
+}
+
+function readModule(path?: string | URL): Uint8Array {
+  const file = path ?? new URL("../../toolchain.wasm", import.meta.url);
+  if (existsSync(file)) return readFileSync(file);
+  const problem = path === undefined ? "this package was built without the engine" : `${path} does not exist`;
+  throw new EngineError(
+    `${problem}; load the engine from a daemon with loadEngine(connect()), ` +
+      "or save the daemon's /console/toolchain.wasm and pass its path to loadEngine",
+  );
 }
 
 function localDaemon(token?: string): string {
