@@ -165,18 +165,18 @@ class Python(Language):
                 f"{part}: {self.type(schema, operation.name + camel(part))}"
                 + " = ..." * (part not in operation.required)
             ]
-        words += ["body: Body = ..."] * operation.takes_bytes + ["headers: Headers = ..."]
+        words += ["body: AsyncBody = ..."] * operation.takes_bytes + ["headers: Headers = ..."]
         answer = union([self.type(answer, operation.name + "Answer") for answer in operation.answers])
         return f'(self, operation: Literal["{operation.key}"], /, *, {", ".join(words)}) -> {answer}'
 
-    def file(self) -> str:
+    def files(self) -> dict[str, str]:
+        """By their paths in the package."""
         # Equal types are named after their first use, so those that consist of other specifications come last.
         for name in sorted(self.contract.specs, key=lambda name: name in ("Deployment", "Pod")):
             self.define(name + "Spec", self.contract.specs[name])
         for name in self.contract.components["schemas"]:
             if name not in GENERIC:
                 self.reference(name)
-        kinds = {f'Literal["{plural}"]': name for name, plural in self.contract.kinds.items()} | {"str": "Resource"}
         for name in self.contract.kinds:
             self.definitions[name] = f"{name}: TypeAlias = ResourceWith[{name}Spec, {self.contract.status(name)}]"
             fields = f'"apiVersion": str, "kind": Required[Literal["{name}"]], "metadata": Required[DeclaredMetadata], "spec": {name}Spec'
@@ -187,6 +187,19 @@ class Python(Language):
             [name + "Manifest" for name in self.contract.kinds]
         )
         self.definitions["Manifests"] = self.definitions.pop("Manifests")
+        lines = [
+            f'"""Types of the API. {NOTICE}"""',
+            "# fmt: off\n# ruff: noqa",
+            "from typing import Any, Literal, TypeAlias\n",
+            "from typing_extensions import Required, TypedDict\n",
+            "from .resource import DeclaredMetadata, Resource, ResourceOf, ResourceWith\n",
+        ]
+        methods = self.methods()
+        return {"contract.py": "\n".join([*lines, *self.definitions.values()]) + "\n", "aio/typed.py": methods}
+
+    def methods(self) -> str:
+        """Also defines the types of the operations."""
+        kinds = {f'Literal["{plural}"]': name for name, plural in self.contract.kinds.items()} | {"str": "Resource"}
         methods = {
             "call": [self.operation(operation) for operation in self.contract.operations],
             "get": [f"(self, plural: {plural}, name: str) -> {name}" for plural, name in kinds.items()],
@@ -196,18 +209,19 @@ class Python(Language):
             ],
         }
         lines = [
-            f'"""Types of the API. {NOTICE}"""',
+            f'"""The signatures of `call`, `get` and `list`. {NOTICE}"""',
             "# fmt: off\n# ruff: noqa\n# mypy: disable-error-code=performance-limit",
-            "import builtins\nfrom typing import Any, Literal, TypeAlias, overload\n",
-            "from typing_extensions import Required, TypedDict\n",
-            "from .connection import Body, Headers\nfrom .resource import DeclaredMetadata, Resource, ResourceOf, ResourceWith, Untyped\n",
-            *self.definitions.values(),
-            '\n\nclass Typed(Untyped):\n    """The methods of `Untyped`, with the types that each operation and kind has."""',
+            "import builtins\nfrom typing import Any, Literal, overload\n",
+            "from ..contract import *\nfrom ..resource import Resource, ResourceOf",
+            "from .connection import AsyncBody, AsyncUntyped, Headers\n\n",
+            "class AsyncTyped(AsyncUntyped):",
+            '    """The methods of `AsyncUntyped`, with the types that each operation and kind has."""',
         ]
         # `list` comes last, since it hides the type of that name.
         for method, signatures in methods.items():
-            lines += [""] + [f"    @overload\n    def {method}{signature}: ..." for signature in signatures]
+            lines += [""] + [f"    @overload\n    async def {method}{signature}: ..." for signature in signatures]
             lines += [
-                f"    def {method}(self, *arguments: Any, **options: Any) -> Any:\n        return self._{method}(*arguments, **options)"
+                f"    async def {method}(self, *arguments: Any, **options: Any) -> Any:",
+                f"        return await self._{method}(*arguments, **options)",
             ]
         return "\n".join(lines) + "\n"

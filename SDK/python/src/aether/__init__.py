@@ -1,5 +1,8 @@
 """A client of the Aether daemon. Types of kinds and operations are in `aether.contract`, the engine in `aether.engine`."""
 
+import importlib
+from typing import TYPE_CHECKING
+
 from .agent import AgentHandle, ChatEvent
 from .client import Client, LogEntry
 from .command import Exec, Exit, RunResult
@@ -8,9 +11,26 @@ from .errors import ApiError
 from .resource import Resource, ResourceOf
 from .watch import WatchEvent
 
+if TYPE_CHECKING:
+    from .aio.agent import AsyncAgentHandle
+    from .aio.client import AsyncClient
+    from .aio.command import AsyncExec
+else:
+
+    def __getattr__(name):
+        """Imports the async client when it is first used, since aiohttp takes longer to load than all the rest."""
+        modules = {"AsyncAgentHandle": "agent", "AsyncClient": "client", "AsyncExec": "command"}
+        if name not in modules:
+            raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+        return getattr(importlib.import_module(f".aio.{modules[name]}", __name__), name)
+
+
 __all__ = [
     "AgentHandle",
     "ApiError",
+    "AsyncAgentHandle",
+    "AsyncClient",
+    "AsyncExec",
     "ChatEvent",
     "Client",
     "Exec",

@@ -1,20 +1,45 @@
-import contextlib
+# Written by scripts/generate from aio/agent.py; do not edit.
+# fmt: off
+# ruff: noqa
 import json
-import time
 import uuid
 from collections.abc import Generator, Sequence
-from typing import TYPE_CHECKING, Any, Literal, TypeAlias
+from typing import TYPE_CHECKING, Literal
 
-from typing_extensions import TypedDict, Unpack
+from typing_extensions import Unpack
 from websockets.exceptions import ConnectionClosed
-from websockets.sync.client import ClientConnection
 
-from .command import Exec, ExecOptions, RunOptions, RunResult
-from .connection import Body, path, reaching
+from .endpoint import path
 from .errors import ApiError, invalid, unavailable
+from .messages import (
+    ChatEvent,
+    FileEntry,
+    StepStart,
+    TextDelta,
+    ThinkingDelta,
+    ToolComplete,
+    ToolStart,
+    TurnComplete,
+    TurnMark,
+)
+from .command import Exec, ExecOptions, RunOptions, RunResult
+from .transport import Body, WebSocket, close_websocket, sleep
 
 if TYPE_CHECKING:
     from .client import Client
+
+__all__ = [
+    "AgentHandle",
+    "ChatEvent",
+    "FileEntry",
+    "StepStart",
+    "TextDelta",
+    "ThinkingDelta",
+    "ToolComplete",
+    "ToolStart",
+    "TurnComplete",
+    "TurnMark",
+]
 
 PROMPT_BYTES_MAX = 1 << 20
 ATTEMPTS_MAX = 60
@@ -22,63 +47,12 @@ ATTEMPTS_MAX = 60
 INTERRUPTIONS = (1006, 4012)
 
 
-class TurnMark(TypedDict):
-    type: Literal["turn_start", "cancelled"]
-
-
-class StepStart(TypedDict):
-    """With a number that was there before, the text of this step starts over."""
-
-    type: Literal["step_start"]
-    step: int
-
-
-class TextDelta(TypedDict):
-    type: Literal["text_delta"]
-    text: str
-
-
-class ThinkingDelta(TypedDict):
-    type: Literal["thinking_delta"]
-    thinking: str
-
-
-class ToolStart(TypedDict):
-    type: Literal["tool_start"]
-    tool_id: str
-    tool_name: str
-    args: Any
-
-
-class ToolComplete(TypedDict):
-    type: Literal["tool_complete"]
-    tool_id: str
-    result: Any
-    is_error: bool
-
-
-class TurnComplete(TypedDict):
-    type: Literal["turn_complete"]
-    steps: int
-    input_tokens: int
-    output_tokens: int
-
-
-ChatEvent: TypeAlias = TurnMark | StepStart | TextDelta | ThinkingDelta | ToolStart | ToolComplete | TurnComplete
-
-
-class FileEntry(TypedDict):
-    name: str
-    type: str
-    size: int
-    modified: int
-
-
 class AgentHandle:
     """An agent. Every request wakes it if it is hibernated."""
 
     def __init__(self, client: "Client", name: str) -> None:
-        self.client, self.name = client, name
+        self.client = client
+        self.name = name
         self._path = path("/v1/agents/{}", name)
 
     def chat(self, prompt: str, *, workspace: str | None = None) -> Generator[ChatEvent, None, None]:
@@ -111,17 +85,17 @@ class AgentHandle:
                     if (end := error.rcvd) and end.code not in INTERRUPTIONS:
                         raise ApiError(409, "CONFLICT", end.reason or f"the chat ended with {end.code}") from None
                 finally:
-                    with socket, contextlib.suppress(ConnectionClosed):
-                        if not has_ended:
-                            socket.send(json.dumps({"type": "cancel", "request_id": key}))
+                    cancel = json.dumps({"type": "cancel", "request_id": key})
+                    close_websocket(socket, None if has_ended else cancel)
             failures += 1
-            time.sleep(min(failures / 10, 2))
+            sleep(min(failures / 10, 2))
         raise unavailable("the connection to the agent keeps breaking")
 
-    def _open(self, *, again: bool) -> ClientConnection | None:
+    def _open(self, *, again: bool) -> WebSocket | None:
         try:
+            agent = self.client.get("agents", self.name) if again else None
             # An image's own runtime knows no keys, and would run the prompt again.
-            if again and self.client.get("agents", self.name)["spec"].get("speaks") == "websocket":
+            if agent and agent["spec"].get("speaks") == "websocket":
                 raise ApiError(409, "CONFLICT", "the connection broke, and this agent's runtime cannot resume a turn")
             return self.client.socket(self._path + "/chat")
         except ApiError as error:
@@ -156,11 +130,12 @@ class AgentHandle:
 
     def read_file(self, file: str, *, workspace: str | None = None) -> bytes:
         query = {"path": file, "workspace": workspace}
-        with self.client.fetch("GET", self._path + "/file", query=query) as response, reaching():
-            return response.read()
+        return self.client._read("GET", self._path + "/file", query=query)
 
     def write_file(self, file: str, content: Body, *, workspace: str | None = None) -> None:
-        self.client.request("PUT", self._path + "/file", query={"path": file, "workspace": workspace}, body=content)
+        self.client.request(
+            "PUT", self._path + "/file", query={"path": file, "workspace": workspace}, body=content
+        )
 
     def delete_file(self, file: str, *, workspace: str | None = None) -> None:
         """Deletes a file or a folder."""

@@ -1,38 +1,33 @@
+# Written by scripts/generate from aio/client.py; do not edit.
+# fmt: off
+# ruff: noqa
 import contextlib
 import json
-import time
-from collections.abc import Callable, Generator, Sequence
+from collections.abc import Generator, Callable, Sequence
 from datetime import datetime, timezone
-from typing import Any, Literal, TypeAlias, cast
+from typing import Any, Literal, cast
 
-from typing_extensions import NotRequired, TypedDict, Unpack
+from typing_extensions import Unpack
 
 from . import contract
+from .endpoint import path
+from .errors import ApiError, invalid
+from .messages import LogEntry, Progress, Sandboxes
+from .resource import Resource, has_reached, state_of
 from .agent import AgentHandle
 from .command import PROTOCOL, Exec, ExecOptions, RunOptions, RunResult
-from .connection import Body, path, reaching
-from .errors import ApiError, invalid
-from .resource import Resource, has_reached, state_of
+from .connection import lines_of
+from .transport import Body, sleep
+from .typed import Typed
 from .watch import WatchEvent, watch
 
-Sandboxes: TypeAlias = Literal["cells", "processes", "deployments", "pods", "machines", "agents"]
-Progress: TypeAlias = Callable[[int, int], object]
+__all__ = ["Client", "LogEntry", "Progress", "Sandboxes"]
+
 PART_BYTES = 1 << 20
 PART_ATTEMPTS_MAX = 20
 
 
-class LogEntry(TypedDict):
-    time: str
-    line: str
-    # Apps have a level and a number instead of a stream.
-    stream: NotRequired[Literal["stdout", "stderr"]]
-    level: NotRequired[str]
-    number: NotRequired[int]
-    # Where the log is that of several.
-    process: NotRequired[str]
-
-
-class Client(contract.Typed):
+class Client(Typed):
     """A client of a daemon. `get`, `list` and `call` have the types of the kind or operation that they are given."""
 
     def apply(
@@ -115,20 +110,26 @@ class Client(contract.Typed):
             since = since.astimezone(timezone.utc).strftime("%Y-%m-%dT%H:%M:%S.%fZ")
         query = {"follow": follow, "tail": tail, "since": since, "stream": stream, "console": console or None}
         query["container"] = container
-        lines = self.lines(
-            path("/v1/{}/{}/logs", plural, name), query=query, headers={"accept": "application/x-ndjson"}
-        )
-        with contextlib.closing(lines):
-            yield from (json.loads(line) for line in lines if line)
+        headers = {"accept": "application/x-ndjson"}
+        exchange = self._send("GET", path("/v1/{}/{}/logs", plural, name), query=query, headers=headers)
+        with contextlib.closing(exchange):
+            for line in lines_of(exchange):
+                if line:
+                    yield json.loads(line)
 
-    def exec(self, plural: Sandboxes, name: str, command: Sequence[str], **options: Unpack[ExecOptions]) -> Exec:
+    def exec(
+        self, plural: Sandboxes, name: str, command: Sequence[str], **options: Unpack[ExecOptions]
+    ) -> Exec:
         """Starts a command in a container, a machine or an agent."""
         if isinstance(command, str):
             raise invalid("command", "is one string", 'a list of words, such as ["sh", "-c", "ls /"]')
         variables = [f"{key}={value}" for key, value in options.get("env", {}).items()]
         query = {**options, "command": list(command), "env": variables}
         socket = self.socket(path("/v1/{}/{}/exec", plural, name), query=query, protocols=[PROTOCOL])
-        return Exec(socket, waits_for_ready=plural == "machines")
+        running = Exec(socket)
+        if plural == "machines":
+            running._wait_until_ready()
+        return running
 
     def run(
         self,
@@ -149,11 +150,13 @@ class Client(contract.Typed):
 
     def install_app(self, content: bytes, *, name: str = "", on_progress: Progress | None = None) -> contract.App:
         """Uploads an app and installs it, or replaces its code. Without `name` it gets the one in its manifest."""
-        return cast(contract.App, self._upload(content, name, on_progress)["resource"])
+        installed = self._upload(content, name, on_progress)
+        return cast(contract.App, installed["resource"])
 
     def _upload(self, content: bytes, install: str | None, on_progress: Progress | None) -> Any:
         """In parts; one that does not arrive is sent again, also after a restart of the daemon."""
-        address = path("/v1/app-uploads/{}", self.call("POST /v1/app-uploads", json={"size": len(content)})["id"])
+        upload = self.call("POST /v1/app-uploads", json={"size": len(content)})
+        address = path("/v1/app-uploads/{}", upload["id"])
         try:
             for offset in range(0, len(content), PART_BYTES):
                 for attempt in range(1, PART_ATTEMPTS_MAX + 1):
@@ -165,7 +168,7 @@ class Client(contract.Typed):
                     except ApiError as error:
                         if error.code != "UNAVAILABLE" or attempt == PART_ATTEMPTS_MAX:
                             raise
-                        time.sleep(attempt / 10)
+                        sleep(attempt / 10)
                 if on_progress:
                     on_progress(min(offset + PART_BYTES, len(content)), len(content))
             return self.request("POST", address + "/commit", query={"install": install})
@@ -181,8 +184,7 @@ class Client(contract.Typed):
 
     def download_engine(self) -> bytes:
         """The daemon's toolchain.wasm, for `aether.engine.Engine`. The daemon serves it as a part of its console."""
-        with self.fetch("GET", "/console/toolchain.wasm") as response, reaching():
-            return response.read()
+        return self._read("GET", "/console/toolchain.wasm")
 
     def agent(self, name: str) -> AgentHandle:
         """An agent that exists, by its name."""

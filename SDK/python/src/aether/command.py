@@ -1,18 +1,21 @@
+# Written by scripts/generate from aio/command.py; do not edit.
+# fmt: off
+# ruff: noqa
 import collections
 import contextlib
 import json
-import selectors
-import threading
-from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
+from collections.abc import Iterator
 from enum import IntEnum
 from typing import Literal
 
-from typing_extensions import Self, TypedDict
+from typing_extensions import Self
 from websockets.exceptions import ConnectionClosed
-from websockets.sync.client import ClientConnection
 
 from .errors import ApiError, error_of, invalid, unavailable
+from .messages import ExecOptions, Exit, RunOptions, RunResult
+from .transport import WebSocket, close_websocket, in_background, send_message
+
+__all__ = ["PROTOCOL", "Exec", "ExecOptions", "Exit", "RunOptions", "RunResult"]
 
 PROTOCOL = "aether.exec.v1"
 MESSAGE_BYTES_MAX = 8 << 10
@@ -30,37 +33,6 @@ class Channel(IntEnum):
     READY = 7
 
 
-class RunOptions(TypedDict, total=False):
-    user: str
-    directory: str
-    env: Mapping[str, str]
-    # Of a pod; otherwise its first.
-    container: str
-
-
-class ExecOptions(RunOptions, total=False):
-    # Whether input will be sent with `write`.
-    stdin: bool
-    tty: bool
-    columns: int
-    rows: int
-
-
-@dataclass(frozen=True)
-class Exit:
-    """Has `code` or `signal`."""
-
-    code: int | None
-    signal: int | None
-    message: str | None
-
-
-@dataclass(frozen=True)
-class RunResult(Exit):
-    stdout: str
-    stderr: str
-
-
 def whole(field: str, value: int, maximum: int) -> int:
     if not 1 <= value <= maximum:
         raise invalid(field, f"is {value}", f"1 to {maximum}")
@@ -68,16 +40,23 @@ def whole(field: str, value: int, maximum: int) -> int:
 
 
 class Exec:
-    """A command that runs. Iterating gives its output; leaving the `with` ends it. One thread may write while another reads."""
+    """A command that runs. Iterating gives its output; leaving the `with` ends it. It can be written to while it is read."""
 
-    def __init__(self, socket: ClientConnection, *, waits_for_ready: bool = False) -> None:
+    def __init__(self, socket: WebSocket) -> None:
         self._socket = socket
         self._exit: Exit | None = None
         # What a machine says while it starts.
         self._early: collections.deque[bytes] = collections.deque(maxlen=1024)
-        while waits_for_ready and (message := self._receive())[0] != Channel.READY:
-            self._early.append(message)
-            waits_for_ready = message[0] != Channel.EXIT
+
+    def _wait_until_ready(self) -> None:
+        try:
+            while (message := self._receive())[0] != Channel.READY:
+                self._early.append(message)
+                if message[0] == Channel.EXIT:
+                    break
+        except BaseException:
+            self.close()
+            raise
 
     def __enter__(self) -> Self:
         return self
@@ -100,11 +79,12 @@ class Exec:
     def wait(self) -> Exit:
         """Returns when the command has ended; output that has not been read is dropped."""
         while self._exit is None:
-            collections.deque(self, maxlen=0)
+            for _ in self:
+                pass
         return self._exit
 
     def write(self, content: str | bytes) -> None:
-        """Blocks while the command does not read. Input after its end is dropped."""
+        """Waits while the command does not read. Input after its end is dropped."""
         content = content.encode() if isinstance(content, str) else content
         for start in range(0, len(content), MESSAGE_BYTES_MAX):
             self._send(Channel.STDIN, content[start : start + MESSAGE_BYTES_MAX])
@@ -122,24 +102,24 @@ class Exec:
 
     def close(self) -> None:
         """Closes the connection; the daemon then ends the command."""
-        self._socket.close()
+        close_websocket(self._socket)
 
     def communicate(self, input: str | bytes | None = None) -> RunResult:
         """Sends all input, and returns the output as text when the command has ended."""
 
-        def feed(content: str | bytes) -> None:
-            self.write(content)
-            self.end()
+        def feed() -> None:
+            if input is not None:
+                self.write(input)
+                self.end()
 
-        if input is not None:
-            threading.Thread(target=feed, args=[input], daemon=True).start()
         output = {"stdout": bytearray(), "stderr": bytearray()}
-        for stream, piece in self:
-            output[stream] += piece
-            if len(output[stream]) > KEPT_BYTES_MAX:
-                raise ApiError(
-                    413, "TOO_LARGE", "the command wrote more than 64 MiB; use exec, which streams its output"
-                )
+        with in_background(feed):
+            for stream, piece in self:
+                output[stream] += piece
+                if len(output[stream]) > KEPT_BYTES_MAX:
+                    raise ApiError(
+                        413, "TOO_LARGE", "the command wrote more than 64 MiB; use exec, which streams its output"
+                    )
         end = self.wait()
         return RunResult(
             end.code, end.signal, end.message, *(text.decode(errors="replace") for text in output.values())
@@ -154,9 +134,5 @@ class Exec:
 
     def _send(self, channel: Channel, content: bytes) -> None:
         # The reader reports a lost connection.
-        with contextlib.suppress(ConnectionClosed, OSError, ValueError), selectors.DefaultSelector() as selector:
-            # A send that blocks keeps the library from receiving, and a command whose output waits stops reading.
-            selector.register(self._socket.socket, selectors.EVENT_WRITE)
-            while not selector.select(1) and self._socket.socket.fileno() >= 0:
-                pass
-            self._socket.send(bytes([channel]) + content)
+        with contextlib.suppress(ConnectionClosed, OSError, ValueError):
+            send_message(self._socket, bytes([channel]) + content)

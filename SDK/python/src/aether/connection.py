@@ -1,86 +1,56 @@
-import base64
+# Written by scripts/generate from aio/connection.py; do not edit.
+# fmt: off
+# ruff: noqa
 import contextlib
-import http.client
 import json as jsonlib
-import os
 import random
 import re
-import socket as sockets
-import ssl
-import time
-from collections.abc import Generator, Iterable, Iterator, Mapping, Sequence
-from typing import IO, Any, TypeAlias
-from urllib.parse import quote, urlsplit
+from collections.abc import Generator, Iterator, Sequence
+from typing import Any
 
-from websockets.exceptions import InvalidStatus, WebSocketException
-from websockets.sync.client import ClientConnection, connect
-from websockets.typing import Subprotocol
+from websockets.exceptions import InvalidStatus
 
-from .errors import ApiError, invalid, refusal, unavailable
+from .endpoint import MESSAGE_BYTES_MAX, Endpoint, File, Headers, Query, path, segment, target
+from .errors import ApiError, invalid, refusal
+from .resource import Resource
+from .transport import Body, Exchange, Response, WebSocket, open_websocket, reaching, send_request, sleep
 
-Body: TypeAlias = str | bytes | IO[bytes] | Iterable[bytes]
-Headers: TypeAlias = Mapping[str, str]
-# A list repeats the parameter; None leaves it out.
-Query: TypeAlias = Mapping[str, object]
-File: TypeAlias = str | os.PathLike[str]
+__all__ = ["Body", "Connection", "Untyped", "File", "Headers", "Query", "lines_of", "path"]
 
 ATTEMPTS_MAX = 5
 RETRY_AFTER_MAX_SECONDS = 30
-CONNECT_SECONDS = 10
-MESSAGE_BYTES_MAX = 16 << 20
-PIECE_BYTES = 64 << 10
 
 
-def path(template: str, *parts: str | int) -> str:
-    """Fills in and encodes: `path("/v1/cells/{}", "shop/web")` is "/v1/cells/shop%2Fweb"."""
-    return template.format(*map(segment, parts))
+def lines_of(exchange: Exchange) -> Iterator[str]:
+    """Leaves closing to its caller: at its end an event loop closes all generators at once, also nested ones."""
+    rest = b""
+    while True:
+        with reaching():
+            piece = exchange.read_piece()
+        if not piece:
+            break
+        *lines, rest = (rest + piece).split(b"\n")
+        if len(rest) > MESSAGE_BYTES_MAX:
+            raise ApiError(413, "TOO_LARGE", "the answer has a line of more than 16 MiB")
+        for line in lines:
+            yield line.decode(errors="replace")
+    if rest:
+        yield rest.decode(errors="replace")
 
 
-def segment(part: str | int) -> str:
-    if part in ("", ".", ".."):
-        raise invalid("name", f'is "{part}"', "the name of something")
-    return quote(str(part), safe="")
-
-
-def target(path: str, query: Query | None) -> str:
-    if not re.fullmatch(r"/[\w.][!-~]*", path, re.ASCII):
-        raise invalid("path", f'is "{path}"', "a percent-encoded path such as /v1/cells")
-    pairs = [
-        f"{quote(name)}={quote(str(item).lower() if isinstance(item, bool) else str(item), safe='')}"
-        for name, value in (query or {}).items()
-        for item in (value if isinstance(value, list | tuple) else [value])
-        if item is not None
-    ]
-    return path + (("&" if "?" in path else "?") + "&".join(pairs) if pairs else "")
-
-
-def authority_of(token: str) -> bytes | None:
-    """The authority in a token of the daemon. It is trusted like the source of the token."""
-    try:
-        return base64.b64decode(jsonlib.loads(base64.urlsafe_b64decode(token.split(".")[1] + "=="))["ca"]) or None
-    except (ValueError, LookupError, TypeError):
-        # The daemon says what is wrong with the token.
-        return None
-
-
-def local_daemon(token: str | None) -> str:
-    if token:
-        # On its socket the caller would be an administrator, and not who the token says.
-        raise invalid("url", "is missing, and there is a token", "the argument url, or AETHER_SERVER")
-    own = os.path.expanduser("~/.local/share/aether/run/aetherd.sock")
-    return "unix://" + (own if os.path.exists(own) and os.geteuid() != 0 else "/run/aether/aetherd.sock")
-
-
-@contextlib.contextmanager
-def reaching() -> Iterator[None]:
-    try:
-        yield
-    except (OSError, http.client.HTTPException, WebSocketException) as error:
-        raise unavailable(f"cannot reach the daemon: {error}") from error
+def refusal_of(exchange: Exchange) -> ApiError:
+    answer = b""
+    with reaching():
+        while len(answer) < MESSAGE_BYTES_MAX and (piece := exchange.read_piece()):
+            answer += piece
+    return refusal(exchange.response.status, answer)
 
 
 class Connection:
-    """Requests, streams and WebSockets with the caller's credentials. Threads can share it."""
+    """Requests, streams and WebSockets with the caller's credentials.
+
+    Each has a connection of its own, so threads and tasks can share a client, and it does not have to be closed.
+    """
 
     def __init__(
         self,
@@ -100,41 +70,8 @@ class Connection:
         ca: file of the daemon's authority; by default the one in the token, or else those of the system.
         cert, key: files of a client certificate, in place of a token.
         """
-        token = (os.environ.get("AETHER_TOKEN") or None) if token is None else token
-        self.url = url or os.environ.get("AETHER_SERVER") or local_daemon(token)
-        self._credentials = {"aether-owner": quote(owner, safe="*")} if owner else {}
-        if token is not None:
-            if not re.fullmatch(r"[\w.~+/=-]+", token := token.strip(), re.ASCII):
-                raise invalid(
-                    "token", "is empty or has other characters than a token", "what `aether user token` prints"
-                )
-            self._credentials["authorization"] = "Bearer " + token
-        self._tls: ssl.SSLContext | None = None
-        self._host, self._port, self._authority, self._prefix = "localhost", 0, "localhost", ""
-        if self.url.startswith("unix:///"):
-            return
-        try:
-            parts = urlsplit(self.url)
-            if parts.scheme != "https" or not parts.hostname or parts.username:
-                raise ValueError
-            self._host, self._port = parts.hostname, parts.port or 443
-        except ValueError:
-            raise invalid("url", f'is "{self.url}"', "https://HOST:PORT or unix:///PATH") from None
-        self._authority, self._prefix = parts.netloc, parts.path.rstrip("/")
-        self._tls = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-        field = "ca"
-        try:
-            if ca:
-                self._tls.load_verify_locations(ca)
-            elif authority := authority_of(token or ""):
-                self._tls.load_verify_locations(cadata=authority)
-            else:
-                self._tls.load_default_certs()
-            field = "cert"
-            if cert:
-                self._tls.load_cert_chain(cert, key)
-        except OSError as error:
-            raise invalid(field, f"cannot be read: {error}", "the path of a PEM file") from error
+        self._endpoint = Endpoint(url, token=token, owner=owner, ca=ca, cert=cert, key=key)
+        self.url = self._endpoint.url
 
     def request(
         self,
@@ -147,8 +84,7 @@ class Connection:
         headers: Headers | None = None,
     ) -> Any:
         """Sends a request and reads the answer as JSON; an empty answer is None."""
-        with self.fetch(method, path, query=query, json=json, body=body, headers=headers) as response, reaching():
-            answer = response.read()
+        answer = self._read(method, path, query=query, json=json, body=body, headers=headers)
         return jsonlib.loads(answer) if answer else None
 
     @contextlib.contextmanager
@@ -161,36 +97,65 @@ class Connection:
         json: object = None,
         body: Body | None = None,
         headers: Headers | None = None,
-    ) -> Iterator[http.client.HTTPResponse]:
+    ) -> Iterator[Response]:
         """Raises ApiError for an error status. When the caller is rate limited it waits and tries again, four times."""
-        fields = self._credentials | {"host": self._authority}
+        exchange = self._send(method, path, query=query, json=json, body=body, headers=headers)
+        with contextlib.closing(exchange):
+            yield exchange.response
+
+    def lines(
+        self, path: str, *, query: Query | None = None, headers: Headers | None = None
+    ) -> Generator[str, None, None]:
+        """The lines of the answer to a GET as they arrive. Leaving the loop ends the request."""
+        exchange = self._send("GET", path, query=query, headers=headers)
+        with contextlib.closing(exchange):
+            for line in lines_of(exchange):
+                yield line
+
+    def socket(self, path: str, *, query: Query | None = None, protocols: Sequence[str] = ()) -> WebSocket:
+        """An open WebSocket; use it as a context manager."""
+        address = self._endpoint.prefix + target(path, query)
+        with reaching():
+            try:
+                return open_websocket(self._endpoint, address, protocols)
+            except InvalidStatus as error:
+                raise refusal(error.response.status_code, bytes(error.response.body)) from None
+
+    def _read(self, method: str, path: str, **options: Any) -> bytes:
+        with self.fetch(method, path, **options) as response:
+            with reaching():
+                return response.read()
+
+    def _send(
+        self,
+        method: str,
+        path: str,
+        *,
+        query: Query | None = None,
+        json: object = None,
+        body: Body | None = None,
+        headers: Headers | None = None,
+    ) -> Exchange:
+        fields = self._endpoint.credentials | {"host": self._endpoint.authority}
         if json is not None:
-            body, fields["content-type"] = jsonlib.dumps(json), "application/json"
+            body = jsonlib.dumps(json)
+            fields["content-type"] = "application/json"
         elif body is not None:
             fields["content-type"] = "application/octet-stream"
         fields |= {name.lower(): value for name, value in (headers or {}).items()}
         content = body.encode() if isinstance(body, str) else body
-        address = self._prefix + target(path, query)
+        address = self._endpoint.prefix + target(path, query)
         # A stream can be sent only once.
         attempts = ATTEMPTS_MAX if content is None or isinstance(content, bytes) else 1
-        for attempt in range(1, attempts + 1):
-            with contextlib.closing(http.client.HTTPConnection(self._host, blocksize=PIECE_BYTES)) as connection:
-                with reaching():
-                    connection.sock = self._open()
-                    if self._tls:
-                        connection.sock = self._tls.wrap_socket(connection.sock, server_hostname=self._host)
-                    connection.sock.settimeout(None)
-                    # The daemon may refuse a body before it has all of it; its answer says why.
-                    with contextlib.suppress(ConnectionError, ssl.SSLEOFError):
-                        connection.request(method, address, content, fields)
-                    response = connection.getresponse()
-                with response:
-                    if response.status < 400:
-                        yield response
-                        return
-                    with reaching():
-                        error = refusal(response.status, response.read(MESSAGE_BYTES_MAX))
-            seconds = response.getheader("retry-after", "")
+        attempt = 1
+        while True:
+            with reaching():
+                exchange = send_request(self._endpoint, method, address, content, fields)
+            if exchange.response.status < 400:
+                return exchange
+            with contextlib.closing(exchange):
+                error = refusal_of(exchange)
+            seconds = exchange.response.headers.get("retry-after", "")
             if (
                 error.status != 429
                 or attempt == attempts
@@ -199,60 +164,32 @@ class Connection:
             ):
                 raise error
             # At random, so that requests that were refused together do not come back together.
-            time.sleep(int(seconds) + random.uniform(0, attempt / 4))
+            sleep(int(seconds) + random.uniform(0, attempt / 4))
+            attempt += 1
 
-    def lines(
-        self, path: str, *, query: Query | None = None, headers: Headers | None = None
-    ) -> Generator[str, None, None]:
-        """The lines of the answer to a GET as they arrive. Leaving the loop ends the request."""
-        with self.fetch("GET", path, query=query, headers=headers) as response:
-            rest = b""
-            while True:
-                with reaching():
-                    piece = response.read1(PIECE_BYTES)
-                if not piece:
-                    break
-                *lines, rest = (rest + piece).split(b"\n")
-                if len(rest) > MESSAGE_BYTES_MAX:
-                    raise ApiError(413, "TOO_LARGE", "the answer has a line of more than 16 MiB")
-                yield from (line.decode(errors="replace") for line in lines)
-            if rest:
-                yield rest.decode(errors="replace")
 
-    def socket(self, path: str, *, query: Query | None = None, protocols: Sequence[str] = ()) -> ClientConnection:
-        """An open WebSocket; use it in a `with`."""
-        address = f"{'wss' if self._tls else 'ws'}://{self._authority}{self._prefix}{target(path, query)}"
-        with reaching():
-            try:
-                # Without pings: a client that reads slowly would not see their answers in time.
-                return connect(
-                    address,
-                    sock=self._open(),
-                    ssl=self._tls,
-                    unix=self._tls is None,
-                    additional_headers=self._credentials,
-                    subprotocols=[Subprotocol(name) for name in protocols] or None,
-                    compression=None,
-                    open_timeout=None,
-                    close_timeout=2,
-                    ping_interval=None,
-                    max_size=MESSAGE_BYTES_MAX,
-                ).__enter__()
-            except InvalidStatus as error:
-                raise refusal(error.response.status_code, bytes(error.response.body)) from None
+class Untyped(Connection):
+    """What `call`, `get` and `list` do; `Typed` gives them their types."""
 
-    def _open(self) -> sockets.socket:
-        if self._tls:
-            opened = sockets.create_connection((self._host, self._port), CONNECT_SECONDS)
-            opened.setsockopt(sockets.IPPROTO_TCP, sockets.TCP_NODELAY, 1)
-            opened.setsockopt(sockets.SOL_SOCKET, sockets.SO_KEEPALIVE, 1)
-            if idle := getattr(sockets, "TCP_KEEPIDLE", None):
-                opened.setsockopt(sockets.IPPROTO_TCP, idle, 15)
-            return opened
-        opened = sockets.socket(sockets.AF_UNIX)
-        try:
-            opened.connect(self.url.removeprefix("unix://"))
-        except OSError as error:
-            opened.close()
-            raise OSError(f"{self.url}: {error.strerror or error}") from error
-        return opened
+    def _call(self, operation: str, /, **options: Any) -> Any:
+        method, _, template = operation.partition(" ")
+
+        def fill(match: re.Match[str]) -> str:
+            if match[1] not in options:
+                raise invalid(match[1], "is missing", f"a value for {match[0]} in {template}")
+            return segment(options.pop(match[1]))
+
+        filled = re.sub(r"\{(\w+)\}", fill, template)
+        return self.request(method, filled, **options)
+
+    def _get(self, plural: str, name: str) -> Any:
+        return self.request("GET", path("/v1/resources/{}/{}", plural, name))
+
+    def _list(self, plural: str, *, selector: str | None = None) -> Any:
+        items: list[Resource] = []
+        page: dict[str, Any] = {}
+        while not page or page.get("continue"):
+            query = {"selector": selector, "limit": 1000, "continue": page.get("continue")}
+            page = self.request("GET", path("/v1/resources/{}", plural), query=query)
+            items += page["items"]
+        return items

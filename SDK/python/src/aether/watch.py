@@ -1,37 +1,21 @@
+# Written by scripts/generate from aio/watch.py; do not edit.
+# fmt: off
+# ruff: noqa
 import json
 import time
-from collections.abc import Callable, Generator, Sequence
-from typing import Literal, TypeAlias
+from collections.abc import Generator, Callable, Sequence
 
-from typing_extensions import TypedDict
 from websockets.exceptions import ConnectionClosed
 
-from .connection import Connection
 from .errors import ApiError, error_of
-from .resource import Resource
+from .messages import Change, Reset, Synced, WatchEvent
+from .connection import Connection
+from .transport import close_websocket, receive_message, sleep
+
+__all__ = ["Change", "Reset", "Synced", "WatchEvent", "watch"]
 
 PAUSE_MIN_SECONDS = 0.1
 PAUSE_MAX_SECONDS = 3.0
-
-
-class Change(TypedDict):
-    type: Literal["created", "updated", "deleted"]
-    resource: Resource
-    revision: int
-
-
-class Reset(TypedDict):
-    """Forget all resources; those that exist follow as "created", then "synced"."""
-
-    type: Literal["reset"]
-
-
-class Synced(TypedDict):
-    type: Literal["synced"]
-    revision: int
-
-
-WatchEvent: TypeAlias = Change | Reset | Synced
 
 
 def watch(
@@ -59,12 +43,13 @@ def watch(
         began = time.monotonic()
         query = {"kinds": ",".join(kinds) or None, "selector": selector, "since": since}
         try:
-            with connection.socket("/v1/watch", query=query) as socket:
+            socket = connection.socket("/v1/watch", query=query)
+            try:
                 report(True)
                 if since is None:
                     yield {"type": "reset"}
                 while left() != 0:
-                    event = json.loads(socket.recv(left()))
+                    event = json.loads(receive_message(socket, left()))
                     if event["type"] == "error":
                         raise error_of(event["error"])
                     # A listing is not in the order of revisions, so there is none to resume from until it is complete.
@@ -72,6 +57,8 @@ def watch(
                         since = event["revision"]
                     yield event
                 return
+            finally:
+                close_websocket(socket)
         except TimeoutError:
             return
         except ConnectionClosed:
@@ -86,5 +73,5 @@ def watch(
         report(False)
         if time.monotonic() - began > PAUSE_MAX_SECONDS:
             pause = PAUSE_MIN_SECONDS
-        time.sleep(pause if (rest := left()) is None else min(pause, rest))
+        sleep(pause if (rest := left()) is None else min(pause, rest))
         pause = min(pause * 2, PAUSE_MAX_SECONDS)

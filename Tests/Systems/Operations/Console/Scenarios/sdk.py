@@ -80,7 +80,7 @@ def verify_receipts(node, commands):
 
 
 def run_clients(node, commands):
-    """Over TLS, side by side, each as a user of its own. Both wait for the one restart."""
+    """Over TLS, side by side, each as a user of its own. All wait for the one restart."""
     node.sh("tar -cf root.tar aetherd.yaml")
     with open(f"{PROJECT}/.build/apps/counter.wasm", "rb") as app, open(node.folder + "/large.wasm", "wb") as large:
         # With a custom section of 1 MiB.
@@ -90,13 +90,13 @@ def run_clients(node, commands):
         token = node.sh(f"aether user add {user} >&2; aether user token {user}")
         command = f"env AETHER_SERVER=https://127.0.0.1:{node.port} AETHER_TOKEN={token} {command}"
         children.append(node.spawn(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE))
-    same([child.stdout.readline() for child in children], ["restart\n"] * 2)
+    same([child.stdout.readline() for child in children], ["restart\n"] * len(children))
     node.kill()
     node.start(agents={"spares": 0}, rate={"requestsPerSecond": 50, "burst": 50})
     for child in children:
         child.stdin.write("\n")
         child.stdin.flush()
-    same([(child.stdout.read(), child.wait()) for child in children], [("done\n", 0)] * 2)
+    same([(child.stdout.read(), child.wait()) for child in children], [("done\n", 0)] * len(children))
 
 
 def run_in_browser(node):
@@ -137,9 +137,11 @@ def installed_packages_work(node):
     for command in examples:
         run_examples(node, command)
     verify_receipts(node, examples)
-    run_clients(
-        node, {"typescript": "node file/client.mjs", "python": f"PYTHONPATH={wheel} {python} {HERE}/sdk/client.py"}
-    )
+    clients = f"PYTHONPATH={wheel} {python} {HERE}/sdk"
+    # What asyncio only logs, such as an unclosed connection, must fail the test too.
+    asynchronous = f"{clients}/async_client.py 2>&1"
+    same(node.sh(f"{asynchronous} local"), "done")
+    run_clients(node, {"typescript": "node file/client.mjs", "python": f"{clients}/client.py", "asyncio": asynchronous})
     run_in_browser(node)
 
 

@@ -1,0 +1,158 @@
+import json
+import uuid
+from collections.abc import AsyncGenerator, Sequence
+from typing import TYPE_CHECKING, Literal
+
+from typing_extensions import Unpack
+from websockets.exceptions import ConnectionClosed
+
+from ..endpoint import path
+from ..errors import ApiError, invalid, unavailable
+from ..messages import (
+    ChatEvent,
+    FileEntry,
+    StepStart,
+    TextDelta,
+    ThinkingDelta,
+    ToolComplete,
+    ToolStart,
+    TurnComplete,
+    TurnMark,
+)
+from .command import AsyncExec, ExecOptions, RunOptions, RunResult
+from .transport import AsyncBody, WebSocket, close_websocket, sleep
+
+if TYPE_CHECKING:
+    from .client import AsyncClient
+
+__all__ = [
+    "AsyncAgentHandle",
+    "ChatEvent",
+    "FileEntry",
+    "StepStart",
+    "TextDelta",
+    "ThinkingDelta",
+    "ToolComplete",
+    "ToolStart",
+    "TurnComplete",
+    "TurnMark",
+]
+
+PROMPT_BYTES_MAX = 1 << 20
+ATTEMPTS_MAX = 60
+# Close codes after which the turn goes on: the connection broke, or the agent or the daemon restarts.
+INTERRUPTIONS = (1006, 4012)
+
+
+class AsyncAgentHandle:
+    """An agent. Every request wakes it if it is hibernated."""
+
+    def __init__(self, client: "AsyncClient", name: str) -> None:
+        self.client = client
+        self.name = name
+        self._path = path("/v1/agents/{}", name)
+
+    async def chat(self, prompt: str, *, workspace: str | None = None) -> AsyncGenerator[ChatEvent, None]:
+        """One turn, event by event; a turn that fails raises ApiError. Closing the generator cancels the turn.
+
+        After a lost connection it goes on, and neither runs the prompt twice nor repeats an event.
+        """
+        key = str(uuid.uuid4())
+        fields = {"type": "prompt", "request_id": key, "key": key, "prompt": prompt, "workspace": workspace}
+        message = json.dumps(fields, ensure_ascii=False)
+        if len(message.encode()) > PROMPT_BYTES_MAX:
+            raise invalid("prompt", "is too long", "1 MiB as JSON")
+        seq = failures = 0
+        while failures < ATTEMPTS_MAX:
+            if socket := await self._open(again=failures > 0):
+                has_ended = False
+                try:
+                    await socket.send(message)
+                    while not has_ended:
+                        event = json.loads(await socket.recv())
+                        if 0 < event.get("seq", 0) <= seq:
+                            continue
+                        seq, failures = event.get("seq", seq), 0
+                        has_ended = event["type"] in ("turn_complete", "cancelled", "error")
+                        if event["type"] == "error":
+                            raise ApiError(422, event.get("code", "TURN_ERROR"), event["error"])
+                        yield event
+                    return
+                except ConnectionClosed as error:
+                    if (end := error.rcvd) and end.code not in INTERRUPTIONS:
+                        raise ApiError(409, "CONFLICT", end.reason or f"the chat ended with {end.code}") from None
+                finally:
+                    cancel = json.dumps({"type": "cancel", "request_id": key})
+                    await close_websocket(socket, None if has_ended else cancel)
+            failures += 1
+            await sleep(min(failures / 10, 2))
+        raise unavailable("the connection to the agent keeps breaking")
+
+    async def _open(self, *, again: bool) -> WebSocket | None:
+        try:
+            agent = await self.client.get("agents", self.name) if again else None
+            # An image's own runtime knows no keys, and would run the prompt again.
+            if agent and agent["spec"].get("speaks") == "websocket":
+                raise ApiError(409, "CONFLICT", "the connection broke, and this agent's runtime cannot resume a turn")
+            return await self.client.socket(self._path + "/chat")
+        except ApiError as error:
+            if again and error.code == "UNAVAILABLE":
+                return None
+            raise
+
+    async def ask(self, prompt: str, *, workspace: str | None = None) -> str:
+        """One turn; the result is the text of its last step."""
+        parts: list[str] = []
+        async for event in self.chat(prompt, workspace=workspace):
+            if event["type"] == "step_start":
+                parts = []
+            elif event["type"] == "text_delta":
+                parts.append(event["text"])
+            elif event["type"] == "cancelled":
+                raise ApiError(409, "CONFLICT", "the turn was cancelled")
+        return "".join(parts)
+
+    async def run(
+        self, command: Sequence[str], *, input: str | bytes | None = None, **options: Unpack[RunOptions]
+    ) -> RunResult:
+        """Runs a command in the default workspace to its end."""
+        return await self.client.run("agents", self.name, command, input=input, **options)
+
+    async def exec(self, command: Sequence[str], **options: Unpack[ExecOptions]) -> AsyncExec:
+        return await self.client.exec("agents", self.name, command, **options)
+
+    async def list_files(self, folder: str | None = None, *, workspace: str | None = None) -> list[FileEntry]:
+        answer = await self.client.request("GET", self._path + "/files", query={"path": folder, "workspace": workspace})
+        return list(answer["items"])
+
+    async def read_file(self, file: str, *, workspace: str | None = None) -> bytes:
+        query = {"path": file, "workspace": workspace}
+        return await self.client._read("GET", self._path + "/file", query=query)
+
+    async def write_file(self, file: str, content: AsyncBody, *, workspace: str | None = None) -> None:
+        await self.client.request(
+            "PUT", self._path + "/file", query={"path": file, "workspace": workspace}, body=content
+        )
+
+    async def delete_file(self, file: str, *, workspace: str | None = None) -> None:
+        """Deletes a file or a folder."""
+        await self.client.request("DELETE", self._path + "/file", query={"path": file, "workspace": workspace})
+
+    async def control(self, action: Literal["start", "stop", "restart", "hibernate", "wake"]) -> None:
+        """Returns when the action is in effect."""
+        await self.client.call("POST /v1/agents/{name}/control", name=self.name, json={"action": action})
+        await self.settle()
+
+    async def settle(self) -> None:
+        """Waits until the agent is in the state that it should have, and raises ApiError if it fails to get there."""
+        while True:
+            # The daemon holds this request for up to a second.
+            state = await self.client.call("GET /v1/agents/{name}/state", name=self.name)
+            if state["phase"] == "Error":
+                raise ApiError(422, "FAILED_PRECONDITION", state["message"])
+            if state["settled"]:
+                return
+
+    async def delete(self) -> None:
+        """Deletes the agent with its files and its record."""
+        await self.client.delete("agents", self.name)

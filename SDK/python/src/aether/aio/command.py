@@ -1,0 +1,135 @@
+import collections
+import contextlib
+import json
+from collections.abc import AsyncIterator
+from enum import IntEnum
+from typing import Literal
+
+from typing_extensions import Self
+from websockets.exceptions import ConnectionClosed
+
+from ..errors import ApiError, error_of, invalid, unavailable
+from ..messages import ExecOptions, Exit, RunOptions, RunResult
+from .transport import WebSocket, close_websocket, in_background, send_message
+
+__all__ = ["PROTOCOL", "AsyncExec", "ExecOptions", "Exit", "RunOptions", "RunResult"]
+
+PROTOCOL = "aether.exec.v1"
+MESSAGE_BYTES_MAX = 8 << 10
+KEPT_BYTES_MAX = 64 << 20
+
+
+class Channel(IntEnum):
+    STDIN = 0
+    STDOUT = 1
+    STDERR = 2
+    END_OF_INPUT = 3
+    SIZE = 4
+    EXIT = 5
+    SIGNAL = 6
+    READY = 7
+
+
+def whole(field: str, value: int, maximum: int) -> int:
+    if not 1 <= value <= maximum:
+        raise invalid(field, f"is {value}", f"1 to {maximum}")
+    return value
+
+
+class AsyncExec:
+    """A command that runs. Iterating gives its output; leaving the `with` ends it. It can be written to while it is read."""
+
+    def __init__(self, socket: WebSocket) -> None:
+        self._socket = socket
+        self._exit: Exit | None = None
+        # What a machine says while it starts.
+        self._early: collections.deque[bytes] = collections.deque(maxlen=1024)
+
+    async def _wait_until_ready(self) -> None:
+        try:
+            while (message := await self._receive())[0] != Channel.READY:
+                self._early.append(message)
+                if message[0] == Channel.EXIT:
+                    break
+        except BaseException:
+            await self.close()
+            raise
+
+    async def __aenter__(self) -> Self:
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        await self.close()
+
+    async def __aiter__(self) -> AsyncIterator[tuple[Literal["stdout", "stderr"], bytes]]:
+        while self._exit is None:
+            message = self._early.popleft() if self._early else await self._receive()
+            if message[0] in (Channel.STDOUT, Channel.STDERR):
+                yield "stdout" if message[0] == Channel.STDOUT else "stderr", message[1:]
+            elif message[0] == Channel.EXIT:
+                await self.close()
+                end = json.loads(message[1:])
+                if "error" in end:
+                    raise error_of(end["error"])
+                self._exit = Exit(end.get("code"), end.get("signal"), end.get("message"))
+
+    async def wait(self) -> Exit:
+        """Returns when the command has ended; output that has not been read is dropped."""
+        while self._exit is None:
+            async for _ in self:
+                pass
+        return self._exit
+
+    async def write(self, content: str | bytes) -> None:
+        """Waits while the command does not read. Input after its end is dropped."""
+        content = content.encode() if isinstance(content, str) else content
+        for start in range(0, len(content), MESSAGE_BYTES_MAX):
+            await self._send(Channel.STDIN, content[start : start + MESSAGE_BYTES_MAX])
+
+    async def end(self) -> None:
+        """Ends standard input."""
+        await self._send(Channel.END_OF_INPUT, b"")
+
+    async def resize(self, columns: int, rows: int) -> None:
+        size = whole("columns", columns, 65535) << 16 | whole("rows", rows, 65535)
+        await self._send(Channel.SIZE, size.to_bytes(4, "big"))
+
+    async def signal(self, number: int) -> None:
+        await self._send(Channel.SIGNAL, bytes([whole("signal", number, 64)]))
+
+    async def close(self) -> None:
+        """Closes the connection; the daemon then ends the command."""
+        await close_websocket(self._socket)
+
+    async def communicate(self, input: str | bytes | None = None) -> RunResult:
+        """Sends all input, and returns the output as text when the command has ended."""
+
+        async def feed() -> None:
+            if input is not None:
+                await self.write(input)
+                await self.end()
+
+        output = {"stdout": bytearray(), "stderr": bytearray()}
+        with in_background(feed):
+            async for stream, piece in self:
+                output[stream] += piece
+                if len(output[stream]) > KEPT_BYTES_MAX:
+                    raise ApiError(
+                        413, "TOO_LARGE", "the command wrote more than 64 MiB; use exec, which streams its output"
+                    )
+        end = await self.wait()
+        return RunResult(
+            end.code, end.signal, end.message, *(text.decode(errors="replace") for text in output.values())
+        )
+
+    async def _receive(self) -> bytes:
+        try:
+            return await self._socket.recv(decode=False)
+        except ConnectionClosed as error:
+            reason = error.rcvd.reason if error.rcvd else ""
+            raise unavailable(f"the connection ended before the command did: {reason or 'it was lost'}") from None
+
+    async def _send(self, channel: Channel, content: bytes) -> None:
+        # The reader reports a lost connection.
+        with contextlib.suppress(ConnectionClosed, OSError, ValueError):
+            await send_message(self._socket, bytes([channel]) + content)
