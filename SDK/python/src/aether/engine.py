@@ -20,7 +20,7 @@ try:
     from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
 except ModuleNotFoundError as missing:
     raise ModuleNotFoundError(
-        f"the engine needs the package {missing.name}: install this one with its extra [engine]"
+        f"the engine needs the package {missing.name}: run `pip install wasmtime cryptography`, the extra [engine]"
     ) from missing
 
 # toolchain.wasm: its path, its content, or a client of a daemon to download it from.

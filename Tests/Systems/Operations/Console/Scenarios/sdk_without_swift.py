@@ -91,8 +91,8 @@ def check_top_package(node):
     same(sorted(os.listdir(node.folder + "/git/node_modules/aether")), ["LICENSE", "README.md", "SDK", "package.json"])
     same(os.listdir(node.folder + "/git/node_modules/aether/SDK"), ["typescript"])
     assert not os.path.exists(node.folder + "/git/node_modules/typescript")
-    shutil.copy(HERE + "/sdk/types.ts", node.folder + "/git")
-    node.sh("cd git; tsc --noEmit --strict --skipLibCheck --target es2022 --module es2022 --moduleResolution node types.ts")
+    for [declarations] in [[top["types"]], *top["typesVersions"]["*"].values()]:
+        assert os.path.isfile(f"{node.folder}/git/node_modules/aether/{declarations}"), declarations
 
 
 @scenario

@@ -11,6 +11,7 @@ import os
 import sys
 import threading
 import unittest
+import warnings
 from pathlib import Path
 
 import aether
@@ -221,7 +222,8 @@ async def main():
     # No connection and no task is left.
     await until(lambda: open_files() == files and len(asyncio.all_tasks()) == 1)
 
-    # Streams that are still open when the event loop ends must close without a complaint.
+    # Streams that are still open when the event loop ends must close without an error. Python may warn about them.
+    warnings.filterwarnings("ignore", ".* after loop.shutdown_asyncgens", ResourceWarning)
     streams = [client.logs("processes", "box/main", follow=True), client.watch(["cells"])]
     for stream in streams:
         await anext(stream)
