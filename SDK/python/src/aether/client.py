@@ -126,9 +126,8 @@ class Client(Typed):
         variables = [f"{key}={value}" for key, value in options.get("env", {}).items()]
         query = {**options, "command": list(command), "env": variables}
         socket = self.socket(path("/v1/{}/{}/exec", plural, name), query=query, protocols=[PROTOCOL])
-        running = Exec(socket)
-        if plural == "machines":
-            running._wait_until_ready()
+        running = Exec(socket, waits_for_ready=plural == "machines")
+        running._wait_until_ready()
         return running
 
     def run(

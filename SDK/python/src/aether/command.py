@@ -42,18 +42,19 @@ def whole(field: str, value: int, maximum: int) -> int:
 class Exec:
     """A command that runs. Iterating gives its output; leaving the `with` ends it. It can be written to while it is read."""
 
-    def __init__(self, socket: WebSocket) -> None:
+    def __init__(self, socket: WebSocket, *, waits_for_ready: bool = False) -> None:
         self._socket = socket
+        self._is_starting = waits_for_ready
         self._exit: Exit | None = None
         # What a machine says while it starts.
         self._early: collections.deque[bytes] = collections.deque(maxlen=1024)
 
     def _wait_until_ready(self) -> None:
         try:
-            while (message := self._receive())[0] != Channel.READY:
+            while self._is_starting:
+                message = self._receive()
                 self._early.append(message)
-                if message[0] == Channel.EXIT:
-                    break
+                self._is_starting = message[0] not in (Channel.READY, Channel.EXIT)
         except BaseException:
             self.close()
             raise
@@ -65,6 +66,7 @@ class Exec:
         self.close()
 
     def __iter__(self) -> Iterator[tuple[Literal["stdout", "stderr"], bytes]]:
+        self._wait_until_ready()
         while self._exit is None:
             message = self._early.popleft() if self._early else self._receive()
             if message[0] in (Channel.STDOUT, Channel.STDERR):
@@ -112,6 +114,7 @@ class Exec:
                 self.write(input)
                 self.end()
 
+        self._wait_until_ready()
         output = {"stdout": bytearray(), "stderr": bytearray()}
         with in_background(feed):
             for stream, piece in self:
@@ -133,6 +136,7 @@ class Exec:
             raise unavailable(f"the connection ended before the command did: {reason or 'it was lost'}") from None
 
     def _send(self, channel: Channel, content: bytes) -> None:
+        self._wait_until_ready()
         # The reader reports a lost connection.
         with contextlib.suppress(ConnectionClosed, OSError, ValueError):
             send_message(self._socket, bytes([channel]) + content)

@@ -123,9 +123,8 @@ class AsyncClient(AsyncTyped):
         variables = [f"{key}={value}" for key, value in options.get("env", {}).items()]
         query = {**options, "command": list(command), "env": variables}
         socket = await self.socket(path("/v1/{}/{}/exec", plural, name), query=query, protocols=[PROTOCOL])
-        running = AsyncExec(socket)
-        if plural == "machines":
-            await running._wait_until_ready()
+        running = AsyncExec(socket, waits_for_ready=plural == "machines")
+        await running._wait_until_ready()
         return running
 
     async def run(

@@ -39,18 +39,19 @@ def whole(field: str, value: int, maximum: int) -> int:
 class AsyncExec:
     """A command that runs. Iterating gives its output; leaving the `with` ends it. It can be written to while it is read."""
 
-    def __init__(self, socket: WebSocket) -> None:
+    def __init__(self, socket: WebSocket, *, waits_for_ready: bool = False) -> None:
         self._socket = socket
+        self._is_starting = waits_for_ready
         self._exit: Exit | None = None
         # What a machine says while it starts.
         self._early: collections.deque[bytes] = collections.deque(maxlen=1024)
 
     async def _wait_until_ready(self) -> None:
         try:
-            while (message := await self._receive())[0] != Channel.READY:
+            while self._is_starting:
+                message = await self._receive()
                 self._early.append(message)
-                if message[0] == Channel.EXIT:
-                    break
+                self._is_starting = message[0] not in (Channel.READY, Channel.EXIT)
         except BaseException:
             await self.close()
             raise
@@ -62,6 +63,7 @@ class AsyncExec:
         await self.close()
 
     async def __aiter__(self) -> AsyncIterator[tuple[Literal["stdout", "stderr"], bytes]]:
+        await self._wait_until_ready()
         while self._exit is None:
             message = self._early.popleft() if self._early else await self._receive()
             if message[0] in (Channel.STDOUT, Channel.STDERR):
@@ -109,6 +111,7 @@ class AsyncExec:
                 await self.write(input)
                 await self.end()
 
+        await self._wait_until_ready()
         output = {"stdout": bytearray(), "stderr": bytearray()}
         with in_background(feed):
             async for stream, piece in self:
@@ -130,6 +133,7 @@ class AsyncExec:
             raise unavailable(f"the connection ended before the command did: {reason or 'it was lost'}") from None
 
     async def _send(self, channel: Channel, content: bytes) -> None:
+        await self._wait_until_ready()
         # The reader reports a lost connection.
         with contextlib.suppress(ConnectionClosed, OSError, ValueError):
             await send_message(self._socket, bytes([channel]) + content)
