@@ -60,7 +60,8 @@ extension Gateway {
     for access in services.flatMap({ type(of: $0).accesses(of: resource, previous: previous) }) {
       try authorize(access.action, kind: access.kind, name: access.name, by: caller)
     }
-    for request in kind.rights(resource) { try authorize(request, by: caller) }
+    let requests = kind.rights(resource) + services.flatMap { $0.rights(of: resource) }
+    for request in requests { try authorize(request, by: caller) }
   }
 
   /// Commands in a workload have its rights to the node. Who has lost a role since it was created needs them all.

@@ -41,6 +41,8 @@ public protocol Service: Sendable {
   func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource
   /// What declaring a resource does besides `apply`, such as reading a secret; access rules must allow that as well.
   static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess]
+  /// The node rights that a resource needs with this service's settings, besides ``KindDefinition/rights``.
+  func rights(of resource: Resource) -> [NodeRight.Request]
   /// Maximum request body of its routes in bytes.
   var bodyBytesMax: Int { get }
   /// Routes in addition to those that every kind has.
@@ -72,6 +74,7 @@ extension Service {
   public var driver: (any Driver)? { nil }
   public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource { resource }
   public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] { [] }
+  public func rights(of resource: Resource) -> [NodeRight.Request] { [] }
   public var bodyBytesMax: Int { 0 }
   public func routes(_ gateway: Gateway) -> [Route] { [] }
   public func workloads(_ gateway: Gateway) -> [Workload] { [] }

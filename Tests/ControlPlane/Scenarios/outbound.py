@@ -1,6 +1,8 @@
 """One policy, proxy and CA for what the daemon calls. Tinyproxy alone knows the name of the server."""
 
+import base64
 import http.server
+import json
 import ssl
 import threading
 
@@ -63,6 +65,29 @@ def through_the_proxy_of_a_company(node):
         node.apply("Alert", "all", wait=None, webhook={"url": f"https://{host}/"})
         node.refuses("aether alert test all >&2", "outbound.deny")
     assert "hunter2" not in read(node.folder + "/log")
+
+
+@scenario
+def local_addresses_of_apps_need_a_right(node):
+    def manifest(is_local):
+        source = {"data": base64.b64encode(b"\0asm\1\0\0\0").decode()}
+        spec = {"source": source, "network": {"allowLocal": is_local}}
+        return json.dumps({"kind": "App", "metadata": {"name": "fetcher"}, "spec": spec})
+
+    def apply_as(user):
+        token = node.sh(f"aether user add {user} >/dev/null; aether user token {user}")
+        return f"AETHER_TOKEN={token} aether --server https://127.0.0.1:{node.port} --ca state/pki/bundle.pem apply -f -"
+
+    node.start(policy={"users": {"bob": {"namespaces": ["network"]}}})
+    ada = apply_as("ada")
+    node.refuses(ada, "spec.network.allowLocal", manifest(True))
+    node.sh(ada, manifest(False))
+    node.refuses(ada, "namespaces: [network]", manifest(True))
+    same(node.get("app fetcher --owner ada")["spec"]["network"]["allowLocal"], False)
+    node.sh(apply_as("bob"), manifest(True))
+    # What an administrator has declared, its owner can apply again.
+    node.sh("aether apply --owner ada -f -", manifest(True))
+    node.sh(ada, manifest(True))
 
 
 main()

@@ -56,6 +56,14 @@ public struct AppService: Service, ArtifactKeeper {
     resource.kind == V1.App.kind ? DeviceTarget.accesses(of: resource) : []
   }
 
+  /// Local addresses need the right that opens them to cells and wires, except on a daemon for development.
+  public func rights(of resource: Resource) -> [NodeRight.Request] {
+    guard resource.kind == V1.App.kind, resource.appSpec.network.allowLocal, !installed.allowsUnsigned else {
+      return []
+    }
+    return [.init("spec.network.allowLocal", .namespace("network"))]
+  }
+
   public var driver: (any Driver)? { AppDriver(apps) }
   public var bodyBytesMax: Int { artifacts.limits.artifactBytesMax }
 
