@@ -6,7 +6,7 @@ paths:
       tags: [swarms]
       summary: "Aether Swarm: scout, verify, and propose the best discoveries"
       parameters:
-        - {name: swarm_id, in: query, description: "The swarm's name; default: the only one, or the only one with sources", schema: {type: string}}
+        - {name: swarm_id, in: query, description: "Name of the swarm. Defaults to the only swarm, or the only one with sources", schema: {type: string}}
       requestBody: {required: true, content: {application/json: {schema: {type: object, required: [task], properties: {task: {type: string}, categories: {type: array, nullable: true, items: {type: string}}, swarm_id: {type: string, nullable: true}}}}}}
       responses:
         "200": {description: "What was found, verified and proposed", content: {application/json: {schema: {type: object, required: [success, task, taskId, status, phases, cortensor, totalTime, discoveries, verified, executed]}}}}
@@ -20,4 +20,4 @@ paths:
         "426": {$ref: "#/components/responses/UpgradeRequired"}
 components:
   responses:
-    SwarmTaskError: {description: "`error` is text, except where the gateway refuses the caller", content: {application/json: {schema: {type: object, required: [error], properties: {success: {type: boolean}}}}}}
+    SwarmTaskError: {description: "`error` is a string, except when the gateway rejects the caller", content: {application/json: {schema: {type: object, required: [error], properties: {success: {type: boolean}}}}}}

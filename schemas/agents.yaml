@@ -1,24 +1,24 @@
 tags:
-  - {name: aura-swarm, description: "Agents and sessions as Aura Swarm's clients know them"}
-  - {name: agents, description: "Aether's own routes of agents; the resources are at /v1/resources/agents"}
+  - {name: aura-swarm, description: "Agents and sessions, compatible with Aura Swarm's clients"}
+  - {name: agents, description: "Aether's own agent endpoints; the resources are at /v1/resources/agents"}
 paths:
   /health:
     get:
       operationId: platformHealth
       tags: [aura-swarm]
-      summary: "Whether the gateway answers"
+      summary: "Health check of the gateway"
       security: []
       x-errors: PlatformError
       responses:
-        "200": {description: "It does", content: {application/json: {schema: {type: object, properties: {status: {type: string}, version: {type: string}}}}}}
+        "200": {description: "The gateway is up", content: {application/json: {schema: {type: object, properties: {status: {type: string}, version: {type: string}}}}}}
   /v1/agents:
     get:
       operationId: listAgents
       tags: [aura-swarm]
-      summary: "The caller's agents"
+      summary: "List the caller's agents"
       x-errors: PlatformError
       responses:
-        "200": {description: "By id", content: {application/json: {schema: {type: object, required: [agents], properties: {agents: {type: array, items: {$ref: "#/components/schemas/AgentView"}}}}}}}
+        "200": {description: "The agents, sorted by ID", content: {application/json: {schema: {type: object, required: [agents], properties: {agents: {type: array, items: {$ref: "#/components/schemas/AgentView"}}}}}}}
     post:
       operationId: createAgent
       tags: [aura-swarm]
@@ -33,7 +33,7 @@ paths:
     get:
       operationId: getAgent
       tags: [aura-swarm]
-      summary: "An agent; as CBOR, its record"
+      summary: "Get an agent, or its record as CBOR"
       x-errors: PlatformError
       parameters:
         - {$ref: "#/components/parameters/Agent"}
@@ -42,81 +42,81 @@ paths:
     delete:
       operationId: deleteAgent
       tags: [aura-swarm]
-      summary: "Erase an agent that is stopped or has failed"
+      summary: "Permanently delete a stopped or failed agent"
       x-errors: PlatformError
       parameters:
         - {$ref: "#/components/parameters/Agent"}
-        - {name: force, in: query, description: "In any state", schema: {type: boolean}}
+        - {name: force, in: query, description: "Delete it in any state", schema: {type: boolean}}
       responses:
-        "204": {description: "Its data is gone"}
-        "202": {description: "That takes longer"}
+        "204": {description: "The agent's data has been erased"}
+        "202": {description: "Deletion is still in progress"}
         "409": {$ref: "#/components/responses/PlatformError"}
   /v1/agents/{name}/start:
     post:
       operationId: startAgent
       tags: [aura-swarm]
-      summary: "Start it, in the states of agent-lifecycle.json"
+      summary: "Start an agent; see agent-lifecycle.json for the allowed states"
       x-errors: PlatformError
       parameters:
         - {$ref: "#/components/parameters/Agent"}
       responses:
-        "200": {description: "Its next state", content: {application/json: {schema: {type: object, properties: {agent_id: {type: string}, status: {$ref: "#/components/schemas/AgentState"}}}}}}
+        "200": {description: "The agent's next state", content: {application/json: {schema: {type: object, properties: {agent_id: {type: string}, status: {$ref: "#/components/schemas/AgentState"}}}}}}
         "409": {$ref: "#/components/responses/PlatformError"}
   /v1/agents/{name}/stop:
     post:
       operationId: stopAgent
       tags: [aura-swarm]
-      summary: "Stop it, in the states of agent-lifecycle.json"
+      summary: "Stop an agent; see agent-lifecycle.json for the allowed states"
       x-errors: PlatformError
       parameters:
         - {$ref: "#/components/parameters/Agent"}
       responses:
-        "200": {description: "Its next state", content: {application/json: {schema: {type: object, properties: {agent_id: {type: string}, status: {$ref: "#/components/schemas/AgentState"}}}}}}
+        "200": {description: "The agent's next state", content: {application/json: {schema: {type: object, properties: {agent_id: {type: string}, status: {$ref: "#/components/schemas/AgentState"}}}}}}
         "409": {$ref: "#/components/responses/PlatformError"}
   /v1/agents/{name}/restart:
     post:
       operationId: restartAgent
       tags: [aura-swarm]
-      summary: "Restart it, in the states of agent-lifecycle.json"
+      summary: "Restart an agent; see agent-lifecycle.json for the allowed states"
       x-errors: PlatformError
       parameters:
         - {$ref: "#/components/parameters/Agent"}
       responses:
-        "200": {description: "Its next state", content: {application/json: {schema: {type: object, properties: {agent_id: {type: string}, status: {$ref: "#/components/schemas/AgentState"}}}}}}
+        "200": {description: "The agent's next state", content: {application/json: {schema: {type: object, properties: {agent_id: {type: string}, status: {$ref: "#/components/schemas/AgentState"}}}}}}
         "409": {$ref: "#/components/responses/PlatformError"}
   /v1/agents/{name}/hibernate:
     post:
       operationId: hibernateAgent
       tags: [aura-swarm]
-      summary: "Hibernate it, in the states of agent-lifecycle.json"
+      summary: "Hibernate an agent; see agent-lifecycle.json for the allowed states"
       x-errors: PlatformError
       parameters:
         - {$ref: "#/components/parameters/Agent"}
       responses:
-        "200": {description: "Its next state", content: {application/json: {schema: {type: object, properties: {agent_id: {type: string}, status: {$ref: "#/components/schemas/AgentState"}}}}}}
+        "200": {description: "The agent's next state", content: {application/json: {schema: {type: object, properties: {agent_id: {type: string}, status: {$ref: "#/components/schemas/AgentState"}}}}}}
         "409": {$ref: "#/components/responses/PlatformError"}
   /v1/agents/{name}/wake:
     post:
       operationId: wakeAgent
       tags: [aura-swarm]
-      summary: "Wake it, in the states of agent-lifecycle.json"
+      summary: "Wake an agent; see agent-lifecycle.json for the allowed states"
       x-errors: PlatformError
       parameters:
         - {$ref: "#/components/parameters/Agent"}
       responses:
-        "200": {description: "Its next state", content: {application/json: {schema: {type: object, properties: {agent_id: {type: string}, status: {$ref: "#/components/schemas/AgentState"}}}}}}
+        "200": {description: "The agent's next state", content: {application/json: {schema: {type: object, properties: {agent_id: {type: string}, status: {$ref: "#/components/schemas/AgentState"}}}}}}
         "409": {$ref: "#/components/responses/PlatformError"}
   /v1/agents/{name}/logs:
     get:
       operationId: agentLogs
       tags: [aura-swarm]
-      summary: "What it has done and called"
+      summary: "Log of an agent's activity and calls"
       x-errors: PlatformError
       parameters:
         - {$ref: "#/components/parameters/Agent"}
-        - {name: tail, in: query, description: "How many", schema: {type: integer, minimum: 0, maximum: 10000, default: 100}}
-        - {name: since, in: query, description: "RFC 3339, in UTC", schema: {type: string}}
-        - {name: source, in: query, description: "Only these", schema: {type: string, enum: [node, runtime, egress, tools]}}
+        - {name: tail, in: query, description: "Number of most recent entries", schema: {type: integer, minimum: 0, maximum: 10000, default: 100}}
+        - {name: since, in: query, description: "Only entries since this time (RFC 3339, UTC)", schema: {type: string}}
+        - {name: source, in: query, description: "Only entries from this source", schema: {type: string, enum: [node, runtime, egress, tools]}}
         - {$ref: "#/components/parameters/After"}
       responses:
         "200": {description: "Oldest first", content: {application/json: {schema: {type: object, properties: {logs: {type: array, items: {type: object, properties: {seq: {type: integer}, timestamp: {type: string}, level: {type: string}, source: {type: string}, message: {type: string}}}}}}}}}
@@ -124,12 +124,12 @@ paths:
     get:
       operationId: agentStatus
       tags: [aura-swarm]
-      summary: "Its state and load"
+      summary: "State and load of an agent"
       x-errors: PlatformError
       parameters:
         - {$ref: "#/components/parameters/Agent"}
       responses:
-        "200": {description: "The figures", content: {application/json: {schema: {type: object, properties: {status: {$ref: "#/components/schemas/AgentState"}, uptime_seconds: {type: integer}, active_sessions: {type: integer}, last_heartbeat_at: {type: string}, resource_usage: {type: object, properties: {cpu_percent: {type: number}, memory_mb: {type: integer}}}}}}}}
+        "200": {description: "The metrics", content: {application/json: {schema: {type: object, properties: {status: {$ref: "#/components/schemas/AgentState"}, uptime_seconds: {type: integer}, active_sessions: {type: integer}, last_heartbeat_at: {type: string}, resource_usage: {type: object, properties: {cpu_percent: {type: number}, memory_mb: {type: integer}}}}}}}}
   /v1/agents/{name}/sessions:
     post:
       operationId: createSession
@@ -144,17 +144,17 @@ paths:
     get:
       operationId: listSessions
       tags: [aura-swarm]
-      summary: "Its active sessions, and the last 100 closed ones"
+      summary: "List an agent's active sessions and the last 100 closed ones"
       x-errors: PlatformError
       parameters:
         - {$ref: "#/components/parameters/Agent"}
       responses:
-        "200": {description: "By id", content: {application/json: {schema: {type: object, properties: {sessions: {type: array, items: {$ref: "#/components/schemas/SessionView"}}}}}}}
+        "200": {description: "The sessions, sorted by ID", content: {application/json: {schema: {type: object, properties: {sessions: {type: array, items: {$ref: "#/components/schemas/SessionView"}}}}}}}
   /v1/sessions/{session}:
     get:
       operationId: getSession
       tags: [aura-swarm]
-      summary: "A session; as CBOR, its record"
+      summary: "Get a session, or its record as CBOR"
       x-errors: PlatformError
       parameters:
         - {$ref: "#/components/parameters/Session"}
@@ -168,7 +168,7 @@ paths:
       parameters:
         - {$ref: "#/components/parameters/Session"}
       responses:
-        "204": {description: "It is closed"}
+        "204": {description: "The session is closed"}
   /v1/sessions/{session}/ws:
     get:
       operationId: connectSession
@@ -187,7 +187,7 @@ paths:
     get:
       operationId: internalHealth
       tags: [aura-swarm]
-      summary: "For administrators"
+      summary: "Internal health check (administrators)"
       x-errors: PlatformError
       responses:
         "200": {description: "Done", content: {application/json: {schema: {type: object}}}}
@@ -195,7 +195,7 @@ paths:
     patch:
       operationId: reportAgent
       tags: [aura-swarm]
-      summary: "For administrators: confirm its state, or report an error"
+      summary: "Confirm an agent's state or report an error (administrators)"
       x-errors: PlatformError
       parameters:
         - {$ref: "#/components/parameters/Agent"}
@@ -224,36 +224,36 @@ paths:
     post:
       operationId: controlAgent
       tags: [agents]
-      summary: "Set its desired state, in any state"
+      summary: "Set an agent's desired state, from any state"
       parameters:
         - {$ref: "#/components/parameters/Agent"}
       requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [action], properties: {action: {type: string, enum: [start, stop, restart, hibernate, wake]}}}}}}
       responses:
-        "200": {description: "Once that is in effect or has failed, or else after a second", content: {application/json: {schema: {$ref: "#/components/schemas/AgentProgress"}}}}
+        "200": {description: "Sent when the desired state is reached or has failed, or after one second", content: {application/json: {schema: {$ref: "#/components/schemas/AgentProgress"}}}}
         "409": {$ref: "#/components/responses/Conflict"}
   /v1/agents/{name}/state:
     get:
       operationId: awaitAgent
       tags: [agents]
-      summary: "Wait for its desired state"
+      summary: "Wait for an agent's desired state"
       parameters:
         - {$ref: "#/components/parameters/Agent"}
       responses:
-        "200": {description: "Once that is in effect or has failed, or else after a second", content: {application/json: {schema: {$ref: "#/components/schemas/AgentProgress"}}}}
+        "200": {description: "Sent when the desired state is reached or has failed, or after one second", content: {application/json: {schema: {$ref: "#/components/schemas/AgentProgress"}}}}
   /v1/agents/{name}/usage:
     get:
       operationId: agentUsage
       tags: [agents]
-      summary: "Tokens, time awake, memory, and the head of its record"
+      summary: "Token usage, time awake, memory, and the head of the agent's record"
       parameters:
         - {$ref: "#/components/parameters/Agent"}
       responses:
-        "200": {description: "The figures", content: {application/json: {schema: {type: object, properties: {cpuMillicores: {type: integer}, turns: {type: integer}, toolCalls: {type: integer}, inputTokens: {type: integer}, outputTokens: {type: integer}, awakeSeconds: {type: integer}, starts: {type: integer}, memoryBytes: {type: integer}, recordSeq: {type: integer}, recordHash: {type: string}}}}}}
+        "200": {description: "The metrics", content: {application/json: {schema: {type: object, properties: {cpuMillicores: {type: integer}, turns: {type: integer}, toolCalls: {type: integer}, inputTokens: {type: integer}, outputTokens: {type: integer}, awakeSeconds: {type: integer}, starts: {type: integer}, memoryBytes: {type: integer}, recordSeq: {type: integer}, recordHash: {type: string}}}}}}
   /v1/agents/{name}/tools:
     get:
       operationId: listAgentTools
       tags: [agents]
-      summary: "What its model can call; wakes it, and starts its MCP servers"
+      summary: "List the tools that the model can call; wakes the agent and starts its MCP servers"
       parameters:
         - {$ref: "#/components/parameters/Agent"}
       responses:
@@ -270,11 +270,11 @@ paths:
     get:
       operationId: listCheckpoints
       tags: [agents]
-      summary: "Its checkpoints"
+      summary: "List an agent's checkpoints"
       parameters:
         - {$ref: "#/components/parameters/Agent"}
       responses:
-        "200": {description: "Its checkpoints, oldest first", content: {application/json: {schema: {$ref: "#/components/schemas/Checkpoints"}}}}
+        "200": {description: "The agent's checkpoints, oldest first", content: {application/json: {schema: {$ref: "#/components/schemas/Checkpoints"}}}}
   /v1/agents/{name}/checkpoints/{checkpoint}:
     put:
       operationId: takeCheckpoint
@@ -284,7 +284,7 @@ paths:
         - {$ref: "#/components/parameters/Agent"}
         - {$ref: "#/components/parameters/Checkpoint"}
       responses:
-        "200": {description: "Its checkpoints, oldest first", content: {application/json: {schema: {$ref: "#/components/schemas/Checkpoints"}}}}
+        "200": {description: "The agent's checkpoints, oldest first", content: {application/json: {schema: {$ref: "#/components/schemas/Checkpoints"}}}}
         "422": {$ref: "#/components/responses/FailedPrecondition"}
     delete:
       operationId: deleteCheckpoint
@@ -294,22 +294,22 @@ paths:
         - {$ref: "#/components/parameters/Agent"}
         - {$ref: "#/components/parameters/Checkpoint"}
       responses:
-        "200": {description: "Its checkpoints, oldest first", content: {application/json: {schema: {$ref: "#/components/schemas/Checkpoints"}}}}
+        "200": {description: "The agent's checkpoints, oldest first", content: {application/json: {schema: {$ref: "#/components/schemas/Checkpoints"}}}}
   /v1/agents/{name}/prompts:
     post:
       operationId: promptAgent
       tags: [agents]
-      summary: "One turn without a chat"
+      summary: "Run a single turn without a chat"
       parameters:
         - {$ref: "#/components/parameters/Agent"}
-      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [prompt], properties: {prompt: {type: string}, cancelOnClose: {type: boolean, nullable: true, description: "Cancel the turn if the client leaves"}}}}}}
+      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [prompt], properties: {prompt: {type: string}, cancelOnClose: {type: boolean, nullable: true, description: "Cancel the turn if the client disconnects"}}}}}}
       responses:
         "200": {description: "The text of the turn's last step", content: {application/json: {schema: {type: object, properties: {answer: {type: string}}}}}}
   /v1/agents/{name}/rollback:
     post:
       operationId: rollBackAgent
       tags: [agents]
-      summary: "Go back to a checkpoint, by default the newest"
+      summary: "Roll back to a checkpoint, by default the newest"
       parameters:
         - {$ref: "#/components/parameters/Agent"}
       requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, properties: {checkpoint: {type: string, nullable: true}}}}}}
@@ -344,7 +344,7 @@ paths:
         - {$ref: "#/components/parameters/ExecUser"}
         - {$ref: "#/components/parameters/ExecDirectory"}
         - {$ref: "#/components/parameters/ExecEnvironment"}
-      requestBody: {description: "Its standard input", content: {application/octet-stream: {schema: {type: string, format: binary}}}}
+      requestBody: {description: "Standard input of the command", content: {application/octet-stream: {schema: {type: string, format: binary}}}}
       responses:
         "200": {$ref: "#/components/responses/CommandOutput"}
         "409": {$ref: "#/components/responses/Conflict"}
@@ -352,13 +352,13 @@ paths:
     get:
       operationId: listAgentFiles
       tags: [agents]
-      summary: "List a folder"
+      summary: "List a directory"
       parameters:
         - {$ref: "#/components/parameters/Agent"}
         - {$ref: "#/components/parameters/WorkspacePath"}
         - {$ref: "#/components/parameters/Workspace"}
       responses:
-        "200": {description: "By name", content: {application/json: {schema: {type: object, properties: {items: {type: array, items: {type: object, properties: {name: {type: string}, type: {type: string}, size: {type: integer}, modified: {type: integer}}}}}}}}}
+        "200": {description: "The entries, sorted by name", content: {application/json: {schema: {type: object, properties: {items: {type: array, items: {type: object, properties: {name: {type: string}, type: {type: string}, size: {type: integer}, modified: {type: integer}}}}}}}}}
         "409": {$ref: "#/components/responses/Conflict"}
   /v1/agents/{name}/file:
     get:
@@ -370,12 +370,12 @@ paths:
         - {$ref: "#/components/parameters/WorkspacePath"}
         - {$ref: "#/components/parameters/Workspace"}
       responses:
-        "200": {description: "Its bytes", content: {application/octet-stream: {schema: {type: string, format: binary}}}}
+        "200": {description: "The file's contents", content: {application/octet-stream: {schema: {type: string, format: binary}}}}
         "409": {$ref: "#/components/responses/Conflict"}
     put:
       operationId: writeAgentFile
       tags: [agents]
-      summary: "Replace a file as a whole"
+      summary: "Upload a file, replacing any existing one"
       parameters:
         - {$ref: "#/components/parameters/Agent"}
         - {$ref: "#/components/parameters/WorkspacePath"}
@@ -388,7 +388,7 @@ paths:
     delete:
       operationId: deleteAgentFile
       tags: [agents]
-      summary: "Delete a file or folder"
+      summary: "Delete a file or directory"
       parameters:
         - {$ref: "#/components/parameters/Agent"}
         - {$ref: "#/components/parameters/WorkspacePath"}
@@ -400,22 +400,22 @@ paths:
     get:
       operationId: agentRecord
       tags: [agents]
-      summary: "Its record"
+      summary: "Get an agent's record"
       parameters:
         - {$ref: "#/components/parameters/Agent"}
         - {$ref: "#/components/parameters/After"}
       responses:
-        "200": {description: "The lines as they are", content: {application/x-ndjson: {}}}
+        "200": {description: "The raw lines of the record", content: {application/x-ndjson: {}}}
         "409": {$ref: "#/components/responses/Conflict"}
   /v1/agents/{name}/task:
     put:
       operationId: declareTask
       tags: [agents]
-      summary: "Keep it awake"
+      summary: "Keep an agent awake for a task"
       parameters:
         - {$ref: "#/components/parameters/Agent"}
-        - {name: name, in: query, description: "Of the task", schema: {type: string}}
-        - {name: seconds, in: query, description: "0 ends it", schema: {type: integer, minimum: 0, maximum: 604800}}
+        - {name: name, in: query, description: "Name of the task", schema: {type: string}}
+        - {name: seconds, in: query, description: "Duration in seconds; 0 ends the task", schema: {type: integer, minimum: 0, maximum: 604800}}
       responses:
         "200": {description: "Done", content: {application/json: {schema: {type: object}}}}
         "409": {$ref: "#/components/responses/Conflict"}
@@ -423,16 +423,16 @@ paths:
     get:
       operationId: listAgentPorts
       tags: [agents]
-      summary: "The TCP ports that are listened on in it"
+      summary: "List the listening TCP ports in an agent"
       parameters:
         - {$ref: "#/components/parameters/Agent"}
       responses:
-        "200": {description: "Their numbers", content: {application/json: {schema: {type: object, properties: {items: {type: array, items: {type: integer}}}}}}}
+        "200": {description: "The port numbers", content: {application/json: {schema: {type: object, properties: {items: {type: array, items: {type: integer}}}}}}}
         "409": {$ref: "#/components/responses/Conflict"}
     post:
       operationId: openAgentPort
       tags: [agents]
-      summary: "Make a URL below /ports/ that needs no token"
+      summary: "Create a URL under /ports/ that needs no token"
       parameters:
         - {$ref: "#/components/parameters/Agent"}
       requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [port], properties: {port: {type: integer, minimum: 1, maximum: 65535}, seconds: {type: integer, nullable: true, minimum: 1, maximum: 31536000, default: 86400}}}}}}
@@ -441,24 +441,24 @@ paths:
     delete:
       operationId: revokeAgentPorts
       tags: [agents]
-      summary: "End all of its URLs"
+      summary: "Revoke all of an agent's port URLs"
       parameters:
         - {$ref: "#/components/parameters/Agent"}
       responses:
         "200": {description: "Done", content: {application/json: {schema: {type: object}}}}
 components:
   parameters:
-    Agent: {name: name, in: path, required: true, description: "Its id or its name", schema: {type: string}}
+    Agent: {name: name, in: path, required: true, description: "ID or name of the agent", schema: {type: string}}
     Session: {name: session, in: path, required: true, description: "A UUID", schema: {type: string}}
     Checkpoint: {name: checkpoint, in: path, required: true, schema: {type: string, maxLength: 63}}
-    After: {name: after, in: query, description: "Everything with a higher seq", schema: {type: integer, minimum: 0}}
-    ChatTail: {name: tail, in: query, description: "Everything from that many turns back", schema: {type: integer, minimum: 0}}
-    ChatProtocol: {name: protocol, in: query, description: "The form of events", schema: {type: string, enum: [stream, chat, record], default: stream}}
-    Workspace: {name: workspace, in: query, description: "Its name", schema: {type: string, default: default}}
+    After: {name: after, in: query, description: "Only entries with a higher seq", schema: {type: integer, minimum: 0}}
+    ChatTail: {name: tail, in: query, description: "Only the entries of this many recent turns", schema: {type: integer, minimum: 0}}
+    ChatProtocol: {name: protocol, in: query, description: "Format of the events", schema: {type: string, enum: [stream, chat, record], default: stream}}
+    Workspace: {name: workspace, in: query, description: "Name of the workspace", schema: {type: string, default: default}}
     WorkspacePath: {name: path, in: query, description: "Relative to the workspace", schema: {type: string}}
   responses:
     PlatformError:
-      description: "An error; the header Aether-Reason has its cause"
+      description: "An error; the Aether-Reason header gives the cause"
       content: {application/json: {schema: {type: object, required: [error], properties: {error: {type: object, required: [code, message], properties: {code: {type: string}, message: {type: string}}}}}}}
   schemas:
     AgentState: {type: string, enum: [provisioning, running, idle, hibernating, stopping, stopped, error]}
@@ -492,10 +492,10 @@ components:
         - {$ref: "#/components/schemas/ResourceStatus"}
         - type: object
           properties:
-            id: {type: string, description: "Its id in Aura Swarm's API"}
-            isolation: {type: string, enum: [machine, cell], description: "Absent until its sandbox has been made"}
-            isolationReason: {type: string, description: "Why it is not in a machine"}
+            id: {type: string, description: "ID in Aura Swarm's API"}
+            isolation: {type: string, enum: [machine, cell], description: "Absent until the sandbox has been created"}
+            isolationReason: {type: string, description: "Why the agent does not run in a machine"}
             sandbox: {type: string}
             controlPlane: {type: string, description: "On Kubernetes: the daemon that runs it"}
             lastFault: {type: object, required: [at, message], properties: {at: {type: string, format: date-time}, message: {type: string}}}
-            busy: {type: array, items: {type: string}, description: "What keeps it awake"}
+            busy: {type: array, items: {type: string}, description: "What is keeping the agent awake"}

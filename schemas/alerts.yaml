@@ -3,12 +3,12 @@ paths:
     post:
       operationId: controlAlert
       tags: [alerts]
-      summary: "Send a test notice to each receiver of an alert, once"
+      summary: "Send one test notification to each receiver of an alert"
       parameters:
         - {$ref: "#/components/parameters/Name"}
       requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [action], properties: {action: {type: string, enum: [test]}}}}}}
       responses:
-        "200": {description: "How each delivery went", content: {application/json: {schema: {$ref: "#/components/schemas/AlertTest"}}}}
+        "200": {description: "The result of each delivery", content: {application/json: {schema: {$ref: "#/components/schemas/AlertTest"}}}}
 components:
   schemas:
     AlertTest:
@@ -22,7 +22,7 @@ components:
             required: [receiver]
             properties:
               receiver: {type: string, enum: [webhook, mail]}
-              error: {type: string, description: "Absent: the receiver accepted the notice"}
+              error: {type: string, description: "Absent if the receiver accepted the notification"}
     AlertReceiver:
       type: object
       properties:
@@ -50,6 +50,6 @@ components:
                   message: {type: string}
                   since: {type: string, format: date-time}
                   changedAt: {type: string, format: date-time}
-                  until: {type: string, format: date-time, description: "When it ends by itself"}
-                  told: {type: object, additionalProperties: {type: string, enum: [firing, resolved]}, description: "What each receiver has been told"}
+                  until: {type: string, format: date-time, description: "When the problem resolves automatically"}
+                  told: {type: object, additionalProperties: {type: string, enum: [firing, resolved]}, description: "What each receiver was last notified of"}
             receivers: {type: object, additionalProperties: {$ref: "#/components/schemas/AlertReceiver"}}

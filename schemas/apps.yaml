@@ -1,6 +1,6 @@
 tags:
   - {name: apps, description: "State, logs, commands, capabilities and uploads of apps"}
-  - {name: reference, description: "Routes of AkiraOS devices, for its tools"}
+  - {name: reference, description: "AkiraOS device endpoints, for its tools"}
 paths:
   /v1/apps/{name}/state:
     get:
@@ -9,7 +9,7 @@ paths:
       summary: "State of an installed app"
       parameters:
         - {$ref: "#/components/parameters/Name"}
-        - {name: device, in: query, description: "For work with spec.device: which device, if there are several", schema: {type: string, maxLength: 253}}
+        - {name: device, in: query, description: "For workloads with spec.device: the device to use, if there are several", schema: {type: string, maxLength: 253}}
       responses:
         "200":
           description: "State of the app"
@@ -50,7 +50,7 @@ paths:
       operationId: appFrames
       tags: [apps]
       summary: "Screen of an app, and each change of it"
-      description: "A WebSocket. A binary message has width and height of the screen, then left, top, width and height of an area, then its pixels as RGB565; all are little-endian numbers of 16 bits. An empty message - the screen does not show this app."
+      description: "A WebSocket. A binary message has width and height of the screen, then left, top, width and height of an area, then its pixels as RGB565; all are little-endian numbers of 16 bits. An empty message means that the screen does not show this app."
       parameters:
         - {$ref: "#/components/parameters/Name"}
       responses:
@@ -113,7 +113,7 @@ paths:
       summary: "Start, stop, restart or roll back an app"
       parameters:
         - {$ref: "#/components/parameters/Name"}
-        - {name: device, in: query, description: "For work with spec.device: which device, if there are several", schema: {type: string, maxLength: 253}}
+        - {name: device, in: query, description: "For workloads with spec.device: the device to use, if there are several", schema: {type: string, maxLength: 253}}
       requestBody:
         required: true
         content:
@@ -130,10 +130,10 @@ paths:
       operationId: commandApp
       tags: [apps]
       summary: "Send a command and wait for the answer"
-      description: "The app receives the command and, after a space, the arguments. 422 - it does not accept commands. 408 - it did not answer in time."
+      description: "The app receives the command and, after a space, the arguments. Returns 422 if it does not accept commands, and 408 if it does not answer in time."
       parameters:
         - {$ref: "#/components/parameters/Name"}
-        - {name: device, in: query, description: "For work with spec.device: which device, if there are several", schema: {type: string, maxLength: 253}}
+        - {name: device, in: query, description: "For workloads with spec.device: the device to use, if there are several", schema: {type: string, maxLength: 253}}
       requestBody:
         required: true
         content:
@@ -150,7 +150,7 @@ paths:
       operationId: holdAppButtons
       tags: [apps]
       summary: "Hold buttons down, and release all others"
-      description: "422 - the app does not have the screen."
+      description: "Returns 422 if the app is not on the screen."
       parameters:
         - {$ref: "#/components/parameters/Name"}
       requestBody:
@@ -260,7 +260,7 @@ paths:
       operationId: continueUpload
       tags: [apps]
       summary: "Upload the next chunk"
-      description: "Bytes that were already received are skipped. 409 - earlier bytes are missing."
+      description: "Bytes that were already received are skipped. Returns 409 if earlier bytes are missing."
       parameters:
         - {$ref: "#/components/parameters/UploadID"}
         - {$ref: "#/components/parameters/UploadOffset"}
@@ -321,7 +321,7 @@ paths:
     get:
       operationId: olderDeviceInfo
       tags: [reference]
-      summary: "The same, for tools of earlier versions"
+      summary: "Name, version and processor, for older tools"
       responses:
         "200":
           description: "The result"
@@ -333,7 +333,7 @@ paths:
     get:
       operationId: deviceStatus
       tags: [reference]
-      summary: "Upload storage of the caller, and uptime of the machine"
+      summary: "Upload storage of the caller, and uptime of the host"
       responses:
         "200":
           description: "The result"
@@ -345,7 +345,7 @@ paths:
     get:
       operationId: olderDeviceStatus
       tags: [reference]
-      summary: "Address, uptime and memory, for tools of earlier versions"
+      summary: "Address, uptime and memory, for older tools"
       responses:
         "200":
           description: "The result"
@@ -357,8 +357,8 @@ paths:
     get:
       operationId: deviceTelemetry
       tags: [reference]
-      summary: "Battery, load, memory, uptime and temperatures of the machine"
-      description: "Fields that do not apply to the machine are null."
+      summary: "Battery, load, memory, uptime and temperatures of the host"
+      description: "Fields that do not apply to the host are null."
       responses:
         "200":
           description: "The result"
@@ -383,7 +383,7 @@ paths:
       operationId: changeDeviceSettings
       tags: [reference]
       summary: "Change AkiraOS's device settings"
-      description: "Accepts settings that match the current state. 501 - the host has no such display or sleep setting. 403 - only the operator can change the development mode."
+      description: "Accepts settings that match the current state. Returns 501 if the host has no such display or sleep setting, and 403 for a change of the development mode, which only the operator can make."
       requestBody:
         required: true
         content:
@@ -399,8 +399,8 @@ paths:
     post:
       operationId: changeDeviceSettingsByPost
       tags: [reference]
-      summary: "The same"
-      description: "Accepts settings that match the current state. 501 - the host has no such display or sleep setting. 403 - only the operator can change the development mode."
+      summary: "Change AkiraOS's device settings, like PUT"
+      description: "Accepts settings that match the current state. Returns 501 if the host has no such display or sleep setting, and 403 for a change of the development mode, which only the operator can make."
       requestBody:
         required: true
         content:
@@ -504,7 +504,7 @@ paths:
     get:
       operationId: olderDeviceApps
       tags: [reference]
-      summary: "The caller's apps, for tools of earlier versions"
+      summary: "The caller's apps, for older tools"
       responses:
         "200":
           description: "The result"
@@ -595,7 +595,7 @@ paths:
     get:
       operationId: olderDeviceLogs
       tags: [reference]
-      summary: "The same, for tools of earlier versions"
+      summary: "Latest log lines of the caller's apps, for older tools"
       responses:
         "200":
           description: "The result"
@@ -605,13 +605,13 @@ paths:
         "422": {$ref: "#/components/responses/FailedPrecondition"}
 components:
   parameters:
-    LogsFrom: {name: from, in: query, description: Lines from this number on, schema: {type: integer, format: int64, minimum: 0}}
+    LogsFrom: {name: from, in: query, description: Start at this line number, schema: {type: integer, format: int64, minimum: 0}}
     SHA256: {name: sha256, in: query, description: Expected SHA-256 of the bytes, schema: {type: string, pattern: "^[0-9a-fA-F]{64}$"}}
     UploadID: {name: id, in: path, required: true, description: Identifier from the response that started the upload, schema: {type: string, pattern: "^[0-9a-f]{32}$"}}
     UploadOffset: {name: offset, in: query, required: true, description: Offset of the first byte sent, schema: {type: integer, minimum: 0, maximum: 2147483647}}
-    Install: {name: install, in: query, description: "Name of an app to install the artifact as; empty - the name in its manifest", schema: {type: string, maxLength: 63}}
+    Install: {name: install, in: query, description: "Install the artifact as an app with this name; if empty, the name in its manifest", schema: {type: string, maxLength: 63}}
     DeviceName: {name: name, in: query, required: true, description: Name of the app, schema: {type: string, pattern: "^[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?(/[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?){0,7}$"}}
-    DeviceInstallName: {name: name, in: query, description: "Name of the app; absent or empty - the one in its manifest", schema: {type: string, maxLength: 63}}
+    DeviceInstallName: {name: name, in: query, description: "Name of the app; if absent or empty, the name in its manifest", schema: {type: string, maxLength: 63}}
   schemas:
     AppState:
       type: object
@@ -621,7 +621,7 @@ components:
         version: {type: string}
         device: {type: string}
         state: {type: string}
-        message: {type: string, description: "On a device: why it does not run"}
+        message: {type: string, description: "On a device: why the app is not running"}
         sha256: {type: string}
         size: {type: integer}
         signed: {type: boolean}
@@ -831,7 +831,7 @@ components:
             crashes: {type: integer, default: 0}
             lastCrash: {$ref: "#/components/schemas/AppCrash"}
             startedAt: {type: string, format: date-time}
-            devices: {type: object, additionalProperties: {type: integer}, description: "On devices: their numbers, in all and by phase"}
+            devices: {type: object, additionalProperties: {type: integer}, description: "On devices: device counts, in total and by phase"}
             placements:
               type: array
               items:
@@ -843,6 +843,6 @@ components:
                   updated: {type: boolean}
                   state: {type: string}
                   message: {type: string}
-              description: "On devices: the first few, troubled ones first"
+              description: "On devices: the first few placements, those with problems first"
   responses:
     DeviceNameMissing: {description: "The name is missing or not valid", content: {application/json: {schema: {$ref: "#/components/schemas/DeviceError"}}}}

@@ -8,7 +8,7 @@ paths:
       summary: "The state of an automaton"
       parameters:
         - {$ref: "#/components/parameters/Name"}
-        - {name: device, in: query, description: "For work with spec.device: which device, if there are several", schema: {type: string, maxLength: 253}}
+        - {name: device, in: query, description: "For workloads with spec.device: the device to use, if there are several", schema: {type: string, maxLength: 253}}
       responses:
         "200":
           description: "The full state of the automaton"
@@ -28,7 +28,7 @@ paths:
         - {$ref: "#/components/parameters/EventKinds"}
       responses:
         "200":
-          description: "Lines of JSON - the header, the retained lines, then new lines as they appear"
+          description: "JSON Lines: the header, the retained lines, then new lines as they appear"
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
           content: {application/x-ndjson: {schema: {type: string}}}
         "422": {$ref: "#/components/responses/FailedPrecondition"}
@@ -70,7 +70,7 @@ paths:
       summary: "Set inputs atomically"
       parameters:
         - {$ref: "#/components/parameters/Name"}
-        - {name: device, in: query, description: "For work with spec.device: which device, if there are several", schema: {type: string, maxLength: 253}}
+        - {name: device, in: query, description: "For workloads with spec.device: the device to use, if there are several", schema: {type: string, maxLength: 253}}
       requestBody:
         required: true
         content:
@@ -88,7 +88,7 @@ paths:
       summary: "Set outputs and internal variables atomically"
       parameters:
         - {$ref: "#/components/parameters/Name"}
-        - {name: device, in: query, description: "For work with spec.device: which device, if there are several", schema: {type: string, maxLength: 253}}
+        - {name: device, in: query, description: "For workloads with spec.device: the device to use, if there are several", schema: {type: string, maxLength: 253}}
       requestBody:
         required: true
         content:
@@ -106,7 +106,7 @@ paths:
       summary: "Pause, resume, step, stop, start, reset, force a state, raise an event"
       parameters:
         - {$ref: "#/components/parameters/Name"}
-        - {name: device, in: query, description: "For work with spec.device: which device, if there are several", schema: {type: string, maxLength: 253}}
+        - {name: device, in: query, description: "For workloads with spec.device: the device to use, if there are several", schema: {type: string, maxLength: 253}}
       requestBody:
         required: true
         content:
@@ -120,7 +120,7 @@ paths:
 components:
   parameters:
     EventKinds: {name: kinds, in: query, description: "Kinds of events, comma-separated - state, transitions, outputs, inputs, variables, logs, errors; default is all", schema: {type: string, maxLength: 1024}}
-    TraceTail: {name: tail, in: query, description: Only this many of the last retained lines, schema: {type: integer, minimum: 0, maximum: 1000000}}
+    TraceTail: {name: tail, in: query, description: Number of most recent retained lines, schema: {type: integer, minimum: 0, maximum: 1000000}}
     TraceRun: {name: run, in: query, description: "Number of the run; default is the current run", schema: {type: integer, minimum: 1, maximum: 4294967295}}
   schemas:
     AutomatonState:
@@ -172,7 +172,7 @@ components:
       additionalProperties: false
       required: [action]
       properties:
-        action: {type: string, enum: [pause, resume, step, stop, start, reset, restart, force, raise], description: "restart is reset"}
+        action: {type: string, enum: [pause, resume, step, stop, start, reset, restart, force, raise], description: "restart is an alias for reset"}
         count: {type: integer, minimum: 1, maximum: 10000, description: "For step: number of ticks"}
         state: {type: string, description: "For force: the state to enter"}
         event: {type: string, description: "For raise: the event"}
@@ -183,7 +183,7 @@ components:
           properties:
             startedAt: {type: string, format: date-time}
             state: {type: string}
-            states: {type: array, items: {type: string}, description: "With parallel states"}
+            states: {type: array, items: {type: string}, description: "The active states, if the automaton has parallel states"}
             outputs: {type: object}
             ticks: {type: integer}
             transitions: {type: integer}
@@ -198,8 +198,8 @@ components:
                 quickEnds: {type: integer}
                 failedAt: {type: string, format: date-time}
                 fingerprint: {type: string}
-              description: "What a restarted daemon continues from"
-            devices: {type: object, additionalProperties: {type: integer}, description: "On devices: their numbers, in all and by phase"}
+              description: "Internal state that the daemon resumes from after a restart"
+            devices: {type: object, additionalProperties: {type: integer}, description: "On devices: device counts, in total and by phase"}
             placements:
               type: array
               items:
@@ -211,4 +211,4 @@ components:
                   updated: {type: boolean}
                   state: {type: string}
                   message: {type: string}
-              description: "On devices: the first few, troubled ones first"
+              description: "On devices: the first few placements, those with problems first"

@@ -7,7 +7,7 @@ paths:
       parameters:
         - {$ref: "#/components/parameters/Name"}
       responses:
-        "200": {description: "The oldest first", content: {application/json: {schema: {$ref: "#/components/schemas/BackupRuns"}}}}
+        "200": {description: "Oldest first", content: {application/json: {schema: {$ref: "#/components/schemas/BackupRuns"}}}}
     post:
       operationId: runBackup
       tags: [backups]
@@ -15,7 +15,7 @@ paths:
       parameters:
         - {$ref: "#/components/parameters/Name"}
       responses:
-        "200": {description: "Lines with progress, then one with result or error", content: {application/x-ndjson: {schema: {$ref: "#/components/schemas/BackupProgress"}}}}
+        "200": {description: "Progress lines, then a line with the result or error", content: {application/x-ndjson: {schema: {$ref: "#/components/schemas/BackupProgress"}}}}
   /v1/backups/{name}/verifications:
     post:
       operationId: verifyBackup
@@ -24,7 +24,7 @@ paths:
       parameters:
         - {$ref: "#/components/parameters/Name"}
       responses:
-        "200": {description: "Lines with progress, then one with result or error", content: {application/x-ndjson: {schema: {$ref: "#/components/schemas/BackupProgress"}}}}
+        "200": {description: "Progress lines, then a line with the result or error", content: {application/x-ndjson: {schema: {$ref: "#/components/schemas/BackupProgress"}}}}
   /v1/backups/{name}/restores:
     post:
       operationId: restoreFromBackup
@@ -34,7 +34,7 @@ paths:
         - {$ref: "#/components/parameters/Name"}
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/BackupRestore"}}}}
       responses:
-        "200": {description: "Lines with progress, then one with result or error", content: {application/x-ndjson: {schema: {$ref: "#/components/schemas/BackupProgress"}}}}
+        "200": {description: "Progress lines, then a line with the result or error", content: {application/x-ndjson: {schema: {$ref: "#/components/schemas/BackupProgress"}}}}
         "409": {$ref: "#/components/responses/Conflict"}
 components:
   schemas:
@@ -54,7 +54,7 @@ components:
             type: object
             required: [id, complete]
             properties:
-              id: {type: string, description: "Its start in UTC, such as 20270131-020000"}
+              id: {type: string, description: "Start time in UTC, such as 20270131-020000"}
               complete: {type: boolean}
               node: {type: string}
         problems: {type: array, items: {type: string}, description: "Repositories that could not be read"}
@@ -66,9 +66,9 @@ components:
         kind: {type: string, enum: [Volume, Machine, MachineSnapshot, Agent, Cell]}
         name: {type: string}
         owner: {type: string}
-        as: {type: string, description: "Another name for it"}
-        from: {type: string, description: "The id of a backup. Absent: the latest"}
-        node: {type: string, description: "The node that had it. Absent: the one that has it now, or the leader"}
+        as: {type: string, description: "Restore it under this name"}
+        from: {type: string, description: "ID of the backup. Default: the latest"}
+        node: {type: string, description: "Node that the resource was on. Default: its current node, or the leader"}
     BackupRun:
       type: object
       required: [id, startedAt, finishedAt, addedBytes, pauseMilliseconds, problems, warnings]
@@ -89,4 +89,4 @@ components:
             lastRun: {$ref: "#/components/schemas/BackupRun"}
             lastSuccessAt: {type: string, format: date-time}
             nextRunAt: {type: string, format: date-time}
-            repositories: {type: array, items: {type: string}, description: "Those that have been written to"}
+            repositories: {type: array, items: {type: string}, description: "Repositories that have been written to"}

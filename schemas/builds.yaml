@@ -5,10 +5,10 @@ paths:
       tags: [images]
       summary: "Build an image from a Containerfile"
       description: >-
-        The body is one line of JSON, and then the context as a tar archive, also compressed with gzip or zstd. The line
+        The body is one line of JSON, and then the context as a tar archive, optionally compressed with gzip or zstd. The line
         has `containerfile` (its text), and optionally `file` (its name for messages), `tags`, `arguments`, `labels`,
         `secrets` (Base64 by id), `target`, `cache`, `pull`, `network` (`default`, `none`, `host`) and `egress` (as for
-        cells). The build ends with the connection.
+        cells). Closing the connection cancels the build.
       requestBody:
         required: true
         content: {application/octet-stream: {schema: {type: string, format: binary}}}
@@ -23,7 +23,7 @@ paths:
       operationId: exportImage
       parameters: [{name: name, in: path, required: true, schema: {type: string}, description: "A name or digest, percent-encoded"}]
       tags: [images]
-      summary: "An image as an archive"
+      summary: "Export an image as an archive"
       responses:
         "200":
           description: "An OCI image layout that `docker load` reads as well"

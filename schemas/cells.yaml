@@ -37,7 +37,7 @@ paths:
                 action: {type: string, enum: [start, stop, restart, reload]}
       responses:
         "200":
-          description: "The resource, with the status that it had before"
+          description: "The resource, with its status from before the action"
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
           content: {application/json: {schema: {type: object}}}
         "409": {$ref: "#/components/responses/Conflict"}
@@ -61,7 +61,7 @@ paths:
                 action: {type: string, enum: [start, stop, restart, reload]}
       responses:
         "200":
-          description: "The resource, with the status that it had before"
+          description: "The resource, with its status from before the action"
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
           content: {application/json: {schema: {type: object}}}
         "409": {$ref: "#/components/responses/Conflict"}
@@ -85,7 +85,7 @@ paths:
                 action: {type: string, enum: [start, stop, restart, reload]}
       responses:
         "200":
-          description: "The resource, with the status that it had before"
+          description: "The resource, with its status from before the action"
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
           content: {application/json: {schema: {type: object}}}
         "409": {$ref: "#/components/responses/Conflict"}
@@ -122,7 +122,7 @@ paths:
         - {$ref: "#/components/parameters/ExecUser"}
         - {$ref: "#/components/parameters/ExecDirectory"}
         - {$ref: "#/components/parameters/ExecEnvironment"}
-      requestBody: {description: "Its standard input", content: {application/octet-stream: {schema: {type: string, format: binary}}}}
+      requestBody: {description: "Standard input of the command", content: {application/octet-stream: {schema: {type: string, format: binary}}}}
       responses:
         "200": {$ref: "#/components/responses/CommandOutput"}
   /v1/cells/{name}/port-forward:
@@ -134,7 +134,7 @@ paths:
       parameters:
         - {$ref: "#/components/parameters/Name"}
         - {name: port, in: query, required: true, schema: {type: integer, minimum: 1, maximum: 65535}}
-        - {name: outside, in: query, description: "The connection is for a client on another machine, and does not come from loopback", schema: {type: boolean}}
+        - {name: outside, in: query, description: "The connection is for a client on another host, and does not come from loopback", schema: {type: boolean}}
       responses:
         "101":
           description: "The connection has been upgraded to a WebSocket"
@@ -144,11 +144,11 @@ paths:
       operationId: readCellFiles
       tags: [workloads]
       summary: "A file or directory of a cell as a tar archive"
-      description: "Names begin with the last part of `path`. Devices, sockets, /proc and /sys are left out."
+      description: "Names begin with the last part of `path`. Devices, sockets, /proc and /sys are omitted."
       parameters:
         - {$ref: "#/components/parameters/Name"}
         - {name: path, in: query, required: true, description: "Path in the cell", schema: {type: string, minLength: 1}}
-        - {name: user, in: query, description: "Who reads, as USER or USER:GROUP; absent - user 0", schema: {type: string}}
+        - {name: user, in: query, description: "User to read as, USER or USER:GROUP; default is user 0", schema: {type: string}}
         - {name: followLink, in: query, description: "Follow `path` if it is a symbolic link", schema: {type: boolean}}
       responses:
         "200":
@@ -159,13 +159,13 @@ paths:
       operationId: writeCellFiles
       tags: [workloads]
       summary: "Unpack a tar archive in a cell"
-      description: "Into `path` if that is a directory; otherwise the one file or directory of the archive becomes `path`."
+      description: "Unpacks into `path` if it is a directory; otherwise the archive's single file or directory is written as `path`."
       parameters:
         - {$ref: "#/components/parameters/Name"}
         - {name: path, in: query, required: true, description: "Path in the cell", schema: {type: string, minLength: 1}}
-        - {name: user, in: query, description: "Who writes, as USER or USER:GROUP; absent - user 0", schema: {type: string}}
-        - {name: name, in: query, description: "Another name for the one file or directory of the archive in a directory `path`", schema: {type: string}}
-        - {name: keepOwners, in: query, description: "Keep the archive's owners and set-id bits", schema: {type: boolean}}
+        - {name: user, in: query, description: "User to write as, USER or USER:GROUP; default is user 0", schema: {type: string}}
+        - {name: name, in: query, description: "New name for the archive's single file or directory, when `path` is a directory", schema: {type: string}}
+        - {name: keepOwners, in: query, description: "Preserve the archive's ownership and setuid and setgid bits", schema: {type: boolean}}
       requestBody: {required: true, content: {application/x-tar: {schema: {type: string, format: binary}}}}
       responses:
         "204":
@@ -176,7 +176,7 @@ paths:
       operationId: run
       tags: [workloads]
       summary: "Create a cell and run one command in it"
-      description: "A WebSocket like that of `exec`. The client first sends a text message - JSON with `name`, and the specifications `cell` and `process` - and nothing else until it gets channel 7. When the command has ended, the cell gives up its ports, or is deleted if it has `autoRemove`."
+      description: "A WebSocket as for `exec`. The client first sends a text message with JSON (`name`, and the specs `cell` and `process`), then waits for a message on channel 7. When the command exits, the cell releases its ports, or is deleted if it has `autoRemove`."
       parameters:
         - {$ref: "#/components/parameters/TTY"}
         - {$ref: "#/components/parameters/Stdin"}
@@ -190,7 +190,7 @@ paths:
     get:
       operationId: processEvents
       tags: [workloads]
-      summary: "Recent changes of phases; with `follow` signals, starts and exits of processes from now on"
+      summary: "Recent phase changes; with `follow`, a live stream of process signals, starts and exits"
       parameters:
         - {$ref: "#/components/parameters/Follow"}
         - {name: cell, in: query, description: "Only this cell and the cells in it", schema: {type: string}}
@@ -209,25 +209,25 @@ components:
             readyAt: {type: string, format: date-time, description: "When the cell was created on the node"}
             addresses: {type: array, items: {type: string}}
             processes: {type: object, required: [total, running], properties: {total: {type: integer}, running: {type: integer}}}
-            backups: {type: array, items: {type: string}, description: "The backups for which it is paused"}
-            layer: {type: string, description: "Set while it has files that it has written over its image"}
+            backups: {type: array, items: {type: string}, description: "Backups that have paused the cell"}
+            layer: {type: string, description: "Set while the cell has files in its writable layer"}
             ports: {type: array, items: {$ref: "#/components/schemas/PortClaim"}}
-            restarts: {type: integer, default: 0, description: "Of all that runs in it"}
+            restarts: {type: integer, default: 0, description: "Total restarts of all processes in the cell"}
     ReachedLimit:
-      description: "The limit for which a process was killed"
+      description: "The limit that caused a process to be killed"
       type: object
       required: [kind, field]
       properties:
-        kind: {type: string, description: "Of the resource that sets it"}
+        kind: {type: string, description: "Kind of the resource that sets the limit"}
         field: {type: string}
         bytes: {type: integer}
     ProcessExit:
-      description: "How a run has ended"
+      description: "How a run of a process ended"
       type: object
       required: [reason, summary, finishedAt, message]
       properties:
         reason: {type: string, enum: [Completed, Error, Signaled, OOMKilled, Stopped, Unhealthy, StartFailed, Lost]}
-        summary: {type: string, description: "For tables, such as 0 or SIGSEGV"}
+        summary: {type: string, description: "Short form for tables, such as 0 or SIGSEGV"}
         exitCode: {type: integer}
         signal: {type: string}
         limit: {$ref: "#/components/schemas/ReachedLimit"}
@@ -241,14 +241,14 @@ components:
         - {$ref: "#/components/schemas/ResourceStatus"}
         - type: object
           properties:
-            pid: {type: integer, description: "While it runs"}
+            pid: {type: integer, description: "Process ID, while it is running"}
             startedAt: {type: string, format: date-time}
             finishedAt: {type: string, format: date-time}
             exitCode: {type: integer}
             signal: {type: string}
             limit: {$ref: "#/components/schemas/ReachedLimit"}
-            droppedOutputBytes: {type: integer, default: 0, description: "Lost because the log could not be written"}
-            restarts: {type: integer, default: 0, description: "Since its specification last changed"}
+            droppedOutputBytes: {type: integer, default: 0, description: "Bytes of output lost because the log could not be written"}
+            restarts: {type: integer, default: 0, description: "Restarts since the spec last changed"}
             outOfMemoryKills: {type: integer, default: 0}
             nextRestartAt: {type: string, format: date-time}
             lastExit: {$ref: "#/components/schemas/ProcessExit"}
@@ -260,15 +260,15 @@ components:
                 fingerprint: {type: string}
                 variables: {type: string}
                 files: {type: string}
-              description: "What a restarted daemon continues from"
+              description: "Internal state that the daemon resumes from after a restart"
     ReplicaCounts:
       type: object
       required: [wanted, ready, updated, summary, cells]
       properties:
         wanted: {type: integer}
         ready: {type: integer}
-        updated: {type: integer, description: "Of the current revision"}
-        summary: {type: string, description: "Such as 2/3"}
+        updated: {type: integer, description: "Replicas at the current revision"}
+        summary: {type: string, description: "Ready and desired replicas, such as 2/3"}
         cells: {type: array, items: {type: string}}
     Revision:
       type: object
@@ -278,8 +278,8 @@ components:
         createdAt: {type: string, format: date-time}
         cause: {type: string}
         outcome: {type: string, enum: [RollingOut, Complete, RolledBack, Superseded]}
-        version: {type: string, description: "Identifies all that its replicas are made from"}
-        template: {type: string, description: "A name in templates"}
+        version: {type: string, description: "Identifies the full configuration of the revision's replicas"}
+        template: {type: string, description: "Key in templates"}
         message: {type: string, description: "Why it was rolled back"}
     DeploymentResourceStatus:
       description: "Phases: Pending, Progressing, Running, Degraded, Failed, Stopped, Terminating"
@@ -288,11 +288,11 @@ components:
         - type: object
           properties:
             replicas: {$ref: "#/components/schemas/ReplicaCounts"}
-            revision: {type: integer, description: "That of the replicas that are wanted"}
-            restartCount: {type: integer, default: 0, description: "Restarts on request"}
+            revision: {type: integer, description: "The desired revision"}
+            restartCount: {type: integer, default: 0, description: "Number of requested restarts"}
             ports: {type: array, items: {$ref: "#/components/schemas/PortClaim"}}
-            history: {type: array, items: {$ref: "#/components/schemas/Revision"}, description: "Oldest first"}
-            templates: {type: object, additionalProperties: {type: object}, description: "What the revisions have declared"}
+            history: {type: array, items: {$ref: "#/components/schemas/Revision"}, description: "Revisions, oldest first"}
+            templates: {type: object, additionalProperties: {type: object}, description: "The specs of the revisions"}
     PodResourceStatus:
       description: "Phases as for a deployment, and Completed"
       allOf:
@@ -300,10 +300,10 @@ components:
         - type: object
           properties:
             replicas: {$ref: "#/components/schemas/ReplicaCounts"}
-            revision: {type: integer, description: "That of the replicas that are wanted"}
-            restartCount: {type: integer, default: 0, description: "Restarts on request"}
+            revision: {type: integer, description: "The desired revision"}
+            restartCount: {type: integer, default: 0, description: "Number of requested restarts"}
             ports: {type: array, items: {$ref: "#/components/schemas/PortClaim"}}
-            restarts: {type: integer, default: 0, description: "Of all containers"}
+            restarts: {type: integer, default: 0, description: "Total restarts of all containers"}
             addresses: {type: array, items: {type: string}}
             instances:
               type: object
@@ -324,8 +324,8 @@ components:
                         message: {type: string}
                         lastExit: {type: object, properties: {summary: {type: string}, exitCode: {type: integer}, finishedAt: {type: string, format: date-time}}}
               description: "The replicas, by name"
-            history: {type: array, items: {$ref: "#/components/schemas/Revision"}, description: "Oldest first"}
-            templates: {type: object, additionalProperties: {type: object}, description: "What the revisions have declared"}
+            history: {type: array, items: {$ref: "#/components/schemas/Revision"}, description: "Revisions, oldest first"}
+            templates: {type: object, additionalProperties: {type: object}, description: "The specs of the revisions"}
     NetworkResourceStatus:
       allOf:
         - {$ref: "#/components/schemas/ResourceStatus"}

@@ -3,7 +3,7 @@ paths:
     get:
       operationId: nodeMetrics
       tags: [service]
-      summary: "What a node has at /metrics, for administrators"
+      summary: "A node's /metrics (administrators)"
       parameters:
         - {$ref: "#/components/parameters/Name"}
       responses:
@@ -13,10 +13,10 @@ paths:
     get:
       operationId: getCluster
       tags: [service]
-      summary: "This daemon's place in a cluster"
+      summary: "This daemon's role and status in its cluster"
       responses:
         "200":
-          description: "Its role"
+          description: "The role and status"
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/ClusterPlace"}}}
   /v1/cluster/tokens:
@@ -24,10 +24,10 @@ paths:
       operationId: listJoinTokens
       tags: [service]
       summary: "The join tokens that can still be used"
-      description: "For the role `admin`."
+      description: "Requires the role `admin`."
       responses:
         "200":
-          description: "Without their secrets"
+          description: "The tokens, without their secrets"
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
           content:
             application/json:
@@ -39,15 +39,15 @@ paths:
     post:
       operationId: createJoinToken
       tags: [service]
-      summary: "Make a token with which machines join"
-      description: "For the role `admin`, at a control plane."
+      summary: "Create a join token"
+      description: "Requires the role `admin`, on a control plane."
       requestBody:
         required: true
         content:
           application/json: {schema: {$ref: "#/components/schemas/JoinTokenRequest"}}
       responses:
         "201":
-          description: "The only answer that has `token`"
+          description: "The token; only this response includes `token`"
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/JoinToken"}}}
         "422": {$ref: "#/components/responses/FailedPrecondition"}
@@ -56,12 +56,12 @@ paths:
       operationId: revokeJoinToken
       tags: [service]
       summary: "Revoke a join token"
-      description: "For the role `admin`. The nodes that have joined with it stay."
+      description: "Requires the role `admin`. Nodes that joined with the token are not affected."
       parameters:
-        - {name: name, in: path, required: true, description: "Its id", schema: {type: string}}
+        - {name: name, in: path, required: true, description: "ID of the token", schema: {type: string}}
       responses:
         "200":
-          description: "What it was"
+          description: "The revoked token"
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/JoinToken"}}}
         "404": {$ref: "#/components/responses/NotFound"}
@@ -69,15 +69,15 @@ paths:
     post:
       operationId: joinCluster
       tags: [service]
-      summary: "Make this daemon a node of another one's cluster"
-      description: "For the role `admin`. The daemon must have no resources."
+      summary: "Join this daemon to a cluster"
+      description: "Requires the role `admin`. The daemon must have no resources."
       requestBody:
         required: true
         content:
           application/json: {schema: {$ref: "#/components/schemas/ClusterJoin"}}
       responses:
         "202":
-          description: "It has joined, and now restarts in place"
+          description: "The daemon has joined and is restarting in place"
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/ClusterChange"}}}
         "409": {$ref: "#/components/responses/Conflict"}
@@ -87,8 +87,8 @@ paths:
     post:
       operationId: leaveCluster
       tags: [service]
-      summary: "Make this worker a single machine again"
-      description: "For the role `admin`."
+      summary: "Leave the cluster and make this worker a standalone host again"
+      description: "Requires the role `admin`."
       requestBody:
         required: true
         content:
@@ -97,10 +97,10 @@ paths:
               type: object
               additionalProperties: false
               properties:
-                force: {type: boolean, nullable: true, description: "End the work that is still on it, and delete its data"}
+                force: {type: boolean, nullable: true, description: "Stop the remaining workloads and delete their data"}
       responses:
         "202":
-          description: "It has left, and now restarts in place"
+          description: "The daemon has left and is restarting in place"
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/ClusterChange"}}}
         "409": {$ref: "#/components/responses/Conflict"}
@@ -109,8 +109,8 @@ paths:
     post:
       operationId: recoverWorkers
       tags: [service]
-      summary: "After a restore, declare the data that workers have and the store lacks"
-      description: "For the role `admin`, at a control plane."
+      summary: "After a restore, recreate the resources for data that workers have but the store lacks"
+      description: "Requires the role `admin`, on a control plane."
       requestBody:
         required: true
         content:
@@ -119,9 +119,9 @@ paths:
               type: object
               additionalProperties: false
               properties:
-                discard: {type: boolean, nullable: true, description: "Delete it instead"}
+                discard: {type: boolean, nullable: true, description: "Delete the data instead"}
                 prefer: {type: array, items: {type: string}, nullable: true, description: "Nodes whose copy is kept where several have one"}
-                dryRun: {type: boolean, nullable: true, description: "Only list it"}
+                dryRun: {type: boolean, nullable: true, description: "Only list the resources"}
       responses:
         "200":
           description: "What was found"
@@ -140,23 +140,23 @@ components:
         role: {type: string, enum: [single, leader, follower, worker]}
         node: {type: string, description: "The name of this node"}
         leader: {type: string, description: "Absent while it is not connected"}
-        connected: {type: boolean, description: "It leads, or has a session with the leader"}
+        connected: {type: boolean, description: "Whether it is the leader or connected to the leader"}
         problem: {type: string, description: "Why it is not connected"}
     JoinTokenRequest:
       type: object
       additionalProperties: false
       properties:
         lifetimeSeconds: {type: integer, format: int64, minimum: 1, maximum: 31536000, nullable: true, description: "Default 3600"}
-        uses: {type: integer, format: int64, minimum: 1, maximum: 100000, nullable: true, description: "How many machines may join; default 1"}
-        labels: {type: object, additionalProperties: {type: string}, nullable: true, description: "For the nodes that join with it"}
-        controlPlane: {type: boolean, nullable: true, description: "For further control planes; needs etcd"}
+        uses: {type: integer, format: int64, minimum: 1, maximum: 100000, nullable: true, description: "Number of hosts that may join; default 1"}
+        labels: {type: object, additionalProperties: {type: string}, nullable: true, description: "Labels for the nodes that join with the token"}
+        controlPlane: {type: boolean, nullable: true, description: "For additional control planes; needs etcd"}
     JoinToken:
       type: object
       required: [id, uses, expiresAt, labels, controlPlane, createdBy]
       properties:
         id: {type: string}
         token: {type: string}
-        uses: {type: integer, format: int64, description: "How many are left"}
+        uses: {type: integer, format: int64, description: "Remaining uses"}
         expiresAt: {type: string, format: date-time}
         labels: {$ref: "#/components/schemas/Labels"}
         controlPlane: {type: boolean}
@@ -167,10 +167,10 @@ components:
       additionalProperties: false
       properties:
         token: {type: string}
-        name: {type: string, nullable: true, description: "Of the node; default: the host name"}
+        name: {type: string, nullable: true, description: "Name of the node; default: the host name"}
         labels: {type: object, additionalProperties: {type: string}, nullable: true}
         through: {type: array, items: {type: string}, nullable: true, description: "HOST:PORT, used instead of the addresses that the control planes advertise"}
-        listen: {type: string, nullable: true, description: "Of a control plane: ADDRESS:PORT of its Node API"}
+        listen: {type: string, nullable: true, description: "For a control plane: ADDRESS:PORT of its Node API"}
     ClusterChange:
       type: object
       required: [node]
@@ -192,9 +192,9 @@ components:
               kind: {type: string}
               name: {type: string}
               node: {type: string}
-              change: {type: string, enum: [created, moved, replaced], description: "Since the backup"}
-              rivals: {type: array, items: {type: string}, description: "Other nodes with data under its name"}
-              kept: {type: boolean, description: "Otherwise the node deletes it"}
+              change: {type: string, enum: [created, moved, replaced], description: "How the resource has changed since the backup"}
+              rivals: {type: array, items: {type: string}, description: "Other nodes that have data under the same name"}
+              kept: {type: boolean, description: "Whether this copy is kept; otherwise the node deletes it"}
     NodeAmounts:
       type: object
       required: [cpu, memory, workloads]
@@ -207,22 +207,22 @@ components:
         - {$ref: "#/components/schemas/ResourceStatus"}
         - type: object
           properties:
-            role: {type: string, enum: [leader, follower, worker, kubernetes], description: "Absent until its machine has joined"}
+            role: {type: string, enum: [leader, follower, worker, kubernetes], description: "Absent until the host has joined"}
             connected: {type: boolean, default: false}
             since: {type: string, format: date-time, description: "When connected last changed"}
             version: {type: string}
             protocol: {type: integer}
             address: {type: string}
-            addresses: {type: array, items: {type: string}, description: "Where other nodes reach a control plane"}
-            key: {type: string, description: "The fingerprint of its key"}
+            addresses: {type: array, items: {type: string}, description: "Addresses at which other nodes reach a control plane"}
+            key: {type: string, description: "Fingerprint of the node's key"}
             epoch: {type: integer, default: 0}
-            arrivalRevision: {type: integer, description: "The latest revision at which a resource has arrived on it"}
-            awaitsRecovery: {type: boolean, default: false, description: "It knows more than a restored store"}
-            refusal: {type: string, description: "Why it is not connected"}
+            arrivalRevision: {type: integer, description: "The latest revision at which a resource arrived on the node"}
+            awaitsRecovery: {type: boolean, default: false, description: "The node has seen later changes than the restored store"}
+            refusal: {type: string, description: "Why the node is not connected"}
             diskPressure: {type: string}
             capacity: {$ref: "#/components/schemas/NodeAmounts"}
             allocated: {$ref: "#/components/schemas/NodeAmounts"}
-            kinds: {type: array, items: {type: string}, description: "What it can run"}
+            kinds: {type: array, items: {type: string}, description: "Kinds that the node can run"}
             onlyReplicas: {type: boolean, default: false}
             labels: {$ref: "#/components/schemas/Labels"}
             taints: {type: array, items: {type: object, required: [key], properties: {key: {type: string}, value: {type: string}, effect: {type: string}}}}

@@ -1,12 +1,12 @@
 tags:
-  - {name: console, description: "Sessions of browsers. A session is identified by its cookie together with the header `Aether-Proof`"}
+  - {name: console, description: "Browser sessions. A session is identified by its cookie together with the header `Aether-Proof`"}
 paths:
   /v1/console/tickets:
     post:
       operationId: issueConsoleTicket
       tags: [console]
-      summary: "An address that signs a browser in as the caller: once, within a minute"
-      description: "Not for sessions."
+      summary: "Create a single-use URL, valid for a minute, that signs a browser in as the caller"
+      description: "Cannot be called from a browser session."
       requestBody:
         required: true
         content:
@@ -15,14 +15,14 @@ paths:
               type: object
               additionalProperties: false
               properties:
-                loopback: {type: boolean, nullable: true, description: "For callers on the daemon's machine: an address without TLS"}
+                loopback: {type: boolean, nullable: true, description: "For callers on the daemon's host: return a URL without TLS"}
       responses:
-        "201": {description: "The address", content: {application/json: {schema: {$ref: "#/components/schemas/ConsoleTicket"}}}}
+        "201": {description: "The URL", content: {application/json: {schema: {$ref: "#/components/schemas/ConsoleTicket"}}}}
   /v1/console/sign-in:
     get:
       operationId: describeSignIn
       tags: [console]
-      summary: "How to sign in besides tickets and tokens"
+      summary: "Sign-in methods other than tickets and tokens"
       security: []
       responses:
         "200":
@@ -31,7 +31,7 @@ paths:
     post:
       operationId: signIn
       tags: [console]
-      summary: "Begin a session"
+      summary: "Start a session"
       security: []
       requestBody:
         required: true
@@ -54,18 +54,18 @@ paths:
     post:
       operationId: beginSignInAtProvider
       tags: [console]
-      summary: "Begin to sign in with the OpenID Connect provider"
+      summary: "Start signing in with the OpenID Connect provider"
       security: []
       responses:
         "200":
-          description: "Where the browser goes, and the `attempt` that it keeps for its return"
+          description: "The URL to redirect to, and the `attempt` that the browser keeps until it returns"
           content: {application/json: {schema: {type: object, required: [url, attempt], properties: {url: {type: string}, attempt: {type: string}}}}}
         "403": {$ref: "#/components/responses/Forbidden"}
   /v1/console/sessions:
     get:
       operationId: listConsoleSessions
       tags: [console]
-      summary: "The caller's sessions; for administrators those of all"
+      summary: "List the caller's sessions; administrators see all"
       responses:
         "200":
           description: "The sessions, newest first"
@@ -74,11 +74,11 @@ paths:
     delete:
       operationId: endConsoleSession
       tags: [console]
-      summary: "End a session with its streams and terminals"
+      summary: "End a session, closing its streams and terminals"
       parameters:
-        - {name: id, in: path, required: true, description: "Its id, or `current`", schema: {type: string}}
+        - {name: id, in: path, required: true, description: "ID of the session, or `current`", schema: {type: string}}
       responses:
-        "200": {description: "It has ended", content: {application/json: {schema: {type: object, required: [id], properties: {id: {type: string}}}}}}
+        "200": {description: "The session has ended", content: {application/json: {schema: {type: object, required: [id], properties: {id: {type: string}}}}}}
 components:
   schemas:
     ConsoleTicket:
@@ -87,7 +87,7 @@ components:
       properties:
         url: {type: string}
         expiresAt: {type: string, format: date-time}
-        notice: {type: string, description: "Why the address is not one without TLS"}
+        notice: {type: string, description: "Why a URL without TLS was not returned"}
     ConsoleSignIn:
       type: object
       description: "`ticket`, or `token`, or `code` with `state` and `attempt`"
@@ -106,9 +106,9 @@ components:
         user: {type: string}
         method: {type: string, enum: [ticket, token, provider]}
         origin: {type: string}
-        remote: {type: string, description: "The address from which it began"}
-        browser: {type: string, description: "Its `User-Agent`"}
+        remote: {type: string, description: "Client address that started the session"}
+        browser: {type: string, description: "The browser's `User-Agent`"}
         createdAt: {type: string, format: date-time}
         usedAt: {type: string, format: date-time}
         expiresAt: {type: string, format: date-time}
-        current: {type: boolean, description: "It is the session of this request"}
+        current: {type: boolean, description: "Whether this is the session of the request"}

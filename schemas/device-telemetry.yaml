@@ -3,12 +3,12 @@ paths:
     get:
       operationId: getDeviceLogs
       tags: [devices]
-      summary: "Log of a device, with that of its automata and apps"
+      summary: "Log of a device, including its automata and apps"
       parameters:
         - {$ref: "#/components/parameters/Name"}
         - {$ref: "#/components/parameters/Follow"}
         - {$ref: "#/components/parameters/Tail"}
-        - {name: from, in: query, description: Lines from this number on, schema: {type: integer, format: int64, minimum: 0}}
+        - {name: from, in: query, description: Start at this line number, schema: {type: integer, format: int64, minimum: 0}}
         - {$ref: "#/components/parameters/RecordsSince"}
         - {$ref: "#/components/parameters/Timestamps"}
       responses:
@@ -20,7 +20,7 @@ paths:
     get:
       operationId: getDeviceMetrics
       tags: [devices]
-      summary: "Figures of a device and outputs of its automata over time"
+      summary: "Metrics of a device and outputs of its automata over time"
       parameters:
         - {$ref: "#/components/parameters/Name"}
         - {$ref: "#/components/parameters/RecordsSince"}
@@ -60,7 +60,7 @@ components:
   parameters:
     RecordsSince: {name: since, in: query, description: "Only records since this time (RFC 3339, UTC)", schema: {type: string}}
     RecordsUntil: {name: until, in: query, description: "Only records up to this time (RFC 3339, UTC)", schema: {type: string}}
-    RecordsLimit: {name: limit, in: query, description: Only so many of the newest records, schema: {type: integer, minimum: 1, maximum: 100000, default: 1000}}
+    RecordsLimit: {name: limit, in: query, description: Return only this many of the newest records, schema: {type: integer, minimum: 1, maximum: 100000, default: 1000}}
   schemas:
     DeviceSeriesList:
       type: object
@@ -73,7 +73,7 @@ components:
             required: [name, points]
             properties:
               name: {type: string}
-              automaton: {type: string, description: "Whose output it is; absent for a figure of the device"}
+              automaton: {type: string, description: "The automaton that has this output; absent for a device metric"}
               points: {type: array, description: "Milliseconds since 1970, and the value", items: {type: array, items: {type: number}}}
     DeviceRecordList:
       type: object

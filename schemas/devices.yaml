@@ -3,7 +3,7 @@ paths:
     post:
       operationId: createDeviceToken
       tags: [devices]
-      summary: "Create a token with which devices enrol"
+      summary: "Create a device enrolment token"
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/DeviceTokenRequest"}}}}
       responses:
         "201": {description: "The token, which is shown only here", content: {application/json: {schema: {$ref: "#/components/schemas/IssuedDeviceToken"}}}}
@@ -19,28 +19,28 @@ paths:
     delete:
       operationId: revokeDeviceToken
       tags: [devices]
-      summary: "Revoke a token; devices that have enrolled with it stay"
+      summary: "Revoke a token; devices that enrolled with it are not affected"
       parameters:
-        - {name: id, in: path, required: true, description: "Of the token", schema: {type: string, pattern: "^[0-9a-f]{1,64}$"}}
+        - {name: id, in: path, required: true, description: "ID of the token", schema: {type: string, pattern: "^[0-9a-f]{1,64}$"}}
       responses:
         "200": {description: "The revoked token", content: {application/json: {schema: {$ref: "#/components/schemas/DeviceToken"}}}}
   /v1/device-discoveries:
     get:
       operationId: listDeviceDiscoveries
       tags: [devices]
-      summary: "What has asked for a server or was refused, and the serial ports of the node"
-      description: "Strangers and ports belong to no owner, so only administrators and the owner of version 1 devices see them. Like the first token, it opens the default listeners on loopback."
+      summary: "Devices that searched for a server or were refused, and the node's serial ports"
+      description: "Unknown devices and ports have no owner, so only administrators and the owner of version 1 devices see them. Like creating the first token, this opens the default listeners on loopback."
       responses:
         "200": {description: "Newest first", content: {application/json: {schema: {$ref: "#/components/schemas/DeviceDiscoveries"}}}}
   /v1/devices/{name}/state:
     get:
       operationId: deviceState
       tags: [devices]
-      summary: "What a device that is online says of itself now"
+      summary: "Current state reported by an online device"
       parameters:
         - {$ref: "#/components/parameters/Name"}
       responses:
-        "200": {description: "Its connection and description", content: {application/json: {schema: {$ref: "#/components/schemas/DeviceState"}}}}
+        "200": {description: "The device's connection and description", content: {application/json: {schema: {$ref: "#/components/schemas/DeviceState"}}}}
         "422": {$ref: "#/components/responses/FailedPrecondition"}
   /v1/devices/{name}/screen:
     get:
@@ -61,7 +61,7 @@ paths:
         - {$ref: "#/components/parameters/Name"}
       requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [line], properties: {line: {type: string, maxLength: 512}}}}}}
       responses:
-        "200": {description: "What it printed", content: {application/json: {schema: {$ref: "#/components/schemas/DeviceShellResult"}}}}
+        "200": {description: "The command's output", content: {application/json: {schema: {$ref: "#/components/schemas/DeviceShellResult"}}}}
         "422": {$ref: "#/components/responses/FailedPrecondition"}
   /v1/devices/{name}/control:
     post:
@@ -80,15 +80,15 @@ paths:
               required: [action]
               properties:
                 action: {type: string, enum: [reboot, rotateKey, setTime]}
-                force: {type: boolean, nullable: true, description: "Reboot outside of the maintenance windows, too"}
+                force: {type: boolean, nullable: true, description: "Reboot even outside the maintenance windows"}
       responses:
-        "200": {description: "The device has agreed", content: {application/json: {schema: {type: object, required: [action], properties: {action: {type: string}}}}}}
+        "200": {description: "The device accepted the command", content: {application/json: {schema: {type: object, required: [action], properties: {action: {type: string}}}}}}
         "422": {$ref: "#/components/responses/FailedPrecondition"}
   /v1/devices/{name}/commands:
     post:
       operationId: queueDeviceCommand
       tags: [devices]
-      summary: "Queue a command, which is carried out in order when the device is online"
+      summary: "Queue a command; queued commands run in order when the device is online"
       parameters:
         - {$ref: "#/components/parameters/Name"}
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/DeviceCommandRequest"}}}}
@@ -108,7 +108,7 @@ paths:
 components:
   schemas:
     DeviceResourceStatus:
-      description: "Phases: Pending, Online, Offline, Failed, Terminating. What describes its connection stays while it is away."
+      description: "Phases: Pending, Online, Offline, Failed, Terminating. The connection fields keep their values while the device is offline."
       allOf:
         - {$ref: "#/components/schemas/ResourceStatus"}
         - type: object
@@ -116,22 +116,22 @@ components:
             transport: {type: string, enum: [serial, udp, websocket, mqtt, tcp, coap, ddi]}
             address: {type: string}
             protocol: {type: integer, description: "1 or 2; 0 for CoAP and DDI"}
-            attributes: {type: object, description: "What a client of DDI has told"}
+            attributes: {type: object, description: "Attributes reported by a DDI client"}
             instance: {type: string, description: "Changes when the device is reset; only while it is online"}
             profile: {type: string}
             board: {type: string}
             firmware: {type: object, description: "version, sha256, state and more, as the device describes it"}
-            healthy: {type: boolean, default: false, description: "It is online, and reports no problem"}
+            healthy: {type: boolean, default: false, description: "Whether the device is online and reports no problem"}
             problems: {type: array, items: {type: string}}
-            lastSeen: {type: string, format: date-time, description: "Its last message; in a watch, when its session began or ended"}
-            enrolled: {type: boolean, default: false, description: "It has a key"}
+            lastSeen: {type: string, format: date-time, description: "Time of the last message; in a watch, when the session began or ended"}
+            enrolled: {type: boolean, default: false, description: "Whether the device has a key"}
             keyIssuedAt: {type: string, format: date-time}
     DeviceTokenRequest:
       type: object
       additionalProperties: false
       properties:
-        name: {type: string, nullable: true, minLength: 1, maxLength: 63, description: "The one device that it is for. If that has a key, enrolment replaces it"}
-        prefix: {type: string, nullable: true, minLength: 1, maxLength: 40, description: "How the names of its devices begin"}
+        name: {type: string, nullable: true, minLength: 1, maxLength: 63, description: "Limits the token to this device. If the device has a key, enrolment replaces it"}
+        prefix: {type: string, nullable: true, minLength: 1, maxLength: 40, description: "Name prefix of the devices that enrol with the token"}
         labels: {type: object, nullable: true, additionalProperties: {type: string}}
         for: {oneOf: [{type: string, nullable: true}, {type: number}], description: "How long it is valid, from 1s to 365d; 1h by default"}
         uses: {type: integer, nullable: true, minimum: 1, maximum: 100000, default: 1}
@@ -173,7 +173,7 @@ components:
             properties:
               transport: {type: string}
               address: {type: string}
-              name: {type: string, description: "What it calls itself; may be empty"}
+              name: {type: string, description: "The name that the device reports; may be empty"}
               reason: {type: string}
               count: {type: integer}
               lastSeen: {type: string, format: date-time}
@@ -209,10 +209,10 @@ components:
       properties:
         action: {type: string, enum: [shell, reboot, rotateKey, setTime]}
         line: {type: string, nullable: true, maxLength: 512, description: "For `shell`"}
-        key: {type: string, nullable: true, minLength: 1, maxLength: 128, description: "A request with the key of a listed command adds no other"}
-        for: {oneOf: [{type: string, nullable: true}, {type: number}], description: "How long it may wait, from 1s to 365d; 7d by default"}
-        disruptive: {type: boolean, nullable: true, description: "It waits for a maintenance window; `reboot` always is"}
-        force: {type: boolean, nullable: true, description: "It does not wait for a maintenance window"}
+        key: {type: string, nullable: true, minLength: 1, maxLength: 128, description: "Idempotency key; nothing is queued if a listed command has the same key"}
+        for: {oneOf: [{type: string, nullable: true}, {type: number}], description: "How long the command may stay queued, from 1s to 365d; 7d by default"}
+        disruptive: {type: boolean, nullable: true, description: "Wait for a maintenance window; always true for `reboot`"}
+        force: {type: boolean, nullable: true, description: "Do not wait for a maintenance window"}
     DeviceCommand:
       type: object
       required: [id, action, state, createdAt, expiresAt]

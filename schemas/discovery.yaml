@@ -26,7 +26,7 @@ paths:
                         network: {type: string}
                         port: {type: integer}
                         protocol: {type: string, enum: [tcp, udp]}
-                        addresses: {type: array, items: {type: string}, description: "Of the cell in its network"}
+                        addresses: {type: array, items: {type: string}, description: "Addresses of the cell in its network"}
                         published: {type: array, items: {type: string}, description: "ADDRESS:PORT on the node"}
                         healthy: {type: boolean}
                         since: {type: string, format: date-time}

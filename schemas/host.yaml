@@ -13,7 +13,7 @@ paths:
       operationId: beginHostUpdate
       tags: [service]
       summary: "Download an update of the host, verify it, and prepare it for the next start"
-      description: "For the role `admin`. Its progress is reported in the state; nothing is restarted."
+      description: "Requires the role `admin`. Its progress is reported in the state; nothing is restarted."
       requestBody:
         required: true
         content:
@@ -30,7 +30,7 @@ paths:
       operationId: confirmHostUpdate
       tags: [service]
       summary: "Confirm the version of the host that is on trial"
-      description: "For the role `admin`."
+      description: "Requires the role `admin`."
       responses:
         "200":
           description: "The state"
@@ -43,7 +43,7 @@ paths:
       operationId: rollbackHostUpdate
       tags: [service]
       summary: "Return to the previous version at the next start"
-      description: "For the role `admin`."
+      description: "Requires the role `admin`."
       responses:
         "200":
           description: "The state"

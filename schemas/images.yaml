@@ -3,7 +3,7 @@ paths:
     get:
       operationId: listImages
       tags: [images]
-      summary: "The images of the user"
+      summary: "List the user's images"
       responses:
         "200":
           description: "Images by name"
@@ -20,15 +20,15 @@ paths:
       tags: [images]
       summary: "Load an image from an archive"
       description: >-
-        The body is what `docker save` writes, an archive of an OCI image layout, or one of a root file system; also
-        compressed with gzip or zstd. It is unpacked while it arrives.
+        The body is the output of `docker save`, or an archive of an OCI image layout or a root file system,
+        optionally compressed with gzip or zstd. It is unpacked as it arrives.
       parameters:
-        - {name: name, in: query, schema: {type: string}, description: "Name of the image; otherwise that in the archive"}
-        - {name: file, in: query, schema: {type: string}, description: "Name of the archive, for images without one"}
+        - {name: name, in: query, schema: {type: string}, description: "Name of the image; default is the name in the archive"}
+        - {name: file, in: query, schema: {type: string}, description: "File name of the archive, used if the image has no name"}
         - name: path
           in: query
           schema: {type: string}
-          description: "For the role `admin`: an archive or folder of the node, instead of the body"
+          description: "Path of an archive or directory on the node, instead of the body; requires the role `admin`"
       requestBody:
         content: {application/octet-stream: {schema: {type: string, format: binary}}}
       responses:
@@ -54,11 +54,11 @@ paths:
         - {name: name, in: path, required: true, schema: {type: string}, description: "A name or digest, percent-encoded"}
         - {name: purge, in: query, schema: {type: boolean}, description: "Erase it as soon as no cell uses it"}
       tags: [images]
-      summary: "Remove a name of an image"
-      description: "With its last name the image moves to the trash."
+      summary: "Untag an image"
+      description: "When its last name is removed, the image moves to the trash."
       responses:
         "200":
-          description: "The image as it was"
+          description: "The image before the change"
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/Image"}}}
         "507": {$ref: "#/components/responses/StorageFull"}
@@ -66,7 +66,7 @@ paths:
     post:
       operationId: pullImage
       tags: [images]
-      summary: "Fetch an image from its registry"
+      summary: "Pull an image from its registry"
       description: "Uses the credentials that the user declared as a Secret for this registry."
       requestBody:
         required: true
@@ -79,7 +79,7 @@ paths:
                 name: {type: string, description: "Such as `debian:12` or `ghcr.io/ada/shop@sha256:...`"}
       responses:
         "200":
-          description: "Lines of JSON: how much has arrived, then the image, or an error if the pull breaks off"
+          description: "JSON Lines: download progress, then the image, or an error if the pull fails"
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
           content: {application/x-ndjson: {schema: {type: string}}}
         "507": {$ref: "#/components/responses/StorageFull"}
@@ -87,8 +87,8 @@ paths:
     post:
       operationId: pruneImages
       tags: [images]
-      summary: "Delete images without a name that no cell uses, and the caches of builds"
-      description: "For the role `admin`; for all users."
+      summary: "Delete unused untagged images and build caches"
+      description: "Requires the role `admin`. Applies to all users."
       responses:
         "200":
           description: "What was deleted"
@@ -101,16 +101,16 @@ components:
       type: object
       required: [name, names, digest, owner, size, layers, createdAt, configuration]
       properties:
-        name: {type: string, description: "The name by which it was asked for, otherwise its first name or digest"}
+        name: {type: string, description: "The requested name, otherwise the image's first name or digest"}
         names: {type: array, items: {type: string}}
-        digest: {type: string, description: "Of the manifest"}
+        digest: {type: string, description: "Digest of the manifest"}
         owner: {type: string}
         size: {type: integer, description: "Bytes of the files in all layers"}
         layers: {type: integer}
         createdAt: {type: string, format: date-time}
         configuration:
           type: object
-          description: "How its makers want it to be started"
+          description: "The image's runtime configuration"
           properties:
             entrypoint: {type: array, items: {type: string}}
             command: {type: array, items: {type: string}}

@@ -22,7 +22,7 @@ components:
         number: {type: integer}
         process: {type: string}
         trigger: {type: string, enum: [apply, schedule, manual]}
-        attempt: {type: integer, description: "From 1"}
+        attempt: {type: integer, description: "Attempt number, starting at 1"}
         first: {type: integer, description: "The number of the first attempt"}
         firstAt: {type: string, format: date-time}
         dueAt: {type: string, format: date-time}
@@ -41,18 +41,18 @@ components:
         - type: object
           properties:
             nextRunAt: {type: string, format: date-time}
-            nextRun: {type: string, description: "The same in the time zone of the schedule"}
+            nextRun: {type: string, description: "Time of the next run, in the schedule's time zone"}
             lastSuccessAt: {type: string, format: date-time}
             completed: {type: integer, default: 0}
-            failed: {type: integer, default: 0, description: "Runs that failed without a further attempt"}
-            skipped: {type: integer, default: 0, description: "Due times without a run"}
+            failed: {type: integer, default: 0, description: "Runs that failed with no retry left"}
+            skipped: {type: integer, default: 0, description: "Scheduled runs that were skipped"}
             lastRun: {$ref: "#/components/schemas/JobRun"}
             runs: {type: array, items: {$ref: "#/components/schemas/JobRun"}, description: "Oldest first"}
             position:
               type: object
               required: [handledUntil, timing, work]
               properties:
-                handledUntil: {type: string, format: date-time, description: "Due times up to this one have been run or skipped"}
+                handledUntil: {type: string, format: date-time, description: "Scheduled times up to this one have been run or skipped"}
                 timing: {type: string}
                 work: {type: string}
-              description: "What a restarted daemon continues from"
+              description: "Internal state that the daemon resumes from after a restart"

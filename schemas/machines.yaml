@@ -27,7 +27,7 @@ paths:
     get:
       operationId: awaitMachine
       tags: [machines]
-      summary: "The machine as soon as its specification is in effect or has failed, or else after a second"
+      summary: "Wait up to one second for a machine's spec to take effect or fail"
       parameters:
         - {$ref: "#/components/parameters/Name"}
       responses:
@@ -38,7 +38,7 @@ paths:
     get:
       operationId: awaitMachineSnapshot
       tags: [machines]
-      summary: "The snapshot as soon as it is ready or has failed, or else after a second"
+      summary: "Wait up to one second for a snapshot to become ready or fail"
       parameters:
         - {$ref: "#/components/parameters/Name"}
       responses:
@@ -57,7 +57,7 @@ paths:
         - {$ref: "#/components/parameters/LogsSince"}
         - {$ref: "#/components/parameters/Stream"}
         - {$ref: "#/components/parameters/Timestamps"}
-        - {name: console, in: query, description: "The console, also for a machine with a process", schema: {type: boolean, default: false}}
+        - {name: console, in: query, description: "Return the console output even if the machine has a process", schema: {type: boolean, default: false}}
       responses:
         "200":
           description: "Lines, as for processes"
@@ -98,7 +98,7 @@ paths:
         - {$ref: "#/components/parameters/ExecEnvironment"}
         - {name: entrypoint, in: query, description: "`command` is optional, and follows the image's entry point", schema: {type: boolean, default: false}}
         - {name: remove, in: query, description: "Delete the machine afterwards", schema: {type: boolean, default: false}}
-      requestBody: {description: "Its standard input", content: {application/octet-stream: {schema: {type: string, format: binary}}}}
+      requestBody: {description: "Standard input of the command", content: {application/octet-stream: {schema: {type: string, format: binary}}}}
       responses:
         "200": {$ref: "#/components/responses/CommandOutput"}
   /v1/machines/{name}/console:
@@ -130,7 +130,7 @@ paths:
 components:
   schemas:
     MachineSize:
-      description: "What a machine has booted with"
+      description: "The size that a machine booted with"
       type: object
       required: [memory, cpus]
       properties:
@@ -157,7 +157,7 @@ components:
                 bytes: {type: integer}
                 microseconds: {type: integer}
                 onDisk: {type: boolean}
-              description: "While it hibernates"
+              description: "Set while the machine is hibernated"
             process:
               type: object
               required: [startedAt]

@@ -6,9 +6,9 @@ info:
     One API for everything that Aether runs. Resources are declared with `PUT` or `POST /v1/apply`; their observed state
     is in `status`. Every error response has the same form (`Error`). Resources of other owners return `404`.
 
-    No token is needed on the daemon's Unix socket: whoever may open it is an administrator. A client certificate
-    identifies its holder in place of a token. Administrators, and whom `policy.access` of the daemon's configuration
-    allows it, act for another owner with the header `Aether-Owner: NAME` (percent-encoded). Administrators list the
+    No token is needed on the daemon's Unix socket: anyone who can open it is an administrator. A client certificate
+    identifies its holder in place of a token. Administrators, and users authorized by the daemon's `policy.access`
+    setting, can act for another owner with the header `Aether-Owner: NAME` (percent-encoded). Administrators list the
     resources of all owners with `Aether-Owner: *`.
 servers:
   - url: /
@@ -17,7 +17,7 @@ security:
 tags:
   - {name: resources, description: Declare and read resources}
   - {name: users, description: "Users to whom the daemon issues tokens"}
-  - {name: identities, description: "Client certificates, and those of the daemon"}
+  - {name: identities, description: "Client certificates and the daemon's certificates"}
   - {name: service, description: The daemon itself}
 # Responses of every operation, and those of every operation that requires a token.
 x-responses:
@@ -57,7 +57,7 @@ paths:
       summary: "Readiness check"
       security: []
       parameters:
-        - {name: ignoreDisk, in: query, description: "Report ready also when the disk is full", schema: {type: boolean}}
+        - {name: ignoreDisk, in: query, description: "Report ready even when the disk is full", schema: {type: boolean}}
       responses:
         "507": {$ref: "#/components/responses/StorageFull"}
         "200":
@@ -115,7 +115,7 @@ paths:
       operationId: listUsers
       tags: [users]
       summary: "The daemon's own users and their tokens"
-      description: "For the role `admin`."
+      description: "Requires the role `admin`."
       responses:
         "200":
           description: "The users, sorted by name"
@@ -125,7 +125,7 @@ paths:
       operationId: addUser
       tags: [users]
       summary: "Add a user"
-      description: "For the role `admin`."
+      description: "Requires the role `admin`."
       requestBody:
         required: true
         content:
@@ -145,24 +145,24 @@ paths:
       description: "Administrators see all, others their own."
       responses:
         "200":
-          description: "The oldest first"
+          description: "Oldest first"
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/OpenConnections"}}}
   /v1/connections/{id}:
     delete:
       operationId: endConnection
       tags: [users]
-      summary: "End an open request, stream or terminal"
+      summary: "Close an open request, stream or terminal"
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
       responses:
-        "204": {description: "It ends within a second"}
+        "204": {description: "It will be closed within a second"}
   /v1/users/{name}:
     put:
       operationId: changeUser
       tags: [users]
       summary: "Change the roles of a user, with immediate effect"
-      description: "For the role `admin`."
+      description: "Requires the role `admin`."
       parameters:
         - {$ref: "#/components/parameters/User"}
       requestBody:
@@ -179,7 +179,7 @@ paths:
       operationId: removeUser
       tags: [users]
       summary: "Remove a user and revoke all tokens and certificates"
-      description: "For the role `admin`. The user's resources stay."
+      description: "Requires the role `admin`. The user's resources are kept."
       parameters:
         - {$ref: "#/components/parameters/User"}
       responses:
@@ -192,7 +192,7 @@ paths:
       operationId: setTeam
       tags: [users]
       summary: "Change the team of a user, with immediate effect"
-      description: "For the role `admin`."
+      description: "Requires the role `admin`."
       parameters:
         - {$ref: "#/components/parameters/User"}
       requestBody:
@@ -210,7 +210,7 @@ paths:
       operationId: addAccessRule
       tags: [users]
       summary: "Add an access rule to a user"
-      description: "For the role `admin`."
+      description: "Requires the role `admin`."
       parameters:
         - {$ref: "#/components/parameters/User"}
       requestBody:
@@ -226,7 +226,7 @@ paths:
       operationId: replaceAccessRules
       tags: [users]
       summary: "Replace the access rules of a user"
-      description: "For the role `admin`."
+      description: "Requires the role `admin`."
       parameters:
         - {$ref: "#/components/parameters/User"}
       requestBody:
@@ -242,7 +242,7 @@ paths:
     get:
       operationId: describeCaller
       tags: [users]
-      summary: "Who asks, with team, roles and rules"
+      summary: "The caller's identity, team, roles and access rules"
       responses:
         "200":
           description: "The caller"
@@ -254,7 +254,7 @@ paths:
       tags: [users]
       summary: "What the caller may do with each kind"
       parameters:
-        - {name: name, in: query, description: "Name of a resource; absent - with some resource", schema: {type: string, maxLength: 2048}}
+        - {name: name, in: query, description: "Name of a resource; if absent, the actions allowed on at least one resource", schema: {type: string, maxLength: 2048}}
       responses:
         "200":
           description: "The allowed actions by kind"
@@ -265,13 +265,13 @@ paths:
       operationId: searchAudit
       tags: [service]
       summary: "Entries of the audit log, newest first"
-      description: "For the role `admin`. A page ends after 4 MiB have been searched, so it may be empty and have `continue`."
+      description: "Requires the role `admin`. A page ends after 4 MiB have been searched, so it may be empty and have `continue`."
       parameters:
         - {name: limit, in: query, description: Maximum number of entries, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
         - {name: before, in: query, description: "`continue` from the previous page", schema: {type: string}}
         - {name: user, in: query, description: Only entries of this user, schema: {type: string, maxLength: 512}}
-        - {name: contains, in: query, description: "Only entries with this text, in upper or lower case", schema: {type: string, maxLength: 256}}
-        - {name: strangers, in: query, description: Requests without valid credentials instead, schema: {type: boolean, default: false}}
+        - {name: contains, in: query, description: "Only entries that contain this text, ignoring case", schema: {type: string, maxLength: 256}}
+        - {name: strangers, in: query, description: Return requests without valid credentials instead, schema: {type: boolean, default: false}}
       responses:
         "200":
           description: "A page of entries"
@@ -282,7 +282,7 @@ paths:
       operationId: settings
       tags: [service]
       summary: "The configuration in effect, without secrets"
-      description: "For the role `admin`."
+      description: "Requires the role `admin`."
       responses:
         "200":
           description: "In the form of the configuration file, with `paths` and the `options` of systems"
@@ -293,7 +293,7 @@ paths:
       operationId: issueToken
       tags: [users]
       summary: "Create a token for a user"
-      description: "For the role `admin`."
+      description: "Requires the role `admin`."
       parameters:
         - {$ref: "#/components/parameters/User"}
       requestBody:
@@ -309,12 +309,12 @@ paths:
       operationId: revokeTokens
       tags: [users]
       summary: "Revoke all tokens of a user, with immediate effect"
-      description: "For the role `admin`."
+      description: "Requires the role `admin`."
       parameters:
         - {$ref: "#/components/parameters/User"}
       responses:
         "200":
-          description: "How many"
+          description: "The number of revoked tokens"
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/RevokedTokens"}}}
   /v1/users/{name}/tokens/{id}:
@@ -322,13 +322,13 @@ paths:
       operationId: revokeToken
       tags: [users]
       summary: "Revoke one token, with immediate effect"
-      description: "For the role `admin`."
+      description: "Requires the role `admin`."
       parameters:
         - {$ref: "#/components/parameters/User"}
         - {name: id, in: path, required: true, description: "Id of the token, from the list of users", schema: {type: string, minLength: 1}}
       responses:
         "200":
-          description: "How many"
+          description: "The number of revoked tokens"
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/RevokedTokens"}}}
   /v1/identities/certificates:
@@ -336,7 +336,7 @@ paths:
       operationId: listCertificates
       tags: [identities]
       summary: "The certificates that were issued and are valid"
-      description: "For the role `admin`."
+      description: "Requires the role `admin`."
       responses:
         "200":
           description: "The certificates, sorted by name"
@@ -347,7 +347,7 @@ paths:
       tags: [identities]
       summary: "Issue a certificate for a key that stays with the client"
       description: |
-        For the role `admin`. The certificate is an X.509 SVID, `spiffe://TRUSTDOMAIN/client/NAME`, whatever names the
+        Requires the role `admin`. The certificate is an X.509 SVID, `spiffe://TRUSTDOMAIN/client/NAME`, whatever names the
         signing request has.
       requestBody:
         required: true
@@ -375,19 +375,19 @@ paths:
       operationId: revokeCertificates
       tags: [identities]
       summary: "Revoke certificates, with immediate effect"
-      description: "For the role `admin`."
+      description: "Requires the role `admin`."
       parameters:
-        - {name: name, in: path, required: true, description: "Their holder, such as `ci` or `node/worker-1`, or a serial number", schema: {type: string, minLength: 1}}
+        - {name: name, in: path, required: true, description: "Certificate holder, such as `ci` or `node/worker-1`, or a serial number", schema: {type: string, minLength: 1}}
       responses:
         "200":
-          description: "How many"
+          description: "The number of revoked certificates"
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/RevokedTokens"}}}
   /v1/identities/daemon:
     get:
       operationId: daemonCertificates
       tags: [identities]
-      summary: "The certificates of the daemon and its authority"
+      summary: "The daemon's certificate and CA certificates"
       responses:
         "200":
           description: "The certificates"
@@ -396,8 +396,8 @@ paths:
     post:
       operationId: rotateCertificates
       tags: [identities]
-      summary: "Renew the daemon's certificates; open connections go on"
-      description: "For the role `admin`."
+      summary: "Renew the daemon's certificates without interrupting open connections"
+      description: "Requires the role `admin`."
       requestBody:
         required: true
         content:
@@ -460,10 +460,10 @@ paths:
     get:
       operationId: live
       tags: [resources]
-      summary: "Statuses with current figures, again and again"
+      summary: "Poll statuses with live metrics"
       description: |
         A WebSocket. Each message, a JSON array of up to 256 strings `KIND/NAME`, is answered with `items` of `kind`, `name`,
-        `revision` and `status`, at most ten times a second. What does not exist or is not allowed is left out.
+        `revision` and `status`, at most ten times a second. Missing and forbidden resources are omitted.
       responses:
         "101":
           description: "The connection has been upgraded to a WebSocket"
@@ -492,7 +492,7 @@ paths:
       operationId: setQuotas
       tags: [users]
       summary: "Set quotas of the owner that `Aether-Owner` names"
-      description: "For the role `admin`."
+      description: "Requires the role `admin`."
       requestBody:
         required: true
         content:
@@ -507,7 +507,7 @@ paths:
       operationId: list
       tags: [resources]
       summary: "Resources of a kind"
-      description: "This and the routes below it are also at /v1/resources/{kinds}; those of agents only there."
+      description: "This endpoint and those below it are also at /v1/resources/{kinds}; for agents, they are only there."
       parameters:
         - {$ref: "#/components/parameters/Kinds"}
         - {$ref: "#/components/parameters/Selector"}
@@ -592,7 +592,7 @@ paths:
         - {$ref: "#/components/parameters/Kinds"}
         - {$ref: "#/components/parameters/Name"}
         - {$ref: "#/components/parameters/IfMatch"}
-        - {name: purge, in: query, description: "Erase its data at once, instead of moving it to the trash", schema: {type: boolean}}
+        - {name: purge, in: query, description: "Erase its data immediately instead of moving it to the trash", schema: {type: boolean}}
       responses:
         "200":
           description: "The resource has been removed"
@@ -621,7 +621,7 @@ paths:
     get:
       operationId: findWorkload
       tags: [workloads]
-      summary: "What NAME, KIND/NAME or POD/CONTAINER stands for, with the routes that carry out a verb for it"
+      summary: "Resolve NAME, KIND/NAME or POD/CONTAINER to a workload and the endpoints that perform a verb on it"
       parameters:
         - {$ref: "#/components/parameters/Name"}
         - {name: verb, in: query, required: true, schema: {type: string, enum: [logs, exec, copy, ports, start, stop, restart, usage, events]}}
@@ -633,7 +633,7 @@ paths:
     get:
       operationId: workloadLogs
       tags: [workloads]
-      summary: "Output of a workload; where it has several processes, each line names its own"
+      summary: "Logs of a workload; if it has several processes, each line names its process"
       parameters:
         - {$ref: "#/components/parameters/WorkloadKinds"}
         - {$ref: "#/components/parameters/Name"}
@@ -651,7 +651,7 @@ paths:
     get:
       operationId: workloadExec
       tags: [workloads]
-      summary: "Run a command in a workload, as in a cell; of several replicas, in one that runs"
+      summary: "Run a command in a workload, as in a cell; with several replicas, a running one is used"
       parameters:
         - {$ref: "#/components/parameters/WorkloadKinds"}
         - {$ref: "#/components/parameters/Name"}
@@ -672,7 +672,7 @@ paths:
     post:
       operationId: runInWorkload
       tags: [workloads]
-      summary: "The same without a WebSocket"
+      summary: "Run a command in a workload, without a WebSocket"
       parameters:
         - {$ref: "#/components/parameters/WorkloadKinds"}
         - {$ref: "#/components/parameters/Name"}
@@ -681,7 +681,7 @@ paths:
         - {$ref: "#/components/parameters/ExecUser"}
         - {$ref: "#/components/parameters/ExecDirectory"}
         - {$ref: "#/components/parameters/ExecEnvironment"}
-      requestBody: {description: "Its standard input", content: {application/octet-stream: {schema: {type: string, format: binary}}}}
+      requestBody: {description: "Standard input of the command", content: {application/octet-stream: {schema: {type: string, format: binary}}}}
       responses:
         "200": {$ref: "#/components/responses/CommandOutput"}
         "409": {$ref: "#/components/responses/Conflict"}
@@ -690,7 +690,7 @@ paths:
     get:
       operationId: readWorkloadFiles
       tags: [workloads]
-      summary: "A file or directory of a workload as a tar archive, as of a cell"
+      summary: "Download a file or directory of a workload as a tar archive, as for a cell"
       parameters:
         - {$ref: "#/components/parameters/WorkloadKinds"}
         - {$ref: "#/components/parameters/Name"}
@@ -752,13 +752,13 @@ paths:
     get:
       operationId: workloadUsage
       tags: [workloads]
-      summary: "CPU and memory that a workload uses now, with all its replicas"
+      summary: "Current CPU and memory usage of a workload, across all replicas"
       parameters:
         - {$ref: "#/components/parameters/WorkloadKinds"}
         - {$ref: "#/components/parameters/Name"}
         - {$ref: "#/components/parameters/Container"}
       responses:
-        "200": {description: "The figures", content: {application/json: {schema: {$ref: "#/components/schemas/WorkloadUsage"}}}}
+        "200": {description: "The metrics", content: {application/json: {schema: {$ref: "#/components/schemas/WorkloadUsage"}}}}
         "409": {$ref: "#/components/responses/Conflict"}
         "422": {$ref: "#/components/responses/FailedPrecondition"}
   /v1/dev/token:
@@ -781,7 +781,7 @@ paths:
         "415": {$ref: "#/components/responses/UnsupportedMediaType"}
 components:
   securitySchemes:
-    bearer: {type: http, scheme: bearer, bearerFormat: JWT, description: "JWT signed with EdDSA, ES256 or RS256; `sub` is the owner."}
+    bearer: {type: http, scheme: bearer, bearerFormat: JWT, description: "JWT signed with EdDSA, ES256 or RS256. `sub` is the user name. Resources belong to the user's team, or to the user if they have no team."}
   headers:
     RequestId: {description: Also in the audit log, schema: {type: string}}
   parameters:
@@ -794,8 +794,8 @@ components:
     DryRun: {name: dryRun, in: query, description: Validate only; nothing is written, schema: {type: boolean, default: false}}
     IfMatch: {name: If-Match, in: header, description: "Revision that the resource must have, in quotes; `*` for any that exists", schema: {type: string, maxLength: 64}}
     IfNoneMatch: {name: If-None-Match, in: header, description: "`*`: only create; or revisions in quotes that the resource must not have", schema: {type: string, maxLength: 64}}
-    Since: {name: since, in: query, description: "Send only changes after this revision; absent - first the existing resources, then changes", schema: {type: integer, format: int64, minimum: 0}}
-    WatchKinds: {name: kinds, in: query, description: "Plural names of kinds, comma separated; absent - all", schema: {type: string, maxLength: 1024}}
+    Since: {name: since, in: query, description: "Send only changes after this revision; if absent, the existing resources are sent first", schema: {type: integer, format: int64, minimum: 0}}
+    WatchKinds: {name: kinds, in: query, description: "Plural names of kinds, comma-separated; default is all", schema: {type: string, maxLength: 1024}}
     Columns: {name: columns, in: query, description: "Initial width of the terminal", schema: {type: integer, minimum: 1, maximum: 65535, default: 80}}
     Rows: {name: rows, in: query, description: "Initial height of the terminal", schema: {type: integer, minimum: 1, maximum: 65535, default: 24}}
     LogsSince: {name: since, in: query, description: "Only lines since this time (RFC 3339, UTC)", schema: {type: string, format: date-time, maxLength: 30}}
@@ -806,8 +806,8 @@ components:
     ExecUser: {name: user, in: query, description: "USER or USER:GROUP, by name or number", schema: {type: string}}
     ExecDirectory: {name: directory, in: query, description: Working directory, schema: {type: string}}
     ExecEnvironment: {name: env, in: query, description: "NAME=VALUE; repeat the parameter for each", style: form, explode: true, schema: {type: array, items: {type: string, pattern: "^[^=]+="}}}
-    WorkloadKinds: {name: kinds, in: path, required: true, description: "Plural of a kind; `verbs` in `/v1/kinds` says which routes it has", schema: {type: string}}
-    Container: {name: container, in: query, description: "Of a pod - only this container; commands, files and ports are otherwise those of its first", schema: {type: string}}
+    WorkloadKinds: {name: kinds, in: path, required: true, description: "Plural of a kind; `verbs` in `/v1/kinds` lists the endpoints that it supports", schema: {type: string}}
+    Container: {name: container, in: query, description: "For a pod, select this container; commands, files and ports default to the first one", schema: {type: string}}
     Follow: {name: follow, in: query, description: Keep sending new lines, schema: {type: boolean, default: false}}
     Tail: {name: tail, in: query, description: Number of lines from the end of the history, schema: {type: integer, minimum: 0, maximum: 1000000}}
     Timestamps: {name: timestamps, in: query, description: Add a timestamp before each line, schema: {type: boolean, default: false}}
@@ -816,7 +816,7 @@ components:
     Roles:
       type: array
       maxItems: 16
-      description: "`admin`, `viewer`, or roles of the configuration's policy"
+      description: "`admin`, `viewer`, or roles from the daemon's policy"
       items: {type: string, pattern: "^[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?$"}
     NewUser:
       type: object
@@ -826,7 +826,7 @@ components:
         name: {type: string, pattern: "^[A-Za-z0-9_.@+][A-Za-z0-9_.@+-]{0,63}$"}
         roles: {$ref: "#/components/schemas/Roles"}
         team: {$ref: "#/components/schemas/Team"}
-    Team: {type: string, description: "The owner whose resources the user works on", pattern: "^[A-Za-z0-9_.@+][A-Za-z0-9_.@+-]{0,63}$"}
+    Team: {type: string, description: "The owner whose resources the user shares", pattern: "^[A-Za-z0-9_.@+][A-Za-z0-9_.@+-]{0,63}$"}
     UserTeam:
       type: object
       additionalProperties: false
@@ -853,7 +853,7 @@ components:
       required: [name, owner, roles, access]
       properties:
         name: {type: string}
-        owner: {type: string, description: "Whose resources the request is about"}
+        owner: {type: string, description: "The owner whose resources the request acts on"}
         team: {$ref: "#/components/schemas/Team"}
         roles: {type: array, items: {type: string}}
         access: {$ref: "#/components/schemas/AccessRules"}
@@ -885,10 +885,10 @@ components:
               event: {type: string}
               detail: {type: string}
               lost: {type: integer}
-        continue: {type: string, description: "Absent: there is nothing older"}
+        continue: {type: string, description: "Absent if there are no older entries"}
     QuotaChanges:
       type: object
-      description: "By the name of the quota: an amount, `unlimited`, or null for that of the configuration"
+      description: "Quotas by name: an amount, `unlimited`, or null to use the configured value"
     UserRoles:
       type: object
       additionalProperties: false
@@ -969,11 +969,11 @@ components:
       required: [id, name, serial, expiresAt, certificate, authority]
       properties:
         id: {type: string, description: "SPIFFE ID"}
-        name: {type: string, description: "The holder as a user"}
+        name: {type: string, description: "User name of the holder"}
         serial: {type: string}
         expiresAt: {type: string, format: date-time}
         certificate: {type: string, description: PEM}
-        authority: {type: string, description: "The daemon's authorities in PEM"}
+        authority: {type: string, description: "The daemon's CA certificates in PEM"}
     CertificateStatus:
       type: object
       required: [serial, revoked]
@@ -986,14 +986,14 @@ components:
       required: [trustDomain, certificate, authority, renewalAt]
       properties:
         trustDomain: {type: string}
-        certificate: {type: string, description: "PEM, followed by certificates that lead to earlier authorities"}
-        authority: {type: string, description: "The authorities to trust, in PEM"}
+        certificate: {type: string, description: "PEM, followed by certificates that chain to earlier CAs"}
+        authority: {type: string, description: "The CA certificates to trust, in PEM"}
         renewalAt: {type: string, format: date-time, description: "When the daemon renews a certificate next"}
     Rotation:
       type: object
       additionalProperties: false
       properties:
-        authority: {type: boolean, default: false, description: "Replace the authority's key as well"}
+        authority: {type: boolean, default: false, description: "Also replace the CA key"}
     Manifest:
       type: object
       required: [kind, metadata]
@@ -1007,21 +1007,21 @@ components:
             name: {type: string}
             labels: {$ref: "#/components/schemas/Labels"}
             annotations: {$ref: "#/components/schemas/Labels"}
-            approval: {type: string, description: "Who must agree to every change, such as swarm/grants"}
+            approval: {type: string, description: "The swarm that must approve every change, such as swarm/grants"}
             placement: {$ref: "#/components/schemas/NodePlacement"}
         spec: {type: object}
     NodePlacement:
       type: object
-      description: "On which nodes of a cluster it may run"
+      description: "Which nodes of a cluster the workload may run on"
       additionalProperties: false
       properties:
-        node: {type: string, description: "The only node that is accepted"}
-        selector: {type: string, description: "Labels of the node, such as zone=a,!spot"}
-        tolerations: {type: array, items: {type: string}, description: "Taints that are accepted: KEY, KEY=VALUE or *"}
+        node: {type: string, description: "Run only on this node"}
+        selector: {type: string, description: "Node label selector, such as zone=a,!spot"}
+        tolerations: {type: array, items: {type: string}, description: "Tolerated taints: KEY, KEY=VALUE or *"}
         spreadGroup: {type: string, description: "Resources with the same group are kept apart"}
-        spreadBy: {type: string, description: "The label of nodes over whose values it is spread"}
+        spreadBy: {type: string, description: "Node label whose values the workload is spread across"}
         onNodeLoss: {type: string, enum: [move, wait]}
-        moveAfter: {type: string, description: "How long its node must have been away; default 60s"}
+        moveAfter: {type: string, description: "How long the node must be down before the workload moves; default 60s"}
     Manifests: {type: array, minItems: 1, maxItems: 256, items: {$ref: "#/components/schemas/Manifest"}}
     Resource:
       type: object
@@ -1037,7 +1037,7 @@ components:
             owner: {type: string}
             labels: {$ref: "#/components/schemas/Labels"}
             annotations: {$ref: "#/components/schemas/Labels"}
-            approval: {type: string, description: "Who must agree to every change, such as swarm/grants"}
+            approval: {type: string, description: "The swarm that must approve every change, such as swarm/grants"}
             placement: {$ref: "#/components/schemas/NodePlacement"}
             uid: {type: string}
             generation: {type: integer, format: int64}
@@ -1066,7 +1066,7 @@ components:
             properties:
               action: {type: string, enum: [created, updated, unchanged]}
               notice: {type: string, description: "With dryRun: the effect of the change on the running workload"}
-              planned: {type: string, enum: [created, updated, unchanged], description: "With dryRun: the action without it"}
+              planned: {type: string, enum: [created, updated, unchanged], description: "With dryRun: the action that a real apply would take"}
               changes:
                 type: array
                 description: "With dryRun, for callers who may read the resource. Values of secrets are left out."
@@ -1074,8 +1074,8 @@ components:
                   type: object
                   required: [path, type]
                   properties: {path: {type: string}, type: {type: string, enum: [added, changed, removed]}, old: {}, new: {}}
-              restarts: {type: array, description: "What runs inside it and restarts with it", items: {$ref: "#/components/schemas/Reference"}}
-              usedBy: {type: array, description: "What runs and reads this changed resource", items: {$ref: "#/components/schemas/Reference"}}
+              restarts: {type: array, description: "Resources inside it that restart with it", items: {$ref: "#/components/schemas/Reference"}}
+              usedBy: {type: array, description: "Running workloads that use this changed resource", items: {$ref: "#/components/schemas/Reference"}}
               resource: {$ref: "#/components/schemas/Resource"}
         pruned:
           type: array
@@ -1088,8 +1088,8 @@ components:
               name: {type: string}
               uid: {type: string}
               action: {type: string, enum: [pruned, kept]}
-              notice: {type: string, description: "It is kept since others are inside it"}
-              error: {type: object, description: "It is kept since its deletion failed, or waits for approval"}
+              notice: {type: string, description: "Set if it is kept because it contains other resources"}
+              error: {type: object, description: "Set if it is kept because its deletion failed or is waiting for approval"}
     Reference:
       type: object
       required: [kind, name]
@@ -1127,7 +1127,7 @@ components:
       type: object
       properties:
         used: {type: integer, format: int64}
-        limit: {type: integer, format: int64, description: "Absent - no limit"}
+        limit: {type: integer, format: int64, description: "Absent if there is no limit"}
     Quotas:
       type: object
       required: [owner, quotas]
@@ -1232,15 +1232,15 @@ components:
         message: {type: string}
         since: {type: string, format: date-time, description: "When status or reason last changed"}
     ResourceStatus:
-      description: "What the `status` of every kind can have"
+      description: "Status fields common to all kinds"
       type: object
       properties:
         phase: {type: string, description: "Such as Pending, Running, Failed, Terminating"}
-        observedGeneration: {type: integer, description: "The `metadata.generation` that this status is about"}
+        observedGeneration: {type: integer, description: "The `metadata.generation` that this status reflects"}
         reason: {type: string, description: "One word in CamelCase, for programs"}
         message: {type: string}
         notice: {type: string}
-        nextRetryAt: {type: string, format: date-time, description: "When a command that has failed on the node is tried again"}
+        nextRetryAt: {type: string, format: date-time, description: "When a failed operation on the node will be retried"}
         dataOn: {type: string, description: "The node on which its data has been created"}
         usage:
           type: object
@@ -1249,7 +1249,7 @@ components:
             memory: {type: integer, description: "Bytes"}
             cpu: {type: integer, description: "Thousandths of a core"}
             pressure: {type: object, additionalProperties: {type: number}, description: "Percent of the last ten seconds in which some process waited for cpu, memory or io"}
-          description: "While it runs; not in watches"
+          description: "Current usage while it is running; omitted in watches"
         kubernetes: {$ref: "#/components/schemas/KubernetesPlace"}
         conditions: {type: array, items: {$ref: "#/components/schemas/Condition"}}
     PortClaim:
@@ -1260,9 +1260,9 @@ components:
         hostAddress: {type: string}
         hostPort: {type: integer}
         protocol: {type: string, enum: [tcp, udp], default: "tcp"}
-        declaredAt: {type: string, format: date-time, description: "Of two workloads that want the same port, the earlier one has it"}
+        declaredAt: {type: string, format: date-time, description: "If two workloads claim the same port, the earlier claim wins"}
     KubernetesPlace:
-      description: "Where a workload runs on Kubernetes, and what a restarted daemon continues from"
+      description: "Where a workload runs on Kubernetes, and the state that the daemon resumes from after a restart"
       type: object
       properties:
         pod: {type: string}
@@ -1271,27 +1271,27 @@ components:
         services: {type: array, items: {type: string}}
         serving: {type: boolean, default: false}
         claim: {type: string}
-        uid: {type: string, description: "Of its pod or claim"}
+        uid: {type: string, description: "UID of its pod or claim"}
         run: {type: string}
         fingerprint: {type: string}
-        earlierRestarts: {type: integer, default: 0, description: "In pods before this one"}
-        turn: {type: integer, default: 0, description: "Restarts on request"}
-        process: {type: object, description: "Of a machine: the status of its process"}
+        earlierRestarts: {type: integer, default: 0, description: "Restarts in previous pods"}
+        turn: {type: integer, default: 0, description: "Number of requested restarts"}
+        process: {type: object, description: "For a machine: the status of its process"}
     WorkloadPart:
       type: object
       required: [kind, name, path, route]
       properties:
         kind: {type: string}
         name: {type: string}
-        path: {type: string, description: "Of the resource"}
-        route: {type: string, description: "Of the verb"}
+        path: {type: string, description: "API path of the resource"}
+        route: {type: string, description: "API path of the verb's endpoint"}
     WorkloadMatch:
       type: object
       required: [kind, name, several, parts]
       properties:
         kind: {type: string}
         name: {type: string}
-        several: {type: boolean, description: "Whether it has any number of parts, which come and go"}
+        several: {type: boolean, description: "Whether it has a variable number of parts"}
         parts: {type: array, items: {$ref: "#/components/schemas/WorkloadPart"}}
     WorkloadUsage:
       type: object
@@ -1300,7 +1300,7 @@ components:
         cpuMillicores: {type: integer}
         memoryBytes: {type: integer}
         parts: {type: integer, description: "How many cells, processes or machines it has"}
-        measured: {type: integer, description: "How many of them run and have reported; the figures are theirs"}
+        measured: {type: integer, description: "Number of parts that are running and have reported; the metrics cover only these"}
   responses:
     CommandOutput:
       description: "The output as it is written; closing the connection kills the command. As text, both streams, and a last line `aether: …` if the command has failed. As JSON, lines with `stdout` or `stderr` in Base64, and a last one with `code`, `signal` or `error`."
@@ -1314,7 +1314,7 @@ components:
     NotFound: {description: "It does not exist, or belongs to another owner", content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}}
     MethodNotAllowed: {description: "The path does not support this method, see Allow", content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}}
     NotAcceptable: {description: "None of the content types in Accept is available", content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}}
-    RequestTimeout: {description: "The request came too slowly", content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}}
+    RequestTimeout: {description: "The request was sent too slowly", content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}}
     Conflict: {description: "It already exists or has changed since it was read", content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}}
     PreconditionFailed: {description: "The resource matches If-None-Match", content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}}
     Compacted: {description: "The changes since that revision are no longer kept; list again", content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}}

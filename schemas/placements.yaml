@@ -8,7 +8,7 @@ paths:
         - {$ref: "#/components/parameters/Name"}
       responses:
         "200":
-          description: "By the names of the devices"
+          description: "Placements, sorted by device name"
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/PlacementList"}}}
   /v1/apps/{name}/devices:
@@ -20,7 +20,7 @@ paths:
         - {$ref: "#/components/parameters/Name"}
       responses:
         "200":
-          description: "By the names of the devices"
+          description: "Placements, sorted by device name"
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/PlacementList"}}}
   /v1/devices/{name}/placements:
@@ -32,14 +32,14 @@ paths:
         - {$ref: "#/components/parameters/Name"}
       responses:
         "200":
-          description: "With kind and name, and the members of AutomatonState or AppState"
+          description: "Each with kind, name, and the fields of AutomatonState or AppState"
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/PlacementList"}}}
   /v1/devices/{name}/rewind:
     post:
       operationId: rewindDevice
       tags: [devices]
-      summary: "Put the automata of a device back to a time"
+      summary: "Rewind the automata of a device to an earlier time"
       parameters:
         - {$ref: "#/components/parameters/Name"}
       requestBody:
@@ -57,7 +57,7 @@ paths:
     post:
       operationId: rewindDevices
       tags: [devices]
-      summary: "Put the automata of several devices back to a consistent cut"
+      summary: "Rewind the automata of several devices to a consistent point in time"
       requestBody:
         required: true
         content:
@@ -74,10 +74,10 @@ paths:
     get:
       operationId: deviceConnections
       tags: [devices]
-      summary: "Connections between automata with an end on a device"
+      summary: "Connections between automata where at least one side runs on a device"
       responses:
         "200":
-          description: "Figures count from the start of the daemon"
+          description: "The connections; counters start when the daemon starts"
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/DeviceConnectionList"}}}
   /v1/device-timeline:
@@ -89,7 +89,7 @@ paths:
         - {name: devices, in: query, description: "Up to 64 names, comma-separated; default is the first 64 that have automata", schema: {type: string}}
         - {name: from, in: query, description: "A time in RFC 3339, or how long ago, such as -5m", schema: {type: string}}
         - {name: through, in: query, description: "A time in RFC 3339, or how long ago", schema: {type: string}}
-        - {name: limit, in: query, description: "Events; default is 500", schema: {type: integer, minimum: 1, maximum: 5000}}
+        - {name: limit, in: query, description: "Maximum number of events; default is 500", schema: {type: integer, minimum: 1, maximum: 5000}}
       responses:
         "200":
           description: "The newest events, oldest first"
@@ -109,12 +109,12 @@ components:
       properties:
         device: {type: string}
         phase: {type: string, enum: [Pending, Waiting, Running, Paused, Stopped, Failed, Refused, Offline]}
-        updated: {type: boolean, description: "Whether the device has the version that is declared"}
+        updated: {type: boolean, description: "Whether the device has the declared version"}
         state: {type: string}
         message: {type: string}
         kind: {type: string, enum: [Automaton, App]}
         name: {type: string}
-        generation: {type: integer, format: int64, description: "Of the work; updated refers to it"}
+        generation: {type: integer, format: int64, description: "Generation of the workload, which updated refers to"}
         execution: {type: string}
         inputs: {type: object}
         outputs: {type: object}
@@ -127,8 +127,8 @@ components:
       properties:
         to: {type: string, maxLength: 64, description: "A time in RFC 3339, or how long ago, such as -30s"}
         automata: {type: array, nullable: true, items: {type: string}, description: "Only these automata of the devices"}
-        network: {type: boolean, nullable: true, description: "Also all automata on devices that are connected with these"}
-        dryRun: {type: boolean, nullable: true, description: "Only tell what would be restored"}
+        network: {type: boolean, nullable: true, description: "Include all connected automata on devices"}
+        dryRun: {type: boolean, nullable: true, description: "Only report what would be restored"}
     NetworkRewindRequest:
       type: object
       additionalProperties: false
@@ -137,8 +137,8 @@ components:
         devices: {type: array, minItems: 1, maxItems: 256, items: {type: string}}
         to: {type: string, maxLength: 64, description: "A time in RFC 3339, or how long ago, such as -30s"}
         automata: {type: array, nullable: true, items: {type: string}, description: "Only these automata of the devices"}
-        network: {type: boolean, nullable: true, description: "Also all automata on devices that are connected with these"}
-        dryRun: {type: boolean, nullable: true, description: "Only tell what would be restored"}
+        network: {type: boolean, nullable: true, description: "Include all connected automata on devices"}
+        dryRun: {type: boolean, nullable: true, description: "Only report what would be restored"}
     Rewind:
       type: object
       required: [to, dryRun, fingerprint, items]
@@ -153,7 +153,7 @@ components:
       properties:
         device: {type: string}
         automaton: {type: string}
-        at: {type: string, format: date-time, description: "Of its last record in the cut"}
+        at: {type: string, format: date-time, description: "Time of its last record up to the rewind point"}
         cursor: {type: integer, format: int64}
         eventsReplayed: {type: integer}
         state: {type: string}
@@ -175,7 +175,7 @@ components:
         failed: {type: integer, format: int64}
         dropped: {type: integer, format: int64}
         lastError: {type: string}
-        value: {description: "The last one that was delivered"}
+        value: {description: "The last delivered value"}
         valueAt: {type: string, format: date-time}
         latencyMilliseconds:
           type: object
@@ -189,7 +189,7 @@ components:
         output: {type: string}
         input: {type: string}
         onNode: {type: boolean}
-        devices: {type: array, items: {type: string}, description: "The first 256"}
+        devices: {type: array, items: {type: string}, description: "The first 256 devices"}
         deviceCount: {type: integer}
     NetworkTimeline:
       type: object

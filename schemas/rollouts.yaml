@@ -5,8 +5,8 @@ paths:
     post:
       operationId: uploadFirmware
       tags: [rollouts]
-      summary: "Upload the file of a firmware"
-      description: "A file that no Firmware names is removed after a day."
+      summary: "Upload a firmware file"
+      description: "A file that no Firmware refers to is removed after a day."
       requestBody: {required: true, content: {application/octet-stream: {schema: {type: string, format: binary}}}}
       responses:
         "201":
@@ -17,7 +17,7 @@ paths:
     get:
       operationId: rolloutDevices
       tags: [rollouts]
-      summary: "The devices of a rollout, in the order in which it takes them"
+      summary: "The devices of a rollout, in update order"
       parameters:
         - {$ref: "#/components/parameters/Name"}
         - {name: state, in: query, description: "Only devices in this state, or those that have failed", schema: {type: string, enum: [Waiting, Sending, Installing, Soaking, Updated, Current, Skipped, Reverting, Reverted, Stranded, Failed]}}
@@ -85,20 +85,20 @@ components:
       required: [items, total]
       properties:
         items: {type: array, items: {$ref: "#/components/schemas/RolloutDevice"}}
-        total: {type: integer, description: "Of all that match"}
+        total: {type: integer, description: "Total number of matching devices"}
     RolloutDevice:
       type: object
       required: [name, state, failed, message, since]
       properties:
         name: {type: string}
         state: {type: string, enum: [Waiting, Sending, Installing, Soaking, Updated, Current, Skipped, Reverting, Reverted, Stranded]}
-        failed: {type: boolean, description: "It counts against `spec.maxFailures`"}
+        failed: {type: boolean, description: "Whether it counts against `spec.maxFailures`"}
         message: {type: string}
         since: {type: string}
-        stage: {type: integer, description: "From 1; absent until it is started"}
+        stage: {type: integer, description: "Stage number, starting at 1; absent until its update starts"}
         from: {type: string, description: "The version that it ran before"}
-        sent: {type: integer, description: "Bytes of the present transfer"}
-        size: {type: integer, description: "Of the present transfer, which may be a delta"}
+        sent: {type: integer, description: "Bytes sent in the current transfer"}
+        size: {type: integer, description: "Size of the current transfer, which may be a delta"}
     FirmwareToken:
       type: object
       required: [id, createdAt]
@@ -108,7 +108,7 @@ components:
         device: {type: string, description: "Absent for a gateway"}
         labels: {$ref: "#/components/schemas/Labels"}
         token: {type: string}
-        url: {type: string, description: "The base of the device API on this machine"}
+        url: {type: string, description: "Base URL of the device API on this host"}
     FirmwareResourceStatus:
       allOf:
         - {$ref: "#/components/schemas/ResourceStatus"}
@@ -128,9 +128,9 @@ components:
         - type: object
           properties:
             version: {type: string}
-            stage: {type: integer, description: "From 1"}
+            stage: {type: integer, description: "Current stage, starting at 1"}
             progress: {type: string, description: "Updated devices, such as 3/10"}
-            devices: {type: object, additionalProperties: {type: integer}, description: "Their numbers: total, failed, and by state"}
+            devices: {type: object, additionalProperties: {type: integer}, description: "Device counts: total, failed, and by state"}
             stages:
               type: array
               items:

@@ -7,7 +7,7 @@ components:
         - type: object
           properties:
             url: {type: string}
-            ready: {type: string, description: "How many of its paths have a replica, such as 1/2"}
+            ready: {type: string, description: "Number of paths that have a replica, such as 1/2"}
             paths: {type: array, items: {type: object, required: [path, target, replicas], properties: {path: {type: string}, target: {type: string}, replicas: {type: integer}}}}
             certificate:
               type: object

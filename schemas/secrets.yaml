@@ -3,8 +3,8 @@ paths:
     post:
       operationId: rotateSecretKeys
       tags: [service]
-      summary: "Create a new key for secrets, and seal all of them with it"
-      description: "For the role `admin`. Earlier keys are kept, for backups."
+      summary: "Create a new encryption key and re-encrypt all secrets with it"
+      description: "Requires the role `admin`. Earlier keys are kept, for backups."
       responses:
         "200":
           description: "The number of secrets"
@@ -17,5 +17,5 @@ components:
       type: object
       required: [sealed, unreadable]
       properties:
-        sealed: {type: integer, description: "Sealed with the new key"}
-        unreadable: {type: integer, description: "Left as they are, since none of the daemon's keys opens them"}
+        sealed: {type: integer, description: "Secrets encrypted with the new key"}
+        unreadable: {type: integer, description: "Secrets left unchanged because none of the daemon's keys can decrypt them"}

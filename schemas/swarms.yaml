@@ -6,7 +6,7 @@ paths:
       summary: "Members, stakes, view, primary, height and evidence, as this node sees them"
       parameters:
         - {$ref: "#/components/parameters/Swarm"}
-        - {name: genesis, in: query, description: "Also how it was founded, for a join token", schema: {type: boolean}}
+        - {name: genesis, in: query, description: "Include the initial configuration, for a join token", schema: {type: boolean}}
       responses:
         "200": {description: "The state", content: {application/json: {schema: {$ref: "#/components/schemas/SwarmState"}}}}
         "404": {$ref: "#/components/responses/NotFound"}
@@ -18,12 +18,12 @@ paths:
       parameters:
         - {$ref: "#/components/parameters/Swarm"}
       responses:
-        "200": {description: "In the order of their ids", content: {application/json: {schema: {type: object, required: [items, height], properties: {items: {type: array, items: {$ref: "#/components/schemas/InitiativeSummary"}}, height: {type: integer}}}}}}
+        "200": {description: "The initiatives, sorted by ID", content: {application/json: {schema: {type: object, required: [items, height], properties: {items: {type: array, items: {$ref: "#/components/schemas/InitiativeSummary"}}, height: {type: integer}}}}}}
         "404": {$ref: "#/components/responses/NotFound"}
     post:
       operationId: propose
       tags: [swarms]
-      summary: "Propose an initiative (schemas/initiative.json), as an object or as the text of one"
+      summary: "Propose an initiative (schemas/initiative.json), as an object or as JSON text"
       parameters:
         - {$ref: "#/components/parameters/Swarm"}
       requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [initiative], properties: {initiative: {}, ballot: {$ref: "#/components/schemas/Ballot"}}}}}}
@@ -46,7 +46,7 @@ paths:
     delete:
       operationId: withdrawInitiative
       tags: [swarms]
-      summary: "Withdraw an own initiative before the first vote"
+      summary: "Withdraw your own initiative before the first vote"
       parameters:
         - {$ref: "#/components/parameters/Swarm"}
         - {$ref: "#/components/parameters/Initiative"}
@@ -73,7 +73,7 @@ paths:
     get:
       operationId: getReceipt
       tags: [swarms]
-      summary: "How an initiative stands, signed by a quorum of the members"
+      summary: "Receipt of an initiative's status, signed by a quorum of the members"
       parameters:
         - {$ref: "#/components/parameters/Swarm"}
         - {$ref: "#/components/parameters/Initiative"}
@@ -95,7 +95,7 @@ paths:
     get:
       operationId: swarmAudit
       tags: [swarms]
-      summary: "The most recent history"
+      summary: "Recent entries of the swarm's audit log"
       parameters:
         - {$ref: "#/components/parameters/Swarm"}
         - {name: after, in: query, description: "Only events with a higher number", schema: {type: integer, minimum: 0}}
@@ -106,7 +106,7 @@ paths:
     post:
       operationId: joinSwarm
       tags: [swarms]
-      summary: "Run a member of a swarm that was founded elsewhere"
+      summary: "Run a member of a swarm that was created elsewhere"
       parameters:
         - {$ref: "#/components/parameters/Swarm"}
       requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [token], properties: {token: {type: string}, listen: {type: string}}}}}}
@@ -119,7 +119,7 @@ paths:
     post:
       operationId: controlSwarm
       tags: [swarms]
-      summary: "Ask for another primary, or bring back a halted member"
+      summary: "Request a new primary, or recover a halted member"
       parameters:
         - {$ref: "#/components/parameters/Swarm"}
       requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [action], properties: {action: {type: string, enum: [suspect, rejoin]}, member: {type: string}}}}}}
@@ -134,14 +134,14 @@ paths:
       summary: "The latest 500 discoveries of the swarm's sources"
       parameters:
         - {$ref: "#/components/parameters/Swarm"}
-        - {name: limit, in: query, description: "At most so many", schema: {type: integer, minimum: 0}}
+        - {name: limit, in: query, description: "Maximum number of discoveries", schema: {type: integer, minimum: 0}}
       responses:
         "200": {description: "Newest first", content: {application/json: {schema: {type: object, required: [items, height], properties: {items: {type: array, items: {$ref: "#/components/schemas/SwarmDiscovery"}}, height: {type: integer}}}}}}
         "404": {$ref: "#/components/responses/NotFound"}
     post:
       operationId: scout
       tags: [swarms]
-      summary: "Read all sources now"
+      summary: "Fetch all sources now"
       parameters:
         - {$ref: "#/components/parameters/Swarm"}
       responses:
@@ -157,15 +157,15 @@ components:
       required: [name, id, fingerprint, epoch, view, primary, height, checkpoint, logHash, quorum, seenBy, mode, members, voters, validators, validation, voting, execution, stake, open, totals, evidence, accused, problems]
       properties:
         name: {type: string}
-        id: {type: string, description: "What ballots are bound to"}
-        fingerprint: {type: string, description: "What receipts are checked against"}
+        id: {type: string, description: "The ID that ballots are bound to"}
+        fingerprint: {type: string, description: "The fingerprint that receipts are verified against"}
         epoch: {type: integer}
         view: {type: integer}
         primary: {type: string}
         height: {type: integer}
         checkpoint: {type: integer}
-        logHash: {type: string, description: "Equal at all honest members at one height"}
-        quorum: {type: boolean, description: "Whether this node hears enough members"}
+        logHash: {type: string, description: "The same on all honest members at a given height"}
+        quorum: {type: boolean, description: "Whether this node is in contact with a quorum of members"}
         seenBy: {type: string}
         mode: {type: string}
         members: {type: array, items: {$ref: "#/components/schemas/SwarmMember"}}
@@ -243,7 +243,7 @@ components:
         awaitsKey: {type: boolean}
         local: {type: boolean, description: "Whether it runs on this node"}
         mode: {type: string}
-        weight: {type: integer, description: "Its stake in the present epoch; 0 until it has joined"}
+        weight: {type: integer, description: "The member's stake in the current epoch; 0 until it has joined"}
         height: {type: integer}
         lag: {type: integer}
         offences: {type: integer}
@@ -255,7 +255,7 @@ components:
         name: {type: string}
         key: {type: string}
         stake: {type: integer}
-        number: {type: integer, description: "Of the last proposal that this voter has signed"}
+        number: {type: integer, description: "Number of the last proposal that this voter signed"}
     SwarmValidator:
       type: object
       required: [name]
@@ -321,9 +321,9 @@ components:
         until: {type: string, format: date-time}
         limit: {type: string, format: date-time}
         compensation: {type: boolean}
-        members: {type: array, items: {type: string}, description: "One for each attempt"}
+        members: {type: array, items: {type: string}, description: "The member that ran each attempt"}
         message: {type: string}
-        initiative: {type: integer, description: "In the list of all tasks"}
+        initiative: {type: integer, description: "The task's initiative; only in the list of all tasks"}
     SwarmEvent:
       type: object
       required: [number, height, time, kind, text]

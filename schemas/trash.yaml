@@ -3,9 +3,9 @@ paths:
     get:
       operationId: listTrash
       tags: [trash]
-      summary: "List deleted resources whose data is still there"
+      summary: "List deleted resources whose data is still in the trash"
       responses:
-        "200": {description: "The oldest first", content: {application/json: {schema: {$ref: "#/components/schemas/Trash"}}}}
+        "200": {description: "Oldest first", content: {application/json: {schema: {$ref: "#/components/schemas/Trash"}}}}
   /v1/trash/{id}:
     delete:
       operationId: purgeTrash
@@ -14,18 +14,18 @@ paths:
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
       responses:
-        "204": {description: "It has been erased"}
+        "204": {description: "The data has been erased"}
         "409": {$ref: "#/components/responses/Conflict"}
   /v1/trash/{id}/restore:
     post:
       operationId: restoreFromTrash
       tags: [trash]
-      summary: "Declare a deleted resource again, with its data"
+      summary: "Restore a deleted resource with its data"
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
-        - {name: name, in: query, description: "Another name for it", schema: {type: string}}
+        - {name: name, in: query, description: "Restore it under this name", schema: {type: string}}
       responses:
-        "201": {description: "It starts when its data is back", content: {application/json: {schema: {$ref: "#/components/schemas/Resource"}}}}
+        "201": {description: "The resource, which starts once its data is restored", content: {application/json: {schema: {$ref: "#/components/schemas/Resource"}}}}
         "409": {$ref: "#/components/responses/Conflict"}
 components:
   schemas:
@@ -47,4 +47,4 @@ components:
               bytes: {type: integer}
               deletedAt: {type: string, format: date-time}
               expiresAt: {type: string, format: date-time}
-        unreachable: {type: array, items: {type: string}, description: "Nodes whose trash is left out"}
+        unreachable: {type: array, items: {type: string}, description: "Unreachable nodes, whose trash is not listed"}

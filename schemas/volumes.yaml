@@ -7,7 +7,7 @@ paths:
       description: "After a failure the response ends without its last chunk."
       parameters:
         - {$ref: "#/components/parameters/Name"}
-        - {name: pause, in: query, description: "Pause the cells that can write to it meanwhile", schema: {type: boolean}}
+        - {name: pause, in: query, description: "Pause the cells that can write to the volume during the download", schema: {type: boolean}}
       responses:
         "200":
           description: "A POSIX archive with owners, modes, extended attributes, hard links and holes"
@@ -17,8 +17,8 @@ paths:
     put:
       operationId: restoreVolume
       tags: [workloads]
-      summary: "Replace all files of a volume by those of a tar archive"
-      description: "All or nothing. No cell may have the volume mounted."
+      summary: "Replace all files of a volume with those in a tar archive"
+      description: "The replacement is atomic. The volume must not be mounted by any cell."
       parameters:
         - {$ref: "#/components/parameters/Name"}
       requestBody: {required: true, content: {application/x-tar: {schema: {type: string, format: binary}}}}
@@ -35,7 +35,7 @@ components:
         - type: object
           properties:
             size: {type: integer, description: "Bytes; absent without a limit"}
-            sharedByDefault: {type: boolean, default: false, description: "It was created before spec.shared existed"}
+            sharedByDefault: {type: boolean, default: false, description: "Whether the volume was created before spec.shared existed"}
             used: {type: integer, description: "Bytes"}
             free: {type: integer, description: "Bytes"}
             diskPressure: {type: string}

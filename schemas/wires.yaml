@@ -3,7 +3,7 @@ paths:
     post:
       operationId: sendWireValue
       tags: [automata]
-      summary: "Give a value to a wire from a webhook"
+      summary: "Send a value to a webhook wire"
       description: >-
         The body is the value as text, or JSON if the wire has a `field`; up to 64 KiB. Besides the credentials of users,
         the `token` of the wire's secret is accepted as a bearer token.
@@ -26,7 +26,7 @@ components:
       type: object
       required: [value]
       properties:
-        value: {description: "As the input got it"}
+        value: {description: "The value as written to the input"}
     WireResourceStatus:
       allOf:
         - {$ref: "#/components/schemas/ResourceStatus"}
@@ -37,7 +37,7 @@ components:
             values: {type: integer, default: 0}
             refused: {type: integer, default: 0}
             failures: {type: integer, default: 0}
-            value: {description: "The last one"}
+            value: {description: "The last value"}
             valueAt: {type: string, format: date-time}
             lastRefusal: {type: string}
             lastRefusalAt: {type: string, format: date-time}

@@ -30,7 +30,7 @@ import Testing
     let aether = try await start()
     defer { aether.remove() }
     #expect(try aether.run("explain", "app").output.contains("fuel"))
-    #expect(try aether.run("explain", "app").output.contains("Private networks are always allowed"))
+    #expect(try aether.run("explain", "app").output.contains("Private networks are allowed without it"))
     let module = try AppPrograms.build("1.0", .spins, in: aether.root)
     try apply(
       aether, module, "{fuel: 2000000, executionTimeout: 10m}",

@@ -19,7 +19,7 @@ package enum AgentKind {
   static let definition: KindDefinition = {
     var definition = KindDefinition.embedded(
       V1.Agent.kind, plural: "agents", singular: "agent", shortNames: [],
-      summary: "A long-lived agent in a sandbox, asleep when it is idle.",
+      summary: "A long-lived AI agent in a sandbox, which hibernates when idle.",
       schema: V1.Agent.schema,
       columns: [
         PrinterColumn("NAME", "metadata.name"), PrinterColumn("PHASE", "status.phase"),

@@ -9,7 +9,7 @@ enum NodeKind {
   static let definition: KindDefinition = {
     var definition = KindDefinition.embedded(
       NodeRecord.kind, plural: "nodes", singular: "node", shortNames: ["no"],
-      summary: "A machine of the cluster, on which work is placed.", schema: V1.Node.schema,
+      summary: "A host in the cluster that runs workloads.", schema: V1.Node.schema,
       columns: [
         PrinterColumn("NAME", "metadata.name"), PrinterColumn("PHASE", "status.phase"),
         PrinterColumn("ROLE", "status.role"), PrinterColumn("WORKLOADS", "status.allocated.workloads", .integer),

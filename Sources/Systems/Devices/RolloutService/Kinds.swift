@@ -7,7 +7,8 @@ import Model
 enum FirmwareKind {
 
   static let definition = KindDefinition.embedded(
-    V1.Firmware.kind, plural: "firmwares", singular: "firmware", shortNames: [], summary: "A release for devices.",
+    V1.Firmware.kind, plural: "firmwares", singular: "firmware", shortNames: [],
+    summary: "A firmware release for devices.",
     schema: V1.Firmware.schema,
     columns: [
       PrinterColumn("NAME", "metadata.name"),
@@ -53,7 +54,7 @@ enum RolloutKind {
 
   static let definition = KindDefinition.embedded(
     V1.Rollout.kind, plural: "rollouts", singular: "rollout", shortNames: [],
-    summary: "Brings firmware to devices in stages, and withdraws it if too many fail.",
+    summary: "Rolls out firmware to devices in stages, and rolls it back if too many fail.",
     schema: V1.Rollout.schema,
     columns: [
       PrinterColumn("NAME", "metadata.name"),

@@ -13,7 +13,7 @@ enum MachineKind {
   static let definition: KindDefinition = {
     var definition = KindDefinition.embedded(
       V1.Machine.kind, plural: "machines", singular: "machine", shortNames: ["vm"],
-      summary: "A microVM: a kernel of its own around an image.", schema: V1.Machine.schema,
+      summary: "A microVM that runs an image with its own kernel.", schema: V1.Machine.schema,
       columns: [
         PrinterColumn("NAME", "metadata.name"), PrinterColumn("PHASE", "status.phase"),
         PrinterColumn("CPU", "status.usage.cpu", .cpu), PrinterColumn("MEMORY", "status.usage.memory", .bytes),

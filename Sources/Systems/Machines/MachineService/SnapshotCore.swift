@@ -11,7 +11,7 @@ struct SnapshotCore: WorkloadCore {
   static let definition = KindDefinition.embedded(
     V1.MachineSnapshot.kind, plural: "machinesnapshots", singular: "machinesnapshot",
     shortNames: ["snapshot", "snapshots"],
-    summary: "Memory and disk of a machine at one moment, from which clones start.",
+    summary: "A point-in-time copy of a machine's memory and disk, from which clones start.",
     schema: V1.MachineSnapshot.schema,
     columns: [
       PrinterColumn("NAME", "metadata.name"), PrinterColumn("PHASE", "status.phase"),

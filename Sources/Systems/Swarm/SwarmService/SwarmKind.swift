@@ -12,7 +12,7 @@ package enum SwarmKind {
   static let definition = {
     var definition = KindDefinition.embedded(
       V1.Swarm.kind, plural: "swarms", singular: "swarm", shortNames: [],
-      summary: "Members that agree though some of them lie, and decide initiatives by vote.",
+      summary: "A group that votes on initiatives, with Byzantine fault tolerant consensus.",
       schema: V1.Swarm.schema,
       columns: [PrinterColumn("NAME", "metadata.name"), PrinterColumn("AGE", "metadata.createdAt", .age)],
       validate: validate, rights: rights)

@@ -67,7 +67,7 @@ public struct WireService: Service {
 enum WireKind {
   static let definition = KindDefinition.embedded(
     V1.Wire.kind, plural: "wires", singular: "wire", shortNames: [],
-    summary: "Carries values between a port of an automaton and MQTT, HTTP, Modbus TCP, an app or a process.",
+    summary: "Connects an automaton's input or output to MQTT, HTTP, Modbus TCP, an app or a process.",
     schema: V1.Wire.schema,
     columns: [
       PrinterColumn("NAME", "metadata.name"),

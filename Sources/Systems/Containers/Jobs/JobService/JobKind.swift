@@ -11,7 +11,7 @@ enum JobKind {
   static func definition(process: KindDefinition) -> KindDefinition {
     var definition = KindDefinition.embedded(
       V1.Job.kind, plural: "jobs", singular: "job", shortNames: [],
-      summary: "A program that runs to its end in a cell, once or on a schedule.",
+      summary: "A program that runs to completion in a cell, once or on a schedule.",
       schema: V1.Job.schema,
       columns: [
         PrinterColumn("NAME", "metadata.name"),

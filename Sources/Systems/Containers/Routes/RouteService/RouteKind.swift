@@ -12,7 +12,7 @@ enum RouteKind {
 
   static let definition: KindDefinition = .embedded(
     V1.Route.kind, plural: "routes", singular: "route", shortNames: [],
-    summary: "Leads HTTP requests for a host name and its paths to ports of pods, deployments or cells.",
+    summary: "Routes HTTP requests by host name and path to pods, deployments or cells.",
     schema: V1.Route.schema,
     columns: [
       PrinterColumn("NAME", "metadata.name"),

@@ -11,7 +11,7 @@ enum AlertKind {
 
   static let definition: KindDefinition = .embedded(
     V1.Alert.kind, plural: "alerts", singular: "alert", shortNames: [],
-    summary: "Tells a webhook or a mailbox when something is wrong with resources, and when that is over.",
+    summary: "Notifies a webhook or email address when resources have problems, and when they are resolved.",
     schema: V1.Alert.schema,
     columns: [
       PrinterColumn("NAME", "metadata.name"),

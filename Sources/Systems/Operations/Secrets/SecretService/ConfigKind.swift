@@ -8,7 +8,7 @@ enum ConfigKind {
 
   static let definition = KindDefinition.embedded(
     V1.Config.kind, plural: "configs", singular: "config", shortNames: [],
-    summary: "Settings and configuration files, which processes get as variables or files.",
+    summary: "Settings and configuration files that processes get as environment variables or files.",
     schema: V1.Config.schema,
     columns: [PrinterColumn("NAME", "metadata.name"), PrinterColumn("AGE", "metadata.createdAt", .age)],
     validate: { (resource, _) throws(APIError) in

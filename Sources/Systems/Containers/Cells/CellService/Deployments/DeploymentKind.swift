@@ -9,7 +9,7 @@ enum DeploymentKind {
   static let definition = {
     var definition = KindDefinition.embedded(
       V1.Deployment.kind, plural: "deployments", singular: "deployment", shortNames: ["deploy"],
-      summary: "Replicas of a program behind the same ports, each in a cell. A change replaces them one by one.",
+      summary: "Replicas of a program behind the same ports, each in a cell, with rolling updates.",
       schema: V1.Deployment.schema,
       columns: [
         PrinterColumn("NAME", "metadata.name"),

@@ -12,7 +12,7 @@ enum NetworkKind {
   static let definition = {
     var definition = KindDefinition.embedded(
       V1.Network.kind, plural: "networks", singular: "network", shortNames: ["net"],
-      summary: "A bridge with its own addresses and policy, for the cells of its owner that name it in spec.network.",
+      summary: "A bridge network with its own addresses and policy. The owner's cells join it with spec.network.",
       schema: V1.Network.schema,
       columns: [
         PrinterColumn("NAME", "metadata.name"),
