@@ -9,12 +9,13 @@ import YAML
 enum ApplyCommands {
   private static let options: [Option] =
     [ResourceCommands.fileOption] + Variables.options + [
-      .value("set", nil, "NAME", "Name for these resources together, by which --prune knows them later"),
-      .flag("prune", nil, "Delete what earlier applies of the --set declared, and the files no longer do"),
-      .flag("with-data", nil, "With --prune: also delete what holds data, such as volumes, machines and agents"),
+      .value("set", nil, "NAME", "Add the resources to this named set, which --prune uses later"),
+      .flag("prune", nil, "Delete resources of the --set that are no longer in the files"),
+      .flag(
+        "with-data", nil, "With --prune: also delete resources that hold data, such as volumes, machines and agents"),
     ]
   // The shell expands -f *.yaml to -f FILE and further operands.
-  private static let operands = [Operand("FILE", "more files", .any, completion: .files)]
+  private static let operands = [Operand("FILE", "additional files", .any, completion: .files)]
 
   static func apply(_ readers: [any ManifestReader]) -> Command {
     Command(
@@ -27,8 +28,8 @@ enum ApplyCommands {
         """,
       options: options + [
         .flag("dry-run", nil, "Validate without writing"),
-        .flag("wait", nil, "Wait until what was applied is ready; fail as soon as it has failed"),
-        .value("timeout", nil, "TIME", "How long --wait waits", default: "5m"), OutputForm.option,
+        .flag("wait", nil, "Wait until the resources are ready; fail as soon as one fails"),
+        .value("timeout", nil, "TIME", "Timeout for --wait", default: "5m"), OutputForm.option,
       ], operands: operands
     ) { arguments in
       let (isDryRun, waits) = (arguments.flag("dry-run"), arguments.flag("wait"))
@@ -53,7 +54,7 @@ enum ApplyCommands {
   static func diff(_ readers: [any ManifestReader]) -> Command {
     Command(
       "diff", "Show what an apply would create, change, restart and prune",
-      discussion: "Exits with 0 if it would change nothing, with 1 if it would, and with more than 1 for errors.",
+      discussion: "Exits with status 0 if nothing would change, 1 if something would, and more than 1 on errors.",
       options: options + [
         .value("output", "o", "FORMAT", "Output format", default: "text", choices: ["text", "json"])
       ],

@@ -21,8 +21,8 @@ enum ConnectionCommands {
   }
 
   static let end = Command(
-    "disconnect", "End open connections",
-    operands: [Operand("ID", "as `aether user connections` prints it", .atLeastOne)]
+    "disconnect", "Close open connections",
+    operands: [Operand("ID", "connection ID from `aether user connections`", .atLeastOne)]
   ) { arguments in
     let client = try APIClient(arguments)
     for id in arguments.allOperands("ID") {

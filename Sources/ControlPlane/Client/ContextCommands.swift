@@ -10,19 +10,19 @@ public enum ContextCommands {
   public static let all = [login, config, version]
 
   public static let login = Command(
-    "login", "Create or change a context, and check that it works",
+    "login", "Log in to a daemon: create or update a context, and test it",
     discussion: """
-      Not needed for the daemon on this machine: root and the members of the group aether have access.
+      Not needed for the local daemon: root and members of the aether group already have access.
       examples:
-        aether login --server https://10.0.0.5:7443 --token -   with a token of `aether user token`, pasted
-        aether login --dev                                      a daemon started with --dev-issuer on this machine
+        aether login --server https://10.0.0.5:7443 --token -   paste a token from `aether user token`
+        aether login --dev                                      a local daemon started with --dev-issuer
       """,
     options: [
       .value("token", nil, "FILE", "File with a token, or - for standard input", completion: .files),
-      .value("token-file", nil, "FILE", "The same as --token", completion: .files),
-      .flag("dev", nil, "Get a token from the development issuer, now and whenever it has expired"),
+      .value("token-file", nil, "FILE", "Alias for --token", completion: .files),
+      .flag("dev", nil, "Get a token from the development issuer, and renew it when it expires"),
       .value("user", nil, "NAME", "User for the development issuer [default: the name of this account]"),
-      .flag("admin", nil, "Get administrator rights from the development issuer"),
+      .flag("admin", nil, "Request the admin role from the development issuer"),
       .value("timeout", nil, "TIME", "How long to wait for the daemon", default: "10s"),
     ]
   ) { arguments in
@@ -112,7 +112,7 @@ public enum ContextCommands {
       },
       Command(
         "use", "Set the context that commands use by default",
-        operands: [Operand("NAME", "which", completion: .dynamic("contexts"))]
+        operands: [Operand("NAME", "context name", completion: .dynamic("contexts"))]
       ) { arguments in
         var file = try ContextFile.load()
         file.current = try file.require(arguments.operand("NAME")).name
@@ -120,7 +120,7 @@ public enum ContextCommands {
         return 0
       },
       Command(
-        "delete", "Delete a context", operands: [Operand("NAME", "the context", completion: .dynamic("contexts"))]
+        "delete", "Delete a context", operands: [Operand("NAME", "context name", completion: .dynamic("contexts"))]
       ) { arguments in
         var file = try ContextFile.load()
         let name = try file.require(arguments.operand("NAME")).name
@@ -129,13 +129,13 @@ public enum ContextCommands {
         try file.save()
         return 0
       },
-      Command("path", "Print the path of the file with the contexts") { _ in
+      Command("path", "Print the path of the contexts file") { _ in
         try Output.write(ContextFile.path + "\n")
         return 0
       },
     ])
 
-  public static let version = Command("version", "Print the versions of this command and of the daemon") { arguments in
+  public static let version = Command("version", "Print the client and daemon versions") { arguments in
     try Output.write("aether \(Version.current)\n")
     let answer = V1.Version(try await APIClient(arguments).call("GET", "/v1/version"))
     try Output.write("aetherd \(answer.version.nonEmpty ?? "unknown")\n")

@@ -10,9 +10,10 @@ import System
 /// Commands for client certificates and the daemon's authority.
 public enum PKICommands {
   public static let pki = Command(
-    "pki", "Issue and revoke certificates; show and renew those of the daemon",
+    "pki", "Issue and revoke certificates; inspect and renew the daemon's own",
     discussion: """
-      For administrators, except for inspect. A certificate identifies its holder like a token, for every protocol:
+      For administrators, except inspect. Like a token, a certificate identifies its holder in every
+      protocol:
         aether pki issue ci --for 30d
         curl --cacert ci/authority.pem --cert ci/certificate.pem --key ci/key.pem https://SERVER:7443/v1/cells
       """,
@@ -23,20 +24,23 @@ public enum PKICommands {
   private static let issue = Command(
     "issue", "Issue a certificate to a user, program or server",
     discussion: """
-      The key is made here and sent to nobody. It is written with the certificate and the daemon's authority; files of
-      an earlier certificate are replaced.
-      With --aurae the files have the names that Aurae's clients expect: --to ~/.aurae is where they look.
+      The private key is generated locally and never sent. It is written together with the certificate and
+      the daemon's CA certificate, replacing the files of an earlier certificate.
+      With --aurae, the files get the names that Aurae's clients expect; they look in ~/.aurae (--to
+      ~/.aurae).
       """,
     options: [
-      .value("for", nil, "TIME", "How long it is valid, up to 365d", default: "90d"),
-      .value("kind", nil, "KIND", "client, or node for a server", default: "client", choices: ["client", "node"]),
-      .value("host", nil, "HOST", "With --kind node: a name or address of the server", isRepeatable: true),
-      .value("to", nil, "DIR", "Directory for the files [default: NAME]", completion: .directories),
-      .flag("aurae", nil, "For Aurae's clients: its names and file layout, and its client configuration"),
+      .value("for", nil, "TIME", "Validity period, up to 365d", default: "90d"),
       .value(
-        "socket", nil, "ADDRESS", "With --aurae: where its clients connect", default: "/var/run/aurae/aurae.sock"),
+        "kind", nil, "KIND", "Certificate type; use node for a server", default: "client", choices: ["client", "node"]),
+      .value("host", nil, "HOST", "With --kind node: host name or address of the server", isRepeatable: true),
+      .value("to", nil, "DIR", "Output directory [default: NAME]", completion: .directories),
+      .flag("aurae", nil, "Use the names, file layout and client configuration of Aurae's clients"),
+      .value(
+        "socket", nil, "ADDRESS", "With --aurae: the address that its clients connect to",
+        default: "/var/run/aurae/aurae.sock"),
     ],
-    operands: [Operand("NAME", "the user, as in aether user", completion: .dynamic("users"))]
+    operands: [Operand("NAME", "user name, as in `aether user`", completion: .dynamic("users"))]
   ) { arguments in
     let name = arguments.operand("NAME") ?? ""
     let text = arguments.value("for") ?? ""
@@ -79,7 +83,7 @@ public enum PKICommands {
     return 0
   }
 
-  private static let list = Command("list", "List the certificates that were issued and are valid") { arguments in
+  private static let list = Command("list", "List the issued certificates that are still valid") { arguments in
     var table = Table(["NAME", "SERIAL", "CREATED", "EXPIRES"])
     let answer = try await APIClient(arguments).call("GET", "/v1/identities/certificates")
     for item in V1.CertificateList(answer).items {
@@ -90,12 +94,12 @@ public enum PKICommands {
   }
 
   private static let revoke = Command(
-    "revoke", "Revoke certificates, with effect from the next request on, also on open connections",
+    "revoke", "Revoke certificates; applies from the next request, even on open connections",
     discussion: """
-      A certificate that another daemon with the same authority issued, or a further authority, is revoked by its serial
-      number, on each machine.
+      If a certificate was issued by another daemon with the same CA, or by an additional CA, revoke it by
+      serial number on each host.
       """,
-    operands: [Operand("NAME", "whose certificates, such as ci or node/worker-1; or a serial number")]
+    operands: [Operand("NAME", "certificate holder, such as ci or node/worker-1, or a serial number")]
   ) { arguments in
     let name = arguments.operand("NAME") ?? ""
     let answer = try await APIClient(arguments).call(
@@ -108,14 +112,14 @@ public enum PKICommands {
   // MARK: The daemon
 
   private static let inspect = Command(
-    "inspect", "Print a certificate and those that signed it",
+    "inspect", "Print a certificate and its chain",
     discussion: """
       examples:
-        aether pki inspect                        the daemon's
+        aether pki inspect                        the daemon's certificate
         aether pki inspect ci/certificate.pem     a file, and whether the daemon accepts it
-        aether pki inspect 192.0.2.7:7443         what a server presents
+        aether pki inspect 192.0.2.7:7443         the certificate that a server presents
       """,
-    operands: [Operand("WHAT", "FILE, - or HOST[:PORT]; default: the daemon", .optional, completion: .files)]
+    operands: [Operand("WHAT", "FILE, - or HOST[:PORT] [default: the daemon]", .optional, completion: .files)]
   ) { arguments in
     let what = arguments.operand("WHAT")
     var authorities: [Certificate] = []
@@ -152,12 +156,12 @@ public enum PKICommands {
   private static let rotate = Command(
     "rotate", "Renew the daemon's certificates",
     discussion: """
-      The daemon renews them by itself before they expire; this is for keys that somebody else may have. Open
-      connections go on.
-      With --authority its authority gets a new key, too. Certificates of the old one are accepted until they expire;
-      to end that at once, revoke the serial number of the old authority.
+      The daemon renews them automatically before they expire; use this if a key may be compromised. Open
+      connections are not interrupted.
+      With --authority, the CA gets a new key too. Certificates from the old CA are accepted until they
+      expire. To reject them immediately, revoke the old CA's serial number.
       """,
-    options: [.flag("authority", nil, "Replace the authority's key as well")]
+    options: [.flag("authority", nil, "Also replace the CA key")]
   ) { arguments in
     let answer = try await APIClient(arguments).call(
       "POST", "/v1/identities/daemon", body: ["authority": .bool(arguments.flag("authority"))])
@@ -168,18 +172,18 @@ public enum PKICommands {
   }
 
   private static let create = Command(
-    "init", "Make an authority without a daemon",
+    "init", "Create a CA without a daemon",
     discussion: """
-      A daemon whose state directory has such a directory `pki` uses it from its first start on; copies of it let
-      several machines share one authority:
+      If this directory is `pki` in a daemon's state directory, the daemon uses the CA from its first
+      start. Copy the directory to share one CA between hosts:
         aether pki init /var/lib/aether/pki
       """,
     options: [
       .value(
-        "trust-domain", nil, "DOMAIN", "The same as trustDomain in the daemon's configuration",
+        "trust-domain", nil, "DOMAIN", "Must match trustDomain in the daemon's configuration",
         default: SPIFFEID.defaultTrustDomain)
     ],
-    operands: [Operand("DIR", "new directory", completion: .directories)]
+    operands: [Operand("DIR", "directory to create", completion: .directories)]
   ) { arguments in
     let directory = try File.absolute(arguments.operand("DIR") ?? "")
     // As the daemon makes its state directory; it changes the mode of `pki` itself.

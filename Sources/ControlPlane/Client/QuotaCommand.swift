@@ -6,10 +6,10 @@ import Model
 /// `aether quota`.
 public enum QuotaCommand {
   public static let quota = Command(
-    "quota", "Show your quotas on this daemon and how much of them you use",
+    "quota", "Show your quotas and current usage",
     discussion: """
-      The limits are set in the daemon's configuration, section quotas: for everyone, or for one user below users.
-      Administrators change them while it runs: aether user quota.
+      Limits are set in the quotas section of the daemon's configuration, for everyone or per user under
+      quotas.users. Administrators can change them at runtime with `aether user quota`.
       """,
     options: [.value("output", "o", "FORMAT", "Output format", default: "table", choices: ["table", "json"])]
   ) { arguments in

@@ -8,9 +8,9 @@ extension UserCommands {
   private static let ruleFields = ["actions", "kinds", "names", "owners"]
 
   static let team = Command(
-    "team", "Let a user work on the resources of a team",
-    discussion: "A team is an owner of resources, and needs no creating. It may be another user.",
-    operands: [name, Operand("TEAM", "name of the team; none")]
+    "team", "Set a user's team, whose resources the user shares",
+    discussion: "A team is an owner of resources. You do not need to create it, and it can be another user.",
+    operands: [name, Operand("TEAM", "team name, or none")]
   ) { arguments in
     let team = arguments.operand("TEAM").flatMap { $0 == "none" ? nil : $0 }
     let user = try await APIClient(arguments).call(
@@ -22,18 +22,20 @@ extension UserCommands {
   static let allow = Command(
     "allow", "Add an access rule to a user",
     discussion: """
-      A user without rules has all rights on the team's resources; with rules, what these allow together.
+      A user without rules has full access to the team's resources. A user with rules can do only what at
+      least one of them allows.
       examples:
         aether user allow ci --actions get,apply --kinds processes --names 'shop/*'
         aether user allow ci --reset
       """,
     options: [
       .value("actions", nil, "LIST", AccessAction.allCases.map(\.rawValue).joined(separator: ", "), isRepeatable: true),
-      .value("kinds", nil, "LIST", "Such as cells,processes", isRepeatable: true),
-      .value("names", nil, "LIST", "Names of resources; * stands for any text", isRepeatable: true),
+      .value("kinds", nil, "LIST", "Resource kinds, such as cells,processes", isRepeatable: true),
+      .value("names", nil, "LIST", "Resource names; * matches any text", isRepeatable: true),
       .value(
-        "owners", nil, "LIST", "Adds access to the resources of these owners, and limits nothing", isRepeatable: true),
-      .flag("reset", nil, "Remove the user's earlier rules"),
+        "owners", nil, "LIST", "Grant access to these owners' resources; such a rule restricts nothing",
+        isRepeatable: true),
+      .flag("reset", nil, "Remove the user's existing rules"),
     ], operands: [name]
   ) { arguments in
     var rule: JSONObject = [:]
@@ -57,10 +59,10 @@ extension UserCommands {
   static let quota = Command(
     "quota", "Set quotas of a team or a user",
     discussion: """
-      They replace those of the daemon's configuration; QUOTA=default goes back to these.
+      These override the quotas in the daemon's configuration. QUOTA=default removes an override.
         aether user quota shop memory=8Gi cpu=4 processes=100
       """,
-    operands: [Operand("OWNER", "the team, or a user without one"), Operand("QUOTA", "QUOTA=AMOUNT", .any)]
+    operands: [Operand("OWNER", "a team, or a user who has no team"), Operand("QUOTA", "QUOTA=AMOUNT", .any)]
   ) { arguments in
     var changes: JSONObject = [:]
     for word in arguments.allOperands("QUOTA") {
@@ -84,8 +86,8 @@ extension UserCommands {
   }
 
   static let show = Command(
-    "show", "Print the team, roles and rules of a user; without a name your own",
-    operands: [Operand("NAME", "the user; for administrators", .optional, completion: .dynamic("users"))]
+    "show", "Print a user's team, roles and access rules; by default your own",
+    operands: [Operand("NAME", "user name; for administrators", .optional, completion: .dynamic("users"))]
   ) { arguments in
     let client = try APIClient(arguments)
     guard let name = arguments.operand("NAME") else {

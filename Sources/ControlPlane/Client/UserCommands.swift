@@ -5,16 +5,16 @@ import Model
 
 /// Commands to manage users, to whom the daemon issues tokens.
 public enum UserCommands {
-  static let name = Operand("NAME", "the user", completion: .dynamic("users"))
-  private static let roleWords = "admin, viewer (reads only), or a role of the configuration's policy"
+  static let name = Operand("NAME", "user name", completion: .dynamic("users"))
+  private static let roleWords = "admin, viewer (read-only), or a role from the daemon's policy"
 
   public static let user = Command(
-    "user", "Manage the users of the daemon and their tokens",
+    "user", "Manage users and their tokens",
     discussion: """
-      For administrators. On the daemon's machine:
+      For administrators. On the daemon's host:
         aether user add ada --team shop
         aether user token ada --for 30d
-      On ada's machine, where she pastes the token:
+      On Ada's computer, where she pastes the token:
         aether login --server https://SERVER:7443 --token -
       """,
     subcommands: [
@@ -22,7 +22,7 @@ public enum UserCommands {
         "add", "Add a user",
         options: [
           .value("role", nil, "ROLE", "Role of the user: \(roleWords)", isRepeatable: true),
-          .value("team", nil, "TEAM", "Work on the resources of this team"),
+          .value("team", nil, "TEAM", "Add the user to this team"),
         ],
         operands: [Operand("NAME", "name of the new user")]
       ) { arguments in
@@ -38,7 +38,7 @@ public enum UserCommands {
         return 0
       },
       Command(
-        "role", "Change the roles of a user", operands: [name, Operand("ROLE", "\(roleWords); none", .any)]
+        "role", "Change the roles of a user", operands: [name, Operand("ROLE", "\(roleWords); or none", .any)]
       ) { arguments in
         let roles = arguments.allOperands("ROLE").filter { $0 != "none" }
         guard !arguments.allOperands("ROLE").isEmpty else {
@@ -52,7 +52,7 @@ public enum UserCommands {
       team, allow, quota, show,
       Command(
         "token", "Create a token for a user; it is shown only once",
-        options: [.value("for", nil, "TIME", "How long it is valid, up to 365d", default: "30d")], operands: [name]
+        options: [.value("for", nil, "TIME", "Validity period, up to 365d", default: "30d")], operands: [name]
       ) { arguments in
         let text = arguments.value("for") ?? ""
         guard let milliseconds = Quantity.parse(text, .duration), milliseconds >= 1000 else {
@@ -82,8 +82,9 @@ public enum UserCommands {
         return 0
       },
       Command(
-        "revoke", "Revoke tokens of a user, with immediate effect",
-        options: [.value("token", nil, "ID", "Only this token, with its id from `aether user list`")], operands: [name]
+        "revoke", "Revoke a user's tokens immediately",
+        options: [.value("token", nil, "ID", "Revoke only this token; `aether user list` shows the IDs")],
+        operands: [name]
       ) { arguments in
         let tokens = path(arguments) + "/tokens" + (arguments.value("token").map { "/" + APIClient.segment($0) } ?? "")
         let count = V1.RevokedTokens(try await APIClient(arguments).call("DELETE", tokens)).revoked
@@ -91,8 +92,8 @@ public enum UserCommands {
         return 0
       },
       Command(
-        "remove", "Remove a user; tokens, connections and all that was derived from them end",
-        discussion: "The user's resources stay: aether get cells --owner NAME", operands: [name]
+        "remove", "Remove a user, revoking their tokens, connections and derived credentials",
+        discussion: "The user's resources are kept. To list them: aether get cells --owner NAME", operands: [name]
       ) { arguments in
         let client = try APIClient(arguments)
         let name = arguments.operand("NAME") ?? ""

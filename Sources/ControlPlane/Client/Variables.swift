@@ -13,8 +13,10 @@ public struct Variables: Sendable {
   var filed: [String: String]?
 
   public static let options: [Option] = [
-    .value("var", nil, "NAME=VALUE", "Value of ${NAME} in files that begin with variables:", isRepeatable: true),
-    .value("env-file", nil, "FILE", "Such values, one NAME=VALUE a line", isRepeatable: true, completion: .files),
+    .value("var", nil, "NAME=VALUE", "Set ${NAME} in files that begin with a variables: section", isRepeatable: true),
+    .value(
+      "env-file", nil, "FILE", "Read variables from a file, one NAME=VALUE per line", isRepeatable: true,
+      completion: .files),
   ]
 
   public init() {}

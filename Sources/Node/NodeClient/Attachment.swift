@@ -13,7 +13,7 @@ public struct Attachment {
     .flag("stdin", "i", "Pass standard input to the command"), .flag("tty", "t", "Allocate a terminal"),
     .value("user", "u", "USER", "User, or USER:GROUP, by name or number"),
     .value("workdir", "w", "DIR", "Working directory"),
-    .value("env", "e", "NAME=VALUE", "Environment variable; NAME alone: with its value here", isRepeatable: true),
+    .value("env", "e", "NAME=VALUE", "Environment variable; NAME alone passes its current value", isRepeatable: true),
   ]
 
   /// The parameters for the command after `--`, with its user, directory and variables.

@@ -9,29 +9,34 @@ import System
 /// The specifications that `aether run` declares, from options that people know from container engines.
 public struct RunOptions {
   public static let all: [Option] = [
-    .flag("interactive", nil, "The same as -i"),
+    .flag("interactive", nil, "Alias for -i"),
     .flag("detach", "d", "Run in the background and print the cell's name"),
-    .flag("rm", nil, "Delete the cell when the command ends"), .value("name", nil, "NAME", "Name of the cell"),
+    .flag("rm", nil, "Delete the cell when the command exits"), .value("name", nil, "NAME", "Name of the cell"),
     .value(
-      "env-file", nil, "FILE", "Environment variables, one NAME=VALUE a line", isRepeatable: true, completion: .files),
-    .value("secret", nil, "NAME", "Files in /run/secrets/NAME; VARIABLE=NAME:KEY for a variable", isRepeatable: true),
+      "env-file", nil, "FILE", "Read environment variables from a file, one NAME=VALUE per line", isRepeatable: true,
+      completion: .files),
+    .value(
+      "secret", nil, "NAME",
+      "Mount a secret at /run/secrets/NAME; VARIABLE=NAME:KEY sets an environment variable", isRepeatable: true),
     .value("publish", "p", "HOSTPORT:PORT", "Publish a port on the node", isRepeatable: true),
-    .flag("publish-loopback", nil, "Let other machines reach a program that listens only on loopback"),
-    .flag("publish-all", "P", "Publish the ports that the image names, with the same numbers"),
+    .flag("publish-loopback", nil, "Let other hosts reach a program that listens only on loopback"),
+    .flag("publish-all", "P", "Publish all ports that the image exposes, on the same port numbers"),
     .value(
-      "volume", "v", "SOURCE:TARGET", "Mount a folder of the node, or a volume by its name; :ro for reading only",
+      "volume", "v", "SOURCE:TARGET", "Mount a directory of the node, or a named volume; add :ro for read-only",
       isRepeatable: true),
-    .value("tmpfs", nil, "TARGET[:SIZE]", "Mount an empty file system in memory", isRepeatable: true),
+    .value("tmpfs", nil, "TARGET[:SIZE]", "Mount an empty in-memory file system", isRepeatable: true),
     .value("memory", "m", "SIZE", "Maximum memory, such as 512m"),
     .value("cpus", nil, "CORES", "Maximum CPU time in cores, such as 1.5"),
     .value("pids-limit", nil, "COUNT", "Maximum number of processes"),
-    .value("entrypoint", nil, "PROGRAM", "Run this instead of the image's entry point"),
-    .value("hostname", nil, "NAME", "Hostname"), .flag("read-only", nil, "The root file system cannot be written"),
-    .value("isolation", nil, "HOW", "machine: with a kernel of its own", choices: ["namespaces", "machine"]),
-    .value("network", nil, "NAME", "Private network that is shared with other cells; host; none"),
-    .value("egress", nil, "HOST", "Allow connections to this host, HOST:PORT, or all", isRepeatable: true),
-    .value("restart", nil, "POLICY", "With -d: when it ends", choices: restartPolicies.keys.sorted()),
-    .value("pull", nil, "WHEN", "Fetch the image from its registry", choices: ["missing", "always", "never"]),
+    .value("entrypoint", nil, "PROGRAM", "Override the image's entrypoint"),
+    .value("hostname", nil, "NAME", "Hostname"), .flag("read-only", nil, "Mount the root file system read-only"),
+    .value(
+      "isolation", nil, "HOW", "Type of isolation; machine gives the cell its own kernel",
+      choices: ["namespaces", "machine"]),
+    .value("network", nil, "NAME", "Join a private network shared with other cells; or host, or none"),
+    .value("egress", nil, "HOST", "Allow outbound connections to HOST, HOST:PORT or all", isRepeatable: true),
+    .value("restart", nil, "POLICY", "With -d: restart policy", choices: restartPolicies.keys.sorted()),
+    .value("pull", nil, "WHEN", "When to pull the image", choices: ["missing", "always", "never"]),
   ]
 
   private static let restartPolicies: [String: V1.Process.Spec.Restart.Policy] = [

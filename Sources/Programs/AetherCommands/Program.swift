@@ -4,19 +4,23 @@ import Arguments
 /// The command line program as data.
 public enum Program {
   public static let root: Command = Command(
-    "aether", "Runs work on machines you own, isolated.",
+    "aether", "Runs containers, microVMs, AI agents, WebAssembly apps and state machines on your own servers.",
     discussion: """
-      exit statuses: 0 done, 1 failed, 2 invalid usage, 3 rejected input, 4 not found, 5 conflict, 6 not allowed,
-      7 unreachable or timed out, 8 waits for approval; `exec` ends with the status of the command.
+      exit statuses: 0 success, 1 failure, 2 invalid usage, 3 invalid input, 4 not found, 5 conflict,
+      6 permission denied, 7 unreachable or timed out, 8 waiting for approval; `exec` exits with the
+      status of the command.
       """,
     options: [
-      .value("context", nil, "NAME", "Daemon and user, from ~/.aether/config.yaml", completion: .dynamic("contexts")),
+      .value(
+        "context", nil, "NAME", "Context (daemon and user) from ~/.aether/config.yaml", completion: .dynamic("contexts")
+      ),
       .value(
         "server", nil, "URL",
-        "Daemon, such as https://10.0.0.5:7443 or unix:///run/aether/aetherd.sock (or AETHER_SERVER; token in AETHER_TOKEN)"
+        "Address of the daemon, such as https://10.0.0.5:7443 or unix:///run/aether/aetherd.sock (or "
+          + "AETHER_SERVER; token in AETHER_TOKEN)"
       ),
-      .value("ca", nil, "FILE", "Certificate authority of the daemon, PEM", completion: .files),
-      .value("owner", nil, "NAME", "Act for this owner; for administrators, and where rules allow it"),
+      .value("ca", nil, "FILE", "The daemon's CA certificate, in PEM", completion: .files),
+      .value("owner", nil, "NAME", "Act on this owner's resources; needs the admin role or an access rule"),
     ],
     subcommands: ResourceCommands.all(systems.compactMap(\.manifests)) + Command.joined(systems.flatMap(\.commands))
       + CompletionCommands.all)

@@ -89,25 +89,27 @@ struct Configuration: Sendable {
 extension Configuration {
   static let options: [Option] = [
     .value("root", nil, "DIR", "Directory for state, runtime files and configuration", completion: .directories),
-    .value("config", "c", "FILE", "Configuration file (docs/reference/configuration.md)", completion: .files),
+    .value("config", "c", "FILE", "Configuration file (see docs/reference/settings.md)", completion: .files),
   ]
 
   static let runOptions: [Option] =
     [
-      .value("listen", "l", "ADDRESS:PORT", "Address of the gateway [default: 127.0.0.1:7443]"),
+      .value("listen", "l", "ADDRESS:PORT", "Address of the API [default: 127.0.0.1:7443]"),
       .value(
-        "on-exit", nil, "WHAT", "What happens to workloads when the daemon ends [default: keep]",
+        "on-exit", nil, "WHAT", "What happens to workloads when the daemon exits [default: keep]",
         choices: OnExit.allCases.map(\.rawValue)),
       .value(
-        "identity", nil, "DIR", "Serve with svid.pem and bundle.pem of this directory, which somebody else renews",
+        "identity", nil, "DIR", "Serve with svid.pem and bundle.pem from this directory, which are renewed externally",
         completion: .directories),
       .flag(
         "dev-issuer", nil, "Issue tokens to every client on loopback. For development only; prints a warning"),
-      .flag("new-store", nil, "Create an empty store although this node has data, which is kept"),
+      .flag("new-store", nil, "Create an empty store even though this node has data; the data is kept"),
     ] + systems.flatMap(\.options) + [
       .value(
-        "log-level", nil, "LEVEL", "Minimum level of messages", choices: ["debug", "info", "warning", "error"]),
-      .value("log-format", nil, "FORMAT", "Format of messages", choices: ["text", "json"]),
+        "log-level", nil, "LEVEL",
+        "Minimum log level; for trace or per-subsystem levels, use the log.level setting instead",
+        choices: ["debug", "info", "warning", "error"]),
+      .value("log-format", nil, "FORMAT", "Log format", choices: ["text", "json"]),
     ]
 
   /// - Throws: ``UsageError`` for an invalid option, ``APIError`` for an invalid configuration file.

@@ -16,21 +16,21 @@ enum DataCommands {
   private typealias Orphan = DataRecords.Orphan
 
   static let command = Command(
-    "data", "List, adopt or erase data that the store does not know, as after a restore",
+    "data", "List, adopt or erase orphaned data that has no resource in the store, such as after a restore",
     subcommands: [list, adopt, erase])
 
-  private static let operands = [Operand("WHICH", "KIND/NAME or a uid, as `aetherd data list` prints them", .any)]
-  private static let all = Option.flag("all", nil, "All that are listed")
+  private static let operands = [Operand("WHICH", "KIND/NAME or a UID from `aetherd data list`", .any)]
+  private static let all = Option.flag("all", nil, "All orphaned data")
 
-  private static let list = Command("list", "List the data that the store does not know") { arguments in
+  private static let list = Command("list", "List data that has no resource in the store") { arguments in
     printOut(try await table(try Configuration(arguments)) ?? "the store knows all data of this node")
     return 0
   }
 
   private static let adopt = Command(
-    "adopt", "Declare its resource again, as it was last declared",
-    discussion: "The daemon must be stopped; workloads may keep running. A store that is lost is created.",
-    options: [all, .value("as", nil, "NAME", "Give it another name")], operands: operands
+    "adopt", "Recreate the resource for orphaned data, as it was last declared",
+    discussion: "The daemon must be stopped; workloads may keep running. If the store is missing, it is created.",
+    options: [all, .value("as", nil, "NAME", "Adopt it under a different name")], operands: operands
   ) { arguments in
     guard try ClusterSettings.savedNode(state: Configuration(arguments).paths.state)?.isWorker != true else {
       throw APIError(.failedPrecondition, "this node is a worker; run `aether node recover` for its cluster instead")
@@ -44,8 +44,8 @@ enum DataCommands {
   }
 
   private static let erase = Command(
-    "erase", "Have the daemon erase it at its next start", discussion: "The daemon must be stopped.", options: [all],
-    operands: operands
+    "erase", "Mark orphaned data to be erased at the daemon's next start", discussion: "The daemon must be stopped.",
+    options: [all], operands: operands
   ) { arguments in
     try await declare(arguments, saying: "is erased when the daemon starts") { metadata in
       // Another resource may have its name by now.

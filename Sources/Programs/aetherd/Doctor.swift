@@ -12,8 +12,9 @@ struct Doctor {
   static let command = Command(
     "doctor", "Check this host, and print the command that fixes each problem",
     discussion: """
-      Checks the kernel, cgroups, firewall, AppArmor, the programs for machines, disk, clock and ports. It changes
-      nothing and needs no running daemon. Exits with status 1 if a check has failed; warnings do not count.
+      Checks the kernel, cgroups, firewall, AppArmor, the programs that microVMs need, disk, clock and
+      ports. It changes nothing and needs no running daemon. Exits with status 1 if a check fails;
+      warnings do not count.
       """,
     options: [.value("output", "o", "FORMAT", "Output format", default: "text", choices: ["text", "json"])]
   ) { arguments in

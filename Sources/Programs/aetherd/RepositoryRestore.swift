@@ -9,13 +9,14 @@ import System
 enum RepositoryRestore {
   static let options: [Option] = [
     .value(
-      "password-file", nil, "FILE", "The repository's password [default: $RESTIC_PASSWORD, or ask]", completion: .files),
-    .value("from", nil, "ID", "Which backup [default: the latest]"),
-    .value("node", nil, "NAME", "Which node or host, if the repository has several"),
-    .value("option", "o", "KEY=VALUE", "An extended option of restic, as in spec.options", isRepeatable: true),
-    .value("without", nil, "UID", "Leave out the data of this resource, as when it is damaged", isRepeatable: true),
+      "password-file", nil, "FILE", "File with the repository password [default: $RESTIC_PASSWORD, or prompt]",
+      completion: .files),
+    .value("from", nil, "ID", "Backup to restore [default: the latest]"),
+    .value("node", nil, "NAME", "Node or host to restore, if the repository has several"),
+    .value("option", "o", "KEY=VALUE", "Extended restic option, as in spec.options", isRepeatable: true),
+    .value("without", nil, "UID", "Skip the data of this resource, for example if it is damaged", isRepeatable: true),
     .flag("list", nil, "Only list the backups in the repository"),
-    .flag("replace", nil, "Stop the workloads of the existing state, and move that aside"),
+    .flag("replace", nil, "Stop the existing workloads and move the existing state aside"),
   ]
 
   static func isMeant(_ arguments: ParsedArguments) -> Bool {

@@ -23,16 +23,16 @@ func printOut(_ text: String) {
 /// The commands of the program.
 enum Program {
   static let root = Command(
-    "aetherd", "The daemon that runs work on this machine.",
-    discussion: "exit statuses: 0 done, 1 failed, 2 invalid usage, 3 invalid configuration",
+    "aetherd", "The Aether daemon, which runs workloads on this host.",
+    discussion: "exit statuses: 0 success, 1 failure, 2 invalid usage, 3 invalid configuration",
     options: Configuration.options,
     subcommands: [
       Command(
         "run", "Run the daemon",
         discussion: """
-          SIGTERM and SIGINT stop it. With --on-exit keep (the default) workloads keep running, and the next aetherd
-          adopts them; with --on-exit stop they are stopped and removed from the machine, and started again by the next
-          aetherd.
+          SIGTERM and SIGINT stop the daemon. With --on-exit keep (the default), workloads keep running and
+          the next aetherd adopts them. With --on-exit stop, they are stopped and removed from the host, and
+          the next aetherd starts them again.
           SIGHUP reloads the certificate files.
           """, options: Configuration.runOptions
       ) { arguments in
@@ -46,8 +46,8 @@ enum Program {
       Command(
         "backup", "Back up the store to a new directory",
         discussion: """
-          The running daemon of this account, or the one with --root, makes the backup while it keeps working. If no
-          daemon runs, this command copies the store itself.
+          This account's running daemon, or the one that --root selects, makes the backup without downtime. If
+          no daemon is running, this command copies the store itself.
           """,
         operands: [Operand("DIR", "directory for the backup", completion: .directories)]
       ) { arguments in
@@ -65,11 +65,14 @@ enum Program {
       Command(
         "restore", "Restore this node, or only its store, from a backup",
         discussion: """
-          From the repository of a Backup resource, it restores everything: resources, data, keys and the configuration.
-          From a directory of `aetherd backup`, it restores the store, which must not exist; move the old one away first.
+          From the repository of a Backup resource, it restores everything: resources, data, keys and the
+          configuration.
+          From a directory written by `aetherd backup`, it restores only the store. The store must not exist,
+          so move the old one away first.
           """, options: RepositoryRestore.options,
         operands: [
-          Operand("DIR", "the repository, such as s3:https://HOST/BUCKET, or the directory", completion: .directories)
+          Operand(
+            "DIR", "the repository, such as s3:https://HOST/BUCKET, or the backup directory", completion: .directories)
         ]
       ) { arguments in
         if RepositoryRestore.isMeant(arguments) {
@@ -91,8 +94,8 @@ enum Program {
       Command(
         "migrate", "Move all resources to etcd, or back to RocksDB",
         discussion: """
-          store.etcd in the configuration names the etcd. No daemon may be running, and the target must be empty. The
-          source is kept. If the command is interrupted, run it again.
+          The store.etcd setting names the etcd cluster. No daemon may be running, and the target must be
+          empty. The source is kept. If the command is interrupted, run it again.
           """,
         options: [.value("to", nil, "STORE", "The store to move to", choices: ["etcd", "rocksdb"])]
       ) { arguments in
@@ -105,10 +108,10 @@ enum Program {
         return 0
       },
       Command(
-        "end-work", "Stop the workloads that a daemon left running when it ended",
+        "end-work", "Stop the workloads that a daemon left running when it exited",
         discussion: """
-          Each process is stopped with the signal and grace period of its specification. Logs and declared resources are
-          kept; the next aetherd starts the workloads again. Not possible while a daemon runs: stop that one first.
+          Each process is stopped with the signal and grace period in its spec. Logs and resources are kept,
+          and the next aetherd starts the workloads again. The daemon must be stopped first.
           """
       ) { arguments in
         try await Daemon.endWork(try Configuration(arguments))
@@ -119,7 +122,7 @@ enum Program {
         printOut("aetherd \(Version.current)")
         return 0
       },
-      Command("features", "Print the available features, and what is missing for others") { arguments in
+      Command("features", "Print the available features, and what the unavailable ones need") { arguments in
         _ = try Configuration(arguments)
         for feature in systems.flatMap(\.features) { printOut(feature.line) }
         return 0

@@ -15,12 +15,13 @@ public enum ACPCommand {
   private static let output = Mutex(())
 
   private static let command = Command(
-    "acp", "Let an editor talk to an agent, in the Agent Client Protocol",
+    "acp", "Connect an editor to an agent with the Agent Client Protocol",
     discussion: """
-      An editor starts this command, and speaks to it on standard input and output. In Zed's settings:
+      The editor runs this command and talks to it over standard input and output. In Zed's settings:
         "agent_servers": {"scout": {"type": "custom", "command": "aether", "args": ["agent", "acp", "scout"]}}
 
-      All sessions continue the agent's one conversation. It works in its own workspace, not on the editor's files.
+      All sessions share the agent's single conversation. The agent works in its own workspace, not on the
+      editor's files.
       """,
     operands: [AgentCommands.operand]
   ) { arguments in

@@ -15,11 +15,11 @@ public enum AetherSwarmCommands {
     initialize, spawn, list, stop, start, logs, validate, template, Demo.command, update, discoveries, analytics,
   ]
 
-  private static let config = Option.value("config", "c", "FILE", "A configuration of Aether Swarm", completion: .files)
-  private static let name = Option.value("name", "n", "NAME", "The swarm's name, instead of that in the configuration")
+  private static let config = Option.value("config", "c", "FILE", "Aether Swarm configuration file", completion: .files)
+  private static let name = Option.value("name", "n", "NAME", "Name of the swarm; overrides the configuration")
 
   private static let initialize = Command(
-    "init", "Found a swarm from a configuration of Aether Swarm; without one, from the template production",
+    "init", "Create a swarm from an Aether Swarm configuration, or from the production template if none is given",
     options: [config, name, .value("task", "t", "TEXT", "Propose this as the first initiative")]
   ) { arguments in
     let task = try arguments.value("task").map { text in
@@ -43,7 +43,7 @@ public enum AetherSwarmCommands {
   }
 
   private static let spawn = Command(
-    "spawn", "Found a swarm from a configuration of Aether Swarm", options: [config, name]
+    "spawn", "Create a swarm from an Aether Swarm configuration", options: [config, name]
   ) { arguments in
     _ = try await found(configuration(arguments), arguments)
     return 0
@@ -76,11 +76,14 @@ public enum AetherSwarmCommands {
 
   private static let stop = Command(
     "stop", "Stop the members of a swarm on this node; they keep their keys and logs",
-    discussion: "Changes that need its approval are refused meanwhile. `aether delete swarm` deletes it.",
+    discussion: """
+      While it is stopped, changes that need its approval are refused. To delete it, use
+      `aether delete swarm`.
+      """,
     operands: [SwarmClient.operand]
   ) { try await setStopped(true, $0) }
 
-  private static let start = Command("start", "Start a swarm that was stopped", operands: [SwarmClient.operand]) {
+  private static let start = Command("start", "Start a stopped swarm", operands: [SwarmClient.operand]) {
     try await setStopped(false, $0)
   }
 
@@ -95,7 +98,7 @@ public enum AetherSwarmCommands {
   }
 
   private static let logs = Command(
-    "logs", "Print what the swarm has recorded, one line for each event",
+    "logs", "Print the swarm's audit log, one event per line",
     options: [.flag("follow", "f", "Keep printing new events")], operands: [SwarmClient.operand]
   ) { arguments in
     let (swarm, follows) = (try SwarmClient(arguments), arguments.flag("follow"))
@@ -113,7 +116,7 @@ public enum AetherSwarmCommands {
   }
 
   private static let validate = Command(
-    "validate", "Check a configuration of Aether Swarm; needs no daemon", options: [config]
+    "validate", "Validate an Aether Swarm configuration; needs no daemon", options: [config]
   ) { arguments in
     let template = try configuration(arguments)
     let voters = template.voters.map { $0["name"].text + ($0["stake"].map { " (\($0.text()))" } ?? "") }
@@ -128,11 +131,12 @@ public enum AetherSwarmCommands {
   }
 
   private static let template = Command(
-    "template", "Write a configuration in the format of Aether Swarm; needs no daemon",
+    "template", "Generate an Aether Swarm configuration; needs no daemon",
     options: [
       .value(
-        "template-type", "t", "TYPE", "Which", default: "basic", choices: SwarmTemplate.Preset.allCases.map(\.rawValue)),
-      .value("output", "o", "FILE", "Where to; default: standard output", completion: .files),
+        "template-type", "t", "TYPE", "Template to use", default: "basic",
+        choices: SwarmTemplate.Preset.allCases.map(\.rawValue)),
+      .value("output", "o", "FILE", "Output file [default: standard output]", completion: .files),
     ]
   ) { arguments in
     let preset = SwarmTemplate.Preset(rawValue: arguments.value("template-type") ?? "") ?? .basic
@@ -147,8 +151,8 @@ public enum AetherSwarmCommands {
   }
 
   private static let update = Command(
-    "update", "Propose the voting rules and voters of a configuration of Aether Swarm",
-    discussion: "Nothing changes until the present voters approve the initiative.", options: [config] + Keyring.options,
+    "update", "Propose the voting rules and voters from an Aether Swarm configuration",
+    discussion: "Nothing changes until the current voters approve the initiative.", options: [config] + Keyring.options,
     operands: [SwarmClient.operand]
   ) { arguments in
     let (template, swarm) = (try configuration(arguments), try SwarmClient(arguments))
@@ -178,9 +182,10 @@ public enum AetherSwarmCommands {
   }
 
   private static let discoveries = Command(
-    "discoveries", "List what the sources of a swarm have found, newest first",
+    "discoveries", "List the discoveries from a swarm's sources, newest first",
     options: [
-      .value("limit", "l", "N", "At most so many"), .flag("scout", nil, "Read all sources first; fails if one does"),
+      .value("limit", "l", "N", "Maximum number of discoveries"),
+      .flag("scout", nil, "Fetch all sources first; fail if any of them fails"),
       SwarmClient.output,
     ], operands: [SwarmClient.operand]
   ) { arguments in

@@ -12,8 +12,11 @@ import SwarmSchema
 /// One initiative from proposal to execution, in a swarm of its own whose keys are only in memory.
 struct Demo {
   static let command = Command(
-    "demo", "Found a swarm, take an initiative from proposal to execution, and delete the swarm",
-    discussion: "quick only votes. full adds a validator, and a task that starts an automaton.",
+    "demo", "Create a swarm, take an initiative from proposal to execution, and delete the swarm",
+    discussion: """
+      The quick demo only holds a vote. The full demo adds a validator and a task that starts an
+      automaton.
+      """,
     options: [
       .value("demo-type", "d", "TYPE", "quick or full", default: "quick", completion: .words(["quick", "full"]))
     ]

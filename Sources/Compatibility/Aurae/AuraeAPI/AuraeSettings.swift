@@ -10,7 +10,7 @@ public struct AuraeSettings: ServiceSettings {
   public static let options: [Option] = [
     .value("aurae-listen", nil, "ADDRESS", "Socket path or ADDRESS:PORT for Aurae's API", isRepeatable: true),
     .value(
-      "aurae-pki", nil, "DIR", "Certificates in Aurae's layout; clients of that authority are administrators",
+      "aurae-pki", nil, "DIR", "Certificates in Aurae's layout; clients of that CA are administrators",
       completion: .directories),
   ]
 

@@ -11,7 +11,7 @@ public enum SpawnCommand {
 
   public static let command = Command(
     "spawn", "Write an OCI bundle that runs this daemon in a container",
-    discussion: "The directory must be new, empty or an earlier bundle, whose config.json and rootfs are replaced.",
+    discussion: "The directory must be new, empty or an existing bundle, whose config.json and rootfs are replaced.",
     options: [
       .value("output", "o", "DIR", "Directory of the bundle [default: .]", completion: .directories),
       .value(

@@ -8,17 +8,21 @@ public enum ComposeCommands {
       "compose", "Run an application from its Compose file",
       discussion: """
         examples:
-          aether compose up -d                  compose.yaml of this folder
+          aether compose up -d                  use compose.yaml in this directory
           aether compose up -f shop.yaml --wait
           aether compose logs -f web
-          aether compose -p shop down           without its file
+          aether compose -p shop down           needs no Compose file
         """,
       options: [
-        .value("file", "f", "FILE", "Compose file; later ones override", isRepeatable: true, completion: .files),
-        .value("project-name", "p", "NAME", "Name of the project; otherwise that in the file, or of its folder"),
-        .value("profile", nil, "NAME", "Also the services of this profile", isRepeatable: true),
-        .value("env-file", nil, "FILE", "Variables, instead of .env", isRepeatable: true, completion: .files),
-        .value("project-directory", nil, "DIR", "Where relative paths begin", completion: .directories),
+        .value(
+          "file", "f", "FILE", "Compose file; later files override earlier ones", isRepeatable: true, completion: .files
+        ),
+        .value("project-name", "p", "NAME", "Project name [default: the name in the file, or of its directory]"),
+        .value("profile", nil, "NAME", "Enable the services of this profile", isRepeatable: true),
+        .value(
+          "env-file", nil, "FILE", "Read variables from this file instead of .env", isRepeatable: true,
+          completion: .files),
+        .value("project-directory", nil, "DIR", "Base directory for relative paths", completion: .directories),
       ],
       subcommands: [
         UpCommand.command, DownCommand.command, ServiceCommands.list, ServiceLogs.command, ExecCommands.exec,
@@ -27,5 +31,5 @@ public enum ComposeCommands {
       ])
   ])
 
-  static let services = Operand("SERVICE", "only these services", .any)
+  static let services = Operand("SERVICE", "services to act on [default: all]", .any)
 }

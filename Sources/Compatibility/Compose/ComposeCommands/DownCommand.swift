@@ -11,10 +11,10 @@ import OperationsSchema
 /// `aether compose down`
 enum DownCommand {
   static let command = Command(
-    "down", "Delete the services, in the reverse order of depends_on, and their networks",
+    "down", "Delete the services, in reverse dependency order, and their networks",
     options: [
       .flag("volumes", "v", "Also delete the volumes of these services, with their data"),
-      .flag("remove-orphans", nil, "Also delete services of the project that the file does not have"),
+      .flag("remove-orphans", nil, "Also delete the project's services that are not in the Compose file"),
     ], operands: [ComposeCommands.services]
   ) { arguments in
     // Read only once, since it may be standard input.

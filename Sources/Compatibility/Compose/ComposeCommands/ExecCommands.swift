@@ -12,17 +12,18 @@ import WebSocket
 
 /// `aether compose exec` and `run`.
 enum ExecCommands {
-  private static let options = Attachment.options + [.flag("no-tty", "T", "No terminal, even on one")]
-  private static let operands = [Operand("SERVICE", "such as web")]
+  private static let options = Attachment.options + [.flag("no-tty", "T", "Do not allocate a terminal")]
+  private static let operands = [Operand("SERVICE", "service name, such as web")]
 
   private static func wantsTerminal(_ arguments: ParsedArguments) -> Bool {
     !arguments.flag("no-tty") && isatty(STDIN_FILENO) == 1 && isatty(STDOUT_FILENO) == 1
   }
 
   static let exec = Command(
-    "exec", "Run a command in the container of a service, with its user and variables",
+    "exec", "Run a command in a service's container, with its user and environment",
     discussion: "examples:\n  aether compose exec db psql -U postgres",
-    options: options + [.value("index", nil, "N", "Which replica", default: "1")], operands: operands, runsCommand: true
+    options: options + [.value("index", nil, "N", "Index of the replica", default: "1")], operands: operands,
+    runsCommand: true
   ) { arguments in
     guard !arguments.rest.isEmpty else {
       throw UsageError("COMMAND is missing, as in: aether compose exec web sh", path: arguments.path)
@@ -45,13 +46,13 @@ enum ExecCommands {
   }
 
   static let run = Command(
-    "run", "Run a command once in a new container of a service, after starting what it depends on",
+    "run", "Run a one-off command in a new container of a service, after starting its dependencies",
     discussion: "examples:\n  aether compose run --rm web ./manage.py migrate",
     options: options + UpCommand.preparationOptions + [
-      .flag("rm", nil, "The container is deleted afterwards in any case"),
-      .value("entrypoint", nil, "COMMAND", "Instead of the entrypoint"),
+      .flag("rm", nil, "Accepted for compatibility; the container is always deleted afterwards"),
+      .value("entrypoint", nil, "COMMAND", "Override the entrypoint"),
       .flag("service-ports", "P", "Publish the ports of the service"),
-      .flag("use-aliases", nil, "Others find it under the names of the service"),
+      .flag("use-aliases", nil, "Make the container reachable under the service's network aliases"),
     ], operands: operands, runsCommand: true
   ) { arguments in
     let service = arguments.operand("SERVICE") ?? ""

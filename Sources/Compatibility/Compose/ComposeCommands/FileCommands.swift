@@ -20,10 +20,11 @@ enum FileCommands {
   }
 
   static let config = Command(
-    "config", "Print the project as one Compose file: merged, with variables replaced, in the long syntax",
+    "config", "Print the merged Compose file, with variables interpolated, in the long syntax",
     options: [
-      format, .flag("quiet", "q", "Only check it"), .flag("services", nil, "Only the names of its services"),
-      .flag("images", nil, "Only the names of its images"),
+      format, .flag("quiet", "q", "Only validate the configuration"),
+      .flag("services", nil, "Print only the service names"),
+      .flag("images", nil, "Print only the image names"),
     ], operands: [ComposeCommands.services]
   ) { arguments in
     let project = try checked(arguments)
@@ -38,7 +39,7 @@ enum FileCommands {
   }
 
   static let convert = Command(
-    "convert", "Print the resources that up declares, for aether apply; secrets are readable in it",
+    "convert", "Print the manifests that up would apply; secrets are not encrypted in the output",
     options: [format], operands: [ComposeCommands.services]
   ) { arguments in
     let project = try Project(arguments, services: arguments.allOperands("SERVICE"))
@@ -77,7 +78,7 @@ enum FileCommands {
   }
 
   static let pull = Command(
-    "pull", "Fetch the images of the services; the next up rolls new ones out", operands: [ComposeCommands.services]
+    "pull", "Pull the images of the services; the next up rolls out new ones", operands: [ComposeCommands.services]
   ) { arguments in
     let project = try checked(arguments)
     let images = Images(project: project, client: try APIClient(arguments))
@@ -98,8 +99,8 @@ enum FileCommands {
   }
 
   static let build = Command(
-    "build", "Build the images of the services; the next up rolls new ones out",
-    options: [.flag("no-cache", nil, "Run every step again"), .flag("pull", nil, "Fetch the images of FROM again")],
+    "build", "Build the images of the services; the next up rolls out new ones",
+    options: [.flag("no-cache", nil, "Do not use the build cache"), .flag("pull", nil, "Always pull the base images")],
     operands: [ComposeCommands.services]
   ) { arguments in
     let project = try Project(arguments, services: arguments.allOperands("SERVICE"))

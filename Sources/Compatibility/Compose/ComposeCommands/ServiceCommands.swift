@@ -10,10 +10,11 @@ import Model
 /// `aether compose ps`, `stop`, `start` and `restart`.
 enum ServiceCommands {
   static let list = Command(
-    "ps", "List the containers of the services, also those that have ended",
+    "ps", "List the containers of the services, including exited ones",
     options: [
       .value("format", nil, "FORMAT", "Output format", default: "table", choices: ["table", "json"]),
-      .flag("quiet", "q", "Only the names of their cells"), .flag("all", "a", "All are listed in any case"),
+      .flag("quiet", "q", "Print only the cell names"),
+      .flag("all", "a", "Accepted for compatibility; all containers are always listed"),
     ], operands: [ComposeCommands.services]
   ) { arguments in
     let named = arguments.allOperands("SERVICE")
@@ -77,7 +78,7 @@ enum ServiceCommands {
   }
 
   static let stop = Command(
-    "stop", "Stop services; their files and logs stay", operands: [ComposeCommands.services]
+    "stop", "Stop services, keeping their files and logs", operands: [ComposeCommands.services]
   ) { arguments in
     try await halt(arguments.allOperands("SERVICE"), Application(try Project.name(arguments), arguments))
     return 0
@@ -102,8 +103,8 @@ enum ServiceCommands {
     }
   }
 
-  static let start = starting("start", "Start services that are stopped or have ended")
-  static let restart = starting("restart", "Restart services as they are; changes of the file need up")
+  static let start = starting("start", "Start stopped or exited services")
+  static let restart = starting("restart", "Restart services; use up to apply changes to the Compose file")
 
   private static func starting(_ action: String, _ summary: String) -> Command {
     Command(action, summary, operands: [ComposeCommands.services]) { arguments in

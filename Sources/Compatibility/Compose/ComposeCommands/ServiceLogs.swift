@@ -10,8 +10,8 @@ import NodeClient
 /// The output of services, each line with the name of its service.
 struct ServiceLogs: Sendable {
   static let command = Command(
-    "logs", "Print the output of services",
-    discussion: "Here -f means --follow; name a file with --file, or before logs.",
+    "logs", "Print the logs of services",
+    discussion: "Here -f means --follow. To name a Compose file, use --file, or put -f before logs.",
     options: LogOutput.options, operands: [ComposeCommands.services]
   ) { arguments in
     try LogOutput.check(arguments)

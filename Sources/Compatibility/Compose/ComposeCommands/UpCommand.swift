@@ -13,20 +13,20 @@ import OperationsSchema
 /// `aether compose up`
 enum UpCommand {
   static let preparationOptions: [Option] = [
-    .flag("build", nil, "Build images first, also those that the node has"),
-    .value("pull", nil, "WHEN", "Fetch images from their registries", choices: ["missing", "always", "never"]),
-    .flag("no-deps", nil, "Do not start what the named services depend on"),
+    .flag("build", nil, "Build images first, even if the node already has them"),
+    .value("pull", nil, "WHEN", "When to pull images", choices: ["missing", "always", "never"]),
+    .flag("no-deps", nil, "Do not start the dependencies of the named services"),
   ]
 
   static let command = Command(
-    "up", "Create or update the services, and start them in the order of depends_on",
-    discussion: "Without -d and --wait it shows their output until they have ended; Ctrl-C stops them.",
+    "up", "Create or update the services, and start them in dependency order",
+    discussion: "Without -d or --wait, it follows their logs until they exit. Ctrl-C stops them.",
     options: preparationOptions + [
       .flag("detach", "d", "Return when the services have started"),
-      .flag("wait", nil, "Return when they are healthy; fail if one is not"),
-      .value("wait-timeout", nil, "SECONDS", "How long to wait at most"),
-      .flag("force-recreate", nil, "Replace the containers although nothing has changed"),
-      .flag("remove-orphans", nil, "Delete services that the file no longer has"),
+      .flag("wait", nil, "Wait until the services are healthy; fail if one is not"),
+      .value("wait-timeout", nil, "SECONDS", "Maximum time to wait"),
+      .flag("force-recreate", nil, "Recreate the containers even if nothing has changed"),
+      .flag("remove-orphans", nil, "Delete services that are no longer in the Compose file"),
     ], operands: [ComposeCommands.services]
   ) { arguments in
     let seconds = try arguments.value("wait-timeout").map { (text: String) -> UInt32 in

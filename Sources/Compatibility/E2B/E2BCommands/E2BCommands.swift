@@ -8,7 +8,7 @@ public enum E2BCommands {
   public static let all = AgentCommands.extended(by: environment)
 
   private static let environment = Command(
-    "e2b-env", "Print the variables with which E2B's SDKs use this daemon",
+    "e2b-env", "Print the environment variables that point E2B's SDKs at this daemon",
     discussion: "example:\n  eval \"$(aether agent e2b-env)\"; python my_e2b_script.py",
     options: ClientEnvironment.options
   ) { arguments in

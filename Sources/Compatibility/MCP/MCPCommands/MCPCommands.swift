@@ -5,12 +5,13 @@ import Client
 public enum MCPCommands {
   public static let all = CommandSet([
     Command(
-      "mcp", "Serve the Model Context Protocol on standard input and output, for assistants",
+      "mcp", "Serve the Model Context Protocol on standard input and output, for AI assistants",
       discussion: """
-        An assistant starts this command, and then has your rights on the daemon of your context. In its configuration:
+        The assistant runs this command and gets your permissions on the daemon of your context. In the
+        assistant's configuration:
           {"mcpServers": {"aether": {"command": "aether", "args": ["mcp"]}}}
         """,
-      options: [.flag("read-only", nil, "Offer only the tools that change nothing")]
+      options: [.flag("read-only", nil, "Expose only read-only tools")]
     ) { arguments in
       let endpoint = try Endpoint(APIClient(arguments), isReadOnly: arguments.flag("read-only"))
       try await Bridge(endpoint).run()

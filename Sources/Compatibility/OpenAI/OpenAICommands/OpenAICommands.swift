@@ -7,7 +7,7 @@ public enum OpenAICommands {
   public static let all = AgentCommands.extended(by: environment)
 
   private static let environment = Command(
-    "openai-env", "Print the variables with which OpenAI's SDKs talk to an agent",
+    "openai-env", "Print the environment variables that point OpenAI's SDKs at an agent",
     discussion: "example:\n  eval \"$(aether agent openai-env scout)\"; python my_chat.py",
     options: ClientEnvironment.options, operands: [AgentCommands.operand]
   ) { arguments in

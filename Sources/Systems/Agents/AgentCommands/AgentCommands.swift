@@ -11,8 +11,8 @@ import NodeClient
 public enum AgentCommands {
   public static let all = CommandSet([
     Command(
-      "agent", "Create agents, talk to them, fork them",
-      discussion: "`aether get agents` lists them; `aether explain agent` has all fields.",
+      "agent", "Create, chat with and fork AI agents",
+      discussion: "`aether get agents` lists agents, and `aether explain agent` lists their fields.",
       subcommands: [Creation.create, Chat.command] + actions.map(control) + [
         Creation.fork, checkpoint, rollback, delete, exec,
       ] + Inspection.all)
@@ -24,10 +24,10 @@ public enum AgentCommands {
   }
 
   static let resources = "/v1/resources/agents"
-  package static let operand = Operand("AGENT", "its name", completion: .dynamic("agents"))
+  package static let operand = Operand("AGENT", "agent name", completion: .dynamic("agents"))
   package static let output = Option.value(
     "output", "o", "FORMAT", "Output format", default: "text", choices: ["text", "json"])
-  private static let operands = Operand("AGENT", "their names", .atLeastOne, completion: .dynamic("agents"))
+  private static let operands = Operand("AGENT", "agent names", .atLeastOne, completion: .dynamic("agents"))
 
   package static func path(_ name: String) -> String { "/v1/agents/" + APIClient.segment(name) }
   package static func path(_ arguments: ParsedArguments) -> String { path(arguments.operand("AGENT") ?? "") }
@@ -50,9 +50,9 @@ public enum AgentCommands {
   }
 
   private static let actions = [
-    ("hibernate", "Free its memory; any request wakes it"), ("wake", "Continue a hibernating agent"),
-    ("stop", "End its processes; files and conversation stay"),
-    ("start", "Start an agent that is stopped, or has failed"), ("restart", "Stop and start it"),
+    ("hibernate", "Hibernate an agent to free its memory; any request wakes it"), ("wake", "Wake a hibernating agent"),
+    ("stop", "Stop an agent's processes, keeping its files and conversation"),
+    ("start", "Start a stopped or failed agent"), ("restart", "Restart an agent"),
   ]
 
   private static func control(_ action: String, _ summary: String) -> Command {
@@ -68,9 +68,11 @@ public enum AgentCommands {
   }
 
   private static let checkpoint = Command(
-    "checkpoint", "Save files, processes and conversation, for rollback and fork",
-    options: [.flag("list", "l", "List its checkpoints instead"), .flag("rm", nil, "Delete that checkpoint instead")],
-    operands: [operand, Operand("NAME", "of the checkpoint, which is replaced [default: last]", .optional)]
+    "checkpoint", "Save an agent's files, processes and conversation, for rollback and fork",
+    options: [
+      .flag("list", "l", "List the agent's checkpoints instead"), .flag("rm", nil, "Delete the checkpoint instead"),
+    ],
+    operands: [operand, Operand("NAME", "checkpoint name; an existing one is replaced [default: last]", .optional)]
   ) { arguments in
     let (client, list) = (try APIClient(arguments), path(arguments) + "/checkpoints")
     guard arguments.flag("list") else {
@@ -90,8 +92,8 @@ public enum AgentCommands {
   }
 
   private static let rollback = Command(
-    "rollback", "Go back to a checkpoint; what came after it is lost",
-    operands: [operand, Operand("CHECKPOINT", "its name [default: the newest]", .optional)]
+    "rollback", "Roll an agent back to a checkpoint, discarding later changes",
+    operands: [operand, Operand("CHECKPOINT", "checkpoint name [default: the newest]", .optional)]
   ) { arguments in
     let (client, name) = (try APIClient(arguments), arguments.operand("AGENT") ?? "")
     let answer = try await client.call(
@@ -103,7 +105,7 @@ public enum AgentCommands {
   }
 
   private static let delete = Command(
-    "delete", "Erase agents with their checkpoints, in any state", operands: [operands]
+    "delete", "Permanently delete agents and their checkpoints, in any state", operands: [operands]
   ) { arguments in
     let (client, names) = (try APIClient(arguments), arguments.allOperands("AGENT"))
     for name in names.dropFirst() { _ = try await client.call("GET", resource(name)) }
@@ -117,7 +119,7 @@ public enum AgentCommands {
   }
 
   private static let exec = Command(
-    "exec", "Run a command in its workspace, or open a terminal there",
+    "exec", "Run a command or open a terminal in an agent's workspace",
     discussion: "example:\n  aether agent exec -it scout -- sh",
     options: Attachment.options, operands: [operand], runsCommand: true
   ) { arguments in

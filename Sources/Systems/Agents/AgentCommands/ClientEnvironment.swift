@@ -11,7 +11,8 @@ package struct ClientEnvironment: Sendable {
 
   package static let options = [
     Option.value(
-      "for", nil, "TIME", "Make a token that is valid this long; for administrators [default: 24h, or your own token]")
+      "for", nil, "TIME", "Create a token that is valid this long; for administrators [default: 24h, or your own token]"
+    )
   ]
 
   /// Of OpenSSL and rustls, requests, curl, and Node.js.

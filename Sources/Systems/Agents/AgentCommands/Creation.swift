@@ -9,7 +9,7 @@ import NodeClient
 /// `aether agent create` and `fork`
 enum Creation {
   static let create = Command(
-    "create", "Create an agent, and wait until it answers",
+    "create", "Create an agent and wait until it is ready",
     discussion: """
       examples:
         aether agent create scout
@@ -19,38 +19,43 @@ enum Creation {
         aether agent create theirs --image theirs.tar --speaks acp --permissions ask
         aether agent create helper --mcp time=image:mcp/time --mcp docs=https://docs.example/mcp
 
-      Without --model it has the daemon's model, or else a scripted one. A command after -- answers instead of a model.
+      Without --model, the agent uses the daemon's default model, or else a scripted one. A command after
+      -- answers prompts instead of a model.
       """,
     options: [
-      .value("isolation", nil, "KIND", "What it runs in [default: auto]", choices: ["auto", "machine", "cell"]),
-      .value("image", nil, "IMAGE", "Such as python:3.12 or app.tar", completion: .files),
+      .value("isolation", nil, "KIND", "Where the agent runs [default: auto]", choices: ["auto", "machine", "cell"]),
+      .value("image", nil, "IMAGE", "Container image, such as python:3.12 or app.tar", completion: .files),
       .value("memory", "m", "SIZE", "Memory [default: 512Mi]"),
-      .value("cpu", nil, "CORES", "Processor time [default: 500m]"),
-      .value("disk", nil, "SIZE", "Room for what it writes [default: 10Gi]"),
+      .value("cpu", nil, "CORES", "CPU limit [default: 500m]"),
+      .value("disk", nil, "SIZE", "Writable disk space [default: 10Gi]"),
       .value(
-        "model", nil, "PROVIDER/NAME", "openai/NAME for any server with chat completions, anthropic/NAME, or scripted"),
-      .value("model-url", nil, "URL", "Base URL of another server than the provider's"),
+        "model", nil, "PROVIDER/NAME", "Model: openai/NAME for any chat completions server, anthropic/NAME, or scripted"
+      ),
+      .value("model-url", nil, "URL", "Base URL of the model's API, if not the provider's own"),
       .value(
-        "secret", nil, "SECRET", "The secret with the model's API key, which stays outside",
+        "secret", nil, "SECRET", "Secret with the model's API key, which never enters the sandbox",
         completion: .dynamic("secrets")),
       .value("instructions", nil, "TEXT", "System prompt"),
       .value(
-        "egress", nil, "HOST", "A host that it may reach; HOST=SECRET adds a bearer token, HOST=USER:SECRET a password",
+        "egress", nil, "HOST",
+        "Allow outbound connections to this host; HOST=SECRET adds a bearer token, HOST=USER:SECRET a password",
         isRepeatable: true),
       .flag(
         "private", nil,
-        "Those hosts, the model's and those of MCP servers may be in a private network; implied for localhost and addresses"
+        "Allow egress hosts, the model and MCP servers to be on a private network; implied for localhost and "
+          + "IP addresses"
       ),
       .value(
-        "speaks", nil, "PROTOCOL", "How the command, or the image's, is spoken to [default: text]",
+        "speaks", nil, "PROTOCOL", "Protocol of the command, or of the image's command [default: text]",
         choices: ["text", "json", "acp", "websocket"]),
       .value(
         "permissions", nil, "POLICY",
-        "Whether what speaks acp is allowed all that it requests, or the chat is asked [default: allow]",
+        "Whether an ACP program's permission requests are granted automatically or asked in the chat "
+          + "[default: allow]",
         choices: ["allow", "ask"]),
       .value("env", "e", "NAME=VALUE", "Environment variable", isRepeatable: true),
-      .value("sleep-after", nil, "TIME", "Idle time until it hibernates; 0s: never [default: 30m]"),
-    ] + ToolServerOptions.all, operands: [Operand("AGENT", "a name for it")]
+      .value("sleep-after", nil, "TIME", "Idle time before the agent hibernates; 0s for never [default: 30m]"),
+    ] + ToolServerOptions.all, operands: [Operand("AGENT", "name of the new agent")]
   ) { arguments in
     var (spec, client) = (try spec(arguments), try APIClient(arguments))
     let fields = V1.Agent.Spec(object: spec)
@@ -82,11 +87,14 @@ enum Creation {
   }
 
   static let fork = Command(
-    "fork", "Make new agents that go on from where this one is",
+    "fork", "Create new agents from an agent's current state or a checkpoint",
     discussion:
-      "Without --checkpoint it takes the checkpoint `fork` first, so all are of one moment, to which the agent can roll back.",
+      """
+      Without --checkpoint, it first takes a checkpoint named `fork`. All forks then start from the same
+      state, and the agent can roll back to it.
+      """,
     options: [
-      .value("count", "n", "COUNT", "How many, named AGENT-1 and so on [default: 1]"),
+      .value("count", "n", "COUNT", "Number of forks, named AGENT-1 and so on [default: 1]"),
       .value("checkpoint", nil, "NAME", "Start from this checkpoint"),
     ],
     operands: [AgentCommands.operand, Operand("FORK", "names for the new agents", .any)]

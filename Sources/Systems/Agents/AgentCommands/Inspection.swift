@@ -28,12 +28,13 @@ enum Inspection {
   }
 
   private static let logs = Command(
-    "logs", "Print what it has done and called; it stays asleep",
+    "logs", "Print an agent's activity and calls, without waking it",
     options: [
       .flag("follow", "f", "Keep printing new lines"),
       .value("tail", "n", "LINES", "Only the last LINES lines", default: "1000"),
       .value("since", nil, "TIME", "Only lines newer than a duration such as 10m, or since a time"),
-      .value("source", nil, "SOURCE", "Only lines of this part", choices: ["node", "runtime", "egress", "tools"]),
+      .value(
+        "source", nil, "SOURCE", "Only lines from this component", choices: ["node", "runtime", "egress", "tools"]),
       AgentCommands.output,
     ], operands: [operand]
   ) { arguments in
@@ -64,7 +65,7 @@ enum Inspection {
   }
 
   private static let usage = Command(
-    "usage", "Show its tokens, time awake and memory; it stays asleep", options: [AgentCommands.output],
+    "usage", "Show an agent's token usage, time awake and memory, without waking it", options: [AgentCommands.output],
     operands: [operand]
   ) { arguments in
     let usage = V1.AgentUsageAnswer(
@@ -78,8 +79,8 @@ enum Inspection {
   }
 
   private static let tools = Command(
-    "tools", "List what its model can call, and why an MCP server has no tools",
-    discussion: "It wakes the agent and starts its servers. The exit status is 1 if one of them has failed.",
+    "tools", "List the tools that an agent's model can call, and why an MCP server has none",
+    discussion: "This wakes the agent and starts its MCP servers. Exits with status 1 if one of them has failed.",
     options: [AgentCommands.output], operands: [operand]
   ) { arguments in
     let list = V1.ListAgentToolsAnswer(
@@ -98,8 +99,8 @@ enum Inspection {
   }
 
   private static let record = Command(
-    "record", "Print its hash-chained record, as lines of JSON",
-    options: [.value("after", nil, "SEQ", "Only later entries", default: "0")], operands: [operand]
+    "record", "Print an agent's hash-chained record as JSON Lines",
+    options: [.value("after", nil, "SEQ", "Only entries after this sequence number", default: "0")], operands: [operand]
   ) { arguments in
     try await download(
       AgentCommands.path(arguments) + "/record?after=" + APIClient.segment(arguments.value("after") ?? ""),
@@ -107,7 +108,7 @@ enum Inspection {
   }
 
   private static let files = Command(
-    "files", "List, print, upload or delete files of its workspace",
+    "files", "List, print, upload or delete files in an agent's workspace",
     discussion: """
       examples:
         aether agent files scout
@@ -117,9 +118,9 @@ enum Inspection {
       """,
     options: [
       .value("put", nil, "FILE", "Upload this file, or - for standard input", completion: .files),
-      .flag("rm", nil, "Delete PATH, with all that is in it"),
-      .value("workspace", nil, "NAME", "Another of its workspaces", default: "default"), AgentCommands.output,
-    ], operands: [operand, Operand("PATH", "a file or folder in the workspace", .optional)]
+      .flag("rm", nil, "Delete PATH recursively"),
+      .value("workspace", nil, "NAME", "Workspace to use", default: "default"), AgentCommands.output,
+    ], operands: [operand, Operand("PATH", "a file or directory in the workspace", .optional)]
   ) { arguments in
     var (client, path) = (try APIClient(arguments), arguments.operand("PATH") ?? "")
     func route(_ name: String) -> String {
@@ -170,13 +171,13 @@ enum Inspection {
   }
 
   private static let ports = Command(
-    "ports", "Print URLs for the web servers in it",
-    discussion: "Whoever has a URL reaches that port, and wakes the agent.",
+    "ports", "Print URLs for the web servers in an agent",
+    discussion: "Anyone who has a URL can reach that port, which wakes the agent.",
     options: [
-      .value("for", nil, "TIME", "How long they work", default: "24h"),
-      .flag("revoke", nil, "End all URLs of the agent instead"), AgentCommands.output,
+      .value("for", nil, "TIME", "How long the URLs are valid", default: "24h"),
+      .flag("revoke", nil, "Revoke all of the agent's URLs instead"), AgentCommands.output,
     ],
-    operands: [operand, Operand("PORT", "these instead of those that are listened on", .any)]
+    operands: [operand, Operand("PORT", "ports to expose [default: all listening ports]", .any)]
   ) { arguments in
     let (client, route, given) = (
       try APIClient(arguments), AgentCommands.path(arguments) + "/ports", arguments.allOperands("PORT")

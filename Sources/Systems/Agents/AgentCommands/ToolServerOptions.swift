@@ -6,9 +6,9 @@ import JSON
 enum ToolServerOptions {
   static let all: [Option] = [
     .value(
-      "mcp", nil, "NAME=SERVER", "An MCP server for tools: a command, image:IMAGE [COMMAND], or a URL",
+      "mcp", nil, "NAME=SERVER", "Add an MCP server: a command, image:IMAGE [COMMAND], or a URL",
       isRepeatable: true),
-    .value("mcp-config", nil, "FILE", "The MCP servers of a JSON file with mcpServers", completion: .files),
+    .value("mcp-config", nil, "FILE", "Add the MCP servers listed under mcpServers in a JSON file", completion: .files),
   ]
 
   static func servers(_ arguments: ParsedArguments) throws -> [JSON] {

@@ -20,7 +20,7 @@ enum AppFileCommands {
   static let new = Command(
     "new", "Create a project",
     discussion: """
-      Creates a folder with a source file, a manifest (app.json) and a README with the next steps.
+      Creates a directory with a source file, a manifest (app.json) and a README with the next steps.
 
       example:  aether app new hello --lang swift
       """,
@@ -28,7 +28,7 @@ enum AppFileCommands {
       .value(
         "lang", "l", "LANGUAGE", "Language of the source", default: "c",
         choices: AppSDK.Language.allCases.map(\.rawValue)),
-      .value("folder", nil, "FOLDER", "Where to create it; by default NAME", completion: .directories),
+      .value("folder", nil, "FOLDER", "Directory to create [default: NAME]", completion: .directories),
     ],
     operands: [Operand("NAME", "lower-case letters, digits and dashes")]
   ) { arguments in
@@ -53,7 +53,9 @@ enum AppFileCommands {
       .value("output", nil, "FILE", "Where to write the module; by default build/NAME.wasm", completion: .files),
       formOption,
     ],
-    operands: [Operand("FOLDER", "project; by default the current folder", .optional, completion: .directories)]
+    operands: [
+      Operand("FOLDER", "project directory [default: the current directory]", .optional, completion: .directories)
+    ]
   ) { arguments in
     try refusing {
       let built = try Project(folder: arguments.operand("FOLDER") ?? ".").build(output: arguments.value("output"))
@@ -88,7 +90,7 @@ enum AppFileCommands {
     options: [
       formOption,
       .value(
-        "key", nil, "FILE", "Public key to trust; can be repeated", isRepeatable: true, completion: .files),
+        "key", nil, "FILE", "Public key to trust", isRepeatable: true, completion: .files),
     ],
     operands: [Operand("FILE", "app, or - for standard input", completion: .files)]
   ) { arguments in

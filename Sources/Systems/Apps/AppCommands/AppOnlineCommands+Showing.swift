@@ -53,8 +53,8 @@ extension AppOnlineCommands {
       """,
     options: [
       .flag("follow", "f", "Keep printing new lines"), .value("tail", "n", "LINES", "Print only the last LINES lines"),
-      .value("from", nil, "NUMBER", "Print only lines from this number on; -o json shows the numbers"),
-      .flag("timestamps", "t", "Put the time before each line"), outputOption,
+      .value("from", nil, "NUMBER", "Start at this line number; -o json shows the numbers"),
+      .flag("timestamps", "t", "Print a timestamp before each line"), outputOption,
     ],
     operands: [nameOperand]
   ) { arguments in
@@ -100,7 +100,7 @@ extension AppOnlineCommands {
   }
 
   static let crashes = Command(
-    "crashes", "Print the last failures of an app with their backtraces", options: [outputOption],
+    "crashes", "Print an app's recent crashes with their backtraces", options: [outputOption],
     operands: [nameOperand]
   ) { arguments in
     let answer = try await APIClient(arguments).call("GET", path(arguments, "crashes"))
@@ -154,7 +154,7 @@ extension AppOnlineCommands {
     return 0
   }
 
-  static let events = Command("events", "Print state changes of all apps as they happen, one JSON object a line") {
+  static let events = Command("events", "Print state changes of all apps as they happen, one JSON object per line") {
     arguments in
     try await SocketClient(APIClient(arguments)).follow("/v1/app-events") { try Output.write($0 + "\n") }
     return 0

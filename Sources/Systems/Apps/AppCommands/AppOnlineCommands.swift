@@ -18,7 +18,7 @@ enum AppOnlineCommands {
   static let outputOption = Option.value(
     "output", "o", "FORMAT", "Output format", default: "text", choices: ["text", "json"])
   static let deviceOption = Option.value(
-    "device", nil, "DEVICE", "On which device, if it is placed on several", completion: .dynamic("devices"))
+    "device", nil, "DEVICE", "Device to use, if it runs on several", completion: .dynamic("devices"))
   private static let timeoutOption = Option.value("timeout", nil, "TIME", "How long to wait", default: "60s")
 
   static func path(_ arguments: ParsedArguments, _ rest: String = "") -> String {
@@ -203,7 +203,7 @@ enum AppOnlineCommands {
   }
 
   static let press = Command(
-    "press", "Press buttons of the app on the screen, one after the other",
+    "press", "Press buttons of the app that is on the screen, in order",
     operands: [nameOperand, Operand("BUTTON", "up, down, left, right, a, b, x, y or home", .atLeastOne)]
   ) { arguments in
     let (client, route) = (try APIClient(arguments), path(arguments, "buttons"))

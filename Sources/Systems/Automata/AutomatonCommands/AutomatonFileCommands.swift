@@ -11,7 +11,7 @@ import Model
 enum AutomatonFileCommands {
   static let all = [validate, compile, decompile, convert, schema]
 
-  private static let idOption = Option.value("id", nil, "ID", "Which automaton of a project with several")
+  private static let idOption = Option.value("id", nil, "ID", "Automaton to use, if the project has several")
   private static let fileOperand = Operand(
     "FILE", "automaton in any format, or - for standard input", completion: .files)
 
@@ -21,7 +21,7 @@ enum AutomatonFileCommands {
     "validate", "Check automata and systems of automata, and report all problems",
     discussion: """
       Checks keys, values, references, structure, scripts and the limits of the target, then runs lints that find likely
-      mistakes. The exit status is 3 if a file is refused, and 0 if there are only warnings.
+      mistakes. The exit status is 3 if a file is invalid, and 0 if there are only warnings.
 
       examples:
         aether automaton validate thermostat.yaml
@@ -29,7 +29,7 @@ enum AutomatonFileCommands {
       """,
     options: [
       .value("format", "o", "FORMAT", "Output format", default: "table", choices: ["table", "json"]),
-      .flag("strict-units", nil, "Refuse durations without a unit"),
+      .flag("strict-units", nil, "Reject durations without a unit"),
       .value(
         "profile", nil, "NAME", "Check the limits of this device profile", choices: TargetProfile.all.map(\.name)),
       .flag("no-lint", nil, "Report only errors that prevent it from running, without lints"),

@@ -11,11 +11,11 @@ import WebSocket
 enum AutomatonLiveCommands {
   static let all = [state, set, control, trace, events]
 
-  private static let nameOperand = Operand("NAME", "which", completion: .dynamic("automata"))
+  private static let nameOperand = Operand("NAME", "name of the automaton", completion: .dynamic("automata"))
   private static let outputOption = Option.value(
     "output", "o", "FORMAT", "Output format", default: "text", choices: ["text", "json"])
   private static let deviceOption = Option.value(
-    "device", nil, "DEVICE", "On which device, if it is placed on several", completion: .dynamic("devices"))
+    "device", nil, "DEVICE", "Device to use, if it runs on several", completion: .dynamic("devices"))
   private static let kindsOption = Option.value(
     "kinds", nil, "KINDS",
     "Only these kinds of events, comma-separated: state, transitions, outputs, inputs, variables, logs, errors")

@@ -38,7 +38,7 @@ enum AutomatonPictureCommands {
   }
 
   static let analyze = Command(
-    "analyze", "Find deadlocks, unbounded growth, contention and broken invariants",
+    "analyze", "Find deadlocks, unbounded growth, contention and violated invariants",
     discussion: """
       Several files are analysed as automata that run in parallel. The exit status is 1 if a property fails.
 

@@ -15,7 +15,7 @@ enum AutomatonRunCommands {
     "run", "Run an automaton, or a system of automata",
     discussion: """
       The run is deterministic: the same file, seed, inputs and faults give the same trace, byte for byte, on every
-      machine. Ctrl-C ends the run after the current tick and completes the trace. The exit status is 1 if a script
+      platform. Ctrl-C ends the run after the current tick and completes the trace. The exit status is 1 if a script
       error stopped an automaton.
 
       examples:
@@ -26,33 +26,35 @@ enum AutomatonRunCommands {
         aether automaton run long.yaml --ticks 1000000 --trace t.jsonl --snapshots s.bin --snapshot-every 10000
       """,
     options: [
-      .value("seed", nil, "NUMBER", "Seed of all random numbers; by default that of the system, or 0"),
+      .value("seed", nil, "NUMBER", "Random seed [default: the system file's, or 0]"),
       .value(
         "clock", nil, "CLOCK", "Run as fast as possible (virtual) or in real time (real)", default: "virtual",
         choices: ["virtual", "real"]),
       .value("ticks", nil, "COUNT", "Number of ticks to run", default: "1000"),
       .value("for", nil, "TIME", "How long to run, such as 48h or 365d, instead of --ticks"),
-      .value("tick", nil, "TIME", "Length of a tick, such as 1s; by default that of the system, or 10ms"),
-      .value("tick-ms", nil, "MS", "The same in milliseconds"),
+      .value("tick", nil, "TIME", "Length of a tick, such as 1s [default: the system file's, or 10ms]"),
+      .value("tick-ms", nil, "MS", "Length of a tick in milliseconds"),
       .value(
-        "inputs", nil, "FILE", "Readings in CSV, JSON Lines, a trace or a Home Assistant history; runs to the last one",
+        "inputs", nil, "FILE",
+        "Read inputs from CSV, JSON Lines, a trace or a Home Assistant history, and run until the last reading",
         isRepeatable: true, completion: .files),
-      .value("map", nil, "NAME=INPUT", "The input for a name in the readings", isRepeatable: true),
-      .value("start", nil, "TIME", "Date and time at the start, or now; by default that of the first reading"),
+      .value("map", nil, "NAME=INPUT", "Map a name in the readings to an input", isRepeatable: true),
+      .value("start", nil, "TIME", "Date and time at the start, or now [default: the time of the first reading]"),
       .value(
         "input", "i", "TICK:NAME=VALUE",
-        "Set an input after this many ticks, or after a time such as 2s; the next tick sees it",
+        "Set an input after this many ticks, or after a time such as 2s; the next tick sees it. TICK:NAME! "
+          + "raises the event NAME instead",
         isRepeatable: true),
       .value("faults", nil, "FILE", "Fault schedule in YAML or JSON", completion: .files),
       .value(
-        "semantics", nil, "NAME", "Execution semantics, instead of the file's own", choices: ["strict", "compat"]),
+        "semantics", nil, "NAME", "Override the file's execution semantics", choices: ["strict", "compat"]),
       .value("epoch", nil, "MS", "Wall-clock time at the start, in milliseconds since 1970", default: "0"),
       .value("instructions", nil, "COUNT", "Instruction limit for each run of a script", default: "100000"),
       .value("trace", nil, "FILE", "Write the trace to this file, or - for standard output", completion: .files),
       .value(
         "snapshots", nil, "FILE", "Write snapshots to this file, so that replay can start from them", completion: .files
       ),
-      .value("snapshot-every", nil, "TICKS", "Ticks between two snapshots", default: "1000"),
+      .value("snapshot-every", nil, "TICKS", "Ticks between snapshots", default: "1000"),
       .flag("events", nil, "Print events to standard error as they happen"),
       .flag("to-the-end", nil, "Run all ticks even if the automaton stops earlier"),
       .value("output", "o", "FORMAT", "Output format of the summary", default: "table", choices: ["table", "json"]),
@@ -65,7 +67,7 @@ enum AutomatonRunCommands {
   }
 
   static let replay = Command(
-    "replay", "Run a trace again and compare",
+    "replay", "Replay a trace and compare the result with it",
     discussion: """
       The exit status is 0 if the run gives the same bytes, and 1 if there is a difference. An incomplete trace is
       compared up to its last line. With the snapshots of the run, replay starts at the last snapshot before the given
@@ -81,8 +83,8 @@ enum AutomatonRunCommands {
     options: [
       .value(
         "against", nil, "FILE", "Show where this automaton or system first behaves differently", completion: .files),
-      .value("automaton", nil, "FILE", "The automaton, for traces without it", completion: .files),
-      .value("snapshots", nil, "FILE", "Snapshots that the run has written", completion: .files),
+      .value("automaton", nil, "FILE", "Automaton file, for traces that do not include it", completion: .files),
+      .value("snapshots", nil, "FILE", "Snapshot file written by the run", completion: .files),
       .value("from-tick", nil, "TICK", "Start from the last snapshot before this tick"),
       .value("to-tick", nil, "TICK", "Stop at this tick and print the state of the automaton"),
       .value("output", "o", "FORMAT", "Output format", default: "table", choices: ["table", "json"]),
@@ -140,7 +142,7 @@ enum AutomatonRunCommands {
   }
 
   static let diff = Command(
-    "diff", "Show the first difference of two traces",
+    "diff", "Show the first difference between two traces",
     options: [.value("output", "o", "FORMAT", "Output format", default: "table", choices: ["table", "json"])],
     operands: [
       Operand("LEFT", "trace file", completion: .files), Operand("RIGHT", "another trace file", completion: .files),

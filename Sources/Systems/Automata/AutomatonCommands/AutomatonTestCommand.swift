@@ -14,7 +14,7 @@ enum AutomatonTestCommand {
     "test", "Run the tests of automata and systems",
     discussion: """
       The tests of NAME.yaml are in NAME.test.yaml beside it. The exit status is 1 if a test fails, and 3 if a file is
-      refused.
+      invalid.
 
       examples:
         aether automaton test thermostat.yaml
@@ -25,7 +25,7 @@ enum AutomatonTestCommand {
       .value("output", "o", "FORMAT", "Output format", default: "table", choices: ["table", "json"]),
     ],
     operands: [
-      Operand("FILE", "automaton, system, file of tests, or folder of such files", .atLeastOne, completion: .files)
+      Operand("FILE", "automaton, system, test file, or directory of such files", .atLeastOne, completion: .files)
     ]
   ) { arguments in
     try RefusedInput.reporting {

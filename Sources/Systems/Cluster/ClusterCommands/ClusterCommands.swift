@@ -5,6 +5,6 @@ import Client
 public enum ClusterCommands {
   public static let all = CommandSet([
     Command(
-      "node", "Add, drain and remove the machines of a cluster", subcommands: JoinCommands.all + PlacementCommands.all)
+      "node", "Add, drain and remove the nodes of a cluster", subcommands: JoinCommands.all + PlacementCommands.all)
   ])
 }

@@ -12,18 +12,19 @@ enum JoinCommands {
   private static let timeout = Option.value("timeout", nil, "TIME", "How long to wait", default: "2m")
 
   private static let token = Command(
-    "token", "Print a token with which a machine joins",
+    "token", "Create a token that lets a host join the cluster",
     discussion: """
-      For administrators, at a control plane. Whoever has the token can add a machine, which gets work and its secrets.
+      For administrators, on a control plane. Anyone who has the token can add a node, which then receives
+      workloads and their secrets.
 
       example:
-        aether node token | ssh new-machine sudo aether node join -
+        aether node token | ssh new-host sudo aether node join -
       """,
     options: [
-      .value("ttl", nil, "TIME", "How long it is valid", default: "1h"),
-      .value("uses", nil, "COUNT", "How many machines may join with it", default: "1"),
-      .value("label", nil, "KEY=VALUE", "A label for the nodes that join with it", isRepeatable: true),
-      .flag("control-plane", nil, "For a further control plane; needs etcd"),
+      .value("ttl", nil, "TIME", "How long the token is valid", default: "1h"),
+      .value("uses", nil, "COUNT", "Number of hosts that may join with the token", default: "1"),
+      .value("label", nil, "KEY=VALUE", "Label for the nodes that join with the token", isRepeatable: true),
+      .flag("control-plane", nil, "Create a token for an additional control plane; needs etcd"),
     ]
   ) { arguments in
     let (ttl, count) = (arguments.value("ttl") ?? "", arguments.value("uses") ?? "")
@@ -55,8 +56,8 @@ enum JoinCommands {
   }
 
   private static let revoke = Command(
-    "revoke", "Revoke a join token; the nodes that have joined with it stay",
-    operands: [Operand("ID", "from aether node tokens")]
+    "revoke", "Revoke a join token; nodes that joined with it are not affected",
+    operands: [Operand("ID", "token ID from `aether node tokens`")]
   ) { arguments in
     let id = arguments.operand("ID") ?? ""
     _ = try await APIClient(arguments).call("DELETE", "/v1/cluster/tokens/" + APIClient.segment(id))
@@ -65,20 +66,25 @@ enum JoinCommands {
   }
 
   private static let join = Command(
-    "join", "Make this machine a node of a cluster",
+    "join", "Join this host to a cluster",
     discussion: """
-      Run it on the new machine, whose daemon must be running and must have no resources. The daemon restarts in place.
-      On a worker it fetches a new certificate, and the present addresses of its control planes.
+      Run this on the new host. Its daemon must be running and have no resources, and restarts in place.
+      On an existing worker, it fetches a new certificate and the current addresses of the control planes.
       """,
     options: [
       .value("name", nil, "NAME", "Name of the node [default: the host name]"),
-      .value("label", nil, "KEY=VALUE", "A label for the node", isRepeatable: true),
+      .value("label", nil, "KEY=VALUE", "Label for the node", isRepeatable: true),
       .value(
-        "through", nil, "HOST:PORT", "Always reach the control planes there, such as at a load balancer",
+        "through", nil, "HOST:PORT", "Always connect to the control planes at this address, such as a load balancer",
         isRepeatable: true),
-      .value("listen", nil, "ADDRESS:PORT", "Where nodes dial a further control plane [default: 0.0.0.0:7444]"),
+      .value(
+        "listen", nil, "ADDRESS:PORT",
+        "Address at which an additional control plane listens for nodes [default: 0.0.0.0:7444]"),
       timeout,
-    ], operands: [Operand("TOKEN", "from aether node token; - for standard input, which other accounts cannot see")]
+    ],
+    operands: [
+      Operand("TOKEN", "token from `aether node token`, or - for standard input, which hides it from other accounts")
+    ]
   ) { arguments in
     let (client, deadline) = (try APIClient(arguments), try Waiting.deadline(arguments))
     var token = arguments.operand("TOKEN") ?? ""
@@ -93,16 +99,16 @@ enum JoinCommands {
     return 0
   }
 
-  private static let status = Command("status", "Show this machine's place in its cluster") { arguments in
+  private static let status = Command("status", "Show this host's role and status in its cluster") { arguments in
     let state = V1.ClusterPlace(try await APIClient(arguments).call("GET", "/v1/cluster"))
     try Output.write(sentence(state) + "\n")
     return state.connected == false ? 1 : 0
   }
 
   private static let leave = Command(
-    "leave", "Make this worker a single machine again",
-    discussion: "Run it on the worker, after aether node drain. The daemon restarts in place.",
-    options: [.flag("force", nil, "End the work that is still on it, and delete its data"), timeout]
+    "leave", "Leave the cluster and make this worker a standalone host again",
+    discussion: "Run this on the worker, after `aether node drain`. The daemon restarts in place.",
+    options: [.flag("force", nil, "Stop the remaining workloads and delete their data"), timeout]
   ) { arguments in
     let (client, deadline) = (try APIClient(arguments), try Waiting.deadline(arguments))
     let answer = V1.ClusterChange(
@@ -118,9 +124,14 @@ enum JoinCommands {
   }
 
   private static let remove = Command(
-    "remove", "Remove a node from the cluster, and revoke its certificate at once",
-    discussion: "Its work starts anew on other nodes, without its data; aether node drain takes that along.",
-    options: [timeout], operands: [Operand("NAME", "a node of aether get nodes")]
+    "remove", "Remove a node from the cluster; a worker's certificate is revoked immediately",
+    discussion: """
+      Run `aether node drain` first to move workloads with their data. Otherwise, workloads with
+      onNodeLoss: move start on other nodes without their data. Those with onNodeLoss: wait, the default
+      for resources with data, stay Unknown until you delete them or set move.
+      A control plane is not revoked: it rejoins when its daemon starts.
+      """,
+    options: [timeout], operands: [Operand("NAME", "node name from `aether get nodes`")]
   ) { arguments in
     let (client, deadline) = (try APIClient(arguments), try Waiting.deadline(arguments))
     let name = arguments.operand("NAME") ?? ""
@@ -137,15 +148,16 @@ enum JoinCommands {
   }
 
   private static let recover = Command(
-    "recover", "After a restore, declare the data that workers have and the store lacks",
+    "recover", "After a restore, recreate the resources for data that workers have but the store lacks",
     discussion: """
-      Workers that know of later changes than the store keep their work as it is, and wait for this command. It declares
-      their volumes, agents, machines, automata and apps as they have them. Run it when all workers are connected.
+      Workers that have seen later changes than the restored store leave their workloads untouched and
+      wait for this command. It recreates their volumes, agents, machines, automata and apps from the
+      workers' copies. Run it when all workers are connected.
       """,
     options: [
-      .flag("dry-run", nil, "Only list them"),
-      .value("prefer", nil, "NODE", "Whose copy is kept where several nodes have one", isRepeatable: true),
-      .flag("discard", nil, "Delete them instead, with their data"),
+      .flag("dry-run", nil, "Only list the resources"),
+      .value("prefer", nil, "NODE", "Keep this node's copy when several nodes have one", isRepeatable: true),
+      .flag("discard", nil, "Delete the resources and their data instead"),
     ]
   ) { arguments in
     let isDryRun = arguments.flag("dry-run")

@@ -9,15 +9,15 @@ import Model
 enum PlacementCommands {
   static let all = [cordon, uncordon, drain, label, taint]
 
-  private static let name = Operand("NAME", "a node of aether get nodes")
+  private static let name = Operand("NAME", "node name from `aether get nodes`")
 
-  private static let cordon = Command("cordon", "Place nothing new on a node", operands: [name]) { arguments in
+  private static let cordon = Command("cordon", "Mark a node as unschedulable", operands: [name]) { arguments in
     try await change(arguments, "cordoned") { $0.nodeSpec.cordoned = true }
   }
 
   private static let uncordon = Command(
-    "uncordon", "Place work on a node again, after cordon or drain",
-    discussion: "What has moved away stays where it is.", operands: [name]
+    "uncordon", "Mark a node as schedulable again, after cordon or drain",
+    discussion: "Workloads that have moved to other nodes do not move back.", operands: [name]
   ) { arguments in
     try await change(arguments, "uncordoned") { node in
       node.nodeSpec.cordoned = false
@@ -26,8 +26,8 @@ enum PlacementCommands {
   }
 
   private static let drain = Command(
-    "drain", "Move all work off a node, with its data",
-    discussion: "It goes on when this command ends, until aether node uncordon.",
+    "drain", "Move all workloads off a node, with their data",
+    discussion: "Draining continues after this command exits, until you run `aether node uncordon`.",
     options: [
       .flag("no-wait", nil, "Do not wait until the node is empty"),
       .value("timeout", nil, "TIME", "How long to wait", default: "30m"),
@@ -56,7 +56,7 @@ enum PlacementCommands {
   }
 
   private static let label = Command(
-    "label", "Set or remove labels, by which work selects nodes",
+    "label", "Set or remove node labels, which workloads use to select nodes",
     operands: [name, Operand("LABEL", "KEY=VALUE, or KEY- to remove it", .atLeastOne)]
   ) { arguments in
     try await change(arguments, "labelled") { node in
@@ -76,8 +76,11 @@ enum PlacementCommands {
   }
 
   private static let taint = Command(
-    "taint", "Set or remove taints, which keep away work that does not tolerate them",
-    discussion: "EFFECT is noSchedule (the default), preferNoSchedule, or noExecute, which also moves what is there.",
+    "taint", "Set or remove taints, which repel workloads that do not tolerate them",
+    discussion: """
+      EFFECT is noSchedule (the default), preferNoSchedule, or noExecute, which also evicts running
+      workloads.
+      """,
     operands: [name, Operand("TAINT", "KEY[=VALUE][:EFFECT], or KEY- to remove it", .atLeastOne)]
   ) { arguments in
     try await change(arguments, "tainted") { node in

@@ -11,9 +11,9 @@ public struct ClusterSettings: ServiceSettings {
 
   public static let section = "cluster"
   public static let options: [Option] = [
-    .value("cluster-listen", nil, "ADDRESS:PORT", "Be a control plane, which nodes dial at this address"),
-    .value("node-name", nil, "NAME", "Name of this machine in a cluster [default: its host name]"),
-    .value("join-token-file", nil, "FILE", "Join the cluster of the token in this file", completion: .files),
+    .value("cluster-listen", nil, "ADDRESS:PORT", "Run as a control plane, and listen for nodes at this address"),
+    .value("node-name", nil, "NAME", "Name of this node in a cluster [default: the host name]"),
+    .value("join-token-file", nil, "FILE", "Join a cluster with the token in this file", completion: .files),
   ]
 
   private var isGiven = false

@@ -13,23 +13,24 @@ enum BoardCommands {
   static let all = [EmulateCommand.command, FlashCommand.command]
 
   static let firmware = Option.value(
-    "firmware", nil, "FOLDER", "What `make firmware` has built [default: the built or installed one]",
+    "firmware", nil, "FOLDER", "Output directory of `make firmware` [default: the built or installed firmware]",
     completion: .files)
 
   static let assemble = Command(
-    "assemble", "Sign the firmware of boards, and put it together with its bootloader",
+    "assemble", "Sign board firmware and combine it with its bootloader",
     discussion: """
-      The last step of `make firmware`. From bootloader.bin and application.bin it writes firmware-VERSION.img,
-      firmware-VERSION.akfw, and flash.bin: the whole flash of a new board, whose bootloader trusts the key.
+      The last step of `make firmware`. From bootloader.bin and application.bin, it writes
+      firmware-VERSION.img, firmware-VERSION.akfw and flash.bin, the full flash image for a new board,
+      whose bootloader trusts the key.
 
       example:  aether firmware assemble --release 1.3.0 --key release.pem -o release
       """,
     options: [
       firmware, .value("release", "r", "VERSION", "Version of the image", default: Version.current),
       .value(
-        "key", "k", "FILE", "Ed25519 private key [default: development.pem in the output, generated once]",
+        "key", "k", "FILE", "Ed25519 private key [default: development.pem in the output directory, generated once]",
         completion: .files),
-      .value("output", "o", "FOLDER", "Where to write", default: ".", completion: .files),
+      .value("output", "o", "FOLDER", "Output directory", default: ".", completion: .files),
     ]
   ) { arguments in
     try await refusing {

@@ -17,8 +17,8 @@ enum FirmwareCommands {
   private static let keygen = Command(
     "keygen", "Generate a key pair for signing firmware",
     discussion: """
-      Writes an Ed25519 private key to FILE, readable by its owner only, and the public key for devices to FILE.pub. Both
-      are PEM, as imgtool reads and writes it.
+      Writes an Ed25519 private key to FILE, readable only by its owner, and the public key for devices to
+      FILE.pub. Both are in the PEM format that imgtool uses.
 
       example:  aether firmware keygen release.pem
       """,
@@ -35,21 +35,24 @@ enum FirmwareCommands {
   }
 
   private static let sign = Command(
-    "sign", "Make a signed image or bundle",
+    "sign", "Create a signed image or bundle",
     discussion: """
-      FILE is the code as it lies in flash (objcopy -O binary), linked to run behind the header. An image or bundle is
-      signed anew, and keeps what the options do not change. An output whose name ends in .akfw is a bundle.
+      FILE is a raw binary (objcopy -O binary), linked to run after the header. An existing image or
+      bundle is signed again, and keeps the values that you do not override. If the output name ends in
+      .akfw, a bundle is written.
 
       example:  aether firmware sign device.bin --key release.pem --release 1.3.0 -o firmware-1.3.akfw
       """,
     options: [
       .value("key", "k", "FILE", "Ed25519 private key", completion: .files),
       .value("release", "r", "VERSION", "Version of the image, MAJOR.MINOR.REVISION+BUILD"),
-      .value("security-counter", "s", "NUMBER", "Devices that confirm the image refuse lower numbers from then on"),
-      .value("header-size", nil, "BYTES", "Bytes before the code [default: \(FirmwareImage.headerSize)]"),
+      .value(
+        "security-counter", "s", "NUMBER",
+        "Anti-rollback counter; devices that confirm the image reject lower numbers afterwards"),
+      .value("header-size", nil, "BYTES", "Size of the header before the code [default: \(FirmwareImage.headerSize)]"),
       .value("output", "o", "FILE", "Output file [default: firmware-VERSION.img]", completion: .files),
     ],
-    operands: [Operand("FILE", "code, an image or a bundle", completion: .files)]
+    operands: [Operand("FILE", "a raw binary, an image or a bundle", completion: .files)]
   ) { arguments in
     try refusing {
       let path = arguments.operand("FILE") ?? ""
@@ -109,11 +112,11 @@ enum FirmwareCommands {
   }
 
   private static let verify = Command(
-    "verify", "Check a firmware file as a device does",
+    "verify", "Verify a firmware file as a device would",
     discussion: "example:  aether firmware verify firmware-1.3.akfw --key release.pem.pub",
     options: [
       .value(
-        "key", "k", "FILE", "Public or private key; one of them must have signed", isRepeatable: true,
+        "key", "k", "FILE", "Public or private key; the file must be signed by one of these keys", isRepeatable: true,
         completion: .files),
       .value("base", nil, "FILE", "For a delta: the image to apply it to", completion: .files),
     ],
@@ -134,12 +137,12 @@ enum FirmwareCommands {
   }
 
   private static let delta = Command(
-    "delta", "Make a delta, which updates devices that run one image to another",
+    "delta", "Create a delta update from one image to another",
     discussion: "example:  aether firmware delta firmware-1.2.img firmware-1.3.img",
     options: [.value("output", "o", "FILE", "Output file [default: firmware-OLD-to-NEW.delta]", completion: .files)],
     operands: [
       Operand("OLD", "the image or bundle that the devices run", completion: .files),
-      Operand("NEW", "the signed image or bundle that they are to run", completion: .files),
+      Operand("NEW", "the signed image or bundle to update them to", completion: .files),
     ]
   ) { arguments in
     try refusing {

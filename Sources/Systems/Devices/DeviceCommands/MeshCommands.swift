@@ -10,26 +10,32 @@ import Net
 import System
 
 enum MeshCommands {
-  static let all = [Command("mesh", "Run or simulate nodes of AkiraMesh", subcommands: [node, send, simulate])]
+  static let all = [Command("mesh", "Run or simulate AkiraMesh nodes", subcommands: [node, send, simulate])]
 
-  private static let hops = Option.value("hops", nil, "N", "How far a frame travels", default: "5")
-  private static let retries = Option.value("retries", nil, "N", "How often a frame is sent again", default: "3")
+  private static let hops = Option.value("hops", nil, "N", "Maximum number of hops per frame", default: "5")
+  private static let retries = Option.value("retries", nil, "N", "Number of retransmissions per frame", default: "3")
 
   private static let options: [Option] = [
-    .value("udp", nil, "ADDRESS", "Receive at this address, such as 127.0.0.1:7001"),
-    .value("peer", nil, "ADDRESS", "A neighbour's UDP address; beyond loopback, no other is heard", isRepeatable: true),
-    .value("serial", nil, "TTY", "A serial line to a neighbour", isRepeatable: true, completion: .files),
-    .value("baud", nil, "N", "The speed of the serial lines", default: "115200"),
-    .value("key", nil, "FILE", "Its Ed25519 key, created if missing [default: a new one]", completion: .files),
-    .value("name", nil, "NAME", "What its neighbours call it"),
-    .value("trust", nil, "KEY", "Exchange messages only with nodes that print this key", isRepeatable: true),
-    .flag("accept-unsigned", nil, "Also with nodes that do not sign their keys"), hops, retries,
+    .value("udp", nil, "ADDRESS", "Listen on this UDP address, such as 127.0.0.1:7001"),
+    .value(
+      "peer", nil, "ADDRESS", "UDP address of a neighbour; except on loopback, frames from other addresses are ignored",
+      isRepeatable: true),
+    .value("serial", nil, "TTY", "Serial port that connects to a neighbour", isRepeatable: true, completion: .files),
+    .value("baud", nil, "N", "Baud rate of the serial ports", default: "115200"),
+    .value("key", nil, "FILE", "The node's Ed25519 key, created if missing [default: a new key]", completion: .files),
+    .value("name", nil, "NAME", "Name that the node announces to its neighbours"),
+    .value(
+      "trust", nil, "KEY", "Exchange messages only with nodes that have this public key, which they print",
+      isRepeatable: true),
+    .flag("accept-unsigned", nil, "Also accept nodes that do not sign their keys"), hops, retries,
   ]
 
   private static let node = Command(
-    "node", "Relay frames, and print what arrives as lines of JSON",
+    "node", "Relay frames, and print received messages as JSON Lines",
     discussion: "example:  aether device mesh node --key relay.pem --udp 127.0.0.1:7001 --serial /dev/ttyUSB0",
-    options: options + [.value("apps", nil, "DIR", "Take apps, and store up to 64 there", completion: .files)]
+    options: options + [
+      .value("apps", nil, "DIR", "Accept apps, and store up to 64 in this directory", completion: .files)
+    ]
   ) { arguments in
     let folder = arguments.value("apps")
     if let folder { try Files.makeDirectories(folder) }
@@ -53,13 +59,14 @@ enum MeshCommands {
   private static let send = Command(
     "send", "Join the mesh, and deliver a message or an app",
     discussion: """
-      Ends when the node has acknowledged it. A message has up to 64 KiB, one to all nodes 200 bytes, an app 1 MiB.
+      Exits when the destination node has acknowledged it. Size limits: 64 KiB for a message, 200 bytes
+      for a broadcast, and 1 MiB for an app.
 
       example:  aether device mesh send --peer 127.0.0.1:7001 3f9c51d2a07e44b1 "open the vents"
       """,
     options: options + [
-      .value("file", "f", "FILE", "Send this instead of a text", completion: .files),
-      .value("app", nil, "NAME", "Send it as an app of that name"),
+      .value("file", "f", "FILE", "Send this file instead of text", completion: .files),
+      .value("app", nil, "NAME", "Send it as an app with this name"),
     ],
     operands: [Operand("node", "16 hexadecimal digits, or all"), Operand("text", "the message", .optional)]
   ) { arguments in
@@ -92,14 +99,14 @@ enum MeshCommands {
     discussion: "example:  aether device mesh simulate --topology grid --nodes 9 --loss 10 --seed 1",
     options: [
       .value(
-        "topology", nil, "NAME", "Who hears whom", default: "grid",
+        "topology", nil, "NAME", "Network topology", default: "grid",
         choices: MeshSimulation.Topology.allCases.map { "\($0)" }),
-      .value("nodes", nil, "N", "How many nodes", default: "9"),
-      .value("loss", nil, "PERCENT", "How often a neighbour misses a frame", default: "0"),
+      .value("nodes", nil, "N", "Number of nodes", default: "9"),
+      .value("loss", nil, "PERCENT", "Frame loss rate", default: "0"),
       .value("partition", nil, "N", "Cut off the first N nodes during the second half", default: "0"),
-      .value("messages", nil, "N", "How many messages", default: "100"),
-      .value("size", nil, "BYTES", "The size of each", default: "100"),
-      .value("seed", nil, "N", "The same one gives the same result", default: "1"), hops, retries,
+      .value("messages", nil, "N", "Number of messages", default: "100"),
+      .value("size", nil, "BYTES", "Size of each message", default: "100"),
+      .value("seed", nil, "N", "Random seed; the same seed gives the same result", default: "1"), hops, retries,
     ]
   ) { arguments in
     let (count, messages) = (try number("nodes", 2...32, arguments), try number("messages", 1...100_000, arguments))

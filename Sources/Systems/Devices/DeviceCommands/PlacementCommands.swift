@@ -11,7 +11,7 @@ enum PlacementCommands {
   private static let output = Option.value("output", "o", "FORM", "Print JSON instead", choices: ["json"])
 
   private static let placements = Command(
-    "placements", "List what is placed on a device, or the devices of an automaton or app",
+    "placements", "List the automata and apps on a device, or the devices that run an automaton or app",
     discussion: """
       examples:
         aether device placements greenhouse-7
@@ -39,7 +39,7 @@ enum PlacementCommands {
   }
 
   private static let connections = Command(
-    "connections", "List the connections between automata that have an end on a device", options: [output]
+    "connections", "List the connections between automata where at least one side runs on a device", options: [output]
   ) { arguments in
     func text(_ end: V1.ConnectionEnd) -> String {
       let place = end.onNode ? "node" : end.deviceCount == 1 ? end.devices.first ?? "" : "\(end.deviceCount) devices"
@@ -60,10 +60,10 @@ enum PlacementCommands {
   }
 
   private static let timeline = Command(
-    "timeline", "Print the events of devices and their automata in one order",
-    discussion: "Without a name: of the first 64 devices that have automata.",
+    "timeline", "Print the events of devices and their automata as a single timeline",
+    discussion: "Without NAME, it covers the first 64 devices that have automata.",
     options: [
-      .value("since", nil, "TIME", "Only from then on: an age such as 10m, or a time"),
+      .value("since", nil, "TIME", "Only entries newer than a duration such as 10m, or since a time"),
       .value("tail", "n", "EVENTS", "Only the last EVENTS events, up to 5000", default: "500"), output,
     ], operands: [Operand("NAME", "name of a device", .any, completion: .dynamic("devices"))]
   ) { arguments in
@@ -84,18 +84,18 @@ enum PlacementCommands {
   }
 
   private static let rewind = Command(
-    "rewind", "Put the automata of devices back into the states that they had at a time",
+    "rewind", "Restore the automata on devices to their state at an earlier time",
     discussion: """
-      All are paused, get their states and variables back, and continue. Values that were on their way between them
-      are delivered again. If one of the devices is offline, nothing changes.
+      The automata are paused, their states and variables are restored, and they resume. Values that were
+      in transit between them are delivered again. If any of the devices is offline, nothing changes.
       examples:
         aether device rewind greenhouse-7 --to -30s
         aether device rewind greenhouse-7 --to 2026-01-31T12:00:00Z --network --dry-run
       """,
     options: [
-      .value("to", nil, "TIME", "A time, or how long ago, such as -30s"),
-      .flag("network", nil, "Also the automata that are connected with theirs, on whichever device"),
-      .value("automaton", nil, "NAME", "Only this automaton of the devices", isRepeatable: true),
+      .value("to", nil, "TIME", "A timestamp, or a relative time such as -30s"),
+      .flag("network", nil, "Include connected automata on other devices"),
+      .value("automaton", nil, "NAME", "Rewind only this automaton", isRepeatable: true),
       .flag("dry-run", nil, "Only show what would be restored"), output,
     ], operands: [Operand("NAME", "name of a device", .atLeastOne, completion: .dynamic("devices"))]
   ) { arguments in

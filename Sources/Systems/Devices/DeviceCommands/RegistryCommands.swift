@@ -11,9 +11,9 @@ enum RegistryCommands {
 
   private static let name = Operand("NAME", "name of the device", completion: .dynamic("devices"))
   private static let queueing: [Option] = [
-    .flag("queue", "q", "Store the command; it is carried out when the device is online"),
-    .value("for", nil, "TIME", "With --queue: how long it may wait [default: 7d]"),
-    .value("key", nil, "TEXT", "With --queue: a second command with this key is not added"),
+    .flag("queue", "q", "Queue the command until the device is online"),
+    .value("for", nil, "TIME", "With --queue: how long the command may stay queued [default: 7d]"),
+    .value("key", nil, "TEXT", "With --queue: idempotency key; a second command with the same key is not queued"),
   ]
 
   private static func path(_ arguments: ParsedArguments, _ rest: String = "") -> String {
@@ -23,9 +23,9 @@ enum RegistryCommands {
   // MARK: Enrolment
 
   private static let token = Command(
-    "token", "Create a token with which a device enrols; list or revoke tokens",
+    "token", "Create, list or revoke device enrolment tokens",
     discussion: """
-      Prints the token, and on standard error what to run on the device.
+      Prints the token, and on standard error the command to run on the device.
 
       examples:
         aether device token --name greenhouse-7 --label site=a
@@ -33,11 +33,11 @@ enum RegistryCommands {
         aether device token --list
       """,
     options: [
-      .value("name", nil, "NAME", "The one device that it is for; replaces the key of one that is enrolled"),
-      .value("prefix", nil, "TEXT", "How the names of its devices begin"),
-      .value("label", "l", "NAME=VALUE", "A label for its devices", isRepeatable: true),
-      .value("for", nil, "TIME", "How long it is valid [default: 1h]"),
-      .value("uses", nil, "COUNT", "How many devices may enrol with it [default: 1]"),
+      .value("name", nil, "NAME", "Limit the token to this device; if it is already enrolled, its key is replaced"),
+      .value("prefix", nil, "TEXT", "Name prefix of the devices that enrol with the token"),
+      .value("label", "l", "NAME=VALUE", "Label for the devices that enrol with the token", isRepeatable: true),
+      .value("for", nil, "TIME", "How long the token is valid [default: 1h]"),
+      .value("uses", nil, "COUNT", "Number of devices that may enrol with the token [default: 1]"),
       .flag("list", nil, "List the tokens that can still be used"),
       .value("revoke", nil, "ID", "Revoke a token"),
       .value("output", "o", "FORMAT", "Output format", default: "text", choices: ["text", "json"]),
@@ -95,7 +95,8 @@ enum RegistryCommands {
   }
 
   private static let discover = Command(
-    "discover", "List what has looked for this node or was refused by it, and its serial ports", options: [form]
+    "discover", "List devices that searched for this node or were refused by it, and the node's serial ports",
+    options: [form]
   ) { arguments in
     let answer = try await APIClient(arguments).call("GET", "/v1/device-discoveries")
     return try show(answer, arguments) {
@@ -111,8 +112,8 @@ enum RegistryCommands {
   // MARK: Settings
 
   private static let set = Command(
-    "set", "Change spec.settings of a device; it gets them when it is online",
-    operands: [name, Operand("KEY=VALUE", "a setting; KEY-: remove it", .atLeastOne)]
+    "set", "Change a device's spec.settings, which it receives when it is online",
+    operands: [name, Operand("KEY=VALUE", "a setting, or KEY- to remove it", .atLeastOne)]
   ) { arguments in
     let client = try APIClient(arguments)
     var attempts = 0
@@ -142,8 +143,8 @@ enum RegistryCommands {
   // MARK: Commands
 
   private static let shell = Command(
-    "shell", "Run a line in the shell of a device, or the lines of standard input",
-    discussion: "The exit status is that of the last line. `help` lists the commands of the device.",
+    "shell", "Run a command in a device's shell, or commands from standard input",
+    discussion: "The exit status is that of the last command. `help` lists the device's commands.",
     options: queueing + [.flag("disruptive", nil, "With --queue: wait for a maintenance window")],
     operands: [name], runsCommand: true
   ) { arguments in
@@ -177,14 +178,15 @@ enum RegistryCommands {
   }
 
   private static let reboot = Command(
-    "reboot", "Reset a device", options: queueing + [.flag("force", nil, "Also outside of its maintenance windows")],
+    "reboot", "Reboot a device",
+    options: queueing + [.flag("force", nil, "Reboot even outside its maintenance windows")],
     operands: [name]
   ) { arguments in
     try await control(["action": "reboot", "force": .bool(arguments.flag("force"))], arguments, done: "reboots")
   }
 
   private static let rotateKey = Command(
-    "rotate-key", "Give a device a new key", options: queueing, operands: [name]
+    "rotate-key", "Replace a device's key", options: queueing, operands: [name]
   ) { arguments in try await control(["action": "rotateKey"], arguments, done: "has a new key") }
 
   private static let commands = Command(
@@ -202,8 +204,10 @@ enum RegistryCommands {
   }
 
   private static let screenshot = Command(
-    "screenshot", "Write the screen of a device as PNG",
-    options: [.value("output", "o", "FILE", "Where to; - for standard output [default: NAME.png]", completion: .files)],
+    "screenshot", "Save the screen of a device as a PNG file",
+    options: [
+      .value("output", "o", "FILE", "Output file, or - for standard output [default: NAME.png]", completion: .files)
+    ],
     operands: [name]
   ) { arguments in
     var image: [UInt8] = []

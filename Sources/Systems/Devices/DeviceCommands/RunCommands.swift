@@ -18,25 +18,27 @@ enum RunCommands {
   static let all = [enrol, run, SimulateCommand.command]
 
   static let setOption = Option.value(
-    "set", nil, "NAME=VALUE", "A setting, such as metrics.interval=1m", isRepeatable: true)
+    "set", nil, "NAME=VALUE", "Device setting, such as metrics.interval=1m", isRepeatable: true)
   static let trustOption = Option.value(
-    "trust", nil, "FILE", "A public key that may sign firmware, PEM", isRepeatable: true, completion: .files)
+    "trust", nil, "FILE", "Public key that is trusted to sign firmware, in PEM", isRepeatable: true, completion: .files)
 
   private static let running: [Option] = [
     .value(
       "state", nil, "DIR",
-      "Key, settings and files [default: /var/lib/aether-device for root, else ~/.local/share/aether-device]",
+      "Directory for the key, settings and files [default: /var/lib/aether-device for root, else "
+        + "~/.local/share/aether-device]",
       completion: .files),
-    .value("console", nil, "TTY", "Offer the shell and SMP on this serial line", completion: .files),
-    .value("smp", nil, "ADDRESS", "Take SMP by UDP on this loopback address, such as 127.0.0.1:1337"),
-    .value("bluetooth", nil, "PATH", "Offer AkiraOS's Bluetooth services on this Unix socket", completion: .files),
+    .value("console", nil, "TTY", "Serve the shell and SMP on this serial port", completion: .files),
+    .value("smp", nil, "ADDRESS", "Serve SMP over UDP on this loopback address, such as 127.0.0.1:1337"),
+    .value("bluetooth", nil, "PATH", "Serve AkiraOS's Bluetooth services on this Unix socket", completion: .files),
   ]
 
   private static let enrol = Command(
-    "enrol", "Make this machine a device, and run it",
+    "enrol", "Enrol this computer as a device, and run it",
     discussion: """
-      Exchanges a token of `aether device token` for a key of its own. --server is udp://HOST:PORT, ws://HOST:PORT/PATH,
-      wss://…, mqtt://HOST:PORT or serial:PATH. Without it, the daemon of this machine is asked, and then the local network.
+      Exchanges a token from `aether device token` for a device key. --server is udp://HOST:PORT,
+      ws://HOST:PORT/PATH, wss://…, mqtt://HOST:PORT or serial:PATH. Without --server, it tries the local
+      daemon, then searches the local network.
 
       examples:
         aether device enrol --token 3f9c….51d2… --server udp://10.0.0.5:4000
@@ -44,10 +46,10 @@ enum RunCommands {
         aether device enrol --set protocol=1 --name pi-1 --server ws://localhost:4000/socket/device/websocket
       """,
     options: [
-      .value("token", nil, "TOKEN", "The one-time token; - reads it from the standard input"),
-      .value("name", nil, "NAME", "The name that it wishes, unless the token has one [default: the hostname]"),
-      setOption, trustOption, .flag("once", nil, "End as soon as it is enrolled"),
-      .value("search", nil, "ADDRESS", "Where to look for a server [default: 255.255.255.255:4000]"),
+      .value("token", nil, "TOKEN", "Enrolment token, or - for standard input"),
+      .value("name", nil, "NAME", "Requested device name, unless the token sets one [default: the hostname]"),
+      setOption, trustOption, .flag("once", nil, "Exit as soon as the device is enrolled"),
+      .value("search", nil, "ADDRESS", "Address for server discovery [default: 255.255.255.255:4000]"),
       .value("timeout", nil, "TIME", "How long to wait for the first session", default: "30s"),
     ] + running
   ) { arguments in
@@ -70,7 +72,7 @@ enum RunCommands {
   }
 
   private static let run = Command(
-    "run", "Run this machine as the device that it was enrolled as", options: running
+    "run", "Run this computer as a previously enrolled device", options: running
   ) { arguments in
     guard !arguments.isGiven("server") else {
       throw UsageError("the server is a setting of the device, given at enrolment", path: arguments.path)

@@ -9,22 +9,26 @@ enum SimulateCommand {
   private static let transports = ["udp", "websocket", "mqtt", "serial"]
 
   static let command = Command(
-    "simulate", "Run many devices in this process, until it is interrupted",
+    "simulate", "Simulate many devices in this process until interrupted",
     discussion: """
-      They run the code of real devices, with flash in memory. They get the label simulated=true, and Byzantine ones
-      byzantine=KIND. Their keys end with this process: aether delete devices -l simulated=true
+      They run the same code as real devices, with in-memory flash. They get the label simulated=true, and
+      Byzantine ones also byzantine=KIND. Their keys are lost when this process exits, so delete them
+      afterwards: aether delete devices -l simulated=true
 
       examples:
         aether device simulate --count 100 --label site=a
         aether device simulate --count 10000 --transport udp,websocket,mqtt --byzantine 1% --trust firmware.pub
       """,
     options: [
-      .value("count", "n", "COUNT", "How many", default: "10"),
-      .value("transport", nil, "LIST", "Used in turn: udp, websocket, mqtt, serial", default: "udp"),
-      .value("prefix", nil, "TEXT", "They are named TEXT-0, TEXT-1, …", default: "sim"),
-      .value("label", "l", "NAME=VALUE", "A label for them", isRepeatable: true),
-      .value("byzantine", nil, "SHARE", "How many misbehave: a count, or a percentage such as 1%", default: "0"),
-      .value("token", nil, "TOKEN", "Enrol with this token instead of new ones; it gives the labels"),
+      .value("count", "n", "COUNT", "Number of devices", default: "10"),
+      .value(
+        "transport", nil, "LIST", "Transports, assigned round-robin: udp, websocket, mqtt, serial", default: "udp"),
+      .value("prefix", nil, "TEXT", "Name the devices TEXT-0, TEXT-1, …", default: "sim"),
+      .value("label", "l", "NAME=VALUE", "Label for the devices", isRepeatable: true),
+      .value(
+        "byzantine", nil, "SHARE", "Number of misbehaving devices: a count, or a percentage such as 1%", default: "0"),
+      .value(
+        "token", nil, "TOKEN", "Enrol with this token instead of creating tokens; labels then come from the token"),
       RunCommands.setOption, RunCommands.trustOption,
     ]
   ) { arguments in

@@ -8,14 +8,15 @@ enum TelemetryCommands {
   static let all = [logs, metrics]
 
   private static let name = Operand("NAME", "name of the device")
-  private static let since = Option.value("since", nil, "TIME", "Only from then on: an age such as 10m, or a time")
+  private static let since = Option.value(
+    "since", nil, "TIME", "Only entries newer than a duration such as 10m, or since a time")
   private static let output = Option.value("output", "o", "FORM", "Print JSON instead", choices: ["json"])
 
   private static let logs = Command(
-    "logs", "Print the log of a device, with that of its automata and apps",
+    "logs", "Print the logs of a device, including its automata and apps",
     options: [
       .flag("follow", "f", "Keep printing new lines"), .value("tail", "n", "LINES", "Print only the last LINES lines"),
-      since, .flag("timestamps", "t", "Put the time before each line"), output,
+      since, .flag("timestamps", "t", "Print a timestamp before each line"), output,
     ], operands: [name]
   ) { arguments in
     if arguments.flag("follow") { Output.endWithReader() }
@@ -30,8 +31,8 @@ enum TelemetryCommands {
   }
 
   private static let metrics = Command(
-    "metrics", "Print the figures of a device and the outputs of its automata",
-    discussion: "MIN and MAX are those of the last 1000 reports; -o json has every point.",
+    "metrics", "Print the metrics of a device and the outputs of its automata",
+    discussion: "MIN and MAX cover the last 1000 reports; -o json prints every data point.",
     options: [since, output], operands: [name]
   ) { arguments in
     let answer = try await APIClient(arguments).call("GET", try path(arguments, "metrics", []))

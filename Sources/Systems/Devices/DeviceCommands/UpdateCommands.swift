@@ -10,32 +10,34 @@ import Model
 enum UpdateCommands {
   static let all = [update, token]
   static let rollout = Command(
-    "rollout", "Bring firmware to devices in stages",
+    "rollout", "Roll out firmware to devices in stages",
     subcommands: [
-      start, status, control("pause", "Start no further device"), control("resume", "Continue a paused rollout"),
-      control("abort", "Stop a rollout of firmware, and bring back the devices that it has updated"),
+      start, status, control("pause", "Pause a firmware rollout, so that no more devices start updating"),
+      control("resume", "Resume a paused firmware rollout"),
+      control("abort", "Abort a firmware rollout, and roll back the devices that it updated"),
     ])
 
   private static let file = Operand(
-    "FILE", "an MCUboot image, an .akfw, any file for DDI targets, or firmware/NAME", completion: .files)
+    "FILE", "an MCUboot image, an .akfw bundle, any file for DDI targets, or firmware/NAME", completion: .files)
   private static let timeout = Option.value("timeout", nil, "TIME", "How long to wait", default: "24h")
   private static let commonOptions: [Option] = [
-    .value("deadline", nil, "TIME", "For a device to receive, start and confirm it; by default 15m"),
-    .value("version", nil, "TEXT", "Of a file that is not an image"),
-    .value("approval", nil, "swarm/NAME", "Who must approve it"), timeout,
+    .value("deadline", nil, "TIME", "Time for a device to receive, start and confirm the firmware [default: 15m]"),
+    .value("version", nil, "TEXT", "Version, for a file that is not an image"),
+    .value("approval", nil, "swarm/NAME", "Swarm that must approve the rollout"), timeout,
   ]
 
   private static let start = Command(
     "start", "Upload firmware and roll it out",
     discussion: "example:  aether rollout start firmware-1.3.akfw --stages 1%,10%,100% --label site=a --wait",
     options: [
-      .value("stages", nil, "LIST", "Devices by the end of each stage: percentages or counts", default: "100%"),
+      .value(
+        "stages", nil, "LIST", "Cumulative number of devices per stage, as percentages or counts", default: "100%"),
       .value("label", "l", "SELECTOR", "Only devices with these labels", isRepeatable: true),
-      .value("name", nil, "NAME", "Of the rollout; by default from the file"),
-      .value("soak", nil, "TIME", "How long a device must then stay healthy; by default 1m"),
-      .value("max-failures", nil, "AMOUNT", "Tolerated failures, such as 3 or 1%; by default 5%"),
-      .value("concurrency", nil, "N", "Devices that are updated at a time; by default 100"),
-      .flag("wait", nil, "Follow it; fails if it is withdrawn"),
+      .value("name", nil, "NAME", "Name of the rollout [default: derived from the file name]"),
+      .value("soak", nil, "TIME", "How long a device must stay healthy after the update [default: 1m]"),
+      .value("max-failures", nil, "AMOUNT", "Number of failures to tolerate, such as 3 or 1% [default: 5%]"),
+      .value("concurrency", nil, "N", "Number of devices to update at a time [default: 100]"),
+      .flag("wait", nil, "Follow the rollout; fail if it is withdrawn"),
     ] + commonOptions, operands: [file]
   ) { arguments in
     let (client, deadline) = (try APIClient(arguments), try Waiting.deadline(arguments))
@@ -68,11 +70,14 @@ enum UpdateCommands {
   private static let update = Command(
     "update", "Update the firmware of one device",
     discussion:
-      "It is a rollout for that device, which goes on without this command, and waits while the device is away.",
+      """
+      Creates a rollout for the device. The rollout continues if this command exits, and waits while the
+      device is offline.
+      """,
     options: [
-      .value("soak", nil, "TIME", "How long it must then stay healthy", default: "0s"),
-      .flag("no-wait", nil, "Do not follow it"),
-    ] + commonOptions, operands: [Operand("NAME", "the device", completion: .dynamic("devices")), file]
+      .value("soak", nil, "TIME", "How long the device must stay healthy after the update", default: "0s"),
+      .flag("no-wait", nil, "Do not wait for the update"),
+    ] + commonOptions, operands: [Operand("NAME", "name of the device", completion: .dynamic("devices")), file]
   ) { arguments in
     let (client, deadline) = (try APIClient(arguments), try Waiting.deadline(arguments))
     let device = arguments.operand("NAME") ?? ""
@@ -92,14 +97,15 @@ enum UpdateCommands {
   }
 
   private static let status = Command(
-    "status", "Follow a rollout of firmware, or list them",
-    discussion: "Where a deployment has the same name as a rollout of firmware, the latter is rollout/NAME.",
+    "status", "Follow or list firmware rollouts",
+    discussion: "If a deployment or pod has the same name as a firmware rollout, write rollout/NAME for the latter.",
     options: [
-      .flag("no-wait", nil, "Firmware: show it as it is now"), .flag("devices", nil, "Firmware: list all its devices"),
+      .flag("no-wait", nil, "Firmware only: show the current status without waiting"),
+      .flag("devices", nil, "Firmware only: list all devices of the rollout"),
       timeout,
     ],
     operands: [
-      Operand("NAME", "a deployment, or a rollout of firmware", .optional, completion: .dynamic("deployments"))
+      Operand("NAME", "a deployment, pod or firmware rollout", .optional, completion: .dynamic("deployments"))
     ]
   ) { arguments in
     let client = try APIClient(arguments)
@@ -133,8 +139,9 @@ enum UpdateCommands {
 
   private static func control(_ action: String, _ summary: String) -> Command {
     Command(
-      action, summary, options: action == "pause" ? [] : [.flag("wait", nil, "Follow it to its end"), timeout],
-      operands: [Operand("NAME", "a rollout of firmware", completion: .dynamic("rollouts"))]
+      action, summary,
+      options: action == "pause" ? [] : [.flag("wait", nil, "Follow the rollout until it finishes"), timeout],
+      operands: [Operand("NAME", "a firmware rollout", completion: .dynamic("rollouts"))]
     ) { arguments in
       let client = try APIClient(arguments)
       let progress = RolloutProgress(name(arguments), client)
@@ -219,16 +226,17 @@ enum UpdateCommands {
   // MARK: DDI
 
   private static let token = Command(
-    "ddi-token", "Create, list or revoke tokens for clients of hawkBit, such as SWUpdate",
+    "ddi-token", "Create, list or revoke tokens for hawkBit clients, such as SWUpdate",
     discussion: """
-      With NAME it prints a target token, and creates the device; its previous token ends. Without arguments it lists them.
+      With NAME, it creates the device if needed and prints a target token, which replaces the previous
+      one. Without arguments, it lists the tokens.
       example:  swupdate -k cert.pem -u "-u https://node:7443/ddi -t default -i pump-1 -k $(aether device ddi-token pump-1)"
       """,
     options: [
-      .flag("gateway", nil, "A gateway token: for any target, which is created at its first poll"),
-      .value("label", "l", "NAME=VALUE", "For the device, or those of the gateway", isRepeatable: true),
-      .value("revoke", nil, "ID", "End this token"),
-    ], operands: [Operand("NAME", "the device", .optional, completion: .dynamic("devices"))]
+      .flag("gateway", nil, "Create a gateway token, valid for any target; a target is created at its first poll"),
+      .value("label", "l", "NAME=VALUE", "Label for the device, or for the gateway's devices", isRepeatable: true),
+      .value("revoke", nil, "ID", "Revoke this token"),
+    ], operands: [Operand("NAME", "name of the device", .optional, completion: .dynamic("devices"))]
   ) { arguments in
     let (client, path) = (try APIClient(arguments), "/v1/firmware-tokens")
     let creates = arguments.operand("NAME") != nil || arguments.flag("gateway") || arguments.isGiven("label")

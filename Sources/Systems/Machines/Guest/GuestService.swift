@@ -11,7 +11,7 @@ import Synchronization
 public struct GuestService: Service {
   public struct Settings: ServiceSettings {
     public static let section = "guest"
-    public static let options: [Option] = [.flag("guest", nil, "Be PID 1 of a machine; set by the guest image")]
+    public static let options: [Option] = [.flag("guest", nil, "Run as PID 1 of a microVM; set by the guest image")]
     var isGuest = false
 
     public init() {}

@@ -8,13 +8,13 @@ import System
 /// `aether machine api`
 enum GuestAPI {
   static let command = Command(
-    "api", "Run a program here that talks to aetherd inside a machine",
+    "api", "Run a local program that talks to the aetherd inside a machine",
     discussion: """
       examples:
         aether machine api dev -- aether apply -f cells.yaml
         aether machine api dev -- sh -c 'curl --unix-socket "$AETHER_SOCKET" http://localhost/v1/cells'
 
-      While the program runs, AETHER_SERVER and AETHER_SOCKET name a socket that leads to that daemon.
+      While the program runs, AETHER_SERVER and AETHER_SOCKET point to a socket that forwards to that daemon.
       """, operands: [MachineCommands.operand], runsCommand: true
   ) { arguments in
     guard !arguments.rest.isEmpty else {

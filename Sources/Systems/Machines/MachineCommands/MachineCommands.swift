@@ -13,13 +13,16 @@ public enum MachineCommands {
     Command(
       "machine", "Run, clone and hibernate virtual machines",
       discussion:
-        "`aether get machines` and `aether get snapshots` list them; `aether delete machine NAME` frees one with its disk.",
+        """
+        `aether get machines` and `aether get snapshots` list them. `aether delete machine NAME` deletes a
+        machine and its disk.
+        """,
       subcommands: [MachineRun.command, exec, snapshot] + actions.map(control) + [
         resize, console, logs, top, GuestAPI.command,
       ])
   ])
 
-  static let operand = Operand("MACHINE", "its name", completion: .dynamic("machines"))
+  static let operand = Operand("MACHINE", "machine name", completion: .dynamic("machines"))
 
   static func path(_ arguments: ParsedArguments) -> String {
     "/v1/machines/" + APIClient.segment(arguments.operand("MACHINE") ?? "")
@@ -77,14 +80,14 @@ public enum MachineCommands {
   }
 
   private static let actions = [
-    ("start", "Boot a stopped machine"), ("stop", "Power a machine off; its disk stays"),
-    ("pause", "Stop its processors; it keeps its memory"), ("resume", "Continue a paused machine"),
-    ("hibernate", "Save a machine and free its memory"), ("wake", "Continue a hibernated machine"),
+    ("start", "Boot a stopped machine"), ("stop", "Power off a machine, keeping its disk"),
+    ("pause", "Pause a machine's CPUs, keeping its memory"), ("resume", "Resume a paused machine"),
+    ("hibernate", "Save a machine to disk and free its memory"), ("wake", "Wake a hibernated machine"),
   ]
 
   private static func control(_ action: String, _ summary: String) -> Command {
     Command(
-      action, summary, operands: [Operand("MACHINE", "their names", .atLeastOne, completion: .dynamic("machines"))]
+      action, summary, operands: [Operand("MACHINE", "machine names", .atLeastOne, completion: .dynamic("machines"))]
     ) { arguments in
       let client = try APIClient(arguments)
       let paths = arguments.allOperands("MACHINE").map { "/v1/machines/" + APIClient.segment($0) }
@@ -109,8 +112,8 @@ public enum MachineCommands {
   }
 
   private static let snapshot = Command(
-    "snapshot", "Copy the memory and disk of a machine, for run --from",
-    operands: [operand, Operand("SNAPSHOT", "a name for the copy")]
+    "snapshot", "Snapshot the memory and disk of a machine, for use with run --from",
+    operands: [operand, Operand("SNAPSHOT", "name of the new snapshot")]
   ) { arguments in
     let client = try APIClient(arguments)
     try await create(
@@ -122,8 +125,10 @@ public enum MachineCommands {
   }
 
   private static let resize = Command(
-    "resize", "Change the memory or processors of a machine",
-    options: MachineRun.sizeOptions + [.flag("reboot", nil, "Allow a reboot, which more than it booted with needs")],
+    "resize", "Change the memory or CPUs of a machine",
+    options: MachineRun.sizeOptions + [
+      .flag("reboot", nil, "Allow a reboot, which is needed to grow beyond the size that it booted with")
+    ],
     operands: [operand]
   ) { arguments in
     let (client, size) = (try APIClient(arguments), try MachineRun.size(arguments))
@@ -146,7 +151,8 @@ public enum MachineCommands {
     return 0
   }
 
-  private static let console = Command("console", "Connect to the serial console; Ctrl-] leaves", operands: [operand]) {
+  private static let console = Command("console", "Attach to the serial console; Ctrl-] detaches", operands: [operand])
+  {
     arguments in
     let attachment = try await Attachment(console: path(arguments) + "/console", APIClient(arguments))
     if isatty(STDIN_FILENO) == 1 { Output.error("Enter shows a prompt, Ctrl-] leaves") }
@@ -154,16 +160,16 @@ public enum MachineCommands {
   }
 
   private static let logs = Command(
-    "logs", "Print the output of a machine's process; without one, of its console",
-    options: LogOutput.options + [.flag("console", nil, "What the kernel and the hypervisor have printed")],
+    "logs", "Print the logs of a machine's process, or of its console if it has no process",
+    options: LogOutput.options + [.flag("console", nil, "Print the output of the kernel and the hypervisor")],
     operands: [operand]
   ) { arguments in
     try await LogOutput.run(arguments) { _ in "\(path(arguments))/logs?console=\(arguments.flag("console"))&" }
   }
 
   private static let top = Command(
-    "top", "Show what machines use of the node, live", options: TopCommand.top.options,
-    operands: [Operand("MACHINE", "only this one", .optional, completion: .dynamic("machines"))]
+    "top", "Show the live resource usage of machines", options: TopCommand.top.options,
+    operands: [Operand("MACHINE", "only this machine", .optional, completion: .dynamic("machines"))]
   ) { arguments in
     let name = arguments.operand("MACHINE")
     if name != nil { _ = try await APIClient(arguments).call("GET", path(arguments)) }

@@ -9,7 +9,7 @@ import NodeClient
 /// `aether machine run`
 enum MachineRun {
   static let sizeOptions: [Option] = [
-    .value("memory", "m", "SIZE", "Memory, such as 512Mi"), .value("cpus", nil, "COUNT", "Virtual processors"),
+    .value("memory", "m", "SIZE", "Memory, such as 512Mi"), .value("cpus", nil, "COUNT", "Number of virtual CPUs"),
   ]
   private static let sharedWithCells = [
     "env-file", "publish", "publish-all", "publish-loopback", "volume", "tmpfs", "entrypoint", "egress", "pull",
@@ -23,18 +23,20 @@ enum MachineRun {
         aether machine run -d --image nginx -p 8080:80
         aether machine run --rm --from base -- make test
 
-      Without --rm the machine runs on when the command has ended. On a terminal the command gets one, too. Without a
-      command and an image, the machine's name is printed. There is no access to other networks without --egress.
+      Without --rm, the machine keeps running after the command exits. If you run this in a terminal, the
+      command gets one too. With neither a command nor an image, the machine's name is printed. Outbound
+      traffic is blocked without --egress.
       """,
     options: [
       .value("name", nil, "NAME", "Name of the machine"),
-      .value("image", nil, "IMAGE", "Such as debian:12 or app.tar; without it, BusyBox", completion: .files),
+      .value(
+        "image", nil, "IMAGE", "Container image, such as debian:12 or app.tar [default: BusyBox]", completion: .files),
       .value("from", nil, "SNAPSHOT", "Clone this snapshot", completion: .dynamic("machinesnapshots")),
-      .value("disk", nil, "SIZE", "Room for what it writes [default: 16Gi]"),
+      .value("disk", nil, "SIZE", "Writable disk space [default: 16Gi]"),
       .value("driver", nil, "NAME", "Hypervisor", choices: ["qemu", "firecracker", "cloud-hypervisor"]),
       .flag("detach", "d", "Run the command in the background, at each boot; print the machine's name"),
-      .flag("rm", nil, "Delete the machine when the command ends"),
-      .value("network", nil, "NAME", "Private network that is shared with cells and other machines"),
+      .flag("rm", nil, "Delete the machine when the command exits"),
+      .value("network", nil, "NAME", "Join a private network shared with cells and other machines"),
     ] + sizeOptions + Attachment.options + RunOptions.all.filter { sharedWithCells.contains($0.name) }
   ) { arguments in
     let client = try APIClient(arguments)

@@ -11,10 +11,13 @@ import SwarmSchema
 package enum Deciding {
   static let propose = Command(
     "propose", "Propose an initiative",
-    discussion: "Its fields: docs/reference/swarms.md. --as and --key are for swarms that take a deposit.",
+    discussion: """
+      The fields of an initiative are listed in docs/reference/fields/initiative.md. --as and --key are
+      used only if the swarm requires a deposit.
+      """,
     options: [
       .value("file", "f", "FILE", "The initiative in YAML or JSON, or - for standard input", completion: .files),
-      .value("title", nil, "TEXT", "Its title; enough for a plain question"), SwarmClient.output,
+      .value("title", nil, "TEXT", "Title of the initiative; enough for a simple yes/no question"), SwarmClient.output,
     ] + Keyring.options, operands: [SwarmClient.operand]
   ) { arguments in
     var manifests = try arguments.value("file").map { try Manifest.load([$0], []) } ?? []
@@ -52,8 +55,8 @@ package enum Deciding {
 
   private static let ballotOptions: [Option] =
     [
-      .value("reason", nil, "TEXT", "Why; it stays in the record"),
-      .value("digest", nil, "HEX", "Refuse unless the initiative's digest, which show prints, begins like this"),
+      .value("reason", nil, "TEXT", "Reason for your choice, which is recorded"),
+      .value("digest", nil, "HEX", "Fail unless the initiative's digest, from `aether swarm show`, starts with HEX"),
       SwarmClient.output,
     ] + Keyring.options
   private static let ballotOperands = [
@@ -67,13 +70,16 @@ package enum Deciding {
   ) { try await cast(.voter, $0) }
 
   static let attest = Command(
-    "attest", "Say as a validator whether an initiative should come to a vote",
-    options: ballotOptions + [.value("feasibility", nil, "N", "0 to 100"), .value("impact", nil, "N", "0 to 100")],
+    "attest", "Attest as a validator whether an initiative should go to a vote",
+    options: ballotOptions + [
+      .value("feasibility", nil, "N", "Feasibility score, 0 to 100"),
+      .value("impact", nil, "N", "Impact score, 0 to 100"),
+    ],
     operands: ballotOperands
   ) { try await cast(.validator, $0) }
 
   static let withdraw = Command(
-    "withdraw", "Withdraw an own initiative before the first vote",
+    "withdraw", "Withdraw your own initiative before the first vote",
     operands: [SwarmClient.operand, SwarmClient.initiative]
   ) { arguments in
     try Output.write(Reports.line(try await SwarmClient(arguments).call("DELETE", SwarmClient.path(arguments))))
@@ -81,7 +87,7 @@ package enum Deciding {
   }
 
   static let wait = Command(
-    "wait", "Wait for the end of an initiative; fails unless it was executed",
+    "wait", "Wait for an initiative to finish; fail unless it was executed",
     options: [.value("timeout", nil, "TIME", "How long to wait", default: "24h")],
     operands: [SwarmClient.operand, SwarmClient.initiative]
   ) { arguments in

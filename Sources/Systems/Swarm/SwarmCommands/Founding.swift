@@ -8,20 +8,21 @@ import System
 
 package enum Founding {
   static let create = Command(
-    "create", "Found a swarm whose members run on this node",
+    "create", "Create a swarm whose members run on this node",
     discussion: """
       examples:
         aether swarm create -f Examples/swarm/grants.yaml --members 4
         aether swarm create release --voter ada --voter bob=KEY --voter cy=KEY
 
-      Voters and validators without a key get one in ~/.aether/keys. Whoever has enough of these decides alone, so
-      better let each person send you what aether swarm key prints. Other resources in the file are applied, too.
+      Voters and validators without a key get one in ~/.aether/keys. Anyone who holds enough of these keys
+      can decide alone, so it is safer to have each person send you the output of `aether swarm key`.
+      Other resources in the file are applied too.
       """,
     options: [
-      .value("file", "f", "FILE", "A Swarm (aether explain swarm)", completion: .files),
-      .value("members", nil, "N", "Members m1 to mN, if the file names none [default: 4]"),
-      .value("voter", nil, "NAME[=KEY]", "One more voter", isRepeatable: true),
-    ], operands: [Operand("SWARM", "its name, instead of that in the file", .optional)]
+      .value("file", "f", "FILE", "Swarm manifest (see `aether explain swarm`)", completion: .files),
+      .value("members", nil, "N", "Create members m1 to mN, if the file lists none [default: 4]"),
+      .value("voter", nil, "NAME[=KEY]", "Add a voter", isRepeatable: true),
+    ], operands: [Operand("SWARM", "name of the swarm; overrides the file", .optional)]
   ) { arguments in
     var manifests = try arguments.value("file").map { try Manifest.load([$0], [TemplateReader()]) } ?? []
     let places = manifests.indices.filter { manifests[$0].kind == V1.Swarm.kind }

@@ -10,7 +10,9 @@ import System
 /// The keys of voters and validators, beside the configuration of the command line. No daemon sees them.
 package enum Keyring {
   package static let options: [Option] = [
-    .value("as", nil, "NAME", "In whose name; default: the first with a key here who has not spoken yet"),
+    .value(
+      "as", nil, "NAME",
+      "Voter or validator to sign as [default: the first with a local key who has not cast a ballot yet]"),
     .value("key", nil, "FILE", "The private key, if it is not in ~/.aether/keys", completion: .files),
   ]
 
@@ -20,8 +22,9 @@ package enum Keyring {
   }
 
   package static let command = Command(
-    "key", "Print the public key of a voter or validator; creates the key if there is none",
-    discussion: "The private key is ~/.aether/keys/NAME.pem: Ed25519 in PKCS #8.", operands: [Operand("NAME", "whose")]
+    "key", "Print the public key of a voter or validator, creating the key if needed",
+    discussion: "The private key is ~/.aether/keys/NAME.pem: Ed25519 in PKCS #8.",
+    operands: [Operand("NAME", "name of the voter or validator")]
   ) { arguments in
     try Output.write(try key(of: arguments.operand("NAME") ?? "").key.hex + "\n")
     return 0

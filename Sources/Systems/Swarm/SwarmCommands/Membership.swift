@@ -10,26 +10,28 @@ import SwarmSchema
 /// Adding, removing and recovering members.
 enum Membership {
   static let member = Command(
-    "member", "Propose a change of the members, or bring one back",
+    "member", "Propose membership changes, or recover a member",
     subcommands: [
-      add, change("remove", "Propose to remove a member"),
+      add, change("remove", "Propose removing a member"),
       change(
-        "reweight", "Propose another stake, capacity or address", action: "change", options: settings,
-        operands: [Operand("STAKE", "the same as --stake", .optional)]),
+        "reweight", "Propose a new stake, capacity or address for a member", action: "change", options: settings,
+        operands: [Operand("STAKE", "alternative to --stake", .optional)]),
       change("rotate", "Propose that a member replace its key"),
-      control("rejoin", "Let a halted member give up its log and take the state of the others", .one),
-      control("suspect", "Let this node's members, or one of them, ask for another primary", .optional),
+      control("rejoin", "Make a halted member discard its log and fetch the state from the others", .one),
+      control("suspect", "Make this node's members, or one of them, request a new primary (view change)", .optional),
     ])
 
   static let join = Command(
     "join", "Run a member of a swarm on this node",
     discussion: """
-      The swarm's voters can then run work here, as your user without its roles.
-      The token is what aether swarm member add prints. It contains a private key, and works once.
+      The swarm's voters can then run workloads on this node, as your user but without your roles.
+      The token comes from `aether swarm member add`. It contains a private key and works only once.
       """,
-    options: [.value("listen", nil, "ADDRESS:PORT", "Where the member listens [default: at the address in the token]")],
+    options: [
+      .value("listen", nil, "ADDRESS:PORT", "Address that the member listens on [default: the address in the token]")
+    ],
     operands: [
-      Operand("SWARM", "its name on this node"),
+      Operand("SWARM", "name of the swarm on this node"),
       Operand("TOKEN", "the token, a file with it, or - for standard input", completion: .files),
     ]
   ) { arguments in
@@ -52,17 +54,17 @@ enum Membership {
     return 0
   }
 
-  private static let name = Operand("MEMBER", "its name")
+  private static let name = Operand("MEMBER", "member name")
   private static let force = Option.flag(
-    "force", nil, "Although it moves more than a third of the stake, or gives a member a third")
+    "force", nil, "Allow a change that moves more than a third of the stake, or gives one member a third")
   private static let settings: [Option] = [
-    .value("stake", nil, "N", "Its weight among the members"),
-    .value("capacity", nil, "N", "Tasks that it carries out at a time"),
-    .value("address", nil, "HOST:PORT", "Where the other members reach it"),
+    .value("stake", nil, "N", "The member's weight in consensus"),
+    .value("capacity", nil, "N", "Number of tasks that the member runs at a time"),
+    .value("address", nil, "HOST:PORT", "Address at which the other members reach it"),
   ]
 
   private static let add = Command(
-    "add", "Propose a new member; prints the token with which its node joins",
+    "add", "Propose a new member, and print the token that its node joins with",
     discussion: """
       example:
         aether swarm member add grants m5 --address 10.0.0.5:7600 > token
@@ -127,7 +129,9 @@ enum Membership {
   }
 
   private static func control(_ action: String, _ summary: String, _ count: Operand.Count) -> Command {
-    Command(action, summary, operands: [SwarmClient.operand, Operand("MEMBER", "one that runs on this node", count)]) {
+    Command(
+      action, summary, operands: [SwarmClient.operand, Operand("MEMBER", "a member that runs on this node", count)]
+    ) {
       arguments in
       let swarm = try SwarmClient(arguments)
       try await swarm.call(

@@ -9,7 +9,7 @@ import YAML
 
 enum Receipts {
   static let receipt = Command(
-    "receipt", "Print how an initiative stands, signed by a quorum of the members",
+    "receipt", "Print a receipt of an initiative's status, signed by a quorum of the members",
     operands: [SwarmClient.operand, SwarmClient.initiative]
   ) { arguments in
     try Output.write(
@@ -18,8 +18,11 @@ enum Receipts {
   }
 
   static let verify = Command(
-    "verify", "Check a receipt, without a daemon",
-    discussion: "Anybody can found a swarm, so a receipt proves something only with a fingerprint that you know.",
+    "verify", "Verify a receipt; needs no daemon",
+    discussion: """
+      Anyone can create a swarm, so a receipt is only proof if you check it against a fingerprint that you
+      trust.
+      """,
     options: [
       .value("fingerprint", nil, "HEX", "The swarm's fingerprint, from aether swarm status"), SwarmClient.output,
     ],

@@ -42,8 +42,9 @@ package enum Reports {
   }
 
   static let audit = Command(
-    "audit", "Print what the swarm has recorded: proposals, ballots, decisions, results, evidence",
-    options: [SwarmClient.output, .value("after", nil, "NUMBER", "Only later events")], operands: [SwarmClient.operand]
+    "audit", "Print the swarm's audit log: proposals, ballots, decisions, results and evidence",
+    options: [SwarmClient.output, .value("after", nil, "NUMBER", "Only events after this number")],
+    operands: [SwarmClient.operand]
   ) { arguments in
     let path = "audit?after=\(try arguments.integer("after").whole)"
     return try await list(path, ["NUMBER", "TIME", "HEIGHT", "INITIATIVE", "EVENT", ""], arguments) {

@@ -9,7 +9,7 @@ import YAML
 public enum SwarmCommands {
   public static let all = CommandSet([
     Command(
-      "swarm", "Decide by vote, among members that agree though some of them lie",
+      "swarm", "Manage swarms: voting groups with Byzantine fault tolerant consensus",
       subcommands: [
         Founding.create, Reports.status, Deciding.propose, Deciding.attest, Deciding.vote, Deciding.withdraw,
         Reports.show,

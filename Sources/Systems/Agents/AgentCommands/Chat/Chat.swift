@@ -9,7 +9,7 @@ import Synchronization
 /// `aether agent chat`
 enum Chat {
   static let command = Command(
-    "chat", "Talk to agents",
+    "chat", "Chat with an agent",
     discussion: """
       examples:
         aether agent chat scout
@@ -17,14 +17,16 @@ enum Chat {
         aether agent chat scout <task.txt
         git diff | aether agent chat scout -i -m 'review this'
 
-      With one message the answer goes to standard output, and tool calls to standard error; Ctrl-C cancels the turn.
-      A request for permission is answered with the number of a choice; without a terminal it waits for another chat.
+      With a single message, the answer goes to standard output and tool calls go to standard error.
+      Ctrl-C cancels the turn.
+      Answer a permission request with the number of a choice. Without a terminal, the request waits for
+      an answer from another chat.
       """,
     options: [
-      .value("message", "m", "TEXT", "Send this, print the answer and exit"),
-      .flag("stdin", "i", "Add standard input to the message"), AgentCommands.output,
+      .value("message", "m", "TEXT", "Send this message, print the answer and exit"),
+      .flag("stdin", "i", "Append standard input to the message"), AgentCommands.output,
     ],
-    operands: [Operand("AGENT", "its name", .optional, completion: .dynamic("agents"))]
+    operands: [Operand("AGENT", "agent name", .optional, completion: .dynamic("agents"))]
   ) { arguments in
     let (client, isJSON) = (try SocketClient(APIClient(arguments)), arguments.value("output") == "json")
     if !arguments.isGiven("message"), !arguments.flag("stdin"), isatty(STDIN_FILENO) == 1 {

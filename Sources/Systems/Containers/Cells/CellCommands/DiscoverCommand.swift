@@ -8,7 +8,7 @@ import Model
 enum DiscoverCommand {
   static let command = Command(
     "discover", "List the services that cells announce, with their health",
-    discussion: "With NAME the exit status is 4 if no cell announces it, and 7 if none of them is healthy.",
+    discussion: "With NAME, exits with status 4 if no cell announces the service, and 7 if no instance is healthy.",
     options: [.value("output", "o", "FORMAT", "Output format", default: "table", choices: ["table", "json"])],
     operands: [Operand("NAME", "only this service", .optional)]
   ) { arguments in

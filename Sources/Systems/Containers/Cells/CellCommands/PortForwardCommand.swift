@@ -18,7 +18,9 @@ enum PortForwardCommand {
         aether port-forward shop 8080
         aether port-forward db 15432:5432 :9187
       """,
-    options: [.value("address", nil, "ADDRESS", "IP addresses to listen on, with commas; default: 127.0.0.1 and ::1")],
+    options: [
+      .value("address", nil, "ADDRESS", "IP addresses to listen on, comma-separated [default: 127.0.0.1 and ::1]")
+    ],
     operands: [
       Operand("NAME", "a pod, deployment, cell, machine or agent", completion: .dynamic("cells")),
       Operand("PORT", "PORT, LOCAL:REMOTE, or :REMOTE for any free local port", .atLeastOne),

@@ -9,7 +9,7 @@ import Model
 /// `aether rollout`
 enum RolloutCommands {
   static let rollout = Command(
-    "rollout", "Follow, list and undo the revisions of a deployment or pod", subcommands: [status, history, undo])
+    "rollout", "Manage the rolling updates of a deployment or pod", subcommands: [status, history, undo])
 
   private static let operand = Operand("NAME", "a deployment or pod, such as web", completion: .dynamic("deployments"))
 
@@ -27,8 +27,11 @@ enum RolloutCommands {
   }
 
   private static let status = Command(
-    "status", "Wait until the latest revision runs; fails if it was rolled back",
-    options: [.value("timeout", nil, "TIME", "How long to wait", default: "10m")], operands: [operand]
+    "status", "Wait until the latest revision is running, and fail if it was rolled back",
+    options: [
+      .value(
+        "timeout", nil, "TIME", "How long to wait; for a firmware rollout, the default is 24h instead", default: "10m")
+    ], operands: [operand]
   ) { arguments in
     let deadline = try Waiting.deadline(arguments)
     let (target, client) = try await Self.target(arguments)
@@ -36,7 +39,7 @@ enum RolloutCommands {
     return 0
   }
 
-  private static let history = Command("history", "List the last revisions", operands: [operand]) { arguments in
+  private static let history = Command("history", "List recent revisions", operands: [operand]) { arguments in
     let (target, client) = try await Self.target(arguments)
     let status = try await client.resource(target.path).deploymentStatus
     var table = Table(["REVISION", "CREATED", "OUTCOME", "CAUSE"])
@@ -51,10 +54,10 @@ enum RolloutCommands {
   }
 
   private static let undo = Command(
-    "undo", "Declare what the replicas of an earlier revision were made from again",
+    "undo", "Roll back to an earlier revision",
     discussion:
-      "Secrets and configs keep their present values. The next apply of the file declares what the file says.",
-    options: [.value("to", nil, "REVISION", "Which; by default the last complete one that differs")]
+      "Secrets and configs keep their current values. Applying the manifest again overrides the rollback.",
+    options: [.value("to", nil, "REVISION", "Revision to roll back to [default: the latest complete one that differs]")]
       + ControlCommands.waitOptions, operands: [operand]
   ) { arguments in
     let deadline = try Waiting.deadline(arguments)

@@ -10,18 +10,18 @@ import WebSocket
 /// `aether run`: an image, a cell and a process in one line.
 enum RunCommand {
   static let command = Command(
-    "run", "Run an image, or a command of this machine, in a new cell",
+    "run", "Run an image or a host program in a new cell",
     discussion: """
       examples:
         aether run --rm -it debian:12 bash
         aether run --rm -- python3 -c 'print(1)'
         aether run nginx.tar -p 8080:80
         aether run -d --name db -v ./data:/var/lib/postgresql/data -e POSTGRES_PASSWORD=x postgres:16
-      IMAGE is a name such as debian:12, or an archive or folder on this machine. The command begins after -- or with the
-      first word after IMAGE that is not one of these options.
-      Without IMAGE the cell has the files of the daemon's machine, read-only.
-      Without --rm the cell and its files stay until `aether delete cell NAME`. Ports are published on 127.0.0.1 unless an
-      address is given. There is no access to other networks without --egress.
+      IMAGE is a name such as debian:12, or a local archive or directory. The command starts after --, or
+      at the first word after IMAGE that is not one of these options.
+      Without IMAGE, the cell sees the files of the daemon's host, read-only.
+      Without --rm, the cell and its files are kept until `aether delete cell NAME`. Ports are published
+      on 127.0.0.1 unless you give an address. Outbound traffic is blocked without --egress.
       """,
     options: Attachment.options + RunOptions.all,
     operands: [Operand("IMAGE", "such as debian:12 or nginx.tar", .optional, completion: .files)], runsCommand: true

@@ -10,23 +10,28 @@ extension ImageCommands {
   static let build = Command(
     "build", "Build an image from a Containerfile or Dockerfile",
     discussion: """
-      Steps run in cells, and reach all public addresses. For a package mirror on a private address:
+      Build steps run in cells and can reach all public addresses. For a package mirror on a private
+      address:
         aether image build --egress 10.0.0.7:3142 --build-arg http_proxy=http://10.0.0.7:3142 .
       """,
     options: [
-      .value("file", "f", "FILE", "The Containerfile; - for standard input", completion: .files),
-      .value("tag", "t", "IMAGE", "Name of the image; otherwise that of the folder", isRepeatable: true),
-      .value("build-arg", nil, "NAME[=VALUE]", "Value for ARG; without one, from the environment", isRepeatable: true),
+      .value("file", "f", "FILE", "Path of the Containerfile, or - for standard input", completion: .files),
+      .value("tag", "t", "IMAGE", "Name of the image [default: the name of the directory]", isRepeatable: true),
+      .value(
+        "build-arg", nil, "NAME[=VALUE]", "Set a build argument; without VALUE, it is taken from the environment",
+        isRepeatable: true),
       .value("target", nil, "STAGE", "Build this stage instead of the last"),
       .value("label", nil, "NAME=VALUE", "Add a label to the image", isRepeatable: true),
-      .value("secret", nil, "id=ID,src=FILE", "For RUN --mount=type=secret; also env=VARIABLE", isRepeatable: true),
-      .flag("no-cache", nil, "Carry out every step"),
-      .flag("pull", nil, "Fetch the images of FROM even if the node has them"),
+      .value(
+        "secret", nil, "id=ID,src=FILE", "Secret for RUN --mount=type=secret; env=VARIABLE can replace src",
+        isRepeatable: true),
+      .flag("no-cache", nil, "Do not use the build cache"),
+      .flag("pull", nil, "Always pull the base images"),
       .value("egress", nil, "HOST", "Allow connections only to this host or HOST:PORT", isRepeatable: true),
-      .value("network", nil, "MODE", "Network of the steps", choices: ["default", "none", "host"]),
-      .flag("quiet", "q", "Print only name and digest of the image"),
+      .value("network", nil, "MODE", "Network mode of the build steps", choices: ["default", "none", "host"]),
+      .flag("quiet", "q", "Print only the image's name and digest"),
     ],
-    operands: [Operand("FOLDER", "the context: what COPY reads", completion: .files)]
+    operands: [Operand("FOLDER", "build context: the directory that COPY reads from", completion: .files)]
   ) { arguments in
     var build = ImageBuild(
       context: arguments.operand("FOLDER") ?? ".", file: arguments.value("file"), tags: arguments.all("tag"),
@@ -71,8 +76,8 @@ extension ImageCommands {
   }
 
   static let export = Command(
-    "export", "Write an image to an archive that docker, podman and skopeo load",
-    options: [.value("output", "o", "FILE", "The archive; otherwise standard output", completion: .files)],
+    "export", "Save an image to an archive that docker, podman and skopeo can load",
+    options: [.value("output", "o", "FILE", "Output file [default: standard output]", completion: .files)],
     operands: [nameOperand]
   ) { arguments in
     let path = arguments.value("output").flatMap { $0 == "-" ? nil : $0 }

@@ -8,15 +8,15 @@ import Model
 public enum ImageCommands {
   public static let all = CommandSet([
     Command(
-      "image", "Container images on the node", subcommands: [build, pull, importArchive, export, list, remove, prune])
+      "image", "Manage container images", subcommands: [build, pull, importArchive, export, list, remove, prune])
   ])
 
   static let nameOperand = Operand("IMAGE", "such as debian:12 or ghcr.io/ada/shop:1.0")
 
   private static let pull = Command(
-    "pull", "Fetch an image from its registry",
+    "pull", "Pull an image from its registry",
     discussion: """
-      For a registry that wants a login, declare one first:
+      If the registry requires a login, create a secret for it first:
         aether secret create ghcr --registry ghcr.io --username ada
       """,
     operands: [nameOperand]
@@ -30,13 +30,13 @@ public enum ImageCommands {
   }
 
   private static let importArchive = Command(
-    "import", "Load an image from an archive or folder",
+    "import", "Load an image from an archive or directory",
     discussion: """
-      Accepts what `docker save` and `podman save` write, an OCI image layout, and a root file system; archives also
-      compressed with gzip or zstd.
+      Accepts the output of `docker save` and `podman save`, an OCI image layout, or a root file system.
+      Archives may be compressed with gzip or zstd.
       """,
-    options: [.value("name", nil, "IMAGE", "Name of the image; otherwise that in the archive, or that of the file")],
-    operands: [Operand("FILE", "archive or folder; - for standard input", completion: .files)]
+    options: [.value("name", nil, "IMAGE", "Name of the image [default: the name in the archive, or the file name]")],
+    operands: [Operand("FILE", "archive or directory, or - for standard input", completion: .files)]
   ) { arguments in
     let file = arguments.operand("FILE") ?? ""
     try print(try await ImageSource(file).load(arguments.value("name"), APIClient(arguments)))
@@ -45,7 +45,7 @@ public enum ImageCommands {
 
   private static let list = Command(
     "list", "List the images on the node",
-    options: [.value("output", "o", "FORM", "Form of the output", choices: ["table", "json"])]
+    options: [.value("output", "o", "FORM", "Output format", choices: ["table", "json"])]
   ) { arguments in
     let answer = try await APIClient(arguments).call("GET", "/v1/images")
     if arguments.value("output") == "json" {
@@ -67,7 +67,7 @@ public enum ImageCommands {
 
   private static let remove = Command(
     "remove", "Move images to the trash; cells that use one keep it",
-    options: [.flag("purge", nil, "Erase them at once")],
+    options: [.flag("purge", nil, "Erase them immediately instead")],
     operands: [Operand("IMAGE", "name or digest", .atLeastOne)]
   ) { arguments in
     let client = try APIClient(arguments)
@@ -80,7 +80,7 @@ public enum ImageCommands {
   }
 
   private static let prune = Command(
-    "prune", "Erase the unused images of all users that are in the trash or have no name, and the caches of builds"
+    "prune", "Erase build caches and all users' unused images that are untagged or in the trash"
   ) { arguments in
     let answer = V1.ImagePrune(try await APIClient(arguments).call("POST", "/v1/image-prunes"))
     try Output.write(

@@ -10,7 +10,7 @@ import NodeClient
 /// Commands for jobs, beyond those that every kind has.
 public enum JobCommands {
   public static let all = CommandSet([
-    Command("job", "Start jobs, and see how their runs went", subcommands: [run, history, logs])
+    Command("job", "Run jobs, and show their history and logs", subcommands: [run, history, logs])
   ])
 
   private static let name = Operand("NAME", "such as shop/backup")
@@ -21,9 +21,9 @@ public enum JobCommands {
 
   private static let run = Command(
     "run", "Start a run now, even if the job is suspended",
-    discussion: "With --wait the exit status is 0 if the run or one of its retries completes, and 1 if it fails.",
+    discussion: "With --wait, exits with status 0 if the run or one of its retries completes, and 1 if it fails.",
     options: [
-      .flag("wait", "w", "Wait until it has ended, with its retries"),
+      .flag("wait", "w", "Wait until the run has finished, including retries"),
       .value("timeout", nil, "TIME", "How long to wait; the run continues afterwards", default: "365d"),
     ], operands: [name]
   ) { arguments in
@@ -55,7 +55,7 @@ public enum JobCommands {
   }
 
   private static let history = Command(
-    "history", "List the runs that are kept, oldest first",
+    "history", "List the retained runs, oldest first",
     options: [.value("output", "o", "FORMAT", "Output format", default: "table", choices: ["table", "json"])],
     operands: [name]
   ) { arguments in
@@ -78,8 +78,9 @@ public enum JobCommands {
   }
 
   private static let logs = Command(
-    "logs", "Print the output of the latest run, or of an earlier one",
-    options: [.value("run", nil, "NUMBER", "A run of aether job history")] + LogOutput.options, operands: [name]
+    "logs", "Print the logs of the latest run, or of an earlier one",
+    options: [.value("run", nil, "NUMBER", "Run number from `aether job history`")] + LogOutput.options,
+    operands: [name]
   ) { arguments in
     try await LogOutput.run(arguments) { client in
       let (name, wanted) = (arguments.operand("NAME") ?? "", arguments.value("run"))

@@ -16,14 +16,15 @@ enum CopyCommand {
         aether cp report.csv shop/api:/data/
         aether cp web:/var/log/. ./logs
         aether cp web:/etc - | tar t
-      One side is CELL:PATH; CELL may be a deployment, pod, POD/CONTAINER, machine or agent. A directory is copied into
-      a DESTINATION that exists, and otherwise becomes it; with /. at its end only its contents are copied.
-      - is a tar archive. Write a local name with a colon as ./NAME.
+      One side is CELL:PATH, where CELL can also be a deployment, pod, POD/CONTAINER, machine or agent. If
+      DESTINATION exists, a directory is copied into it; otherwise it is copied as DESTINATION. End SOURCE
+      with /. to copy only its contents.
+      Use - to read or write a tar archive. Write a local name that contains a colon as ./NAME.
       """,
     options: [
-      .flag("archive", "a", "Keep owners and set-id bits"),
-      .flag("follow-link", "L", "Copy what SOURCE leads to, if it is a symbolic link"),
-      .value("user", "u", "USER", "Read or write in the cell as this user, or USER:GROUP; otherwise as user 0"),
+      .flag("archive", "a", "Preserve ownership and setuid and setgid bits"),
+      .flag("follow-link", "L", "Follow SOURCE if it is a symbolic link"),
+      .value("user", "u", "USER", "User, or USER:GROUP, to read or write as in the cell [default: user 0]"),
     ],
     operands: [
       Operand("SOURCE", "PATH, CELL:PATH, or - for standard input", completion: .files),

@@ -9,10 +9,12 @@ import System
 /// Commands for volumes, beyond those that every kind has, and `aether cp`.
 public enum VolumeCommands {
   public static let all = CommandSet([
-    Command("volume", "Directories that outlive cells", subcommands: [create, backup, restore]), CopyCommand.command,
+    Command(
+      "volume", "Manage volumes: persistent directories that outlive cells", subcommands: [create, backup, restore]),
+    CopyCommand.command,
   ])
 
-  private static let nameOperand = Operand("VOLUME", "such as data", completion: .dynamic("volumes"))
+  private static let nameOperand = Operand("VOLUME", "volume name, such as data", completion: .dynamic("volumes"))
 
   private static func files(_ arguments: ParsedArguments) -> String {
     "/v1/volumes/\(APIClient.segment(arguments.operand("VOLUME") ?? ""))/files"
@@ -27,10 +29,10 @@ public enum VolumeCommands {
       `aether get volumes` lists them, and `aether delete volume NAME` moves one to the trash.
       """,
     options: [
-      .value("size", nil, "SIZE", "Limit it to this size, such as 10Gi"),
+      .value("size", nil, "SIZE", "Size limit, such as 10Gi"),
       .flag("shared", nil, "Let several workloads write to it at once"),
     ],
-    operands: [Operand("VOLUME", "such as data")]
+    operands: [Operand("VOLUME", "volume name, such as data")]
   ) { arguments in
     let name = arguments.operand("VOLUME") ?? ""
     let size = try arguments.value("size").map { try RunOptions.size($0, option: "size", arguments) }
@@ -47,9 +49,10 @@ public enum VolumeCommands {
       examples:
         aether volume backup data data.tar.zst --pause
         aether volume backup data - | tar t
-      A FILE that ends with .zst is compressed. Without --pause, files that are written meanwhile may not fit together.
+      If FILE ends in .zst, it is compressed. Without --pause, files that change during the backup may be
+      inconsistent.
       """,
-    options: [.flag("pause", nil, "Pause the cells that can write to it meanwhile")],
+    options: [.flag("pause", nil, "Pause the cells that can write to the volume during the backup")],
     operands: [nameOperand, Operand("FILE", "the archive; - for standard output", completion: .files)]
   ) { arguments in
     let file = arguments.operand("FILE") ?? ""
@@ -80,10 +83,10 @@ public enum VolumeCommands {
   }
 
   private static let restore = Command(
-    "restore", "Replace the files of a volume by those of a tar archive",
+    "restore", "Replace the files of a volume with those in a tar archive",
     discussion: """
-      The archive may be compressed with zstd or gzip. If it is damaged or too large, the volume stays as it is.
-      No cell may have the volume mounted.
+      The archive may be compressed with zstd or gzip. If it is damaged or too large, the volume is left
+      unchanged. The volume must not be mounted by any cell.
       """,
     operands: [nameOperand, Operand("FILE", "the archive; - for standard input", completion: .files)]
   ) { arguments in

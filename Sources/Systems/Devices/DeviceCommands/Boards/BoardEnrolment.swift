@@ -8,8 +8,9 @@ import Model
 struct BoardEnrolment {
   static let options: [Option] = [
     .value(
-      "link", nil, "KIND", "How it reaches the daemon", default: "udp", choices: ["udp", "websocket", "mqtt", "serial"]),
-    .value("label", "l", "NAME=VALUE", "A label for the device", isRepeatable: true),
+      "link", nil, "KIND", "Transport that the board uses to reach the daemon", default: "udp",
+      choices: ["udp", "websocket", "mqtt", "serial"]),
+    .value("label", "l", "NAME=VALUE", "Label for the device", isRepeatable: true),
   ]
 
   private let client: APIClient

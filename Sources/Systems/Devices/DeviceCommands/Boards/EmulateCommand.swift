@@ -9,10 +9,11 @@ import System
 /// `aether device emulate`
 enum EmulateCommand {
   static let command = Command(
-    "emulate", "Run boards with the firmware in QEMU, and enrol them",
+    "emulate", "Run emulated boards in QEMU, and enrol them",
     discussion: """
-      The boards (Cortex-M4, mps2-an386) run until Ctrl-C. Each keeps its flash in a file, so it comes back as the same
-      device, with its firmware, automata and apps. Its console is a terminal, as for `screen /dev/pts/5`.
+      The boards (Cortex-M4, mps2-an386) run until Ctrl-C. Each keeps its flash in a file, so it restarts
+      as the same device, with its firmware, automata and apps. Its console is a pseudo-terminal, which
+      you can open with a command such as `screen /dev/pts/5`.
       Without --label, new boards get the label site=a.
 
       examples:
@@ -20,15 +21,16 @@ enum EmulateCommand {
         aether device emulate --name lab --link serial --smp 127.0.0.2
       """,
     options: [
-      .value("count", nil, "COUNT", "How many boards", default: "1"),
-      .value("name", nil, "PREFIX", "They are named PREFIX-1, PREFIX-2, …", default: "board"),
+      .value("count", nil, "COUNT", "Number of boards", default: "1"),
+      .value("name", nil, "PREFIX", "Name the boards PREFIX-1, PREFIX-2, …", default: "board"),
     ] + BoardEnrolment.options + [
       BoardCommands.firmware,
-      .value("state", nil, "FOLDER", "Where their flash files are [default: ~/.aether/boards]", completion: .files),
-      .flag("erase", nil, "Begin with new flash files, and enrol again"),
+      .value("state", nil, "FOLDER", "Directory for the flash files [default: ~/.aether/boards]", completion: .files),
+      .flag("erase", nil, "Start with new flash files, and enrol again"),
       .value(
         "smp", nil, "ADDRESS[:PORT]",
-        "Serve SMP without authentication on this loopback address (UDP, port 1337); further boards on the next addresses"
+        "Serve SMP without authentication on this loopback address (UDP, port 1337); additional boards use "
+          + "the following addresses"
       ),
     ]
   ) { arguments in

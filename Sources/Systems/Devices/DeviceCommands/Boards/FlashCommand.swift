@@ -12,23 +12,24 @@ import System
 /// `aether device flash`
 enum FlashCommand {
   static let command = Command(
-    "flash", "Put firmware on a board through its serial port, and enrol it",
+    "flash", "Flash firmware to a board through its serial port, and enrol it",
     discussion: """
-      PORT is the console of a board that has the bootloader; its primary slot may be empty or broken. IMAGE must be signed
-      with a key that the bootloader trusts. Settings and files stay.
+      PORT is the serial console of a board that has the bootloader; its primary slot may be empty or
+      corrupt. IMAGE must be signed with a key that the bootloader trusts. Settings and files are kept.
 
       examples:
         aether device flash /dev/ttyACM0 --name greenhouse-7 --label site=a
         aether device flash /dev/ttyACM0 firmware-1.3.0.akfw --no-enrol
       """,
-    options: [.value("name", nil, "NAME", "Its name as a device; replaces the key of one that is enrolled")]
+    options: [.value("name", nil, "NAME", "Device name; if that device is already enrolled, its key is replaced")]
       + BoardEnrolment.options + [
-        .value("address", nil, "URL", "Its setting `server`, if not what the daemon gives for --link"),
+        .value("address", nil, "URL", "The board's `server` setting [default: the daemon's address for --link]"),
         .flag("no-enrol", nil, "Only install the image; needs no daemon"), BoardCommands.firmware,
       ],
     operands: [
       Operand("PORT", "such as /dev/ttyACM0", completion: .files),
-      Operand("IMAGE", "an image or an .akfw bundle [default: that of `make firmware`]", .optional, completion: .files),
+      Operand(
+        "IMAGE", "an image or an .akfw bundle [default: the one from `make firmware`]", .optional, completion: .files),
     ]
   ) { arguments in
     try await BoardCommands.refusing {

@@ -6,10 +6,10 @@ import OperationsSchema
 
 /// Commands for alerts, beyond those that every kind has.
 public enum AlertCommands {
-  public static let all = CommandSet([Command("alert", "Try the receivers of alerts", subcommands: [test])])
+  public static let all = CommandSet([Command("alert", "Test the receivers of alerts", subcommands: [test])])
 
   private static let test = Command(
-    "test", "Send a test notice to each receiver of an alert",
+    "test", "Send a test notification to each receiver of an alert",
     discussion: "The exit status is 1 if a receiver does not accept it.",
     operands: [Operand("NAME", "name of the alert")]
   ) { arguments in

@@ -12,9 +12,9 @@ enum AuditCommand {
     "audit", "Show the audit log, newest first; for administrators",
     options: [
       .value("user", nil, "NAME", "Only entries of this user"),
-      .value("contains", nil, "TEXT", "Only entries with this text, in upper or lower case"),
-      .value("limit", nil, "COUNT", "Number of entries", default: "100"),
-      .flag("strangers", nil, "Requests without valid credentials instead"), ConsoleCommands.output,
+      .value("contains", nil, "TEXT", "Only entries that contain this text, ignoring case"),
+      .value("limit", nil, "COUNT", "Maximum number of entries", default: "100"),
+      .flag("strangers", nil, "Show requests without valid credentials instead"), ConsoleCommands.output,
     ]
   ) { arguments in
     guard let limit = Int(arguments.value("limit") ?? ""), limits.contains(limit) else {

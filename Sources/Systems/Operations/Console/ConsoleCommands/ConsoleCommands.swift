@@ -13,14 +13,15 @@ public enum ConsoleCommands {
     "output", "o", "FORMAT", "Output format", default: "table", choices: ["table", "json"])
 
   private static let console = Command(
-    "console", "Open the console in a browser, signed in",
+    "console", "Open the web console in a browser and sign in",
     discussion: """
-      Prints an address that works once, for a minute. For a daemon on this machine it is one without TLS on loopback;
-      to reach that from elsewhere: ssh -L 7480:127.0.0.1:7480 HOST, and run this command there.
+      Prints a sign-in URL that works once and expires after a minute. For a local daemon, it is a
+      loopback URL without TLS. To use that from another computer, run `ssh -L 7480:127.0.0.1:7480 HOST`,
+      then run this command on HOST.
       """,
     options: [
-      .flag("no-open", nil, "Only print the address"),
-      .flag("tls", nil, "Use the daemon's address with TLS, also on its own machine"),
+      .flag("no-open", nil, "Only print the URL"),
+      .flag("tls", nil, "Use the daemon's TLS address, even on its own host"),
     ], subcommands: [sessions, end]
   ) { arguments in
     guard !arguments.isGiven("owner") else {
@@ -50,7 +51,7 @@ public enum ConsoleCommands {
   }
 
   private static let sessions = Command(
-    "sessions", "List the browsers that are signed in: yours, or as administrator all", options: [output]
+    "sessions", "List your browser sessions; administrators see everyone's", options: [output]
   ) { arguments in
     let answer = try await APIClient(arguments).call("GET", "/v1/console/sessions")
     var table = Table(["ID", "USER", "METHOD", "FROM", "AGE", "IDLE", "ENDS IN"])
@@ -67,8 +68,8 @@ public enum ConsoleCommands {
   }
 
   private static let end = Command(
-    "end", "End sessions, with their streams and terminals",
-    operands: [Operand("ID", "from aether console sessions", .atLeastOne)]
+    "end", "End sessions, closing their streams and terminals",
+    operands: [Operand("ID", "session ID from `aether console sessions`", .atLeastOne)]
   ) { arguments in
     let client = try APIClient(arguments)
     var status: Int32 = 0

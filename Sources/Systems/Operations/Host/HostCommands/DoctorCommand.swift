@@ -8,12 +8,12 @@ enum DoctorCommand {
   static let command = Command(
     "doctor", "Check this host, and print the command that fixes each problem",
     discussion: """
-      Checks the kernel, cgroups, firewall, AppArmor, the programs for machines, disk, clock and ports of the host on
-      which it runs. It changes nothing and needs no running daemon. Exits with status 1 if a check has failed; warnings
-      do not count.
+      Checks this host's kernel, cgroups, firewall, AppArmor, the programs that microVMs need, disk, clock
+      and ports. It changes nothing and needs no running daemon. Exits with status 1 if a check fails;
+      warnings do not count.
       """,
     options: [
-      .value("root", nil, "DIR", "The --root of the daemon", completion: .directories),
+      .value("root", nil, "DIR", "The daemon's --root directory", completion: .directories),
       .value("config", "c", "FILE", "The daemon's configuration file", completion: .files),
       .value("output", "o", "FORMAT", "Output format", default: "text", choices: ["text", "json"]),
     ]

@@ -11,7 +11,7 @@ import Version
 /// Commands to update the machine that a daemon runs on.
 public enum HostCommands {
   public static let all = CommandSet([
-    Command("host", "Update the machine that the daemon runs on", subcommands: [update, pack]),
+    Command("host", "Update Aether on the daemon's host", subcommands: [update, pack]),
     DoctorCommand.command,
   ])
 
@@ -23,8 +23,9 @@ public enum HostCommands {
   static let update = Command(
     "update", "Show, start, confirm and roll back an update",
     discussion: """
-      An update is downloaded, verified, and runs from the daemon's next start on; it restarts nothing by itself. If a
-      new version is not confirmed, the start after that rolls it back. All but `status` need the role admin.
+      An update is downloaded and verified, and takes effect at the daemon's next start; nothing restarts
+      automatically. If the new version is not confirmed, the following start rolls it back. All commands
+      except `status` need the admin role.
       """,
     subcommands: [
       Command("status", "Show the state of the update", options: [output]) { arguments in
@@ -34,9 +35,9 @@ public enum HostCommands {
         "apply", "Download an update, verify it, and prepare it for the next start",
         discussion: "example:  aether host update apply https://updates.example.com/aether-0.2.0.aehost",
         options: [
-          .value("timeout", nil, "TIME", "How long to wait for it; 0s: do not wait", default: "30m"), output,
+          .value("timeout", nil, "TIME", "How long to wait; 0s returns immediately", default: "30m"), output,
         ],
-        operands: [Operand("URL", "address of the package, https only")]
+        operands: [Operand("URL", "HTTPS URL of the package")]
       ) { arguments in
         let deadline = try Waiting.deadline(arguments)
         let client = try APIClient(arguments)
@@ -51,7 +52,8 @@ public enum HostCommands {
         _ = try show(status, arguments)
         return V1.HostUpdate(status).state == "failed" ? 1 : 0
       },
-      Command("confirm", "Keep the version that is on trial", options: [output]) { arguments in
+      Command("confirm", "Confirm the version that is on trial, so that it is not rolled back", options: [output]) {
+        arguments in
         try show(try await APIClient(arguments).call("POST", path + "/confirm"), arguments)
       },
       Command(

@@ -8,10 +8,13 @@ import OperationsSchema
 enum BackupCommands {
   static let command = Command(
     "backup", "Run, list, verify and restore backups",
-    discussion: "Declare a backup first: see `aether explain backup`. `aetherd restore` restores a whole node.",
+    discussion: """
+      Create a Backup resource first: see `aether explain backup`. To restore a whole node, use
+      `aetherd restore`.
+      """,
     subcommands: [run, list, verify, restore])
 
-  private static let nameOperand = Operand("BACKUP", "its name", completion: .dynamic("backups"))
+  private static let nameOperand = Operand("BACKUP", "name of the Backup resource", completion: .dynamic("backups"))
 
   private static func path(_ arguments: ParsedArguments, _ rest: String) throws -> String {
     guard let name = arguments.operand("BACKUP"), !name.isEmpty else {
@@ -72,15 +75,16 @@ enum BackupCommands {
   }
 
   private static let restore = Command(
-    "restore", "Restore one volume, machine, snapshot or agent",
+    "restore", "Restore one volume, machine, snapshot or agent, or the files of a cell",
     discussion: """
+      An existing resource is never overwritten: use --as, or delete it first.
       examples:
         aether backup restore nightly volume/data --as yesterday
         aether backup restore nightly agent/scout --of alice --from 20270131-020000
       """,
     options: [
-      RecoveryCommands.asOption, .value("from", nil, "ID", "From `aether backup list` [default: the latest]"),
-      .value("of", nil, "OWNER", "Whose resource it is"), .value("node", nil, "NODE", "The node that had it"),
+      RecoveryCommands.asOption, .value("from", nil, "ID", "Backup ID from `aether backup list` [default: the latest]"),
+      .value("of", nil, "OWNER", "Owner of the resource"), .value("node", nil, "NODE", "Node that the resource was on"),
     ], operands: [nameOperand, Operand("RESOURCE", "KIND/NAME")]
   ) { arguments in
     let client = try APIClient(arguments)

@@ -11,7 +11,7 @@ public enum RecoveryCommands {
 
   static let jsonOption = Option.value(
     "output", "o", "FORMAT", "Output format", default: "table", choices: ["table", "json"])
-  static let asOption = Option.value("as", nil, "NAME", "Give it another name")
+  static let asOption = Option.value("as", nil, "NAME", "Restore it under a different name")
 
   /// Reads `KIND/NAME`.
   static func target(_ word: String, _ client: APIClient) async throws -> (kind: KindDescription, name: String)? {

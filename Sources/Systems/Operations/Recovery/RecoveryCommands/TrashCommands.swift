@@ -8,7 +8,10 @@ enum TrashCommands {
   static let command = Command(
     "trash", "List, restore or erase the data of deleted resources",
     discussion:
-      "Deleted data and images stay for 7 days, while the disk has room. Agents are erased at once.",
+      """
+      Deleted data and images are kept for 7 days by default, if there is enough disk space. Agents are
+      erased immediately.
+      """,
     subcommands: [list, restore, purge])
 
   private static func items(_ client: APIClient) async throws -> [V1.Trash.Item] {
@@ -37,7 +40,7 @@ enum TrashCommands {
     return found[0]
   }
 
-  private static let list = Command("list", "List what is in the trash", options: [RecoveryCommands.jsonOption]) {
+  private static let list = Command("list", "List the contents of the trash", options: [RecoveryCommands.jsonOption]) {
     arguments in
     let items = try await items(APIClient(arguments))
     var table = Table(["ID", "RESOURCE", "SIZE", "DELETED", "EXPIRES", "NODE"])
@@ -55,8 +58,8 @@ enum TrashCommands {
   }
 
   private static let restore = Command(
-    "restore", "Bring a deleted resource back with its data", options: [RecoveryCommands.asOption],
-    operands: [Operand("WHICH", "KIND/NAME, or an id")]
+    "restore", "Restore a deleted resource with its data", options: [RecoveryCommands.asOption],
+    operands: [Operand("WHICH", "KIND/NAME, or an ID")]
   ) { arguments in
     let client = try APIClient(arguments)
     let item = try await find(arguments.operand("WHICH") ?? "", among: items(client), client)
@@ -66,8 +69,8 @@ enum TrashCommands {
   }
 
   private static let purge = Command(
-    "purge", "Erase data permanently", options: [.flag("all", nil, "All that is listed")],
-    operands: [Operand("WHICH", "KIND/NAME, or an id", .any)]
+    "purge", "Erase data permanently", options: [.flag("all", nil, "Erase everything that `aether trash list` shows")],
+    operands: [Operand("WHICH", "KIND/NAME, or an ID", .any)]
   ) { arguments in
     let words = arguments.allOperands("WHICH")
     guard words.isEmpty == arguments.flag("all") else {

@@ -9,11 +9,11 @@ import Secrets
 /// Commands for secrets, beyond those that every kind has.
 public enum SecretCommands {
   public static let all = CommandSet([
-    Command("secret", "Declare passwords and keys; the daemon stores them encrypted", subcommands: [create, rotate])
+    Command("secret", "Manage passwords and keys, which the daemon stores encrypted", subcommands: [create, rotate])
   ])
 
   private static let create = Command(
-    "create", "Declare a secret, with values from standard input, files or the command line",
+    "create", "Create a secret from standard input, files or the command line",
     discussion: """
       examples:
         aether secret create db user=shop password=-          asks for the password
@@ -21,8 +21,8 @@ public enum SecretCommands {
         aether secret create tls key=@server.key certificate=@server.pem
         aether secret create ghcr --registry ghcr.io --username ada
 
-      Other accounts of this machine can see the arguments of a running command, and shells keep them in a history. For
-      values that matter use KEY=- or KEY=@FILE.
+      Command-line arguments are visible to other accounts on this host and are saved in shell history.
+      For sensitive values, use KEY=- or KEY=@FILE.
       """,
     options: [
       .flag("replace", nil, "Replace the whole secret if it exists"),
@@ -33,7 +33,7 @@ public enum SecretCommands {
       Operand("NAME", "name of the secret"),
       Operand(
         "KEY=VALUE",
-        "a value; KEY=@FILE: the content of a file; KEY=-: from standard input, or asked for on a terminal",
+        "a literal value; KEY=@FILE reads a file; KEY=- reads standard input, or prompts on a terminal",
         .any),
     ]
   ) { arguments in
@@ -71,10 +71,10 @@ public enum SecretCommands {
   }
 
   private static let rotate = Command(
-    "rotate", "Create a new key for secrets, and encrypt all of them again with it",
+    "rotate", "Create a new encryption key and re-encrypt all secrets with it",
     discussion: """
-      For administrators. Earlier keys stay in secrets.key of the daemon's state directory, for backups; to give one up,
-      delete its line and restart the daemon.
+      For administrators. Old keys are kept in secrets.key in the daemon's state directory, for backups.
+      To discard one, delete its line and restart the daemon.
       """
   ) { arguments in
     let answer = try await APIClient(arguments).call("POST", "/v1/secret-keys")
