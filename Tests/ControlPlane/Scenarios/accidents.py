@@ -177,7 +177,7 @@ def a_container_keeps_its_files_and_its_image_through_a_reboot(node):
     # A first attempt fails.
     node.sh("rmdir folder")
     node.start()
-    until(lambda: "createCell failed" in read(node.folder + "/log"))
+    until(lambda: "could not create the cell" in read(node.folder + "/log"))
     node.sh("aether image prune; mkdir folder")
     until(lambda: node.succeeds("aether exec db -- true"))
     same(node.sh("aether exec db -- cat /table /version").split(), ["rows", "one"])

@@ -19,7 +19,7 @@ function isSettled({ metadata, status }: Resource<unknown>): boolean {
 const refusals = new Map([
   [
     "Untrusted",
-    "The node does not trust this app. It takes packages that one of its keys has signed: sign it with " +
+    "The node does not trust this app. It accepts packages that one of its keys has signed: sign it with " +
     "“aether app sign”, or have the signer's public key put into apps/keys of the daemon's state.",
   ],
   ["InvalidApp", "The node cannot use this file."],
@@ -41,5 +41,6 @@ export async function install({ file, name, capabilities, replaces, signal, onPr
   const refusal = refusals.get(status.reason ?? "");
   if (!refusal) return;
   await (present ? put(present.spec) : client.delete("apps", name));
-  throw new Error(`${refusal}\nNothing was installed. The node says: ${status.message?.replace(/^applyApp: /, "")}`);
+  const cause = status.message?.replace(/^could not apply the app: /, "");
+  throw new Error(`${refusal}\nNothing was installed. The node says: ${cause}`);
 }

@@ -24,9 +24,8 @@ public struct Progress {
 
   /// For a failed command of the node.
   public init(phase: String, _ failure: CommandFailure) {
-    self.init(
-      phase: phase, reason: failure.failure.code, message: "\(failure.command): \(failure.failure.message)",
-      isUpdated: false)
+    let message = "\(CommandFailure.summary(of: failure.command)): \(failure.failure.message)"
+    self.init(phase: phase, reason: failure.failure.code, message: message, isUpdated: false)
   }
 }
 

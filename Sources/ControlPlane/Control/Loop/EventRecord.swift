@@ -36,8 +36,10 @@ extension EventRecord {
 
   /// A command failed on the node.
   init(_ entry: Entry?, _ uid: WorkloadID, _ command: any NodeCommand, _ failure: NodeFailure, at now: Timestamp) {
+    let count = entry?.failure?.count ?? 1
+    let repeats = count > 1 ? " (failed \(count) times in a row)" : ""
     self.init(
       at: now, key: entry?.resource?.key, workload: uid, isWarning: true, reason: failure.code,
-      message: "\(command.name) failed \(entry?.failure?.count ?? 1) times in a row: \(failure.message)")
+      message: "\(CommandFailure.summary(of: command.name))\(repeats): \(failure.message)")
   }
 }

@@ -60,6 +60,21 @@ public struct CommandFailure: Sendable, Equatable {
   public var failure: NodeFailure
   public var count: Int
   public var retryAt: Timestamp
+
+  /// What failed, in words for users: `createCell` becomes "could not create the cell".
+  static func summary(of command: String) -> String {
+    if let phrase = phrases[command] { return "could not \(phrase)" }
+    guard let noun = command.firstIndex(where: { $0.isUppercase }) else { return "could not \(command)" }
+    return "could not \(command[..<noun]) the \(command[noun...].lowercased())"
+  }
+
+  /// For the commands whose names do not read as a verb and its object.
+  private static let phrases: [String: String] = [
+    "advance": "reconcile the agent", "allocate": "create the disks", "erase": "delete the agent",
+    "free": "delete the machine", "place": "deploy to devices", "run": "start the process",
+    "setAppAside": "stop the app", "setCellServing": "update the cell's ports", "snapshot": "take the snapshot",
+    "withdraw": "remove from devices",
+  ]
 }
 
 public struct Plan {
