@@ -102,6 +102,8 @@ extension ControlledKind {
 public protocol ServiceSettings: Sendable {
   /// The name of the section.
   static var section: String { get }
+  /// False if the section has nothing to set; errors then do not list it as accepted.
+  static var hasFields: Bool { get }
   /// Its options of `aetherd run`.
   static var options: [Option] { get }
   /// Further names in DNS for the certificate of the gateway.
@@ -127,6 +129,7 @@ public protocol ServiceSettings: Sendable {
 }
 
 extension ServiceSettings {
+  public static var hasFields: Bool { true }
   public static var options: [Option] { [] }
   public var serverNames: [String] { [] }
   public var membership: Membership? { nil }
@@ -210,6 +213,7 @@ public struct ServiceFeature: Sendable {
 /// A service before its start: its settings and how to start it.
 public protocol ServicePlan: Sendable {
   var section: String { get }
+  var hasFields: Bool { get }
   var options: [Option] { get }
   var serverNames: [String] { get }
   var membership: Membership? { get }
@@ -232,6 +236,7 @@ public struct Planned<S: Service>: ServicePlan {
   public init() {}
 
   public var section: String { S.Settings.section }
+  public var hasFields: Bool { S.Settings.hasFields }
   public var options: [Option] { S.Settings.options }
   public var serverNames: [String] { settings.serverNames }
   public var membership: Membership? { settings.membership }

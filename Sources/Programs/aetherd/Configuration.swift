@@ -243,6 +243,8 @@ extension Configuration {
       try inner.refuseUnknown()
     }
     for index in services.indices where !services[index].section.isEmpty {
+      // The reader lists every section that it was asked for as accepted.
+      guard services[index].hasFields || json[services[index].section] != nil else { continue }
       if let value = try reader.optionalObject(services[index].section) { try services[index].read(value) }
     }
     if let value = try reader.optionalObject("outbound") { outbound = try OutboundSettings(value, path: "outbound") }

@@ -11,6 +11,7 @@ public final class MCPService: Service {
   /// The section `mcp` of the configuration, which has no settings.
   public struct Settings: ServiceSettings {
     public static let section = "mcp"
+    public static let hasFields = false
 
     public init() {}
     public mutating func read(_ section: JSON) throws(APIError) { throw .invalid(Self.section, "has no settings") }

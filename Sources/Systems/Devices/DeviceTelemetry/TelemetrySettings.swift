@@ -15,7 +15,7 @@ public struct TelemetrySettings: ServiceSettings {
 
   public mutating func read(_ section: JSON) throws(APIError) {
     var reader = try FieldReader(section, path: Self.section)
-    if let age = try reader.amount("maxAge", .duration, 1000...3650 * 86_400_000, "1s to 3650d") {
+    if let age = try reader.amount("maxAge", .duration, 1000...365 * 86_400_000, "1s to 365d") {
       retention.age = .milliseconds(age)
     }
     retention.bytes = try reader.amount("maxSize", .bytes, 1 << 20...1 << 40, "1Mi to 1Ti") ?? retention.bytes

@@ -13,6 +13,7 @@ import Wiring
 public struct PlacementService: Service {
   public struct Settings: ServiceSettings {
     public static let section = "placements"
+    public static let hasFields = false
 
     public init() {}
     public mutating func read(_ section: JSON) throws(APIError) { throw .invalid(Self.section, "has no settings") }

@@ -11,6 +11,7 @@ import Synchronization
 public struct GuestService: Service {
   public struct Settings: ServiceSettings {
     public static let section = "guest"
+    public static let hasFields = false
     public static let options: [Option] = [.flag("guest", nil, "Be PID 1 of a machine; set by the guest image")]
     var isGuest = false
 

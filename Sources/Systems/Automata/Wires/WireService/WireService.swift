@@ -16,6 +16,7 @@ public struct WireService: Service {
   /// The section `wires` of the configuration, which has no settings.
   public struct Settings: ServiceSettings {
     public static let section = "wires"
+    public static let hasFields = false
 
     public init() {}
     public mutating func read(_ section: JSON) throws(APIError) { throw .invalid(Self.section, "has no settings") }

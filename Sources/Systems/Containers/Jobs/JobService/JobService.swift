@@ -94,6 +94,7 @@ public final class JobService<Processes: Service>: Service {
 /// The section `jobs` of the configuration, which has no settings.
 public struct JobSettings: ServiceSettings {
   public static let section = "jobs"
+  public static let hasFields = false
 
   public init() {}
 

@@ -14,6 +14,7 @@ import System
 public struct VolumeService: Service {
   public struct Settings: ServiceSettings {
     public static let section = "volumes"
+    public static let hasFields = false
 
     public init() {}
     public mutating func read(_ section: JSON) throws(APIError) { throw .invalid(Self.section, "has no settings") }

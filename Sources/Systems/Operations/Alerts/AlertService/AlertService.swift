@@ -130,6 +130,7 @@ public final class AlertService: Service {
 /// The section `alerts` of the configuration, which has no settings.
 public struct AlertSettings: ServiceSettings {
   public static let section = "alerts"
+  public static let hasFields = false
 
   public init() {}
 

@@ -18,6 +18,7 @@ import Synchronization
 public final class BackupService: Service {
   public struct Settings: ServiceSettings {
     public static let section = "backups"
+    public static let hasFields = false
 
     public init() {}
     public mutating func read(_ section: JSON) throws(APIError) {
@@ -131,7 +132,7 @@ public final class BackupService: Service {
     ])
     return .progress { [nodes] tell in
       var resource = try Resource(json: await nodes.fetch(wanted, on: node, gateway, tell: tell))
-      guard resource.key == key else { throw APIError(.unavailable, "the node has restored something else") }
+      guard resource.key == key else { throw APIError(.unavailable, "the node restored a different resource") }
       // A copy is not part of the original's set or Compose project, which would prune it.
       if name != key.name {
         resource.metadata.labels = resource.metadata.labels.filter { !$0.key.hasPrefix("aether/") }

@@ -21,10 +21,10 @@ public struct TrashSettings: ServiceSettings {
     if let value = reader.optional("keep") {
       // A bare 7 would be seconds.
       guard value.stringValue?.last?.isLetter == true, let milliseconds = section.quantity("keep", .duration),
-        (0...3650 * 86_400_000).contains(milliseconds)
+        (0...365 * 86_400_000).contains(milliseconds)
       else {
         throw .invalid(
-          "trash.keep", "is not a time of up to 3650d", accepted: "such as 7d or 12h; 0s turns the trash off")
+          "trash.keep", "is not a time of up to 365d", accepted: "such as 7d or 12h; 0s turns the trash off")
       }
       keep = .milliseconds(milliseconds)
     }

@@ -81,6 +81,7 @@ public struct SecretService: Service, SecretKeeper {
 /// The section `secrets` of the configuration, which has no settings.
 public struct SecretSettings: ServiceSettings {
   public static let section = "secrets"
+  public static let hasFields = false
 
   public init() {}
 

@@ -13,7 +13,7 @@ import jsonschema
 from node import PROGRAMS, PROJECT, main, read, same, scenario, write
 
 SCHEMA = json.loads(read(PROJECT + "/schemas/aetherd.schema.json"))
-# The daemon lists these sections as accepted, but they have no settings.
+# These sections have no settings: the daemon says so, and does not list them as accepted.
 EMPTY_SECTIONS = {
     "alerts", "backups", "deployments", "discovery", "guest", "jobs", "mcp", "placements", "secrets", "volumes", "wires",
 }  # fmt: skip
@@ -136,7 +136,7 @@ def the_daemon_knows_the_same_names(node):
         if "properties" in schema:
             assert schema["additionalProperties"] is False, dotted(path)
             names = listed(refusal(node, (*path, "unknown"), 1))
-            expected = set(schema["properties"]) | (set() if path else EMPTY_SECTIONS)
+            expected = set(schema["properties"])
             assert names == expected, f"{dotted(path)} differs in {names ^ expected}"
     for name in EMPTY_SECTIONS:
         result = load(node, {name: {"unknown": 1}})

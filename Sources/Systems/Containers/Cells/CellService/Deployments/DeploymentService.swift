@@ -11,6 +11,7 @@ import Store
 public struct DeploymentService: Service {
   public struct Settings: ServiceSettings {
     public static let section = "deployments"
+    public static let hasFields = false
 
     public init() {}
     public mutating func read(_ section: JSON) throws(APIError) { throw .invalid(Self.section, "has no settings") }
