@@ -83,7 +83,7 @@ export function ApplyDialog(props: ApplyDialogProps) {
           {error instanceof Stale
             ? <TheirChanges stale={error} />
             : awaitsApproval(error)
-            ? <Notice tone="warn">Waits for approval: {errorText(error)}</Notice>
+            ? <Notice tone="warn">Waiting for approval: {errorText(error)}</Notice>
             : <Problem error={error} />}
           {children}
           {!results && isBusy && <p className="muted loading">Asking the daemon…</p>}

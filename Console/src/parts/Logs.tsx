@@ -179,7 +179,7 @@ function Log(props: LogsProps) {
 function NoLines({ isFiltered, state }: { isFiltered: boolean; state: FeedState }) {
   return (
     <div className="fill log-none">
-      {isFiltered && <Empty title="No line fits">Change the search or the stream.</Empty>}
+      {isFiltered && <Empty title="No matching lines">Change the search or the stream.</Empty>}
       {!isFiltered && state.phase !== "loading" && (
         <Empty title="No output">{state.message ?? "Lines appear here as soon as they are written."}</Empty>
       )}

@@ -49,9 +49,9 @@ export function UsedBy({ resource }: { resource: Resource }) {
   const uses = session.kinds.flatMap(({ kind }) => resourcesOf(kind).flatMap(usesOf))
     .filter((use) => use.field === field && use.name === resource.metadata.name);
   const empty = (
-    <Empty title="Nothing that you can see names it">
+    <Empty title="No resource that you can see uses it">
       <p>
-        A cell takes it as files with{" "}
+        A cell mounts it as files with{" "}
         <code>{`mounts: [{${field}: ${resource.metadata.name}, target: /run/files}]`}</code>.
       </p>
     </Empty>

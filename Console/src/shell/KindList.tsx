@@ -33,7 +33,7 @@ export function KindList({ kind }: { kind: Kind }) {
   const empty = isLoading
     ? <Loading />
     : all.length > 0
-    ? <Empty title="Nothing fits the filter" />
+    ? <Empty title="Nothing matches the filter" />
     : (
       <Empty title={`No ${view.title.toLowerCase()} yet`}>
         <p>{kind.summary}</p>

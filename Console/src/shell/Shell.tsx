@@ -54,7 +54,7 @@ function Frame() {
       <Navigation current={route[0] ?? ""} onSearch={() => setSearching(true)} onSkip={() => main.current?.focus()} />
       <main ref={main} tabIndex={-1}>
         {state === "lost" && (
-          <Notice tone="warn">The daemon does not answer. This is what it said last; trying again…</Notice>
+          <Notice tone="warn">The daemon does not answer. Showing the last known state; trying again…</Notice>
         )}
         {state === "signedOut" && (
           <Notice tone="bad">
@@ -80,7 +80,7 @@ function Content({ route: [first = "", ...rest] }: { route: string[] }) {
     const { title } = viewOf(kind);
     return (
       <PageFrame title={title}>
-        <Empty title={`You may not read ${title.toLowerCase()}`}>An administrator can give you the right.</Empty>
+        <Empty title={`You may not read ${title.toLowerCase()}`}>An administrator can give you permission.</Empty>
       </PageFrame>
     );
   }

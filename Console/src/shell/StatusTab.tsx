@@ -109,7 +109,7 @@ function Sentence({ resource }: ResourceProps) {
   const tone = toneOf(resource);
   const message = messageOf(resource);
   const next = status.nextRestartAt ?? status.nextRetryAt;
-  const words = phase === "BackOff" ? "Waits to start again" : label(phase);
+  const words = phase === "BackOff" ? "Waiting to restart" : label(phase);
   return (
     <Notice tone={tone === "good" ? "idle" : tone}>
       <strong>{words}{phase === "Running" && tone === "warn" && ", but not ready"}</strong>

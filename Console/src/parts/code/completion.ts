@@ -51,7 +51,7 @@ export function propose(editor: CodeMirror.Editor, complete: Complete, isAsked: 
     async hint() {
       const found = await hints(editor, complete, isAsked);
       CodeMirror.on(found, "select", (_, item) => {
-        item.parentElement?.setAttribute("aria-label", "Proposals");
+        item.parentElement?.setAttribute("aria-label", "Suggestions");
         item.parentElement?.setAttribute("tabindex", "0");
       });
       return found;

@@ -145,7 +145,7 @@ export default function Audit({ rest }: { rest: string[] }) {
             rows={entries}
             rowKey={(_, at) => at}
             onShown={(rows) => void (rows.at(-1) === entries.at(-1) && more?.())}
-            empty={<Empty title={more ? "Searching…" : "No entry fits the filter"} />}
+            empty={<Empty title={more ? "Searching…" : "No entry matches the filter"} />}
           />
           <div className="toolbar">
             <span className="muted" role="status">

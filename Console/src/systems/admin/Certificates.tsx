@@ -45,10 +45,10 @@ export default function Certificates() {
   const rotate = (authority: boolean) =>
     confirm(
       authority ? "Replace" : "Renew",
-      authority ? "the authority’s key" : "the daemon’s certificates",
+      authority ? "the CA’s key" : "the daemon’s certificates",
       authority
-        ? "Clients that know the old authority accept the new one. What the old one has issued stays valid until it expires."
-        : "Open connections go on.",
+        ? "Clients that trust the old CA accept the new one. Certificates from the old CA stay valid until they expire."
+        : "Open connections are not interrupted.",
       ["pki", "rotate", ...authority ? ["--authority"] : []],
       () => client.request("POST", "/v1/identities/daemon", { json: { authority } }),
     );
@@ -61,7 +61,7 @@ export default function Certificates() {
   ];
   const empty = (
     <Empty title="None is valid">
-      <p>A certificate identifies a program as a token does, and its key never travels.</p>
+      <p>A certificate identifies a program as a token does, and its key is never sent.</p>
     </Empty>
   );
   const own = daemon.data;
@@ -97,7 +97,7 @@ export default function Certificates() {
           <div className="row">
             <Button onClick={() => download("authority.pem", own.authority)}>Save authority.pem</Button>
             <Button onClick={() => rotate(false)}>Renew now</Button>
-            <Button onClick={() => rotate(true)}>Replace the authority</Button>
+            <Button onClick={() => rotate(true)}>Replace the CA</Button>
           </div>
         </Section>
       )}
@@ -114,7 +114,7 @@ function Issue({ onClose }: { onClose: () => void }) {
   if (files) {
     return (
       <Dialog title={`Files of ${name}`} onClose={onClose}>
-        <p>The key was made in this page and sent to nobody. It can be saved only now.</p>
+        <p>The key was generated in this page and sent to nobody. It can be saved only now.</p>
         <div className="row">
           {Object.entries(files).map(([file, text]) => (
             <Button key={file} onClick={() => download(file, text)}>{file}</Button>

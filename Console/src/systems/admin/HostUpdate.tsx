@@ -41,12 +41,12 @@ const route = "/v1/host/update";
 
 function sentence({ state, release, percent, reason }: Update): [Tone, string] {
   const sentences: Record<Update["state"], [Tone, string]> = {
-    idle: ["idle", "No update is under way."],
+    idle: ["idle", "No update is in progress."],
     receiving: ["busy", `Downloading: ${percent} %`],
     validating: ["busy", "Checking the signature and the files."],
     installing: ["busy", "Unpacking."],
     ready: ["good", `${release} is ready for the daemon’s next start. The daemon does not restart by itself.`],
-    onTrial: ["warn", `${release} is on trial: if the daemon ends before it is confirmed, the version before returns.`],
+    onTrial: ["warn", `${release} is on trial: if the daemon exits before it is confirmed, it is rolled back.`],
     confirmed: ["good", `${release} is confirmed.`],
     rolledBack: ["warn", `${release} was rolled back: ${reason}`],
     failed: ["bad", `The update failed: ${reason}`],
@@ -66,7 +66,7 @@ export default function HostUpdate() {
   const keep = () =>
     perform(["host", "update", "confirm"], () => client.request("POST", `${route}/confirm`).then(reload));
   const rollBack = () =>
-    confirm("Roll back", "the daemon", "The version before runs from the daemon’s next start on.", [
+    confirm("Roll back", "the daemon", "The previous version runs after the daemon’s next start.", [
       "host",
       "update",
       "rollback",

@@ -34,7 +34,7 @@ export default function Settings() {
         />
       </Section>
       {lacking.length > 0 && (
-        <Section title="Not available on this machine">
+        <Section title="Not available on this host">
           <Facts items={lacking.map(({ name, reason }) => [name, reason])} />
         </Section>
       )}

@@ -49,7 +49,7 @@ export default function Users({ rest: [name] }: { rest: string[] }) {
   if (user) return <UserPage key={name} user={user} reload={reload} />;
   const empty = (
     <Empty title="No users yet">
-      <p>Whoever has no account on the daemon’s machine needs a user, and a token or a certificate.</p>
+      <p>Whoever has no account on the daemon’s host needs a user, and a token or a certificate.</p>
     </Empty>
   );
   return (

@@ -25,7 +25,7 @@ interface Props {
   onClose: () => void;
 }
 
-const rolesHint = "admin, viewer, or roles of the policy. Without one: all rights on the own resources.";
+const rolesHint = "admin, viewer, or roles of the policy. Without one: full access to the user’s own resources.";
 const teamHint = "Its members work on the same resources, and share its quotas.";
 
 export function AddUser({ onClose }: Pick<Props, "onClose">) {

@@ -9,7 +9,7 @@ export function Awake({ resource, subject, children }: ResourceProps & { subject
   if (isAwake(resource)) return <>{children}</>;
   const { phase } = resource.status;
   const [title, advice] = phase === "Hibernating"
-    ? ["It hibernates", `Wake it to see ${subject}.`]
+    ? ["It is hibernating", `Wake it to see ${subject}.`]
     : phase === "Stopped" || phase === "Stopping"
     ? ["It is stopped", `Start it to see ${subject}.`]
     : [phase === "Error" ? "It has failed" : "It is starting", messageOf(resource)];

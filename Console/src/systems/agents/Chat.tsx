@@ -68,7 +68,7 @@ export default function Chat({ resource }: ResourceProps) {
         {turns.length + pending.length === 0 && (
           <Awake resource={resource} subject="the conversation">
             {connection === "open" && (
-              <Empty title="Nothing has been said yet">
+              <Empty title="No messages yet">
                 <p>Write a message below. An agent has one conversation, whoever talks to it.</p>
               </Empty>
             )}

@@ -239,6 +239,6 @@ async function createFile(agent: AgentHandle, path: string): Promise<void> {
   const items = await agent.listFiles(parts.join("/")).catch((error) =>
     error instanceof ApiError && error.status === 404 ? [] : Promise.reject(error)
   );
-  if (items.some((item) => item.name === name)) throw new Error(`${path} exists already`);
+  if (items.some((item) => item.name === name)) throw new Error(`${path} already exists`);
   await agent.writeFile(path, "");
 }

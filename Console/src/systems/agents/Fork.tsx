@@ -26,7 +26,7 @@ export default function Fork(
   const command = ["agent", "fork", agent, name, ...checkpoint ? ["--checkpoint", checkpoint] : []];
   return (
     <FormDialog title={`Fork ${agent}`} submit="Fork" command={command} onSubmit={submit} onClose={onClose}>
-      <p>The new agent goes on with a copy of the files and the conversation.</p>
+      <p>The new agent continues with a copy of the files and the conversation.</p>
       <Field label="Name">
         <input required value={name} onChange={({ target }) => setName(target.value)} />
       </Field>

@@ -62,11 +62,11 @@ export default function Summary({ resource }: ResourceProps) {
               [
                 "Hibernates",
                 /^0+\D*$/.test(String(sleepAfter))
-                  ? "Never by itself"
-                  : `After ${amount(sleepAfter, seconds)} without work`,
+                  ? "Never automatically"
+                  : `After ${amount(sleepAfter, seconds)} of inactivity`,
               ],
-              ["Tool calls a turn", tools?.maxCalls ?? 100],
-              ["Tokens an answer", model?.maxTokens && number(model.maxTokens)],
+              ["Tool calls per turn", tools?.maxCalls ?? 100],
+              ["Tokens per answer", model?.maxTokens && number(model.maxTokens)],
             ]}
           />
         </Section>

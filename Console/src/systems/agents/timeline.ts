@@ -53,7 +53,7 @@ function describe(entry: Entry): [title: string, text: string, tone: Tone] {
     case "cancelled":
       return ["Cancelled", "", "warn"];
     case "rolled_back":
-      return ["Rolled back", "What came between is gone", "warn"];
+      return ["Rolled back", "Everything in between was discarded", "warn"];
     default:
       return [entry.type, "", "idle"];
   }

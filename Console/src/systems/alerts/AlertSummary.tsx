@@ -63,7 +63,7 @@ export default function AlertSummary({ resource }: ResourceProps) {
     resource,
   );
   const { watch = {}, when, webhook, mail } = specOf<Spec>(resource);
-  const empty = <Empty title="Nothing fires">Problems of the watched resources appear here.</Empty>;
+  const empty = <Empty title="No alerts are firing">Problems of the watched resources appear here.</Empty>;
   return (
     <>
       <Section title="Problems">

@@ -30,8 +30,8 @@ export default function Figures({ resource }: ResourceProps) {
   useCommand(["app", "stats", resource.metadata.name]);
   if (!isRunning) {
     return (
-      <Empty title="It does not run">
-        <p>An app has figures from its start to its end.</p>
+      <Empty title="It is not running">
+        <p>An app has metrics only while it runs.</p>
       </Empty>
     );
   }
@@ -40,7 +40,7 @@ export default function Figures({ resource }: ResourceProps) {
     <Figure label={label} value={number(data[name] ?? 0)} tone={isBad && data[name] ? "warn" : undefined} />
   );
   return (
-    <div className="sections" tabIndex={0} role="group" aria-label="Figures">
+    <div className="sections" tabIndex={0} role="group" aria-label="Metrics">
       <Problem error={error} />
       <Section title="Now">
         <div className="charts">
@@ -50,7 +50,7 @@ export default function Figures({ resource }: ResourceProps) {
             format={(value) => cpu(value / 1000)}
             fromZero
           />
-          <Chart label="Calls of the host" points={rates(samples, "calls")} format={perSecond} fromZero />
+          <Chart label="Host calls" points={rates(samples, "calls")} format={perSecond} fromZero />
           <Chart label="Log lines" points={rates(samples, "logLines")} format={perSecond} fromZero />
           <Chart label="Memory" points={levels(samples, "memoryBytes")} format={bytes} fromZero />
           <Chart label="Storage" points={levels(samples, "storageBytes")} format={bytes} fromZero />

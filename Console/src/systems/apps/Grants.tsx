@@ -22,7 +22,7 @@ export default function Grants({ resource }: ResourceProps) {
       <Section title="What its manifest asks for">
         {names.length === 0 ? <Empty title="It asks for no capabilities" /> : (
           <>
-            <p className="muted">A change counts from the app's next call on.</p>
+            <p className="muted">A change takes effect at the app's next call.</p>
             <ul className="app-grants">
               {names.map((name) => {
                 const [isGranted, verb] = granted.includes(name) ? [true, "Revoke"] : [false, "Grant"];

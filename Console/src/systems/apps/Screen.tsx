@@ -60,7 +60,7 @@ export default function Screen({ resource }: ResourceProps) {
           </p>
         </Empty>
       )}
-      {isShown && !isRunning && <Notice>It does not run; this is its last picture.</Notice>}
+      {isShown && !isRunning && <Notice>It is not running; this is its last frame.</Notice>}
       <div
         className="app-device"
         hidden={!isShown}

@@ -45,7 +45,7 @@ export const apps: System = {
         },
         { path: "capabilities", title: "Capabilities", component: lazy(() => import("./Grants")) },
         { path: "logs", title: "Logs", needs: "logs", component: lazy(() => import("./AppLogs")) },
-        { path: "figures", title: "Figures", when: onNode, component: lazy(() => import("./Figures")) },
+        { path: "figures", title: "Metrics", when: onNode, component: lazy(() => import("./Figures")) },
         {
           path: "incidents",
           title: "Crashes and audit",

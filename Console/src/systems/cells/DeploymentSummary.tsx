@@ -10,7 +10,7 @@ const replicaColumns = memberColumns.filter(({ title }) => title !== "Kind");
 
 export default function DeploymentSummary({ resource }: ResourceProps) {
   useResources("Process");
-  const empty = <Empty title="No replica runs" />;
+  const empty = <Empty title="No replicas are running" />;
   return (
     <>
       <ReplicaFigures resource={resource} />

@@ -78,7 +78,7 @@ export default function NetworkSummary({ resource }: ResourceProps) {
           items={[
             ["IPv4", range],
             ["IPv6", range6 ?? "None"],
-            ["Outgoing", internal ? "Nothing leaves" : "As each member's egress allows"],
+            ["Outgoing", internal ? "Outbound traffic is blocked" : "As each member's egress allows"],
             ["A member receives", rate(bandwidth?.ingress)],
             ["A member sends", rate(bandwidth?.egress)],
           ]}

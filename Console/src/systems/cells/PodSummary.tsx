@@ -36,7 +36,7 @@ export default function PodSummary({ resource }: ResourceProps) {
   const rows = processesOf(resource).sort((left, right) =>
     placeOf(left)[0].localeCompare(placeOf(right)[0], "en", { numeric: true }) || rank(left) - rank(right)
   );
-  const empty = <Empty title="No replica runs" />;
+  const empty = <Empty title="No replicas are running" />;
   return (
     <>
       <ReplicaFigures resource={resource} />

@@ -45,7 +45,7 @@ export default function Placements({ resource }: ResourceProps) {
           rows={data.items}
           rowKey={(_, index) => index}
           rowsMax={16}
-          empty={<p className="muted">{isDevice ? "Nothing is placed on it." : "No device fits."}</p>}
+          empty={<p className="muted">{isDevice ? "Nothing is placed on it." : "No device matches."}</p>}
         />
       )}
     </Section>

@@ -56,8 +56,8 @@ export default function Progress({ resource }: ResourceProps) {
           <Figure label="Devices" value={number(devices.total ?? 0)} />
           {count("Updated", "updated", "good")}
           {count("Failed", "failed", "bad")}
-          {count("Brought back", "reverted", "warn")}
-          {count("Not brought back", "stranded", "bad")}
+          {count("Rolled back", "reverted", "warn")}
+          {count("Not rolled back", "stranded", "bad")}
         </div>
         <ol className="stages">
           {stages.map((each, index) => (
@@ -71,7 +71,7 @@ export default function Progress({ resource }: ResourceProps) {
                   ["updated", each.updated, "good"],
                   ["updating", each.updating, "busy"],
                   ["failed", each.failed, "bad"],
-                  ["brought back", each.reverted, "warn"],
+                  ["rolled back", each.reverted, "warn"],
                 ]}
               />
             </li>

@@ -68,7 +68,7 @@ export default function StartRollout(props: Partial<ResourceProps> & { files?: F
           <Field label="Labels" hint="Such as site=a. Empty: all devices.">
             <input value={label} onChange={({ target }) => setLabel(target.value)} />
           </Field>
-          <Field label="Stages" hint="If too many devices fail, it stops and brings the others back.">
+          <Field label="Stages" hint="If too many devices fail, it stops and rolls the others back.">
             <input required value={stages} onChange={({ target }) => setStages(target.value)} />
           </Field>
         </>

@@ -80,7 +80,7 @@ export const devices: System = {
           stop,
           "rollout",
           inPhase("Pending", "Running", "Paused"),
-          "Devices that were updated are brought back.",
+          "Devices that were updated are rolled back.",
         ),
       ],
     },

@@ -37,7 +37,7 @@ export default function JobSummary({ resource }: ResourceProps) {
   const empty = <Empty title="It has not run yet">It waits for its time, or for “Run now”.</Empty>;
   return (
     <>
-      <Section title="Work">
+      <Section title="Task">
         <Facts
           items={[
             ["Command", command && <code key="command">{commandText(command)}</code>],

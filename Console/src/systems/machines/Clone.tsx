@@ -34,7 +34,7 @@ export default function Clone({ resource, onClose }: ResourceProps & { onClose: 
       onClose={onClose}
     >
       <p>
-        The clone goes on with the same processes, memory and disk, keys and other secrets included. It has no ports and
+        The clone resumes with the same processes, memory and disk, keys and other secrets included. It has no ports and
         no network.
         {isMachine && " A snapshot is taken first, and kept for further clones."}
       </p>

@@ -23,7 +23,7 @@ export default function Resize({ resource, onClose }: ResourceProps & { onClose:
     };
     const [{ notice }] = (await client.apply(machine, { dryRun: true })).results;
     if (notice && !mayReboot) {
-      throw new Error(`That is more than it booted with, so ${notice}. Allow a reboot to go on.`);
+      throw new Error(`That is more than it booted with, so ${notice}. Allow a reboot to continue.`);
     }
     await client.apply(machine);
   };
@@ -47,7 +47,7 @@ export default function Resize({ resource, onClose }: ResourceProps & { onClose:
       </div>
       <label className="check">
         <input type="checkbox" checked={mayReboot} onChange={({ target }) => setMayReboot(target.checked)} />
-        Allow a reboot, which more than it booted with needs
+        Allow a reboot, needed to grow beyond its size at boot
       </label>
     </FormDialog>
   );

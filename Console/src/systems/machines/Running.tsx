@@ -11,7 +11,7 @@ export function Running({ resource, children }: ResourceProps & { children: Reac
   if (["Running", "Updating", "Degraded"].includes(phase)) return <>{children}</>;
   const remedy = remedies.get(phase);
   return (
-    <Empty title="It does not run">
+    <Empty title="It is not running">
       <p>{remedy ? `${remedy} it to connect.` : messageOf(resource)}</p>
     </Empty>
   );

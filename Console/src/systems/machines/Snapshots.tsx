@@ -15,7 +15,7 @@ export default function Snapshots({ resource }: ResourceProps) {
   useCommand(["get", "snapshots"]);
   const empty = (
     <Empty title="No snapshots">
-      <p>A snapshot has the memory and disk of a running, paused or hibernated machine. Clones go on from there.</p>
+      <p>A snapshot has the memory and disk of a running, paused or hibernated machine. Clones resume from there.</p>
     </Empty>
   );
   return (

@@ -4,9 +4,9 @@ import { Command, Dialog } from "@/ui";
 export default function JoinDialog({ onClose }: { onClose: () => void }) {
   return (
     <Dialog title="Add a node" onClose={onClose}>
-      <p>Make a token, which is good for one machine and one hour:</p>
+      <p>Make a token, which is valid for one host and one hour:</p>
       <Command words={["node", "token"]} />
-      <p>Then, on the new machine, where aetherd runs:</p>
+      <p>Then, on the new host, where aetherd runs:</p>
       <Command words={["node", "join", "TOKEN"]} />
     </Dialog>
   );

@@ -36,7 +36,7 @@ export const nodes: System = {
           title: "Drain",
           icon: out,
           when: ({ spec }) => spec.drain !== true,
-          confirm: "The work of all owners is stopped there, and started on other nodes with its data.",
+          confirm: "The workloads of all owners are stopped there, and started on other nodes with their data.",
           ...change("drain", { drain: true }),
         },
       ],

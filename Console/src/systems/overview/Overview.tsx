@@ -97,7 +97,8 @@ export function Overview() {
       </select>
     </>
   );
-  const empty = isLoading ? <Loading /> : tallies.length > 0 ? <Empty title="Nothing fits the filter" /> : <Nothing />;
+  const unmatched = <Empty title="Nothing matches the filter" />;
+  const empty = isLoading ? <Loading /> : tallies.length > 0 ? unmatched : <Nothing />;
   return (
     <PageFrame title="Overview" beside={tallies.length > 0 && verdict} actions={actions} fills>
       <div className="kinds">

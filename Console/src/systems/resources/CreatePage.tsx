@@ -19,7 +19,7 @@ export default function CreatePage({ rest: [plural = ""] }: { rest: string[] }) 
     <PageFrame title="Create" fills>
       {allowed
         ? <Editor key={plural} plural={plural} />
-        : <Empty title="You may not create resources">An administrator can give you the right to apply them.</Empty>}
+        : <Empty title="You may not create resources">An administrator can give you permission to apply them.</Empty>}
     </PageFrame>
   );
 }

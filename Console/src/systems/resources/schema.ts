@@ -57,7 +57,7 @@ export function documentSchema(kinds: readonly KindSchema[], kind: unknown): Sch
           placement: { type: "object", description: "On which nodes of a cluster it may run." },
         },
       },
-      spec: { ...found?.schema, description: found?.summary ?? "What is wanted." },
+      spec: { ...found?.schema, description: found?.summary ?? "The desired state." },
       status: {},
     },
   };

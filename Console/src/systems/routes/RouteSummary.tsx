@@ -21,7 +21,7 @@ interface Spec {
 }
 
 const tones: Record<string, Tone> = { Pending: "busy", Valid: "good", Failed: "bad", Expired: "bad" };
-const sources: Record<string, string> = { node: "The node's authority", acme: "ACME", files: "Files of the node" };
+const sources: Record<string, string> = { node: "The node's CA", acme: "ACME", files: "Files of the node" };
 
 function Target({ path }: { path: Path }) {
   const kind = targetKinds.find((each) => path[each]) ?? "cell";

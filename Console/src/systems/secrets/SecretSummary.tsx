@@ -20,7 +20,7 @@ async function rotate() {
     "/v1/secret-keys",
   );
   toast(`Encrypted ${counted(sealed, "secret")} with a new key`);
-  if (unreadable > 0) toast(`None of the daemon's keys opens ${counted(unreadable, "secret")}`, "bad");
+  if (unreadable > 0) toast(`None of the daemon's keys decrypts ${counted(unreadable, "secret")}`, "bad");
 }
 
 export default function SecretSummary({ resource }: ResourceProps) {

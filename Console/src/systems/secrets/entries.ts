@@ -32,7 +32,7 @@ function encoded(value: Uint8Array): { field: Field; text: string } {
 
 export function valuesOf(entries: Entry[]): Record<Field, Record<string, string>> {
   const twice = entries.find(({ key }, index) => entries.findIndex((other) => other.key === key) < index);
-  if (twice) throw new Error(`The key ${twice.key} is there twice; each key has one value.`);
+  if (twice) throw new Error(`The key ${twice.key} appears twice; each key has one value.`);
   const values = entries.map(({ key, sealed, value }) => ({
     key,
     ...!value && sealed || encoded(value ?? new Uint8Array()),

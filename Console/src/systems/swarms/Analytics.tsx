@@ -25,7 +25,7 @@ export default function Analytics({ resource }: ResourceProps) {
   if (proposed === 0) {
     return (
       <Empty title="Nothing to count yet">
-        <p>Figures begin with the first initiative.</p>
+        <p>Statistics begin with the first initiative.</p>
       </Empty>
     );
   }
@@ -106,7 +106,7 @@ export default function Analytics({ resource }: ResourceProps) {
         </Section>
       </div>
       <p className="muted">
-        The totals count since the foundation; the rest covers the {counted(initiatives.length, "initiative")} and{" "}
+        The totals are for all time; the rest covers the {counted(initiatives.length, "initiative")} and{" "}
         {counted(events.length, "event")} that the swarm keeps.
       </p>
     </div>

@@ -51,7 +51,7 @@ function Change(
           {!wanted ? "delete" : current ? "update" : "create"}
         </Badge>
         <strong>{kind} {name}</strong>
-        {wanted && current && changes.length === 0 && <span className="muted">is like this already</span>}
+        {wanted && current && changes.length === 0 && <span className="muted">is already in this state</span>}
       </div>
       {expected !== undefined && expected !== uid && expected !== `${uid}/${generation}` && (
         <Notice tone="warn">On this node it has changed since this was proposed, so the task would fail here.</Notice>

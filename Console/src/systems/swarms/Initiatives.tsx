@@ -42,7 +42,7 @@ function List({ swarm }: { swarm: Swarm }) {
     { title: "Age", width: 80, from: 660, cell: (one) => <Age of={one.createdAt} /> },
     { title: "Deadline", width: 100, from: 1000, cell: (one) => <Age of={one.deadline} /> },
   ];
-  const empty = data.items.length > 0 ? <Empty title="Nothing fits the filter" /> : (
+  const empty = data.items.length > 0 ? <Empty title="Nothing matches the filter" /> : (
     <Empty title="No initiatives yet">
       <p>
         Proposals appear here, and so does every change of a resource with <code>approval: swarm/{swarm.name}</code>.

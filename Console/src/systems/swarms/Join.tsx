@@ -21,7 +21,7 @@ export function Join({ onClose }: { onClose: () => void }) {
       onSubmit={join}
       onClose={onClose}
     >
-      <p>Its voters can then run work on this node, as your user without its roles.</p>
+      <p>Its voters can then run workloads on this node, as your user without its roles.</p>
       <Field label="Name on this node">
         <input required value={name} onChange={(event) => setName(event.target.value.trim())} />
       </Field>

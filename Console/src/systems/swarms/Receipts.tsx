@@ -46,7 +46,7 @@ export default function Receipts() {
         </Field>
         {file ? <Verdict {...file} fingerprint={fingerprint} /> : (
           <Empty title="Drop a receipt here">
-            <p>A receipt proves how an initiative stood. It is checked in this page, and sent nowhere.</p>
+            <p>A receipt proves the state of an initiative. It is checked in this page, and sent nowhere.</p>
           </Empty>
         )}
       </PageFrame>

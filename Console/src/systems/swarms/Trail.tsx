@@ -39,7 +39,7 @@ export default function Trail({ resource }: ResourceProps) {
     { title: "Text", cell: (one) => <Cut text={one.text} /> },
   ];
   const empty = (
-    <Empty title={text ? "Nothing fits the filter" : "Proposals, ballots and results will be recorded here"} />
+    <Empty title={text ? "Nothing matches the filter" : "Proposals, ballots and results will be recorded here"} />
   );
   return (
     <div className="fill">

@@ -36,7 +36,7 @@ export default function VolumeSummary({ resource }: ResourceProps) {
   const empty = (
     <Empty title="Nothing mounts it">
       <p>
-        A container or cell takes it with <code>{`mounts: [{volume: ${name}, target: /data, mode: readWrite}]`}</code>.
+        A container or cell mounts it with <code>{`mounts: [{volume: ${name}, target: /data, mode: readWrite}]`}</code>.
       </p>
     </Empty>
   );

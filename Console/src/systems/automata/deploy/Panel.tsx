@@ -127,7 +127,7 @@ function Deploy({ studio }: { studio: Studio }) {
       {!valid && <Notice tone="warn">Correct the errors in the text first.</Notice>}
       {stale.length > 0 && (
         <div className="row">
-          <Button onClick={() => adopt(running)}>Go on from the current version</Button>
+          <Button onClick={() => adopt(running)}>Continue from the current version</Button>
           <small>Your text then replaces theirs; the review shows the differences.</small>
         </div>
       )}
@@ -177,7 +177,7 @@ function Effect({ result: { resource, planned, notice }, running }: { result: Ap
     ? "is created"
     : planned === "unchanged"
     ? "is deployed as it is here"
-    : notice ?? (current ? "goes on undisturbed: states, transitions and scripts mean the same" : "changes");
+    : notice ?? (current ? "keeps running unchanged: states, transitions and scripts mean the same" : "changes");
   return (
     <li className="row">
       <strong>{current ? <a href={hrefOf(current, "live")}>{name}</a> : `${kind} ${name}`}</strong>

@@ -70,7 +70,7 @@ function fromProject(engine: Engine, path: string, text: string, ids: string[]):
     }
   });
   if (automata.length === 0) throw new Refusal(notes[1] ?? "The project has no automata.");
-  notes.push("States keep their positions, which are close for the shapes here; L in the graph lays them out anew.");
+  notes.push("States keep their positions, which are close for the shapes here; L in the graph lays them out again.");
   const original: [string, string] = [`${stem}.aeth`, text];
   if (automata.length === 1) return { texts: [[`${stem}.yaml`, automata[0].text], original], notes };
   const system = systemTemplate(baseName(stem), automata.map(({ name }) => [name, `${name}.yaml`]));

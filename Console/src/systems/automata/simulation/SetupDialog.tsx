@@ -26,7 +26,7 @@ const faultExamples = {
   "Fixed value": "{action: value, value: 0}",
   "Clock jumps": "{action: clock_jump, by: 1h, from: 5s}",
   "Clock drifts": "{action: clock_skew, ppm: 500}",
-  "Clock stands": "{action: clock_freeze, from: 5s, to: 10s}",
+  "Clock freezes": "{action: clock_freeze, from: 5s, to: 10s}",
 };
 
 /** What determines a run besides its inputs; a change starts it again. */

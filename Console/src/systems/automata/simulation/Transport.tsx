@@ -96,7 +96,7 @@ export function Timeline({ playback, state: { view, goal } }: Props) {
       >
         <input
           aria-label="Go to tick"
-          title="Type a tick; the run goes on to it if need be"
+          title="Type a tick; the run advances to it if needed"
           inputMode="numeric"
           pattern="[0-9]{1,15}"
           value={typed ?? tick}
@@ -124,7 +124,7 @@ export function Timeline({ playback, state: { view, goal } }: Props) {
       >
         Restore here
       </Button>
-      <Button icon={branchIcon} title="Go on from this tick, and keep the run so far" onClick={change("branch")}>
+      <Button icon={branchIcon} title="Continue from this tick, and keep the run so far" onClick={change("branch")}>
         Branch off
       </Button>
       {view.branches.length > 1 && (

@@ -57,7 +57,7 @@ export function verdictText(verdict: Verdict, from: string): [tone: Tone, title:
     case "waiting":
       return ["busy", "Timer running", `due in ${span(verdict.left)}`];
     case "expired":
-      return ["idle", "Timer over", `not due again until ${from} is entered anew`];
+      return ["idle", "Timer over", `not due again until ${from} is entered again`];
     case "conditionFalse":
       return ["idle", "Guard false", read(condition)];
     case "noEdge":

@@ -81,7 +81,7 @@ const table = {
   initial: { title: "Make it the initial state", keys: ["I"], run: ({ editing }: Bench) => editing.makeInitial() },
   duplicate: { title: "Duplicate", keys: ["Mod+D"], run: ({ editing }: Bench) => editing.paste(editing.copy()) },
   delete: { title: "Delete", keys: ["Delete", "Backspace"], run: ({ editing }: Bench) => editing.delete() },
-  layOut: { title: "Lay out anew", keys: ["L"], run: ({ editing }: Bench) => editing.layOut() },
+  layOut: { title: "Lay out again", keys: ["L"], run: ({ editing }: Bench) => editing.layOut() },
   find: { title: "Go to a name", keys: ["G", "Mod+F"], run: asking(questions.finding) },
   selectAll: { title: "Select all", keys: ["Mod+A"], run: ({ editing }: Bench) => editing.selectAll() },
   deselect: { title: "Select nothing", keys: ["Escape"], run: ({ editing }: Bench) => editing.select([]) },
@@ -102,7 +102,7 @@ const table = {
     anywhere: true,
     run: (bench: Bench) => bench.focusNext(1),
   },
-  previous: { title: "The one before", keys: ["Shift+F6"], anywhere: true, run: (bench: Bench) => bench.focusNext(-1) },
+  previous: { title: "Previous pane", keys: ["Shift+F6"], anywhere: true, run: (bench: Bench) => bench.focusNext(-1) },
   side: {
     title: "Show or hide the properties",
     keys: ["Mod+B"],

@@ -71,7 +71,7 @@ export function newTransition(editing: Editing, from = selectedState(editing), t
   const states = [...names(editing.tree, "state")];
   const taken = names(editing.tree, "transition");
   const details: Partial<Record<string, Omit<Input, "key">>> = {
-    classic: { label: "Condition", hint: "An expression of Lua, such as temp < 19; without one it is always taken." },
+    classic: { label: "Condition", hint: "A Lua expression, such as temp < 19; without one it is always taken." },
     timed: { label: "After", placeholder: "1s" },
     event: { label: "Signal", placeholder: "signal", suggestions: [...names(editing.tree, "variable")] },
     probabilistic: { label: "Weight", placeholder: "1" },

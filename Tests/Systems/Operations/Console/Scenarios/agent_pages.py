@@ -119,7 +119,7 @@ def files(user):
     page.keyboard.press("Escape")
     user.press("New file")
     page.keyboard.type("dos.txt\n")
-    expect(page.get_by_role("alert")).to_contain_text("exists already")
+    expect(page.get_by_role("alert")).to_contain_text("already exists")
     page.get_by_label("Name").fill("new.md")
     page.keyboard.press("Enter")
     expect(page.get_by_role("dialog")).to_have_count(0)
@@ -225,7 +225,7 @@ def agents(node):
         )
         user.check()
         user.press("Create")
-        expect(page.get_by_text("Nothing has been said yet")).to_be_visible()
+        expect(page.get_by_text("No messages yet")).to_be_visible()
         chat(user, allowed, other)
         files(user)
         record(user)
@@ -267,7 +267,7 @@ def agents(node):
 
         user.press("Clone")
         user.press("Clone", within=page.get_by_role("dialog"))
-        expect(page.get_by_text("Nothing has been said yet")).to_be_visible()
+        expect(page.get_by_text("No messages yet")).to_be_visible()
         same(node.get("agent scout-3")["spec"], node.get("agent scout")["spec"])
         permissions(user)
 

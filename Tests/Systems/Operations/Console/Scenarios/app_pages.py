@@ -73,7 +73,7 @@ def apps(node):
         same(Path(download.value.path()).read_bytes()[:4], b"\x89PNG")
         node.refuses("aether app press snake start", "accepted: home, up")
         body.get_by_role("button", name="Home").click()
-        expect(body).to_contain_text("this is its last picture")
+        expect(body).to_contain_text("this is its last frame")
         same(node.get("app snake")["status"]["phase"], "Completed")
         node.refuses("aether app press snake a", "does not have the screen")
         user.press("Logs", "link")
@@ -99,7 +99,7 @@ def apps(node):
         rights = node.get("app misbehave")["status"]["capabilities"]
         same(sorted(rights["granted"] + rights["denied"]), sorted(shown))
         same(sorted(rights["denied"]), ["fs.write", "network", "settings", "storage.write"])
-        user.press("Figures", "link")
+        user.press("Metrics", "link")
         expect(body.get_by_role("figure").filter(has_text="Memory")).to_contain_text("KiB")
         user.check()
         user.press("Status", "link")

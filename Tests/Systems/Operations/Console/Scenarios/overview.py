@@ -33,7 +33,7 @@ def overview(node):
         user.check()
 
         node.kill()
-        expect(page.get_by_text("The daemon does not answer. This is")).to_be_visible()
+        expect(page.get_by_text("The daemon does not answer. Showing")).to_be_visible()
         node.start()
         expect(page.get_by_role("contentinfo")).to_contain_text("Live")
 

@@ -128,7 +128,7 @@ def controls(node, user):
     user.press("Restart")
     expect(page.get_by_role("table", name="Rollouts")).to_contain_text("4 (current)")
     user.press("Stop")
-    expect(page.get_by_text("No replica runs")).to_be_visible()
+    expect(page.get_by_text("No replicas are running")).to_be_visible()
     node.sh("aether user add ada --team $(id -un) --role viewer")
     page = user.open(node.sh("aether user token ada"))
     for path, shown in [("pods/shop", "Rollouts"), ("volumes/data", "Used by")]:

@@ -314,7 +314,7 @@ def jobs_and_alerts(node, user):
     expect(page.get_by_role("alert").filter(has_text="spec.schedule")).to_be_visible()
     page.get_by_role("textbox", name="Schedule").fill("0 0 29 2 *")
     submit(page)
-    expect(page.get_by_role("region", name="Work")).to_contain_text("0 0 29 2 *")
+    expect(page.get_by_role("region", name="Task")).to_contain_text("0 0 29 2 *")
     user.press("Resume")
     expect(page.locator(".page-head .badge")).to_have_text("Scheduled")
     user.check()
@@ -363,7 +363,7 @@ def approval(node, user):
     user.press("Review and apply")
     expect(page.get_by_role("dialog")).to_contain_text("debug")
     user.press("Apply")
-    expect(page.get_by_role("dialog")).to_contain_text("Waits for approval")
+    expect(page.get_by_role("dialog")).to_contain_text("Waiting for approval")
     number = re.search(r"initiative (\d+)", page.get_by_role("dialog").inner_text())[1]
     user.press("Back")
     node.sh(f"aether swarm vote release {number} approve --as ada")

@@ -167,7 +167,7 @@ def deploy(user):
     expect(page.locator(".diff-added").first).to_contain_text("after: 3m")
     expect(page.get_by_role("button", name="Review and deploy")).to_be_disabled()
     user.check()
-    user.press("Go on from the current version")
+    user.press("Continue from the current version")
     expect(effect).to_contain_text(re.compile("stays in state idle.*changes timers rested"))
     review_and_apply(user)
     expect(effect).to_contain_text("is deployed as it is here")

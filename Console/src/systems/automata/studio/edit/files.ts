@@ -84,7 +84,7 @@ export function checkName(tree: Tree, { kind, name }: Part): void {
   if (name.trim() === "") throw new Refusal("The name is empty.");
   if (names(tree, kind).has(name)) throw new Refusal(`Another ${kind} is already named ${name}.`);
   if (kind === "variable" && !isIdentifier(name)) {
-    throw new Refusal(`Scripts cannot use the name ${name}; accepted: letters, digits and _, and no word of Lua.`);
+    throw new Refusal(`Scripts cannot use the name ${name}; accepted: letters, digits and _, and no Lua keyword.`);
   }
 }
 

@@ -53,7 +53,7 @@ function Variables({ editing, tree }: { editing: Editing; tree: Tree }) {
 }
 
 export const Properties = memo(function Properties({ editing, tree, onOpen, onFile }: PropertiesProps) {
-  if (!tree) return <Empty title="The text is not valid YAML">Mend it, or undo.</Empty>;
+  if (!tree) return <Empty title="The text is not valid YAML">Fix it, or undo.</Empty>;
   const entry = editing.current && find(tree, editing.current);
   const part = entry && { kind: entry.kind, name: entry.name };
   const isSystem = !!field(tree.root, "system");
