@@ -79,7 +79,7 @@ export class AgentHandle {
       }
       await sleep(Math.min(100 * (failures + 1), 2000), signal);
     }
-    throw unavailable("the connection to the agent keeps breaking");
+    throw unavailable("the connection to the agent keeps dropping");
   }
 
   private async open(again: boolean, signal?: AbortSignal): Promise<WebSocket | undefined> {

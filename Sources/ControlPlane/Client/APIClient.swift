@@ -153,14 +153,20 @@ public struct APIClient: Sendable {
         "\(server): the daemon's certificate is not valid for this address; add it to serverNames in the daemon's "
           + "configuration, or use an address in the certificate")
     case .serverNotTrusted:
-      let signer = context.authorityIsText ? "the token's authority" : context.authority
+      let signer = context.authorityIsText ? "the token's CA" : context.authority
       return APIError(
         .failedPrecondition,
-        "\(server): the daemon's certificate is not signed by \(signer ?? "an authority that this machine trusts"); "
+        "\(server): the daemon's certificate is not signed by \(signer ?? "a CA that this host trusts"); "
           + "copy pki/bundle.pem from the daemon's state directory and pass it with --ca FILE")
     case .badCredentials:
       return APIError(.invalid, "--ca \(context.authority ?? ""): the file cannot be read, or contains no certificate")
-    default: return APIError(.unavailable, "\(server): \(error.message); is aetherd running there?")
+    default:
+      var problem = error.message
+      // For a Unix socket, libcurl names the host and port of the placeholder URL.
+      if let path = context.socketPath, error.kind == .connectionFailed || error.kind == .connectionRefused {
+        problem = access(path, F_OK) == 0 ? "cannot connect to the socket" : "the socket does not exist"
+      }
+      return APIError(.unavailable, "\(server): \(problem); is aetherd running there?")
     }
   }
 

@@ -33,9 +33,9 @@ enum ApplyCommands {
     ) { arguments in
       let (isDryRun, waits) = (arguments.flag("dry-run"), arguments.flag("wait"))
       guard waits || !arguments.isGiven("timeout") else {
-        throw UsageError("--timeout is for --wait", path: arguments.path)
+        throw UsageError("--timeout needs --wait", path: arguments.path)
       }
-      guard !waits || !isDryRun else { throw UsageError("either --dry-run or --wait", path: arguments.path) }
+      guard !waits || !isDryRun else { throw UsageError("use either --dry-run or --wait", path: arguments.path) }
       _ = try Waiting.deadline(arguments)
       let (answer, client) = try await send(arguments, readers, isDryRun: isDryRun)
       try print(answer, OutputForm(arguments), isDryRun: isDryRun)

@@ -27,7 +27,7 @@ struct CertificateFiles {
       issuer.uris.isEmpty
     {
       throw APIError(
-        .conflict, "\(paths.authority) is of another authority and stays; choose another directory with --to")
+        .conflict, "\(paths.authority) belongs to another CA and is kept; choose another directory with --to")
     }
     try key.store(paths.key)
     try ProtectedFile.write(Array(certificate.utf8), to: paths.certificate, mode: 0o644)

@@ -80,13 +80,13 @@ enum CertificateText {
   ) -> String {
     let issuer = name(certificate.issuer)
     guard let authorities else { return issuer }
-    if authorities.contains(certificate) { return issuer + " (the daemon's authority itself)" }
+    if authorities.contains(certificate) { return issuer + " (the daemon's CA itself)" }
     // Its validity is shown separately.
     let time = min(max(.now(), certificate.notBefore), certificate.notAfter)
     let isTrusted = [ExtendedKeyUsage.clientAuth, .serverAuth].contains { usage in
       (try? TrustAnchors(authorities).verify(certificate, intermediates: chain, for: usage, at: time)) != nil
     }
-    return issuer + (isTrusted ? " (the daemon's authority)" : " (not the daemon's authority)")
+    return issuer + (isTrusted ? " (the daemon's CA)" : " (not the daemon's CA)")
   }
 
   private static func validity(of certificate: Certificate, now: UnixTime) -> String {

@@ -32,7 +32,7 @@ public enum ContextCommands {
       name: name, server: try APIClient.checked(arguments.value("server") ?? "https://127.0.0.1:7443"))
     let tokenFile = arguments.value("token") ?? arguments.value("token-file")
     if arguments.flag("dev") {
-      guard tokenFile == nil else { throw UsageError("either --dev or --token", path: arguments.path) }
+      guard tokenFile == nil else { throw UsageError("use either --dev or --token", path: arguments.path) }
       context.developmentUser = arguments.value("user") ?? LocalDaemon.developmentUser
       context.isDevelopmentAdministrator = arguments.flag("admin")
     } else if arguments.isGiven("user") || arguments.flag("admin") {
@@ -60,7 +60,7 @@ public enum ContextCommands {
         return (true, "")
       } catch let error as APIError where error.code == .unavailable {
         if candidate.server.hasPrefix("http:") {
-          throw APIError(.unavailable, "\(candidate.server): \(error.message); aetherd speaks https")
+          throw APIError(.unavailable, "\(candidate.server): \(error.message); aetherd uses HTTPS")
         }
         return (false, error.message)
       }

@@ -78,7 +78,7 @@ public enum GetCommand {
       return sections
     }
     if arguments.flag("all-owners"), arguments.isGiven("owner") {
-      throw UsageError("either --all-owners or --owner", path: arguments.path)
+      throw UsageError("use either --all-owners or --owner", path: arguments.path)
     }
     let kinds = try await client.kinds()
     let wanted =

@@ -73,7 +73,8 @@ public struct ImageSource: Sendable {
       guard isLocal else {
         throw APIError(
           .invalid,
-          "\(text) is a folder, which only a daemon on this machine can load; make an archive: tar -C \(text) -cf image.tar ."
+          "\(text) is a folder, which only a daemon on this host can load; make an archive: "
+            + "tar -C \(text) -cf image.tar ."
         )
       }
       return try await client.call("POST", target + "path=\(APIClient.segment(path))")

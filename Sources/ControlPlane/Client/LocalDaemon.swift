@@ -58,7 +58,7 @@ public enum LocalDaemon {
     case .absent:
       throw APIError(
         .unavailable,
-        "no daemon runs on this machine, and no context is set: start aetherd, or use another one with `aether login`")
+        "no daemon runs on this host, and no context is set: start aetherd, or use another one with `aether login`")
     }
   }
 
@@ -72,7 +72,7 @@ public enum LocalDaemon {
       if status.st_mode & S_IWGRP != 0, let group = getgrgid(status.st_gid).map({ String(cString: $0.pointee.gr_name) })
       {
         who += " and the group \(group)"
-        remedy = "`sudo usermod -aG \(group) \(accountName)` and log in to the machine again, or "
+        remedy = "`sudo usermod -aG \(group) \(accountName)` and log in to the host again, or "
       } else if status.st_uid == 0 {
         remedy = "use sudo, or "
       }

@@ -62,7 +62,7 @@ struct ManifestFile {
     var declared: [String: String?] = [:]
     for member in members {
       guard Interpolation.isName(member.name) else {
-        throw fault(member.value, "the name of a variable has letters, digits and _, and begins with no digit")
+        throw fault(member.value, "the name of a variable has letters, digits and _, and does not start with a digit")
       }
       switch member.value.value {
       case .null: declared[member.name] = .some(nil)
@@ -113,7 +113,7 @@ struct ManifestFiles {
     }
     if variables.filed != nil || !variables.given.isEmpty, files.allSatisfy({ $0.variables == nil }) {
       throw APIError(
-        .invalid, "no file takes variables; one that does begins with the lines \"variables:\" and \"---\"")
+        .invalid, "no file declares variables; a file that does begins with the lines \"variables:\" and \"---\"")
     }
     let known = reader.used.union(files.flatMap { ($0.variables ?? [:]).keys })
     if let name = variables.given.keys.filter({ !known.contains($0) }).min() {

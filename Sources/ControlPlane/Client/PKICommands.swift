@@ -130,7 +130,7 @@ public enum PKICommands {
     } catch {
       // A file can be read without a daemon.
       guard what != nil else { throw error }
-      Output.error("not compared with the daemon's authority and revocations: \(error)")
+      Output.error("not compared with the daemon's CA and revocations: \(error)")
     }
     if let what { certificates = try CertificateText.read(what) }
     var texts: [String] = []
@@ -187,7 +187,7 @@ public enum PKICommands {
     let authority = try CertificateAuthority.create(
       in: directory, trustDomain: arguments.value("trust-domain") ?? SPIFFEID.defaultTrustDomain)
     try Output.write(
-      "\(directory): authority of \(authority.trustDomain), valid until \(authority.certificate.notAfter)\n"
+      "\(directory): CA of \(authority.trustDomain), valid until \(authority.certificate.notAfter)\n"
         + "whoever can read ca.key can issue certificates\n")
     return 0
   }

@@ -77,7 +77,7 @@ public enum ResourceCommands {
             ($0.kind, $0.name)
           }
           guard !targets.isEmpty else {
-            throw UsageError("what to delete is missing: KIND and NAME, or -f FILE", path: arguments.path)
+            throw UsageError("nothing to delete: give KIND and NAME, or -f FILE", path: arguments.path)
           }
         }
       } else if !arguments.flag("with-data") {
@@ -93,7 +93,7 @@ public enum ResourceCommands {
         do {
           guard !arguments.flag("dry-run") else {
             _ = try await client.call("GET", kind.path(name))
-            try Output.write("\(kind.singular) \(name) would be deleted, with all that it holds\n")
+            try Output.write("\(kind.singular) \(name) would be deleted, with all its data\n")
             continue
           }
           let answer = try await client.call("DELETE", kind.path(name) + (arguments.flag("purge") ? "?purge=true" : ""))
@@ -122,7 +122,7 @@ public enum ResourceCommands {
       throw UsageError("--selector is empty; accepted: labels such as tier=web, or --all", path: arguments.path)
     }
     if arguments.isGiven("file"), arguments.isGiven("selector") {
-      throw UsageError("either -f or --selector", path: arguments.path)
+      throw UsageError("use either -f or --selector", path: arguments.path)
     }
     if arguments.allOperands("NAME").contains("") { throw UsageError("NAME is empty", path: arguments.path) }
   }
@@ -208,7 +208,9 @@ public enum ResourceCommands {
       }
       return []
     }
-    guard arguments.operand("KIND") == nil else { throw UsageError("either -f or KIND and NAME", path: arguments.path) }
+    guard arguments.operand("KIND") == nil else {
+      throw UsageError("use either -f or KIND and NAME", path: arguments.path)
+    }
     let manifests = try Manifest.load(
       arguments.all("file"), readers, readsSources: false, variables: try Variables(arguments))
     let kinds = try await client.kinds()

@@ -24,7 +24,8 @@ public struct Variables: Sendable {
       let name = String(String.UnicodeScalarView(word.unicodeScalars.prefix { $0 != "=" }))
       guard Interpolation.isName(name), name.utf8.count < word.utf8.count else {
         throw UsageError(
-          "--var is not NAME=VALUE; a name has letters, digits and _, and begins with no digit", path: arguments.path)
+          "--var is not NAME=VALUE; a name has letters, digits and _, and does not start with a digit",
+          path: arguments.path)
       }
       given[name] = String(decoding: word.utf8.dropFirst(name.utf8.count + 1), as: UTF8.self)
     }
@@ -64,7 +65,7 @@ extension YAMLNode {
     case .mapping(var members):
       for (index, member) in members.enumerated() {
         guard !member.name.contains("${") else {
-          throw APIError(.invalid, "\(file):\(member.position): variables stand in values, not in the names of fields")
+          throw APIError(.invalid, "\(file):\(member.position): variables are allowed in values, not in field names")
         }
         members[index].value = try member.value.interpolated(in: file, value)
       }

@@ -37,7 +37,7 @@ extension Metadata {
 extension Hold {
   /// Keeps a resource that is declared again from starting before its data is back from the trash.
   public static let trash = {
-    var hold = Hold(removesWork: false, message: "its data is being put back")
+    var hold = Hold(removesWork: false, message: "its data is being restored")
     hold.delaysDeletion = false
     return hold
   }()

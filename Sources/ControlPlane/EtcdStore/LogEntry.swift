@@ -29,7 +29,7 @@ extension LogPosition {
     guard format <= Self.format else { throw .newerSchema(found: UInt32(format), supported: UInt32(Self.format)) }
     let (revision, token, volume) = (reader.number(8), reader.number(8), reader.number(8))
     guard format == Self.format, !reader.isBroken, reader.isAtEnd, revision < 1 << 62, volume < 1 << 62 else {
-      throw .corrupted("etcd holds something else than a position of the log")
+      throw .corrupted("etcd holds a value that is not a log position")
     }
     self.init(revision: Int64(revision), token: token, volume: Int64(volume))
   }

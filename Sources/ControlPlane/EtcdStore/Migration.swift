@@ -25,7 +25,7 @@ extension StoreLocation {
         throw APIError(
           .failedPrecondition,
           "etcd already has a store under \(settings.prefix), at revision \(head.revision): choose another "
-            + "store.etcd.prefix, or give it up with `etcdctl del --prefix \(settings.prefix)`")
+            + "store.etcd.prefix, or discard it with `etcdctl del --prefix \(settings.prefix)`")
       }
     } else {
       try await etcd.log.fill(contents, replacing: head, progress)

@@ -90,7 +90,7 @@ public struct StoreLocation: Sendable {
         throw APIError(
           .failedPrecondition,
           "store.etcd is set, but \(own) holds resources: run `aetherd migrate --to etcd`, remove the setting, "
-            + "or move that directory away to give them up")
+            + "or move that directory away to discard them")
       }
       try Files.makeDirectories(state, mode: 0o711)
       return try await ResourceStore.open(etcd: etcd, cache: cache, name: name, options: options)
@@ -99,7 +99,7 @@ public struct StoreLocation: Sendable {
       throw APIError(
         .failedPrecondition,
         "store.etcd is not set, but the resources of this daemon are in etcd: set it again (and leave etcd with "
-          + "`aetherd migrate --to rocksdb`), or remove \(cache) to give them up")
+          + "`aetherd migrate --to rocksdb`), or remove \(cache) to discard them")
     }
     return try ResourceStore(path: own, options: options)
   }

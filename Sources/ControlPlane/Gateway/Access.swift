@@ -146,7 +146,7 @@ public struct Access: Sendable {
     try checkName(
       holder.name, roles, "certificate",
       remedy: holder.roles == nil
-        ? "give it with aether user add or aether user role" : "give it with `roles` of the authority in `authorities`")
+        ? "grant it with aether user add or aether user role" : "grant it with `roles` of the CA in `authorities`")
     return Caller(
       user: holder.name, expiresAt: Timestamp(holder.expiresAt), roles: roles, spiffeID: holder.id?.description)
   }
@@ -158,7 +158,7 @@ public struct Access: Sendable {
     guard !roles.contains(Caller.administrator), accounts.isAdministrator(named: name) else { return }
     throw APIError(
       .forbidden,
-      "\(name) is an account that administers this machine's daemon, but the \(credential) lacks the role "
+      "\(name) is an account that administers this host's daemon, but the \(credential) lacks the role "
         + "\(Caller.administrator); \(remedy)")
   }
 }

@@ -18,7 +18,7 @@ extension Gateway {
     guard caller != nil || tenure != nil else { return try await next(request, context) }
     let maker = tenure.flatMap(access.holder(ofTenure:))
     guard access.lasts(tenure) else {
-      throw APIError(.unauthenticated, "this URL or token has ended with the rights of the user who made it")
+      throw APIError(.unauthenticated, "this URL or token is no longer valid: its creator's permissions have ended")
     }
     let head = HTTPRequest(head: request.head)
     let admitted = caller.map { Admitted($0, access) }

@@ -27,7 +27,7 @@ extension Gateway {
     if kind.approves { try await checkApproval(of: withoutApproval(resource), kind, previous: nil, by: caller) }
     try await requireApproval(toRedeclare: resource, from: earlier.key, by: caller)
     if let twin = try await store.all(kind: kind.kind).first(where: { $0.metadata.uid == resource.metadata.uid }) {
-      let state = twin.isDeleting ? "is still being deleted" : "is already back"
+      let state = twin.isDeleting ? "is still being deleted" : "is already restored"
       throw APIError(.conflict, "\(kind.singular) \(earlier.metadata.name) \(state)")
     }
     guard try await present(resource.key) == nil else {

@@ -148,7 +148,7 @@ extension Gateway {
         // It may have been replaced, or have changed its set, in the meantime.
         guard let now = try await present(member.key) else { continue }
         guard now.metadata.uid == member.metadata.uid, ResourceSet.name(of: now) == ResourceSet.name(of: member) else {
-          throw APIError(.conflict, "it was declared anew in the meantime")
+          throw APIError(.conflict, "it was declared again in the meantime")
         }
         try await delete(member.key, by: caller)
       } catch { failures[member.key] = APIError(wrapping: error) }
@@ -167,7 +167,7 @@ extension Gateway {
 
   private func loss(of member: Resource) -> String? {
     guard let kind = kinds[member.kind], kind.hasData(member) else { return nil }
-    return kind.keepsData(member) ? "its data is erased" : "what it has written over its image moves to the trash"
+    return kind.keepsData(member) ? "its data is erased" : "its writable layer moves to the trash"
   }
 
   private func isInside(_ key: ResourceKey, _ outer: ResourceKey) -> Bool {

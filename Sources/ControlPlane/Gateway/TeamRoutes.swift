@@ -44,7 +44,7 @@ extension Gateway {
     else { return }
     throw APIError(
       .failedPrecondition,
-      "\(team) is an account that administers this machine's daemon, so members of that team need the role "
+      "\(team) is an account that administers this host's daemon, so members of that team need the role "
         + "\(Caller.administrator) or \(Rights.viewer); or choose another team, and apply with --owner TEAM",
       field: "team")
   }

@@ -44,7 +44,7 @@ extension Gateway {
     guard !roles.contains(Caller.administrator), access.accounts.isAdministrator(named: name) else { return }
     throw APIError(
       .failedPrecondition,
-      "\(name) is an account that administers this machine's daemon; a user with this name owns its "
+      "\(name) is an account that administers this host's daemon; a user with this name owns its "
         + "resources, and so needs the role \(Caller.administrator)", field: field)
   }
 

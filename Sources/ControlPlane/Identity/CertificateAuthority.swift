@@ -52,7 +52,7 @@ public struct CertificateAuthority: Sendable {
     defer { _ = lock }
     for path in [keyPath(directory), certificatePath(directory)] {
       guard try wrapping({ () throws(CryptoError) in try ProtectedFile.read(path) }) == nil else {
-        throw .inconsistentAuthority("\(path) exists already")
+        throw .inconsistentAuthority("\(path) already exists")
       }
     }
     return try openLocked(directory, trustDomain: trustDomain, lifetimes: Lifetimes(), now: .now())
@@ -189,7 +189,7 @@ public struct CertificateAuthority: Sendable {
   ) throws(IdentityError) -> Certificate {
     let id = try identity.spiffeID(in: trustDomain)
     for name in names {
-      if case .uri = name { throw .invalidArgument(field: "names", reason: "an SVID has no other URI than its id") }
+      if case .uri = name { throw .invalidArgument(field: "names", reason: "an SVID has no URI other than its id") }
     }
     let lifetime = lifetime ?? lifetimes.leaf
     guard lifetime >= .seconds(1), lifetime <= max(lifetimes.requestedMax, lifetimes.leaf) else {

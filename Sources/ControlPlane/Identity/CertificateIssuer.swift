@@ -123,7 +123,7 @@ public final class CertificateIssuer: Sendable {
       guard IssuedCertificates.serial(text) != directory.authority.certificate.serialHex else {
         throw .invalidArgument(
           field: "name",
-          reason: "is the serial number of this daemon's present authority; first replace it: "
+          reason: "is the serial number of this daemon's current CA; first replace it: "
             + "aether pki rotate --authority")
       }
       return try change { (list) throws(IdentityError) in try list.revoke(text, now: clock()) }

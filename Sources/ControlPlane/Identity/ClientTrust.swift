@@ -17,7 +17,7 @@ public struct FurtherAuthority: Sendable {
       return try Certificate.bundle(pem: String(decoding: text.exposed(), as: UTF8.self))
     }
     guard certificates.contains(where: { $0.isAuthority && $0.subject == $0.issuer }) else {
-      throw .inconsistentAuthority("\(file) has no certificate of an authority that is signed by itself")
+      throw .inconsistentAuthority("\(file) has no self-signed CA certificate")
     }
     self.file = file
     self.certificates = certificates
@@ -65,7 +65,7 @@ public struct ClientTrust: Sendable {
       return try holder(certificate, of: authority)
     }
     throw .certificateRejected(
-      refusal?.description ?? "neither this daemon's authority nor one of `authorities` signed it")
+      refusal?.description ?? "neither this daemon's CA nor one of `authorities` signed it")
   }
 
   /// - Parameter refusal: why a certificate that names one of the authorities as its issuer is not accepted.
@@ -98,7 +98,7 @@ public struct ClientTrust: Sendable {
       guard id.trustDomain != trustDomain else {
         throw .certificateRejected(
           "\(authority.file) does not issue identities of \(trustDomain), the trust domain of this daemon: "
-            + "each authority needs a trustDomain of its own")
+            + "each CA needs its own trustDomain")
       }
       return CertificateHolder(
         name: try name(of: id), id: id, roles: authority.roles, expiresAt: certificate.notAfter)

@@ -25,7 +25,7 @@ public struct EarlierAuthority: Sendable, Equatable {
       return try Certificate.bundle(pem: String(decoding: text.exposed(), as: UTF8.self))
     }
     guard certificates.count.isMultiple(of: 2) else {
-      throw .inconsistentAuthority("\(path) does not have two certificates for each earlier authority")
+      throw .inconsistentAuthority("\(path) does not have two certificates for each previous CA")
     }
     return stride(from: 0, to: certificates.count, by: 2)
       .map { EarlierAuthority(certificate: certificates[$0], successor: certificates[$0 + 1]) }

@@ -21,7 +21,7 @@ extension AccessPolicy {
   fileprivate static func requireNoAdministrator(_ roles: [String], _ field: String) throws(APIError) {
     guard let index = roles.firstIndex(of: administrator) else { return }
     throw .invalid(
-      "\(field)[\(index)]", "is \(administrator), and administrators have all rights", accepted: "another role")
+      "\(field)[\(index)]", "is \(administrator), and administrators have all permissions", accepted: "another role")
   }
 }
 
@@ -38,7 +38,7 @@ extension AccessPolicy.Rule {
       identities.append(try Self.identity(text, reader.path("identities[\(index)]")))
     }
     guard !users.isEmpty || !roles.isEmpty || !identities.isEmpty else {
-      throw .invalid(path, "does not say for whom it is", accepted: "users, roles or identities")
+      throw .invalid(path, "does not say whom it applies to", accepted: "users, roles or identities")
     }
     kinds = reader.optional("kinds") == nil ? nil : try reader.stringArray("kinds")
     names = reader.optional("names") == nil ? nil : try reader.stringArray("names").map { TextPattern($0) }

@@ -91,7 +91,7 @@ public struct EnvFile {
     if isCompose, isName, endLine() { return (name, nil, true) }
     skipBlanks()
     guard isName, separators.contains(rest.popFirst()) else {
-      throw fault("is not NAME=value; a name has letters, digits and _, and begins with no digit")
+      throw fault("is not NAME=value; a name has letters, digits and _, and does not start with a digit")
     }
     let quote = rest.drop(while: Self.isBlank).first
     guard let quote, quote == "\"" || quote == "'" else {
@@ -108,7 +108,7 @@ public struct EnvFile {
     }
     rest = rest.drop(while: Self.isBlank).dropFirst()
     let value = try quoted(by: quote, name)
-    guard endLine() else { throw fault("the value of \(name) goes on after its closing quote") }
+    guard endLine() else { throw fault("the value of \(name) continues after its closing quote") }
     return (name, value, quote == "'")
   }
 

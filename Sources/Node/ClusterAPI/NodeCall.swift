@@ -45,7 +45,7 @@ public struct NodeCall: Sendable {
       if let text = $0["progress"]?.stringValue { tell(String(text.prefix(500))) }
     }
     guard let result = last["result"] else {
-      throw APIError(.unavailable, "the answer of node \(node) is not complete")
+      throw APIError(.unavailable, "the response of node \(node) is incomplete")
     }
     return result
   }

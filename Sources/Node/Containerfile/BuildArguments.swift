@@ -86,7 +86,7 @@ extension Instruction {
     for (word, value) in written {
       let name = try expansion.word(word)
       guard let value, !name.isEmpty else {
-        throw error("\(word.quoted) is not NAME=VALUE; a value with blanks needs quotes")
+        throw error("\(word.quoted) is not NAME=VALUE; a value with spaces needs quotes")
       }
       assignments.append((name, try expansion.word(value)))
     }

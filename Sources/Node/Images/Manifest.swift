@@ -59,7 +59,7 @@ enum Manifest: Sendable, Equatable {
     if json["schemaVersion"]?.integerValue == 1 || json["fsLayers"] != nil {
       throw ImageError(
         .unsupported,
-        "the manifest has Docker's schema 1, which was given up in 2017 since its digests do not cover the "
+        "the manifest has Docker's schema 1, which was deprecated in 2017 since its digests do not cover the "
           + "image; push the image again with a current tool")
     }
     let (manifests, layers) = (json["manifests"]?.arrayValue, json["layers"]?.arrayValue)
@@ -119,7 +119,7 @@ extension ImageDocument {
       throw ImageError(
         .unsupported,
         "configuration: rootfs.diff_ids must have a SHA-256 for each of the \(layerCount) layers; this may be "
-          + "something else than a container image")
+          + "something other than a container image")
     }
   }
 }

@@ -38,7 +38,7 @@ extension Cell {
       let last = map.map { $0.inside + ($0.count - 1) }.max() ?? 0
       throw .invalid(
         field: field,
-        message: "accepted is 0 to \(last); a cell with namespaces.user: false accepts every id of the node")
+        message: "expected 0 to \(last); a cell with namespaces.user: false accepts every id of the node")
     }
     let network = process.capabilities.intersection([.netBindService, .netAdmin, .netRaw])
     if !network.isEmpty, !process.areCapabilitiesForRoot, !configuration.namespaces.contains(.network) {

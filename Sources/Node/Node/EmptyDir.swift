@@ -75,7 +75,7 @@ extension Cell {
 extension CellConfiguration {
   private static func validate(emptyDir name: String, field: String) throws(NodeError) {
     guard ai_id_is_valid(name) == 1, !name.contains(".") else {
-      throw .invalid(field: field, message: "accepted are A-Z a-z 0-9 _ -")
+      throw .invalid(field: field, message: "expected A-Z a-z 0-9 _ -")
     }
   }
 

@@ -85,7 +85,7 @@ extension CellConfiguration {
       guard let namespace = Sysctl.namespace(of: name) else {
         throw .invalid(
           field: field,
-          message: "would change the whole node; accepted are net.*, fs.mqueue.*, kernel.msg*, kernel.sem, "
+          message: "would change the whole node; accepted: net.*, fs.mqueue.*, kernel.msg*, kernel.sem, "
             + "kernel.shm* and kernel.domainname")
       }
       // The network of a guest is that of its only cell.
@@ -93,7 +93,7 @@ extension CellConfiguration {
         throw .invalid(field: field, message: "belongs to a namespace that is shared with the node or the pod")
       }
       guard (1...1024).contains(value.utf8.count), !value.utf8.contains(0) else {
-        throw .invalid(field: field, message: "accepted are 1 to 1024 bytes without NUL")
+        throw .invalid(field: field, message: "expected 1 to 1024 bytes without NUL")
       }
     }
     if !devices.isEmpty, !namespaces.contains(.mount) || root.isShared {

@@ -52,7 +52,7 @@ public enum NodeError: Error, Sendable, Equatable {
     case .noController(let limit, _), .onlyUnified(let limit):
       self = .unavailable(feature: "limits.\(limit)", reason: error.description)
     case .outOfRange(let limit, let accepted):
-      self = .invalid(field: "limits.\(limit)", message: "accepted is \(accepted)")
+      self = .invalid(field: "limits.\(limit)", message: "expected \(accepted)")
     }
   }
 }

@@ -31,7 +31,7 @@ extension ExitReason: CustomStringConvertible {
     case .signal(let signal): "signal \(signal)"
     case .outOfMemory(.process(let bytes)): "out of memory: the process's limit of \(bytes) bytes"
     case .outOfMemory(.cell(let bytes)): "out of memory: the cell's limit of \(bytes) bytes"
-    case .outOfMemory(.node): "out of memory: the machine that it runs on"
+    case .outOfMemory(.node): "out of memory: the host or machine that it runs on"
     case .startFailed(let step, let message): "\(step): \(message)"
     case .cellLost: "the cell's supervisor died"
     }

@@ -6,7 +6,7 @@ extension CellConfiguration {
   public func validate() throws(NodeError) {
     try validateID(id, field: "id")
     if let hostname, hostname.isEmpty || hostname.utf8.count > 64 || hostname.utf8.contains(0) {
-      throw .invalid(field: "hostname", message: "accepted are 1 to 64 bytes")
+      throw .invalid(field: "hostname", message: "expected 1 to 64 bytes")
     }
     try validateEmptyDirs()
     if root.layers.isEmpty, !isPod { throw .invalid(field: "root.layers", message: "at least one directory is needed") }
@@ -34,7 +34,7 @@ extension CellConfiguration {
     try validateExposure()
     if ports.count > 64 { throw .invalid(field: "ports", message: "at most 64") }
     for port in ports {
-      if port.cellPort == 0 { throw .invalid(field: "ports.cellPort", message: "accepted is 1 to 65535") }
+      if port.cellPort == 0 { throw .invalid(field: "ports.cellPort", message: "expected 1 to 65535") }
       if SocketAddress(literal: port.hostAddress, port: 0) == nil {
         throw .invalid(field: "ports.hostAddress", message: "a literal IPv4 or IPv6 address is needed")
       }
@@ -71,10 +71,10 @@ extension ProcessConfiguration {
     }
     try validatePath(directory, field: "directory")
     if user == .max || group == .max || supplementaryGroups.contains(.max) {
-      throw .invalid(field: "user", message: "accepted is 0 to 4294967294")
+      throw .invalid(field: "user", message: "expected 0 to 4294967294")
     }
     if let userName, userName.isEmpty || userName.utf8.count > 255 || userName.utf8.contains(0) {
-      throw .invalid(field: "user", message: "accepted are 1 to 255 bytes: USER or USER:GROUP")
+      throw .invalid(field: "user", message: "expected 1 to 255 bytes: USER or USER:GROUP")
     }
     if supplementaryGroups.count > Int(AI_GROUPS_MAX) {
       throw .invalid(field: "supplementaryGroups", message: "at most \(AI_GROUPS_MAX)")
@@ -88,14 +88,14 @@ extension ProcessConfiguration {
     }
     if log.filesMax == 0 { throw .invalid(field: "log.maxFiles", message: "at least 1") }
     if log.sizeMax < 4096 { throw .invalid(field: "log.maxSize", message: "at least 4096 bytes") }
-    if !(1...64).contains(stopSignal.rawValue) { throw .invalid(field: "stop.signal", message: "accepted is 1 to 64") }
+    if !(1...64).contains(stopSignal.rawValue) { throw .invalid(field: "stop.signal", message: "expected 1 to 64") }
   }
 }
 
 private func validateID(_ id: String, field: String) throws(NodeError) {
   if ai_id_is_valid(id) != 1 || id.hasPrefix("_") || id.utf8.contains(0) {
     throw .invalid(
-      field: field, message: "accepted are 1 to \(AI_ID_MAX) of A-Z a-z 0-9 . _ -, not beginning with '.' or '_'")
+      field: field, message: "expected 1 to \(AI_ID_MAX) of A-Z a-z 0-9 . _ -, not beginning with '.' or '_'")
   }
 }
 

@@ -32,7 +32,7 @@ public struct PortRequest: Sendable {
         stream = try await TCPStream(toLoopbackPort: port, on: loop) {
           try await isOutside ? node.openProxySocket(cell: cell, family: $0) : node.openSocket(cell: cell, family: $0)
         }
-      } catch { throw APIError(.unavailable, error is NodeError ? "the cell does not run" : "\(error)") }
+      } catch { throw APIError(.unavailable, error is NodeError ? "the cell is not running" : "\(error)") }
       await relay(stream.bytes)
     }
   }

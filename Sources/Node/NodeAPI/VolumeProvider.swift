@@ -43,7 +43,7 @@ public struct VolumeMount: Sendable, Equatable {
     for (index, declared) in mounts.enumerated() {
       guard let mount = VolumeMount(declared), let text = declared.subPath else { continue }
       if text.utf8.first == UInt8(ascii: "/") || text.utf8.contains(0) || mount.subPath.contains("..") {
-        throw .invalid("\(path)[\(index)].subPath", "leads out of the volume", accepted: "a relative path without ..")
+        throw .invalid("\(path)[\(index)].subPath", "points outside the volume", accepted: "a relative path without ..")
       }
       if mount.copies, !mount.subPath.isEmpty {
         throw .invalid("\(path)[\(index)].copy", "cannot be combined with subPath", accepted: "false")

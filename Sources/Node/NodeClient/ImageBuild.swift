@@ -47,7 +47,7 @@ public struct ImageBuild: Sendable {
   @discardableResult
   public func run(_ client: APIClient) async throws -> JSON {
     guard Files.isDirectory(context) else {
-      throw APIError(.invalid, "\(context) is not a folder; the context of a build is a folder of this machine")
+      throw APIError(.invalid, "\(context) is not a folder; the context of a build is a folder on this host")
     }
     let (name, source) = try containerfile()
     let archive = ContextArchive(folder: context, rules: try ignoreRules(for: name))

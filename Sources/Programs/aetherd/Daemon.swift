@@ -74,7 +74,8 @@ enum Daemon {
     defer { recording.cancel() }
     if let log = store.repairedLog {
       logger.warning(
-        "removed an incomplete write after a power failure; nobody was told of it", ["file": .string(log + ".torn")])
+        "removed an incomplete write after a power failure; it had not been acknowledged",
+        ["file": .string(log + ".torn")])
     }
     let metrics = MetricsRegistry.shared
     metrics.addProcessMetrics()

@@ -63,7 +63,7 @@ def shop(node):
     node.refuses("aether apply -f shop.yaml", "parts/db.yaml:7:15: the variable PASSWORD is not set: ask Ada")
     node.refuses(f"aether apply {given} --var TAGG=x", "--var TAGG: no file has this variable")
     node.refuses(f"aether apply {given} --var RETRIES=many", "shop.yaml:21:13: spec.restart.limit is the text")
-    node.refuses("aether apply -f parts/plain.yaml --var TAG=x", "no file takes variables")
+    node.refuses("aether apply -f parts/plain.yaml --var TAG=x", "no file declares variables")
     text = node.sh(f"aether diff {given}", status=1)
     assert "+ spec.data.password: (not shown)" in text and "hunter2" not in text and "sealed" not in text, text
     assert text.endswith("4 to create, 0 to change, 0 unchanged") and names(node, "cells") == [], text

@@ -228,15 +228,15 @@ import Testing
   // MARK: Hostile layers
 
   static let hostile: [(String, [UInt8], String)] = [
-    ("parent", TarBytes.make { $0.add("a/../../x") }, "a/../../x leads out of the layer"),
+    ("parent", TarBytes.make { $0.add("a/../../x") }, "a/../../x points outside the layer"),
     ("whiteout of the parent", TarBytes.make { $0.add(".wh...") }, "names no file"),
     ("whiteout of itself", TarBytes.make { $0.add("a/.wh..") }, "names no file"),
     ("whiteout of nothing", TarBytes.make { $0.add(".wh.") }, "names no file"),
-    ("absolute link", linked("/tmp"), "a/x leads out of the layer, through a link to /tmp"),
-    ("relative link", linked("b/../../tmp"), "a/x leads out of the layer"), ("link to itself", linked("a"), "links"),
+    ("absolute link", linked("/tmp"), "a/x points outside the layer, through a link to /tmp"),
+    ("relative link", linked("b/../../tmp"), "a/x points outside the layer"), ("link to itself", linked("a"), "links"),
     (
       "hard link to the parent", TarBytes.make { $0.add("a", type: "1", link: "../etc/passwd") },
-      "leads out of the layer"
+      "points outside the layer"
     ),
     ("hard link to nothing", TarBytes.make { $0.add("a", type: "1", link: "/etc/passwd") }, "is not in the layer"),
     (
@@ -244,21 +244,21 @@ import Testing
       TarBytes.make { tar in
         tar.add("a", type: "2", link: "/etc")
         tar.add("b", type: "1", link: "a/passwd")
-      }, "leads out of the layer"
+      }, "points outside the layer"
     ),
     (
       "whiteout through a link",
       TarBytes.make { tar in
         tar.add("a", type: "2", link: "/tmp")
         tar.add("a/.wh.x")
-      }, "leads out of the layer"
+      }, "points outside the layer"
     ),
     (
       "opaque marker through a link",
       TarBytes.make { tar in
         tar.add("a", type: "2", link: "/tmp")
         tar.add("a/b/.wh..wh..opq")
-      }, "leads out of the layer"
+      }, "points outside the layer"
     ),
     ("disk", TarBytes.make { $0.add("sda", type: "4", mode: 0o666, device: (8, 0)) }, "sda is a block device (8:0)"),
     (

@@ -113,8 +113,11 @@ import Testing
       ([answer("manifests/latest", Array(#"{"schemaVersion": 1}"#.utf8))], .unsupported, "schema 1"),
       ([answer("manifests/latest", Array("<html>".utf8))], .refused, "manifest"),
       ([manifest, configuration, blob { $0.body[9000] ^= 1 }], .refused, "layer sha256:"),
-      ([other, configuration, blob()], .refused, "gives more than"),
-      ([manifest, answer(String(configuration.path.dropFirst(8)), Array("{}".utf8))], .refused, "gives other bytes"),
+      ([other, configuration, blob()], .refused, "returned more than"),
+      (
+        [manifest, answer(String(configuration.path.dropFirst(8)), Array("{}".utf8))], .refused,
+        "returned content that does not match"
+      ),
       (
         [answer("manifests/latest", Self.manifest(Self.blob.count, layers: 2)), configuration], .unsupported,
         "a SHA-256 for each of the 2 layers"

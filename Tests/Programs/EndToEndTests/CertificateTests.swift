@@ -76,7 +76,7 @@ import Testing
 
     #expect(try admin(aether, "pki", "list").output.contains("ci "))
     let file = try admin(aether, "pki", "inspect", folder + "/certificate.pem").output
-    for text in ["spiffe://aether.local/client/ci", "(the daemon's authority)", "Revoked:    no", "h left)"] {
+    for text in ["spiffe://aether.local/client/ci", "(the daemon's CA)", "Revoked:    no", "h left)"] {
       #expect(file.contains(text), "\(file)")
     }
     for what in [[], ["127.0.0.1:\(aether.port)"]] {

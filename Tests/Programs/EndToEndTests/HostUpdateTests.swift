@@ -194,7 +194,7 @@ import Version
     bytes[18] = bytes[18] == 62 ? 183 : 62
     try bytes.write(to: URL(fileURLWithPath: foreign))
     try FileManager.default.setAttributes([.posixPermissions: 0o755], ofItemAtPath: foreign)
-    #expect(try refusal(try site.pack("9.2.1", program: foreign)).contains("this machine is"))
+    #expect(try refusal(try site.pack("9.2.1", program: foreign)).contains("this host is"))
     #expect(try refusal(try site.pack("0.0.9", program: Site.program)).contains("older than \(Version.current)"))
     #expect(try refusal("\(site.server.address)/none").contains("status 404"))
     let plain = try aether.run("host", "update", "apply", "http://127.0.0.1/x")

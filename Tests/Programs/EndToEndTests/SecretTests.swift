@@ -34,7 +34,7 @@ import Testing
     try expect(["secret", "create", "hub", "--registry", "ghcr.io", "--username", "ada"], input: value, "hub created")
     try expect(["secret", "create", "x", "password=-"], input: "", status: 2, "nothing was entered")
     try expect(["secret", "create", "x"], status: 2, "a value is missing")
-    try expect(["secret", "create", "x", "--registry", "ghcr.io"], status: 2, "belong together")
+    try expect(["secret", "create", "x", "--registry", "ghcr.io"], status: 2, "must be given together")
 
     // Commands that every kind has.
     try expect(["get", "secrets"], "ghcr.io")

@@ -89,7 +89,7 @@ class AgentHandle:
                     close_websocket(socket, None if has_ended else cancel)
             failures += 1
             sleep(min(failures / 10, 2))
-        raise unavailable("the connection to the agent keeps breaking")
+        raise unavailable("the connection to the agent keeps dropping")
 
     def _open(self, *, again: bool) -> WebSocket | None:
         try:

@@ -79,7 +79,7 @@ actor ACPAgent {
       let (id, conversation) = (parameters["sessionId"].text, try await conversation())
       guard conversation.hasRecord else { throw RPCError(.unknownMethod, "agent \(name) keeps no record") }
       guard id.prefix(while: { $0 != "." }) == conversation.id else {
-        throw RPCError(.notFound, "sessionId is not that of a session with agent \(name)")
+        throw RPCError(.notFound, "sessionId does not identify a session with agent \(name)")
       }
       try await open(id, parameters)
       if method == "session/load" { try await replay(in: id) }
@@ -131,7 +131,7 @@ actor ACPAgent {
 
   private func known(_ parameters: JSON) throws -> String {
     guard sessions[parameters["sessionId"].text] != nil else {
-      throw RPCError(.notFound, "sessionId is not that of an open session; session/new or session/load opens one")
+      throw RPCError(.notFound, "sessionId does not identify an open session; session/new or session/load opens one")
     }
     return parameters["sessionId"].text
   }

@@ -20,7 +20,7 @@ enum ACPPrompt {
         throw RPCError(
           .invalidParameters,
           "prompt[\(index)] cannot be passed on; accepted: text, resource_link, and resource with text. "
-            + "aether agent files --put takes other files")
+            + "aether agent files --put accepts other files")
       }
       previous = block["type"]
     }

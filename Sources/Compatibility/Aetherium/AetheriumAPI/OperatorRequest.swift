@@ -191,7 +191,7 @@ struct OperatorRequest: Sendable {
         continue
       }
     }
-    throw APIError(.conflict, "\(key.name) is changed by others all the time; try again")
+    throw APIError(.conflict, "\(key.name) keeps being modified concurrently; try again")
   }
 
   /// With its labels, or one that is made with this id later would be deployed at once.

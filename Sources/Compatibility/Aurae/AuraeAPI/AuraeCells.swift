@@ -41,7 +41,7 @@ struct AuraeCells: AuraeCellsV0.CellServiceService {
     if cell.name == CellTranslation.nodeCell { throw FieldCheck.failure("cell.name", "Invalid") }
     if !CellTranslation.hasMemoryProtection, [cell.memory?.min, cell.memory?.high].contains(where: { $0 ?? 0 > 0 }) {
       Logger("aurae").warning(
-        "memory.min and memory.high are not set: this machine has the memory controller in cgroup v1",
+        "memory.min and memory.high are not set: this host has the memory controller in cgroup v1",
         ["cell": .string(cell.name)])
     }
     return cell

@@ -34,7 +34,7 @@ enum ExecCommands {
     guard let index = Int(arguments.value("index") ?? ""), index > 0, index <= running.count else {
       throw APIError(
         .failedPrecondition,
-        running.isEmpty ? "service \(service) is not running" : "--index takes 1 to \(running.count)")
+        running.isEmpty ? "service \(service) is not running" : "--index accepts 1 to \(running.count)")
     }
     let process = running[index - 1].name
     return try await Attachment(

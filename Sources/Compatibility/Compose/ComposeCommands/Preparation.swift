@@ -48,7 +48,7 @@ struct Preparation {
         // Only a name that the file gives is meant to be shared: a-b_c and a_b-c are not.
         if owner.isEmpty || !shared.resource.metadata.name.hasPrefix(Names.resource(project.name) + "-") {
           translation.findings.warn(
-            shared.place, "\(present.identity) is there already, and is used as it is; write external: true")
+            shared.place, "\(present.identity) already exists, and is used as it is; write external: true")
         } else {
           translation.findings.error(
             shared.place, "\(present.identity) belongs to the project \(owner); give another name with -p")
@@ -65,7 +65,7 @@ struct Preparation {
           present.label(Names.projectLabel) != project.name
         else { continue }
         translation.findings.error(
-          service.place, "\(present.identity) is not of this project; give another name with -p")
+          service.place, "\(present.identity) does not belong to this project; give another name with -p")
       }
       try await validate(workload.values + [workload.pod]) { workload.place(of: $0) }
     }
@@ -102,7 +102,8 @@ struct Preparation {
     for resource in created { Progress.print("\(resource.identity) created") }
     if created.contains(where: { $0.kind == V1.Network.kind && $0.networkSpec.internal != true }) {
       Progress.print(
-        "note: services reach each other and public addresses; this machine and private networks stay closed (x-aether opens those)"
+        "note: services reach each other and public addresses; this host and private networks are blocked "
+          + "(x-aether opens those)"
       )
     }
   }

@@ -72,7 +72,8 @@ struct Startup: Sendable {
       let kind = isChecked ? "checked" : process == nil ? "starting \(pod.processes.map(\.name))" : "running"
       if waits[key]?.state != kind {
         if process != nil {
-          Progress.print("waiting for \(goal.service) to \(goal.condition == .completed ? "complete" : "get healthy")")
+          Progress.print(
+            "waiting for \(goal.service) to \(goal.condition == .completed ? "complete" : "become healthy")")
         }
         waits[key] = (kind, .now)
       }

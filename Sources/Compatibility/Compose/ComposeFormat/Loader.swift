@@ -101,7 +101,7 @@ struct Loader {
 
   private mutating func enter(_ name: String, at place: Place?) -> Bool {
     guard !open.contains(name), open.count < Self.depthMax else {
-      findings.error(place, "leads back to itself, or more than \(Self.depthMax) levels deep")
+      findings.error(place, "refers back to itself, or more than \(Self.depthMax) levels deep")
       return false
     }
     open.append(name)

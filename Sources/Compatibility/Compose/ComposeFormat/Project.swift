@@ -67,7 +67,7 @@ public struct Project: Sendable {
       loader.findings.error(nil, "the project's name is \"\(name.prefix(80))\"; give one of a-z, 0-9, - and _ with -p")
     }
     if let models = model["models"] {
-      loader.findings.error(models.place, "Docker's model runner is not here; remove it")
+      loader.findings.error(models.place, "Docker's model runner is not available; remove it")
     }
     findings = loader.findings
     allServices = (model["services"]?.members ?? []).map { ($0.name, completed($0.value)) }

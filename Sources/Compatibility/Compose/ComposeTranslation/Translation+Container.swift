@@ -126,9 +126,9 @@ extension Translation {
     let (added, dropped, place) = (names("cap_add"), names("cap_drop"), service["cap_add"]?.place)
     guard !added.isEmpty || !dropped.isEmpty else { return .none }
     if added.contains("ALL") {
-      findings.error(place, "ALL is not offered; name the capabilities that the program needs")
+      findings.error(place, "ALL is not supported; name the capabilities that the program needs")
     } else if !service.sharesUsers, let name = added.intersection(Self.capabilitiesOfNode).min() {
-      findings.warn(place, "\(name) holds only inside the container; for the node, add userns_mode: host")
+      findings.warn(place, "\(name) applies only inside the container; for the node, add userns_mode: host")
     }
     if let name = added.intersection(["SYS_ADMIN", "SYS_PTRACE"]).min(), seccomp(service) == .none {
       findings.warn(place, "mount and ptrace stay filtered despite \(name); add security_opt: [seccomp=unconfined]")
@@ -150,7 +150,7 @@ extension Translation {
       default:
         findings.error(
           option.place,
-          "is not offered; accepted: seccomp=unconfined, no-new-privileges, label=disable, apparmor=unconfined")
+          "is not supported; accepted: seccomp=unconfined, no-new-privileges, label=disable, apparmor=unconfined")
       }
     }
     return result
@@ -212,7 +212,7 @@ extension Translation {
         findings.warn(driver.place, "has no effect: the output is kept for aether compose logs")
       } else {
         findings.error(
-          driver.place, "is not offered; remove logging, and let a shipper read aether logs -f --all -o json")
+          driver.place, "is not supported; remove logging, and let a shipper read aether logs -f --all -o json")
       }
       return [:]
     }

@@ -27,7 +27,7 @@ extension Translation {
       } else {
         findings.error(
           volume["driver_opts"]?.place,
-          "is not offered, except size and o: bind; mount the storage on the node and write its path, or use tmpfs")
+          "is not supported, except size and o: bind; mount the storage on the node and write its path, or use tmpfs")
       }
     }
     // As with Docker, all services and `compose run` may write to it.
@@ -107,7 +107,7 @@ extension Translation {
       let size = item.at("tmpfs.size")?.integer ?? 0
       return Mount(fields: [.tmpfs: .integer(size > 0 ? size : Self.tmpfsBytes), .target: .string(target)])
     case let type?:
-      findings.error(item.place, "is of the type \(type), which is not offered; write bind, volume or tmpfs")
+      findings.error(item.place, "is of the type \(type), which is not supported; write bind, volume or tmpfs")
     case nil: break
     }
     return .none
@@ -185,7 +185,7 @@ extension Translation {
       }
       if !isPublic {
         findings.error(
-          service["dns"]?.place, "is not offered; remove it. network.dns in aetherd.yaml names the servers for all")
+          service["dns"]?.place, "is not supported; remove it. network.dns in aetherd.yaml names the servers for all")
       } else if !servers.isEmpty {
         findings.warn(service["dns"]?.place, "has no effect: the node's servers are asked for public names")
       }

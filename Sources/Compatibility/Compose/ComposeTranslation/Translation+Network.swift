@@ -12,14 +12,14 @@ extension Translation {
   mutating func declare(network: Value, _ key: String) {
     Unsupported.report(network, Unsupported.ofNetworks, &findings)
     if let field = network["enable_ipv4"], field.flag == false {
-      findings.error(field.place, "is not offered; remove it")
+      findings.error(field.place, "is not supported; remove it")
     }
     for (name, option) in network["driver_opts"]?.members ?? [] {
       if name.hasSuffix(".name") || name.hasSuffix(".mtu") || option.text == "true" {
         findings.warn(option.place, "has no effect: the node sets its bridges up")
       } else {
         findings.error(
-          option.place, "is not offered; remove it. Addresses go into ports, and internal: true closes a network")
+          option.place, "is not supported; remove it. Addresses go into ports, and internal: true closes a network")
       }
     }
     var spec = V1.Network.Spec.empty
@@ -69,7 +69,7 @@ extension Translation {
         // Docker's own bridge knows no names.
         return V1.Pod.Spec.Network(fields: [.egress: "all", .hosts: JSON.object(hosts).unlessEmpty]).json
       case let text? where text.hasPrefix("service:"): break
-      default: findings.error(mode.place, "is not offered; write host, none, bridge or service:NAME, or use networks")
+      default: findings.error(mode.place, "is not supported; write host, none, bridge or service:NAME, or use networks")
       }
       return .none
     }
@@ -110,7 +110,7 @@ extension Translation {
     for port in service["ports"]?.items ?? [] {
       let transport = port["protocol"]?.text?.lowercased() ?? "tcp"
       guard transport == "tcp" || transport == "udp" else {
-        findings.error(port.place, "has a protocol that is not offered; write tcp or udp")
+        findings.error(port.place, "has a protocol that is not supported; write tcp or udp")
         continue
       }
       guard let hostPort = hostPort(port, of: name) else { continue }

@@ -19,7 +19,7 @@ extension Translation {
       for field in Self.fieldsOfPod {
         guard let own = member.service.at(field), own.json.unlessEmpty != nil, own.json != service.at(field)?.json
         else { continue }
-        findings.error(own.place, "holds for all that use the network of \(name); write it there")
+        findings.error(own.place, "applies to all services that use the network of \(name); write it there")
       }
       if let ipc = member.service["ipc"], ipc.text == "host" { findings.error(ipc.place, "write it at \(name)") }
     }
@@ -117,7 +117,7 @@ extension Translation {
         // The containers of a pod share their IPC anyway.
         if field == "ipc", members.contains(where: { given.text == "service:\($0.name)" }) { continue }
         let more = field == "ipc" ? ", or the same service in network_mode" : ""
-        findings.error(given.place, "is not offered; write host\(more), or remove it")
+        findings.error(given.place, "is not supported; write host\(more), or remove it")
       }
     }
     if service.sharesUsers { shared.user = false }

@@ -31,75 +31,77 @@ struct Unsupported: Sendable {
   }
 
   static let ofServices = [
-    refused("privileged", "is not offered; name what the program needs with cap_add, devices and sysctls"),
+    refused("privileged", "is not supported; name what the program needs with cap_add, devices and sysctls"),
     refused(
       "gpus deploy.resources.reservations.devices deploy.resources.limits.devices "
         + "deploy.resources.reservations.generic_resources deploy.resources.limits.generic_resources",
-      "is not offered; write devices: [/dev/dri/renderD128] or the like"),
-    refused("device_cgroup_rules", "is not offered; name each device in devices"),
+      "is not supported; write devices: [/dev/dri/renderD128] or the like"),
+    refused("device_cgroup_rules", "is not supported; name each device in devices"),
     refused(
-      "runtime", "is not offered; remove it. x-aether: {isolation: machine} gives a kernel of its own",
+      "runtime", "is not supported; remove it. x-aether: {isolation: machine} gives a kernel of its own",
       unless: ["runc", "crun"]),
     refused("isolation credential_spec cpu_count cpu_percent", "is for Windows; remove it", unless: ["default"]),
-    refused("cpu_rt_period cpu_rt_runtime", "is not offered; remove it", unless: ["0"]),
-    refused("cgroup_parent", "is not offered; limit the service with mem_limit and cpus"),
-    refused("blkio_config", "is not offered; write x-aether: {limits: {ioWeight: …, io: […]}}"),
-    refused("storage_opt", "is not offered; keep the data in a volume that has driver_opts: {size: 1g}"),
-    refused("oom_kill_disable", "is not offered; raise mem_limit instead"),
-    refused("mac_address", "is not offered; remove it"),
-    refused("external_links", "is not offered; give both services the same external network, and use aliases"),
-    refused("volume_driver", "is not offered; mount the storage on the node, and write its path", unless: ["local"]),
+    refused("cpu_rt_period cpu_rt_runtime", "is not supported; remove it", unless: ["0"]),
+    refused("cgroup_parent", "is not supported; limit the service with mem_limit and cpus"),
+    refused("blkio_config", "is not supported; write x-aether: {limits: {ioWeight: …, io: […]}}"),
+    refused("storage_opt", "is not supported; keep the data in a volume that has driver_opts: {size: 1g}"),
+    refused("oom_kill_disable", "is not supported; raise mem_limit instead"),
+    refused("mac_address", "is not supported; remove it"),
+    refused("external_links", "is not supported; give both services the same external network, and use aliases"),
+    refused("volume_driver", "is not supported; mount the storage on the node, and write its path", unless: ["local"]),
     refused(
-      "post_start pre_stop", "is not offered; run it from the entrypoint, or as a service that depends on this one"),
+      "post_start pre_stop", "is not supported; run it from the entrypoint, or as a service that depends on this one"),
     refused("provider models use_api_socket", "needs Docker itself; remove it"),
     refused(
-      "deploy.mode", "is not offered; write replicated, with restart: \"no\" for a job",
+      "deploy.mode", "is not supported; write replicated, with restart: \"no\" for a job",
       unless: ["replicated", "global"]),
     ignored("develop", "there is no compose watch"),
     ignored("deploy.placement deploy.endpoint_mode", "there is one node, and a name has the addresses of all replicas"),
-    ignored("deploy.resources.reservations.cpus deploy.resources.reservations.pids", "nothing is set aside"),
+    ignored("deploy.resources.reservations.cpus deploy.resources.reservations.pids", "nothing is reserved"),
     ignored("deploy.rollback_config deploy.update_config.max_failure_ratio", "a rollback is a rollout like any other"),
     ignored("mem_swappiness oom_score_adj", "the kernel's default applies"),
     ignored("pull_refresh_after", "aether compose pull fetches images again"),
   ]
 
   static let ofBuilds = [
-    refused("build.additional_contexts", "is not offered; write COPY --from=IMAGE, or move the files into the context"),
-    refused("build.ssh", "is not offered; pass a key with build.secrets"),
     refused(
-      "build.extra_hosts build.privileged build.entitlements build.ulimits build.shm_size", "is not offered; remove it"),
+      "build.additional_contexts", "is not supported; write COPY --from=IMAGE, or move the files into the context"),
+    refused("build.ssh", "is not supported; pass a key with build.secrets"),
+    refused(
+      "build.extra_hosts build.privileged build.entitlements build.ulimits build.shm_size",
+      "is not supported; remove it"),
     refused("build.isolation", "is for Windows; remove it", unless: ["default"]),
-    ignored("build.cache_from build.cache_to", "the node has its own cache of steps"),
+    ignored("build.cache_from build.cache_to", "the node has its own build cache"),
     ignored("build.provenance build.sbom", "images get no attestations", unless: ["false"]),
     ignored("build.platforms", "the image is built for the node"),
   ]
 
   static let ofAttachments = [
-    refused("mac_address link_local_ips interface_name driver_opts", "is not offered; remove it"),
-    ignored("gw_priority", "every network that is not internal leads out in the same way"),
+    refused("mac_address link_local_ips interface_name driver_opts", "is not supported; remove it"),
+    ignored("gw_priority", "every network that is not internal routes outbound traffic in the same way"),
   ]
 
   static let ofNetworks = [
     refused(
-      "driver", "is not offered; write bridge, and publish ports or use network_mode: host",
+      "driver", "is not supported; write bridge, and publish ports or use network_mode: host",
       unless: ["bridge", "overlay", "default"]),
-    refused("ipam.driver ipam.options", "is not offered; remove it", unless: ["default"]),
+    refused("ipam.driver ipam.options", "is not supported; remove it", unless: ["default"]),
   ]
 
   static let ofVolumes = [
     refused(
-      "driver", "is not offered; mount the storage on the node, and write its path in the service", unless: ["local"])
+      "driver", "is not supported; mount the storage on the node, and write its path in the service", unless: ["local"])
   ]
 
   static let ofValues = [
-    refused("driver driver_opts template_driver", "is not offered; write file, environment or content")
+    refused("driver driver_opts template_driver", "is not supported; write file, environment or content")
   ]
 
   static let ofMounts = [
     refused(
-      "bind.propagation", "is not offered: later mounts of the node are not seen; remove it",
+      "bind.propagation", "is not supported: later mounts of the node are not seen; remove it",
       unless: ["private", "rprivate"]),
-    refused("bind.recursive", "is not offered; remove it", unless: ["enabled"]),
+    refused("bind.recursive", "is not supported; remove it", unless: ["enabled"]),
     ignored("tmpfs.mode", "everybody in the container may write there", unless: [0o1777]),
     ignored("volume.labels", "give them to a named volume"),
   ]
@@ -110,7 +112,7 @@ extension Translation {
   public static func check(build service: Value, _ findings: inout Findings) {
     Unsupported.report(service, Unsupported.ofBuilds, &findings)
     if let context = service.at("build.context"), context.text?.hasPrefix("/") == false {
-      findings.error(context.place, "is not a folder of this machine; clone the repository, and write its path")
+      findings.error(context.place, "is not a folder on this host; clone the repository, and write its path")
     }
   }
 }

@@ -179,7 +179,7 @@ extension E2BAPI {
     let (agent, _) = try await find(context, for: .control)
     if isStrict == true { try await agents.explained { try await agent.probe() } }
     try await agent.request(keepsMemory == false ? .stop : .hibernate) { agent, _ in
-      guard agent.wish.goal == .running else { throw APIError(.conflict, "the sandbox is paused already") }
+      guard agent.wish.goal == .running else { throw APIError(.conflict, "the sandbox is already paused") }
       return true
     }
     try await agent.untilReady()
@@ -199,7 +199,7 @@ extension E2BAPI {
     }
     try reader.refuseUnknown()
     let (agent, sandbox) = try await find(context, for: .exec)
-    if isResume, sandbox.isRunning { throw APIError(.conflict, "the sandbox is running already") }
+    if isResume, sandbox.isRunning { throw APIError(.conflict, "the sandbox is already running") }
     let wasPaused = try await agent.run(
       for: seconds ?? E2BSandbox.defaultTimeout, shortens: false, resumes: true, reboots: keepsMemory == false)
     try await agent.lease(for: .request, on: context.peer.loop).release()
@@ -262,6 +262,6 @@ extension E2BAPI {
       }
       return HTTPResponse(status: .noContent)
     }
-    throw APIError(.conflict, "the sandbox is being changed by others")
+    throw APIError(.conflict, "the sandbox is being modified concurrently")
   }
 }

@@ -34,7 +34,9 @@ struct Endpoint: Sendable {
       if response.status == 202 { return }
       guard let answer = try? JSON.parse(content, limits: JSONLimits(depthMax: 128, sizeMax: 256 << 20)),
         answer["jsonrpc"] != .none || answer.arrayValue != nil
-      else { throw APIError(.unimplemented, "\(url) answers with status \(response.status), and not as an MCP server") }
+      else {
+        throw APIError(.unimplemented, "\(url) responded with status \(response.status), and not as an MCP server")
+      }
       return await take(answer)
     }
     var lines = LineSplitter(bytesMax: 16 << 20)

@@ -66,7 +66,7 @@ struct Answer {
       }
     case "step_start" where event["step"] != nil && event["step"] == step.number:
       guard sentCount <= step.start else {
-        throw OpenAIError(502, "the model's answer has broken off, and its next one was different", code: "turn_failed")
+        throw OpenAIError(502, "the model's response was cut off, and its next one was different", code: "turn_failed")
       }
       bytes.removeSubrange(step.start...)
     case "step_start":

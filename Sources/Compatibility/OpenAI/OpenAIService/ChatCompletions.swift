@@ -27,7 +27,7 @@ extension CompletionRequest {
     // Clients send back all that their SDK has added to a message, so its other members are not refused.
     for (index, item) in try reader.array("messages").enumerated() {
       var message = try FieldReader(item, path: "messages[\(index)]")
-      try Self.refuse("audio", "agents take only text", &message)
+      try Self.refuse("audio", "agents accept only text", &message)
       try Self.refuse("function_call", "use tool_calls", &message)
       let calls = try message.array("tool_calls").enumerated().map { index, item in
         var call = try FieldReader(item, path: message.path("tool_calls[\(index)]"))

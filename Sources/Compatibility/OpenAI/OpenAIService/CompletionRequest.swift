@@ -68,7 +68,7 @@ struct CompletionRequest {
         ("stop", options["stop"] != nil), ("logit_bias", options["logit_bias"] != nil),
       ]
       if let (name, _) = needed.first(where: \.1) {
-        throw OpenAIError.unsupported(name, "this agent is a program, which takes only text")
+        throw OpenAIError.unsupported(name, "this agent is a program, which accepts only text")
       }
       if addressee == .server, fields["previous"] != nil {
         throw OpenAIError.unsupported("previous_response_id", "the agent's server keeps no record")
@@ -201,7 +201,7 @@ struct CompletionRequest {
       case "refusal": return try part.string("refusal")
       case let type:
         throw OpenAIError.unsupported(
-          part.path("type"), "it is \(type.prefix(80)), and agents take only text; put files into the workspace")
+          part.path("type"), "it is \(type.prefix(80)), and agents accept only text; put files into the workspace")
       }
     }
     return .string(texts.joined(separator: "\n"))

@@ -75,7 +75,7 @@ extension CompletionRequest {
       if let turn = TurnID(id, prefix: "msg") { return messages.append(["type": "step_end", "text": turn.reference]) }
       guard let last = id.lastIndex(of: "_"), let turn = TurnID(id[..<last], prefix: "fc"),
         let index = UInt16(id[last...].dropFirst())
-      else { throw APIError.invalid(reader.path("id"), "is not that of an item of this agent's responses") }
+      else { throw APIError.invalid(reader.path("id"), "does not identify an item of this agent's responses") }
       try add(call: turn.reference.with(["call": .integer(Int64(index))]), path: path)
     case let type:
       throw OpenAIError.unsupported(

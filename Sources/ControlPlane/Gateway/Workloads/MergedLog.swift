@@ -39,7 +39,8 @@ struct MergedLog: Sendable {
   private func logs(of parts: [Resource], _ request: HTTPRequest) async throws -> [Log] {
     guard parts.count <= Self.partsMax else {
       throw APIError(
-        .failedPrecondition, "\(parts.count) logs are more than the \(Self.partsMax) of one response; read them singly")
+        .failedPrecondition,
+        "\(parts.count) logs exceed the limit of \(Self.partsMax) per response; read them one at a time")
     }
     var logs: [Log] = []
     for part in parts {
@@ -122,7 +123,7 @@ extension HTTPResponse {
   fileprivate func successful() throws(APIError) -> HTTPResponse {
     if status.isSuccess { return self }
     guard case .bytes(let bytes) = body, let error = (try? JSON.parse(bytes)).flatMap(APIError.init(envelope:)) else {
-      throw APIError(.unavailable, "a node answers \(status)")
+      throw APIError(.unavailable, "a node responded with status \(status)")
     }
     throw error
   }

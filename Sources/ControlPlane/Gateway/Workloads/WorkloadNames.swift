@@ -76,7 +76,7 @@ extension Gateway {
       return preferred.first { $0.workload.answersItself(verb) } ?? preferred.first ?? matches.first
     }
     let names = matches.map { "\($0.resource.kind.lowercased())/\($0.resource.metadata.name)" }
-    throw .invalid("name", "is that of several workloads", accepted: names.joined(separator: ", "))
+    throw .invalid("name", "matches several workloads", accepted: names.joined(separator: ", "))
   }
 
   private func answer(_ resource: Resource, _ parts: Workload.Parts, _ verb: Verb, _ caller: Caller) throws

@@ -148,7 +148,7 @@ struct ArchiveLoader {
     while let next = try block() { try stream.write(next) }
     let (contents, digest) = try stream.finish()
     if target == nil, StoreFolder.digits(contents.digest) != digits {
-      throw ImageError(.refused, "it is named after other contents than it has")
+      throw ImageError(.refused, "its name does not match the digest of its contents")
     }
     return Member(layer: LoadedArchive.Layer(contents: contents, folder: target), digest: digest ?? contents.digest)
   }

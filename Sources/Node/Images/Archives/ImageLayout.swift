@@ -67,7 +67,7 @@ struct ImageLayout {
       manifest = try Manifest(try blob(entry.digest))
     }
     guard case .image(let configuration, let layers) = manifest else {
-      throw ImageError(.unsupported, "the index leads to another index instead of an image")
+      throw ImageError(.unsupported, "the index points to another index instead of an image")
     }
     let bytes = try blob(configuration.digest)
     return Image(

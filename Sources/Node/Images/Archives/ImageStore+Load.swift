@@ -40,7 +40,7 @@ extension ImageStore {
       while true {
         let bytes: [UInt8]?
         do { bytes = try await next() } catch {
-          throw Task.isCancelled ? .cancelled : ImageError(.unavailable, "the upload broke off: \(error)")
+          throw Task.isCancelled ? .cancelled : ImageError(.unavailable, "the upload was interrupted: \(error)")
         }
         guard let bytes else { return }
         tally.add(bytes.count)

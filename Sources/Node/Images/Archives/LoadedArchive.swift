@@ -36,7 +36,7 @@ struct LoadedArchive: Codable, Sendable {
     }
   }
 
-  static let wrongAnswer = ImageError(.refused, "unpacking gave an impossible result")
+  static let wrongAnswer = ImageError(.refused, "unpacking returned an invalid result")
 
   /// Empty unless it was an archive of images.
   var images: [Image] = []

@@ -95,7 +95,7 @@ final class DecodingStream<Output: Sendable> {
 
   private func begin() throws(ImageError) {
     for (signature, name) in Self.unsupported where start.starts(with: signature) {
-      throw ImageError(.unsupported, "it is compressed with \(name); accepted are gzip, zstd and none")
+      throw ImageError(.unsupported, "it is compressed with \(name); accepted: gzip, zstd and none")
     }
     let format = Decompressor.Format(signature: start)
     decompressor = Decompressor(format)

@@ -12,13 +12,13 @@ extension LayerWriter {
 
   func add(_ entry: TarEntry, _ archive: TarReader) throws(ImageError) {
     guard let path = TreePath(entry.name) else {
-      throw refused("\(String(showing: entry.name)) leads out of the layer")
+      throw refused("\(String(showing: entry.name)) points outside the layer")
     }
     guard path.depth <= Limits.depthMax else {
       throw refused("a path has \(path.depth) parts; the limit is \(Limits.depthMax)")
     }
     if path.isTop {
-      guard entry.kind == .folder else { throw refused("its top is not a folder") }
+      guard entry.kind == .folder else { throw refused("its root is not a directory") }
       folders[.top] = Folder(attributes: kept(entry.attributes), createdMode: 0o700)
       return
     }
@@ -96,7 +96,7 @@ extension LayerWriter {
 
   private func addHardLink(_ path: TreePath, _ name: [UInt8]) throws(ImageError) {
     guard let named = TreePath(name), !named.isTop else {
-      throw refused("the hard link \(path) leads out of the layer, to \(String(showing: name))")
+      throw refused("the hard link \(path) points outside the layer, to \(String(showing: name))")
     }
     let target = try withoutLinks(named)
     if target == path { return }
@@ -104,8 +104,8 @@ extension LayerWriter {
     case .other, .symbolicLink: break
     // Devices there were left out.
     case nil where path.firstPart == Self.devices: return
-    case nil, .whiteout: throw refused("the hard link \(path) leads to \(target), which is not in the layer")
-    case .folder: throw refused("the hard link \(path) leads to the folder \(target)")
+    case nil, .whiteout: throw refused("the hard link \(path) points to \(target), which is not in the layer")
+    case .folder: throw refused("the hard link \(path) points to the folder \(target)")
     }
     try place(path) { path throws(SystemError) in try tree.makeHardLink(path, to: target) }
   }
@@ -216,10 +216,10 @@ extension LayerWriter {
       }
       let rest = path.bytes.dropFirst(link.bytes.count + 1)
       guard let parts, let next = TreePath(Array((parts + [rest]).joined(separator: [slash]))) else {
-        throw refused("\(path) leads out of the layer, through a link to \(String(showing: target))")
+        throw refused("\(path) points outside the layer, through a link to \(String(showing: target))")
       }
       path = next
     }
-    throw refused("\(path) leads through more than \(Self.linksMax) links")
+    throw refused("\(path) passes through more than \(Self.linksMax) links")
   }
 }

@@ -64,7 +64,7 @@ extension ImageStore {
       manifest = try Manifest(bytes)
     }
     guard case .image(let configuration, let layers) = manifest else {
-      throw ImageError(.unsupported, "the index leads to another index instead of an image")
+      throw ImageError(.unsupported, "the index points to another index instead of an image")
     }
     let document = try await repository.document(configuration)
     let image = ImportedImage(

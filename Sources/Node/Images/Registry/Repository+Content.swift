@@ -24,7 +24,7 @@ extension Repository {
     let bytes = try await collect(response, "manifest", sizeMax: Limits.manifestBytesMax)
     let digest = JSON.digest(bytes)
     if ImageReference.isDigest(reference), digest != reference {
-      throw ImageError(.refused, "the registry gives the manifest \(digest) instead of \(reference)")
+      throw ImageError(.refused, "the registry returned the manifest \(digest) instead of \(reference)")
     }
     return (bytes, digest)
   }
@@ -34,7 +34,7 @@ extension Repository {
     let response = try await send("blobs/\(descriptor.digest)")
     let bytes = try await collect(response, "configuration", sizeMax: Limits.configurationBytesMax)
     guard JSON.digest(bytes) == descriptor.digest else {
-      throw ImageError(.refused, "the registry gives other bytes than \(descriptor.digest)")
+      throw ImageError(.refused, "the registry returned content that does not match \(descriptor.digest)")
     }
     return bytes
   }
@@ -81,7 +81,7 @@ extension Repository {
         received += new.count
         guard received <= descriptor.size else {
           throw ImageError(
-            .refused, "the registry gives more than the \(descriptor.size) bytes that the manifest states")
+            .refused, "the registry returned more than the \(descriptor.size) bytes that the manifest states")
         }
         try await receive(new)
       }

@@ -88,7 +88,7 @@ final class Repository: Sendable {
         redirects += 1
         guard redirects <= Self.redirectsMax, let next = WebAddress(response.headers["Location"] ?? "", from: address),
           next.isEncrypted || !address.isEncrypted
-        else { throw ImageError(.unavailable, "\(address.host) redirects to where no request may go") }
+        else { throw ImageError(.unavailable, "\(address.host) redirects to an address that is not allowed") }
         address = next
       case 400 where isOwn && usesTLS(instead: address): address.scheme = "https"
       case 401 where isOwn && !hasLoggedIn:
@@ -173,7 +173,8 @@ final class Repository: Sendable {
     if status == 401 || status == 403 { throw unauthorized }
     let json = status == 200 ? try JSON.document(body, "answer of the token server", sizeMax: 1 << 20) : .null
     guard let token = json["token"]?.stringValue ?? json["access_token"]?.stringValue else {
-      throw ImageError(.unavailable, "the token server \(address.host) answers \(status), without a token")
+      throw ImageError(
+        .unavailable, "the token server \(address.host) responded with status \(status), without a token")
     }
     return "Bearer " + token
   }
@@ -208,7 +209,7 @@ final class Repository: Sendable {
       let pause = retryAfter.map { "try again in \($0.components.seconds) s" } ?? "try again later"
       let hint = options.credentials[registry] == nil ? "; registries often allow more after a login" : ""
       return ImageError(
-        .rateLimited(retryAfter: retryAfter), "the registry accepts no more requests for now; \(pause)\(hint)")
+        .rateLimited(retryAfter: retryAfter), "the registry's rate limit is exceeded; \(pause)\(hint)")
     default: return ImageError(.unavailable, "\(address.host) answers \(status)" + (detail ?? ""))
     }
   }

@@ -77,7 +77,7 @@ extension ImageStore {
       }
       let received = loaded.compressedDigest ?? contents.digest
       guard blob == nil || received == blob else {
-        throw ImageError(.refused, "what arrived has the digest \(received)")
+        throw ImageError(.refused, "the received data has the digest \(received)")
       }
       guard contents.digest == digest else {
         throw ImageError(

@@ -98,7 +98,7 @@ public final class Workspace: Sendable {
       while true {
         let bytes: [UInt8]?
         do { bytes = try await next() } catch {
-          throw Task.isCancelled ? .cancelled : ImageError(.unavailable, "the upload broke off: \(error)")
+          throw Task.isCancelled ? .cancelled : ImageError(.unavailable, "the upload was interrupted: \(error)")
         }
         guard let bytes else { return }
         try await feeder.write(bytes[...])

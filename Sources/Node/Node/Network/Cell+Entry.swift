@@ -75,13 +75,14 @@ extension Cell {
     // The listeners of a guest cannot be seen from here.
     if configuration.role == .jail {
       return open.first { $0.reachesLoopback == nil }.map {
-        "other machines reach port \($0.cellPort) even if it listens only on loopback; set loopback to true or false for it"
+        "other hosts can reach port \($0.cellPort) even if it listens only on loopback; "
+          + "set loopback to true or false for it"
       }
     }
     guard let port = open.first(where: { $0.reachesLoopback != true && listensOnlyOnLoopback($0) }) else { return nil }
     return "port \(port.cellPort) listens only on loopback, "
       + (port.reachesLoopback == nil
-        ? "yet other machines reach it; set loopback to true or false for this port"
+        ? "yet other hosts can reach it; set loopback to true or false for this port"
         : "so its clients are refused; make the program listen on 0.0.0.0")
   }
 

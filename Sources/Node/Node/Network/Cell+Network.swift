@@ -28,7 +28,7 @@ extension Cell {
     case .networkChanged:
       guard life == .running, context.networks.state.withLock({ $0.members[id] != nil }) else { return }
       do throws(NodeError) { try alignNetwork() } catch {
-        noteNetwork("the cell cannot follow a change of its network, retrying: \(error)")
+        noteNetwork("cannot apply a network change to the cell, retrying: \(error)")
         loop.schedule(after: .seconds(1)) { [weak self] in Task { await self?.handle(.networkChanged) } }
       }
       // Its addresses may be new.

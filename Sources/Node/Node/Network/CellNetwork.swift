@@ -77,7 +77,7 @@ extension CellNetwork.Egress {
     case "all": self = .all
     default:
       guard let items = json.arrayValue else {
-        throw .invalid(field: field, message: "accepted are all, none, or a list of {to, ports, protocol}")
+        throw .invalid(field: field, message: "expected all, none, or a list of {to, ports, protocol}")
       }
       var destinations: [CellNetwork.Destination] = []
       for (index, item) in items.enumerated() {
@@ -99,10 +99,10 @@ extension CellNetwork.Egress {
 extension CellNetwork.Destination {
   public init(_ json: JSON, field: String) throws(NodeError) {
     for member in json.objectValue?.members ?? [] where !["to", "ports", "protocol"].contains(member.name) {
-      throw .invalid(field: "\(field).\(member.name)", message: "is not known; accepted are to, ports, protocol")
+      throw .invalid(field: "\(field).\(member.name)", message: "is not known; accepted: to, ports, protocol")
     }
     guard let text = json["to"]?.stringValue else {
-      throw .invalid(field: "\(field).to", message: "is missing; accepted is a host name, an address or a network")
+      throw .invalid(field: "\(field).to", message: "is missing; accepted: a host name, an address or a network")
     }
     if let network = IPNetwork(text) {
       target = .network(network)
@@ -111,7 +111,7 @@ extension CellNetwork.Destination {
     } else {
       throw .invalid(
         field: "\(field).to",
-        message: "is '\(text.prefix(100))'; accepted are hostnames (*.example.org: all its subdomains), addresses and "
+        message: "is '\(text.prefix(100))'; accepted: hostnames (*.example.org: all its subdomains), addresses and "
           + "networks such as 10.1.0.0/16")
     }
     let service = try CellNetwork.Service(json, field: field)
@@ -124,20 +124,20 @@ extension CellNetwork.Service {
     self.init()
     if let ports = json["ports"], !ports.isNull {
       guard let items = ports.arrayValue else {
-        throw .invalid(field: "\(field).ports", message: "accepted is a list such as [443, 8000-8100]")
+        throw .invalid(field: "\(field).ports", message: "expected a list such as [443, 8000-8100]")
       }
       for (index, item) in items.enumerated() {
         guard let range = Self.range(item) else {
           throw .invalid(
             field: "\(field).ports[\(index)]",
-            message: "is \(item.text()); accepted are ports from 1 to 65535 and ranges such as 8000-8100")
+            message: "is \(item.text()); accepted: ports from 1 to 65535 and ranges such as 8000-8100")
         }
         self.ports.append(range)
       }
     }
     if let transport = json["protocol"], !transport.isNull {
       guard let known = transport.stringValue.flatMap(PublishedPort.Transport.init) else {
-        throw .invalid(field: "\(field).protocol", message: "accepted are tcp and udp")
+        throw .invalid(field: "\(field).protocol", message: "expected tcp or udp")
       }
       self.transport = known
     }
@@ -176,7 +176,7 @@ extension CellNetwork.Destination {
     guard case .network(let network) = target, IPNetwork.guarded.contains(where: { $0.contains(network) }) else {
       return nil
     }
-    return "is this machine, link-local, multicast or cloud metadata, which cells cannot reach; "
+    return "is this host, link-local, multicast or cloud metadata, which cells cannot reach; "
       + "an administrator can allow it with network.allow in the daemon's configuration"
   }
 

@@ -66,7 +66,7 @@ extension CellNetwork {
       } else {
         throw .invalid(
           field: "\(field).hosts.\(member.name)",
-          message: "is \(member.value.text()); accepted are addresses and gateway")
+          message: "is \(member.value.text()); accepted: addresses and gateway")
       }
     }
     bandwidth = Bandwidth(json["bandwidth"])
@@ -78,7 +78,7 @@ extension CellNetwork {
     let isNumber = (1...63).contains(text.utf8.count) && text.utf8.allSatisfy { (0x30...0x39).contains($0) }
     guard let name = isNumber ? text : Destination.name(text), !name.hasPrefix("*") else {
       throw .invalid(
-        field: field, message: "has '\(text.prefix(100))'; accepted are names of letters, digits, -, _ and dots")
+        field: field, message: "has '\(text.prefix(100))'; accepted: names of letters, digits, -, _ and dots")
     }
     return name
   }
@@ -112,7 +112,7 @@ extension CellNetwork.Membership {
     for (key, isIPv6) in [("address", false), ("address6", true)] {
       guard let text = json[key]?.stringValue else { continue }
       guard let address = IPNetwork(address: text), address.isIPv6 == isIPv6 else {
-        throw .invalid(field: "\(field).\(key)", message: "is '\(text)'; accepted is an IPv\(isIPv6 ? 6 : 4) address")
+        throw .invalid(field: "\(field).\(key)", message: "is '\(text)'; accepted: an IPv\(isIPv6 ? 6 : 4) address")
       }
       addresses.append(address)
     }

@@ -66,7 +66,7 @@ public struct NetworkDefinition: Sendable, Equatable {
         throw .invalid(
           field: "spec.\(field)",
           message:
-            "is '\(text)'; accepted is a network of length \(lengths.lowerBound) to \(lengths.upperBound) without "
+            "is '\(text)'; accepted: a network of length \(lengths.lowerBound) to \(lengths.upperBound) without "
             + "loopback, link-local or multicast addresses, such as \(isIPv6 ? "fd12:3456::/64" : "172.28.0.0/16")")
       }
       ranges.append(range)

@@ -15,7 +15,7 @@ public struct SizedDirectory: Sendable {
   /// Why this daemon cannot have any; `nil`: it can.
   public static var obstacle: String? {
     if geteuid() != 0 { return "it needs a daemon that runs as root" }
-    if !Files.exists(LoopDevice.control) { return "this machine has no loop devices" }
+    if !Files.exists(LoopDevice.control) { return "this host has no loop devices" }
     return SystemProgram.path("mke2fs") == nil ? "the package e2fsprogs is missing" : nil
   }
 

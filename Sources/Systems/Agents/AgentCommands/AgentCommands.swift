@@ -79,7 +79,7 @@ public enum AgentCommands {
       return 0
     }
     if arguments.flag("rm") || arguments.operand("NAME") != nil {
-      throw UsageError("--list takes neither NAME nor --rm", path: arguments.path)
+      throw UsageError("--list accepts neither NAME nor --rm", path: arguments.path)
     }
     var table = Table(["NAME", "TAKEN"])
     for item in V1.Checkpoints(try await client.call("GET", list)).items {
@@ -98,7 +98,7 @@ public enum AgentCommands {
       "POST", path(name) + "/rollback",
       body: JSON.null.with(["checkpoint": arguments.operand("CHECKPOINT").map(JSON.string)]))
     try await settle(name, client)
-    try Output.write("agent \(name) is back at checkpoint \(V1.RollBackAgentAnswer(answer).checkpoint ?? "")\n")
+    try Output.write("agent \(name) was rolled back to checkpoint \(V1.RollBackAgentAnswer(answer).checkpoint ?? "")\n")
     return 0
   }
 

@@ -92,7 +92,7 @@ package struct ClientEnvironment: Sendable {
     if client.context.isLocalAdministrator {
       do {
         _ = try await client.call("POST", "/v1/users", body: ["name": .string(name), "roles": ["admin"]])
-        Output.error("user \(name) added, as an administrator; `aether user revoke \(name)` ends its tokens")
+        Output.error("user \(name) added, as an administrator; `aether user revoke \(name)` revokes its tokens")
       } catch let error as APIError where error.code == .alreadyExists {}
     }
     do {

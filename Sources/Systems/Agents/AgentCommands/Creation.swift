@@ -96,7 +96,7 @@ enum Creation {
     guard let count = Int(arguments.value("count") ?? "1"), (1...1000).contains(count),
       names.isEmpty || !arguments.isGiven("count")
     else {
-      throw UsageError("--count takes 1 to 1000, and no names", path: arguments.path)
+      throw UsageError("--count accepts 1 to 1000, and no names", path: arguments.path)
     }
     if names.isEmpty {
       let taken = Set(

@@ -38,10 +38,10 @@ enum Inspection {
     ], operands: [operand]
   ) { arguments in
     guard var tail = Int(arguments.value("tail") ?? ""), (0...10_000).contains(tail) else {
-      throw UsageError("--tail takes 0 to 10000", path: arguments.path)
+      throw UsageError("--tail accepts 0 to 10000", path: arguments.path)
     }
     guard let since = arguments.value("since").map({ Moment.parse($0) }) ?? Timestamp(milliseconds: 0) else {
-      throw UsageError("--since takes \(Moment.accepted)", path: arguments.path)
+      throw UsageError("--since accepts \(Moment.accepted)", path: arguments.path)
     }
     let (client, source) = (try APIClient(arguments), arguments.value("source").map { "&source=" + $0 } ?? "")
     var after = max(0, since.milliseconds) * 1000
@@ -183,13 +183,13 @@ enum Inspection {
     )
     if arguments.flag("revoke") {
       guard given.isEmpty, !arguments.isGiven("for") else {
-        throw UsageError("--revoke takes neither PORT nor --for", path: arguments.path)
+        throw UsageError("--revoke accepts neither PORT nor --for", path: arguments.path)
       }
       _ = try await client.call("DELETE", route)
       return 0
     }
     guard let time = Quantity.parse(arguments.value("for") ?? "", .duration) else {
-      throw UsageError("--for takes \(Quantity.Unit.duration.accepted)", path: arguments.path)
+      throw UsageError("--for accepts \(Quantity.Unit.duration.accepted)", path: arguments.path)
     }
     var items: [JSON] = []
     for port in given.isEmpty

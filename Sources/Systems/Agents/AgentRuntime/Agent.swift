@@ -88,7 +88,7 @@ final class Agent: Sendable {
         return (turn, try record.offset(after: turn - 1))
       }
       guard state.conversation.open.count < Self.promptsMax else {
-        throw Failure("\(Self.promptsMax) prompts are waiting already", code: "rate_limited")
+        throw Failure("\(Self.promptsMax) prompts are already waiting", code: "rate_limited")
       }
       let (offset, entry) = (record.head.offset, try record.append(prompt))
       state.conversation.apply(entry)

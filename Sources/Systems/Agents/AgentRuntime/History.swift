@@ -114,7 +114,7 @@ struct History {
     for message in messages {
       if message["type"] == "tool_complete" {
         guard let index = calls.firstIndex(where: { $0["id"] == message["tool_id"] }) else {
-          throw Failure("has a result for \(message["tool_id"].text.prefix(200)), which is no tool call before it")
+          throw Failure("has a result for \(message["tool_id"].text.prefix(200)), which is not a preceding tool call")
         }
         let call = calls.remove(at: index)
         shown.append("\(call["name"].text) \((call["args"] ?? [:]).text()): \(message["result"].text)")

@@ -80,7 +80,7 @@ public final class Record: Sendable {
     if head.offset < size {
       throw Failure("\(path): the chain is broken after seq \(head.seq), at byte \(head.offset)")
     }
-    return "sound up to seq \(head.seq), hash \(head.hash)"
+    return "intact up to seq \(head.seq), hash \(head.hash)"
   }
 
   private func scan(from start: Head, _ take: (JSON) -> Void) throws -> Head {

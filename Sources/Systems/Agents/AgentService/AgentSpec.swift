@@ -127,7 +127,8 @@ extension EgressRule {
   {
     isPrivate = endpoint.private == true
     if isForAll, isPrivate || endpoint.secret != nil {
-      throw .invalid(path + ".host", "is *, which is for public hosts and takes no secret", accepted: "NAME or *.NAME")
+      throw .invalid(
+        path + ".host", "is *, which is for public hosts and cannot have a secret", accepted: "NAME or *.NAME")
     }
     guard isPrivate || !destination.isAddress else {
       throw .invalid(path, "has an address instead of a name", accepted: "a name, or private: true")

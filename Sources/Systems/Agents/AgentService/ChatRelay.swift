@@ -69,7 +69,7 @@ final class ChatRelay: Sendable {
     }
     let end = await status(of: runtime)
     if [1002, 1007, 1009].contains(end.code) {
-      return (StreamEnd(code: 1011, reason: "the runtime has broken the protocol (\(end.code))"), false)
+      return (StreamEnd(code: 1011, reason: "the runtime violated the protocol (\(end.code))"), false)
     }
     return (end.code == 1006 ? .restart : end, false)
   }

@@ -136,7 +136,7 @@ extension AgentAPI {
   @Sendable private func forwardPort(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     let wanted = try PortRequest(request)
     guard wanted.port != RuntimeLink.port else {
-      throw APIError.invalid("port", "is the runtime's", accepted: "any other from 1 to 65535")
+      throw APIError.invalid("port", "is used by the runtime", accepted: "any other from 1 to 65535")
     }
     let agent = try await find(context, for: .exec)
     return try wanted.response { loop, relay in
@@ -184,7 +184,7 @@ extension AgentAPI {
       authority: "localhost")
     var response = try await explained { try await lease.forward(request, as: head, on: stream) }
     guard [200, 400, 404, 507].contains(response.status.code) else {
-      throw APIError.unavailable("the runtime answers \(response.status)")
+      throw APIError.unavailable("the runtime responded with status \(response.status)")
     }
     response.headers = [
       "content-type": response.status.isSuccess ? type : "application/json", "x-content-type-options": "nosniff",

@@ -24,8 +24,8 @@ enum AppReport {
       lines.append("unknown capabilities: \(inspection.undefinedCapabilities.joined(separator: ", "))")
     }
     for (verdict, words) in [
-      (Inspection.Import.Verdict.unknown, "no host offers, so that calling them ends the app"),
-      (.wrongType, "hosts offer with other types, so that calling them ends the app"),
+      (Inspection.Import.Verdict.unknown, "no host provides, so that calling them terminates the app"),
+      (.wrongType, "hosts provide with other types, so that calling them terminates the app"),
       (.refused, "every host refuses, so that calling them returns an error"),
     ] {
       let names = inspection.imports.filter { $0.verdict == verdict }.map { "\($0.module).\($0.name)" }

@@ -29,7 +29,7 @@ extension AppRoutes {
   }
 
   private static let noShell = "this host has no shell behind its API; GET /v1/cells/NAME/exec runs commands in cells"
-  private static let noPower = "this API does not control the machine's power; its administrator does"
+  private static let noPower = "this API does not control the host's power; its administrator does"
 
   private func refused(_ reason: String) -> HTTPHandler {
     .immediate { _, _ in throw APIError(.unimplemented, reason) }
@@ -51,7 +51,7 @@ extension AppRoutes {
   }
 
   private func host() throws(APIError) -> HostUsage {
-    guard let host = HostUsage.current() else { throw APIError(.unavailable, "this machine has no /proc to read") }
+    guard let host = HostUsage.current() else { throw APIError(.unavailable, "this host has no /proc to read") }
     return host
   }
 

@@ -63,7 +63,7 @@ struct AppControlCore: WorkloadCore {
     case .starting: return Progress(phase: app.phase, reason: "Starting", message: "the node is starting it")
     case .stopping: return Progress(phase: app.phase, reason: "Stopping", message: "the node is stopping it")
     case .stopped: return Progress(phase: app.phase, reason: "Stopped", message: "it was stopped; \(start)")
-    case .completed: return Progress(phase: app.phase, reason: "Completed", message: "it ended with code 0")
+    case .completed: return Progress(phase: app.phase, reason: "Completed", message: "it exited with code 0")
     case .backOff: return Progress(phase: app.phase, reason: "Crashed", message: app.failure)
     case .failed: return Progress(phase: app.phase, reason: "Crashed", message: "\(app.failure); \(start)")
     }

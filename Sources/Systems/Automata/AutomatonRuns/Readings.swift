@@ -125,7 +125,7 @@ public struct Readings {
     }
     if let other = series.first(where: { $0.ports.contains(where: ports.contains) }), map[name] == nil {
       throw Problem(
-        line: line, problem: "both \(other.name) and \(name) lead to \(subject.titles(ports)); map one of them to it")
+        line: line, problem: "both \(other.name) and \(name) match \(subject.titles(ports)); map one of them to it")
     }
     series.append(
       Series(

@@ -27,7 +27,7 @@ public struct RunPlan {
     self.subject = subject
     for (one, other) in [("tick", "tick-ms"), ("for", "ticks"), ("start", "epoch")]
     where isGiven(one) && isGiven(other) {
-      throw RefusedInput(.usage, text: "either --\(one) or --\(other)")
+      throw RefusedInput(.usage, text: "use either --\(one) or --\(other)")
     }
     self.subject.options = try options(read)
     snapshotInterval = try number("snapshot-every", 1...1_000_000_000_000, default: 1000)

@@ -112,7 +112,7 @@ enum JoinCommands {
     try Output.write("node \(name) left\n")
     if answer.removed != true {
       Output.error(
-        "the cluster still lists it; unless another machine is \(name), run `aether node remove \(name)` there")
+        "the cluster still lists it; unless another host is \(name), run `aether node remove \(name)` there")
     }
     return 0
   }
@@ -168,12 +168,12 @@ enum JoinCommands {
   }
 
   private static func sentence(_ state: V1.ClusterPlace) -> String {
-    guard state.clustered else { return "a single machine" }
+    guard state.clustered else { return "a standalone node" }
     let start = "node \(state.node ?? ""), \(state.role)"
     guard state.role != "leader" else { return start }
     return state.connected == true
       ? "\(start), connected to \(Readable.whole(state.leader ?? ""))"
-      : "\(start), not connected: \(Readable.whole(state.problem ?? "it is dialling"))"
+      : "\(start), not connected: \(Readable.whole(state.problem ?? "it is connecting"))"
   }
 
   private static func waitForRestart(
@@ -181,7 +181,7 @@ enum JoinCommands {
   ) async throws {
     try await Waiting.poll(deadline) {
       guard let state = try? V1.ClusterPlace(await client.call("GET", "/v1/cluster")) else {
-        return (false, "the daemon does not answer since its restart; see its log")
+        return (false, "the daemon has not responded since its restart; see its log")
       }
       return (isDone(state), sentence(state))
     }

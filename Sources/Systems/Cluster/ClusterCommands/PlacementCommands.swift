@@ -39,7 +39,7 @@ enum PlacementCommands {
     var (said, saidAt) = ("", ContinuousClock.now)
     try await Waiting.poll(deadline) {
       let node = try await client.resource(path(arguments))
-      guard node.nodeSpec.drain else { throw APIError(.conflict, "the drain was called off") }
+      guard node.nodeSpec.drain else { throw APIError(.conflict, "the drain was cancelled") }
       let status = node.nodeStatus
       let left = status.allocated?.workloads ?? 0
       let isAway = status.phase == "Unreachable"

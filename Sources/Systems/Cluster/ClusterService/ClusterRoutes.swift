@@ -44,7 +44,7 @@ struct ClusterRoutes: Sendable {
         try await gateway.present(NodeRecord.key(context.parameter("name")))?.nodeStatus.role == .leader
       {
         throw APIError(
-          .failedPrecondition, "node \(context.parameter("name")) leads the cluster, and cannot be removed")
+          .failedPrecondition, "node \(context.parameter("name")) is the cluster's leader, and cannot be removed")
       }
       return try await next(request, context)
     }
@@ -84,8 +84,8 @@ struct ClusterRoutes: Sendable {
       throw APIError(
         .failedPrecondition,
         node == nil
-          ? "this daemon is no control plane; start it with --cluster-listen 0.0.0.0:7444, or the section `cluster`"
-          : "this is a worker; tokens are made at a control plane")
+          ? "this daemon is not a control plane; start it with --cluster-listen 0.0.0.0:7444, or the section `cluster`"
+          : "this is a worker; tokens are created on a control plane")
     }
     guard !isForControlPlane || gateway.configuration.settings["store"]?["etcd"] != nil else {
       throw APIError(.failedPrecondition, "several control planes need `store.etcd`; see aetherd migrate")
@@ -118,7 +118,7 @@ struct ClusterRoutes: Sendable {
     let preferred = try reader.stringArray("prefer")
     try reader.refuseUnknown()
     guard let roster = node?.plane?.roster else {
-      throw APIError(.failedPrecondition, "this daemon is no control plane; workers are recovered at one")
+      throw APIError(.failedPrecondition, "this daemon is not a control plane; workers are recovered on one")
     }
     let (nodes, strays) = try await Recovery(gateway: gateway, roster: roster, links: links)
       .recover(preferring: preferred, discards: discards, isDryRun: isDryRun)

@@ -29,7 +29,7 @@ public struct ClusterService: Service, RelayProvider {
     (self.settings, self.context) = (settings, context)
     content = try Content(context, links)
     guard settings.role != .worker || !context.store.isShared else {
-      throw APIError.invalid("store.etcd", "is for control planes, and this machine is a worker")
+      throw APIError.invalid("store.etcd", "is for control planes, and this host is a worker")
     }
     // Before this daemon can give the cluster its keys.
     try await Adoption.requireOwnWork(context)
@@ -52,7 +52,7 @@ public struct ClusterService: Service, RelayProvider {
 
   public func admit(_ resource: Resource, previous: Resource?) throws(APIError) -> Resource {
     guard node != nil else {
-      throw APIError(.failedPrecondition, "this daemon is in no cluster; start it with the section `cluster`")
+      throw APIError(.failedPrecondition, "this daemon is not in a cluster; start it with the section `cluster`")
     }
     return resource
   }

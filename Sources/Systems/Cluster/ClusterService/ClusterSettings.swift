@@ -128,7 +128,7 @@ public struct ClusterSettings: ServiceSettings {
     if saved?.worker != nil {
       guard listen == nil else {
         throw .invalid(
-          "cluster.listen", "is for control planes, and this machine is a worker",
+          "cluster.listen", "is for control planes, and this host is a worker",
           accepted: "none, until after `aether node leave`")
       }
       role = .worker

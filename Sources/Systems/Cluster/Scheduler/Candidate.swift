@@ -89,9 +89,9 @@ struct Candidate: Sendable {
     }
     let sum = allocated(with: coming)
     if sum.workloads > offer.capacity.workloads { return "too many workloads" }
-    if sum.memoryBytes > max(offer.capacity.memoryBytes, allocated.memoryBytes) { return "too little memory" }
+    if sum.memoryBytes > max(offer.capacity.memoryBytes, allocated.memoryBytes) { return "insufficient memory" }
     if offer.limitsProcessorTime, sum.millicores > max(offer.capacity.millicores, allocated.millicores) {
-      return "too little cpu"
+      return "insufficient cpu"
     }
     return nil
   }

@@ -161,7 +161,7 @@ public actor Scheduler {
     let (reason, message, isWarning): (String, String, Bool)
     switch (step.action, first.node) {
     case (.place(let node), let old?):
-      (reason, message, isWarning) = ("Moved", "started anew on \(node), was on \(old)", false)
+      (reason, message, isWarning) = ("Moved", "recreated on \(node), was on \(old)", false)
     case (.move(let node), let old?):
       (reason, message, isWarning) = (
         "Moved",

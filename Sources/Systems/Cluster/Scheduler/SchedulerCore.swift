@@ -213,10 +213,10 @@ struct SchedulerCore: Sendable {
     var steps: [Step] = []
     if let node = group.members.compactMap(\.node).first(where: { inventory.nodes[$0]?.offer?.awaitsRecovery == true })
     {
-      steps = block(group, "waits for `aether node recover` of node \(node)")
+      steps = block(group, "waiting for `aether node recover` of node \(node)")
     } else if isHeld, let node = away.keys.min() {
       if group.members.contains(where: { $0.node == nil }) {
-        steps = block(group, "waits for node \(node), which is unreachable and has what this is tied to")
+        steps = block(group, "waiting for node \(node), which is unreachable and holds resources that this depends on")
       }
     } else if !isAtHome(group) {
       switch inventory.choose(for: group, leader: leader) {

@@ -65,7 +65,9 @@ private final class Broker: Sendable {
     case .connected: for link in takeWaiting() { attach(link) }
     case .failed(let reason): for link in takeWaiting() { link.post(.closed(reason: reason)) }
     case .lost:
-      for link in state.withLock({ Array($0.links.values) }) { link.post(.closed(reason: "the broker is lost")) }
+      for link in state.withLock({ Array($0.links.values) }) {
+        link.post(.closed(reason: "the connection to the broker was lost"))
+      }
     case .delivered: break
     }
   }

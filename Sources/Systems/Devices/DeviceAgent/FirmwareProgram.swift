@@ -37,7 +37,7 @@ final class FirmwareProgram: DevicePart {
     var status: Int32 = 0
     guard waitpid(process, &status, WNOHANG) != 0 else { return now + 250 }
     self.process = nil
-    let end = status & 0x7F == 0 ? "ended with status \(status >> 8)" : "was ended by signal \(status & 0x7F)"
+    let end = status & 0x7F == 0 ? "exited with status \(status >> 8)" : "was killed by signal \(status & 0x7F)"
     if status != 0 { fail(end) }
     return status == 0 ? nil : now
   }

@@ -101,7 +101,7 @@ public final class LinuxDevice: Sendable {
         // A device that was enrolled before goes back to its old key.
         if device.refusals > 0, hasToken, device.isOnline || !device.isEnrolled || device.refusals > 3 {
           _ = device.configure([DataItem.Member(named: "token", .null)])
-          throw AgentError(.refused, "the server does not take the token: it is wrong, used up or has expired")
+          throw AgentError(.refused, "the server rejected the token: it is wrong, used up or has expired")
         }
         let isKnown = device.isDescribed || device.setting("protocol") == [UInt8].text("1")
         if device.isOnline, !hasToken, isKnown { return String(decoding: device.name, as: UTF8.self) }

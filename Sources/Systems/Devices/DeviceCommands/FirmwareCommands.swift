@@ -26,7 +26,7 @@ enum FirmwareCommands {
   ) { arguments in
     try refusing {
       let path = arguments.operand("FILE") ?? ""
-      for path in [path, "\(path).pub"] where Files.exists(path) { throw FirmwareFileError("\(path) exists already") }
+      for path in [path, "\(path).pub"] where Files.exists(path) { throw FirmwareFileError("\(path) already exists") }
       let key = try PrivateKey.generate(.ed25519)
       try key.store(path)
       try Files.replace("\(path).pub", with: Array(try key.publicKey.pem().utf8), mode: 0o644, durable: false)
@@ -57,7 +57,7 @@ enum FirmwareCommands {
       var code = try bytes(at: path)
       var before: FirmwareImage?
       guard !code.starts(with: [0x7F, 0x45, 0x4C, 0x46]), !code.starts(with: DeltaHeader.magic), code.count >= 4 else {
-        throw FirmwareFileError("\(path) is not code as it lies in flash; convert ELF with `objcopy -O binary`")
+        throw FirmwareFileError("\(path) is not a raw binary; convert ELF with `objcopy -O binary`")
       }
       if FirmwareBundle.begins(code) || code.little(4, at: 0) == FirmwareImage.magic {
         let file = try read(path)

@@ -199,7 +199,7 @@ enum MeshCommands {
     case .untrusted: APIError(.forbidden, "\(node) answers, but without a key that is signed and trusted")
     case .noRoute: APIError(.unavailable, "no route to \(node), or it does not trust this node")
     case .busy, .notAcknowledged:
-      APIError(.unavailable, "\(node) does not acknowledge: it is out of reach, or takes no apps")
+      APIError(.unavailable, "\(node) does not acknowledge: it is unreachable, or accepts no apps")
     }
   }
 

@@ -28,7 +28,7 @@ enum PlacementCommands {
     let answer = try await APIClient(arguments).call("GET", path)
     try show(
       answer, arguments, [work == nil ? "WORK" : "DEVICE", "PHASE", "STATE", "UPDATED", "MESSAGE"],
-      none: work == nil ? "nothing is placed on \(what)" : "\(what) is placed on no device"
+      none: work == nil ? "nothing is placed on \(what)" : "\(what) is not placed on any device"
     ) { (item: V1.Placement) in
       [
         work == nil ? "\(item.kind?.lowercased() ?? "")/\(item.name ?? "")" : item.device, item.phase,

@@ -46,7 +46,7 @@ enum RegistryCommands {
     let others = ["list", "revoke"].filter(arguments.isGiven)
     let given = others + ["name", "prefix", "label", "for", "uses"].filter(arguments.isGiven)
     guard others.isEmpty || given.count == 1 else {
-      throw UsageError("--\(given[0]) and --\(given[1]) exclude each other", path: arguments.path)
+      throw UsageError("--\(given[0]) and --\(given[1]) cannot be combined", path: arguments.path)
     }
     let client = try APIClient(arguments)
     if let id = arguments.value("revoke") {

@@ -38,7 +38,7 @@ struct RolloutProgress {
           try Output.write(line + "\n", to: STDERR_FILENO)
           shown = line
         }
-        return (false, "\(line); it goes on until `aether rollout abort \(name)`")
+        return (false, "\(line); it continues until `aether rollout abort \(name)`")
       } catch let error as APIError where error.code == .unavailable || error.code == .rateLimited {
         return (false, error.message)
       }

@@ -35,7 +35,7 @@ enum SimulateCommand {
     for transport in plan.transports where servers[transport] == nil {
       throw APIError(
         .failedPrecondition,
-        "the daemon takes no devices by \(transport); see devices.\(transport) in its configuration")
+        "the daemon accepts no devices over \(transport); see devices.\(transport) in its configuration")
     }
     var tokens: [Misbehaviour?: String] = [:]
     for (misbehaviour, group) in Dictionary(grouping: 0..<plan.count, by: plan.misbehaviour) {
@@ -104,7 +104,7 @@ enum SimulateCommand {
       (labels, settings) = (try RunCommands.pairs("label", arguments), try RunCommands.pairs("set", arguments))
       token = try RunCommands.token(arguments)
       guard token == nil || labels.isEmpty else {
-        throw UsageError("--token and --label exclude each other", path: arguments.path)
+        throw UsageError("--token and --label cannot be combined", path: arguments.path)
       }
     }
 

@@ -194,7 +194,7 @@ enum UpdateCommands {
       }
     }
     if let given, try await find("rollouts", given) != nil {
-      throw APIError(.alreadyExists, "rollout \(given) exists already")
+      throw APIError(.alreadyExists, "rollout \(given) already exists")
     }
     let stem = resourceName((device.map { "\($0)-" } ?? "") + firmware)
     let name = if let given { given } else { try await choose("rollouts", stem).0 }
@@ -233,7 +233,7 @@ enum UpdateCommands {
     let (client, path) = (try APIClient(arguments), "/v1/firmware-tokens")
     let creates = arguments.operand("NAME") != nil || arguments.flag("gateway") || arguments.isGiven("label")
     if let id = arguments.value("revoke") {
-      guard !creates else { throw UsageError("--revoke stands alone", path: arguments.path) }
+      guard !creates else { throw UsageError("--revoke cannot be combined with other options", path: arguments.path) }
       _ = try await client.call("DELETE", "\(path)/\(APIClient.segment(id))")
       try Output.write("token \(id) revoked\n")
     } else if creates {

@@ -93,7 +93,7 @@ final class OTLPExporter: Sendable {
       do {
         let response = try await client.fetch(client.outbound(request), bodyMax: 1 << 20)
         if response.isSuccess { return nil }
-        problem = "the collector answers \(response.status)"
+        problem = "the collector responded with status \(response.status)"
         guard Self.retried.contains(response.status) else { break }
         seconds = response.headers["retry-after"].flatMap { Int($0) } ?? seconds
       } catch { problem = error.message }

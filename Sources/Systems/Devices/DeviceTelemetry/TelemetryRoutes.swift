@@ -97,7 +97,7 @@ struct TelemetryRoutes: Sendable {
       devices.map { .init($0.device.isOnline ? 1 : 0, labels: [$0.name]) }
     }
     for (name, help, labels) in [
-      ("metric", "The latest figure that the device has reported.", ["device", "name"]),
+      ("metric", "The latest value of a metric that the device has reported.", ["device", "name"]),
       ("output", "The latest value of an output of an automaton on the device.", ["device", "automaton", "name"]),
     ] {
       registry.observe("aether_device_\(name)", help: help, labels: labels, isBounded: true) {

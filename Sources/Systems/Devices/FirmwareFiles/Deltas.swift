@@ -22,7 +22,7 @@ extension FirmwareFile {
     }
     guard decoder.isComplete else { throw FirmwareFileError("the delta is truncated") }
     let result = try FirmwareFile(output)
-    guard result.image == image else { throw FirmwareFileError("the delta does not make the image that it names") }
+    guard result.image == image else { throw FirmwareFileError("the delta does not produce the image that it names") }
     return result
   }
 }

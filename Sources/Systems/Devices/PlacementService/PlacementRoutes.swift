@@ -170,7 +170,7 @@ extension Placers {
     _ request: RewindRequest, _ gateway: Gateway, by caller: Caller
   ) async throws -> @Sendable () async throws -> JSON {
     guard request.time <= .now() else {
-      throw APIError.invalid("to", "is in the future", accepted: "a time that is past")
+      throw APIError.invalid("to", "is in the future", accepted: "a time in the past")
     }
     func key(_ kind: String, _ name: String) -> ResourceKey { ResourceKey(owner: caller.user, kind: kind, name: name) }
     for name in request.devices { _ = try await gateway.find(key(V1.Device.kind, name)) }

@@ -170,7 +170,7 @@ extension Placer {
     if let needed = policy.approval(of: site.key) ?? site.resource?.metadata.approval,
       needed != policy.approval(of: work.key) ?? work.approval
     {
-      return "the device takes only work with metadata.approval: \(needed)"
+      return "the device accepts only workloads with metadata.approval: \(needed)"
     }
     guard [1, 2].contains(site.connection?.version) else { return "the device does not speak the device protocol" }
     guard let automaton = work.automaton else { return site.isVersion1 ? "a device of version 1 runs no apps" : nil }
@@ -346,7 +346,7 @@ extension Placer {
 
   private func requireSession(_ session: Int, of site: Site) throws(APIError) {
     drain()
-    guard site.session == session else { throw APIError(.unavailable, "device \(site.name) has gone away") }
+    guard site.session == session else { throw APIError(.unavailable, "device \(site.name) has disconnected") }
   }
 }
 

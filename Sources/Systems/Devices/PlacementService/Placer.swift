@@ -175,7 +175,7 @@ actor Placer {
       if devices.isEmpty { return try Files.removeTree(path(work)) }
       try Files.replace(path(work), with: JSON.array(devices.map { .string($0) }).bytes(), mode: 0o600, durable: false)
     } catch {
-      Logger("placements").error("cannot store where work is paused", ["error": .string(error.description)])
+      Logger("placements").error("cannot store where workloads are paused", ["error": .string(error.description)])
     }
   }
 

@@ -51,7 +51,7 @@ extension Instance {
     switch obstacle {
     case .refused(let reason), .failed(let reason, _):
       return reason + (mark == nil ? "" : "; it keeps the previous version")
-    case .waiting(let until): return "waits for the maintenance window at \(until)"
+    case .waiting(let until): return "waiting for the maintenance window at \(until)"
     case nil: return work.isApp ? site.apps[work.name]?.message ?? "" : execution == .error ? lastError ?? "" : ""
     }
   }
@@ -156,7 +156,9 @@ extension Work {
     let openings = instances.values.compactMap { instance -> Timestamp? in
       if case .waiting(let until) = instance.obstacle, instance.site.connection != nil { until } else { nil }
     }
-    if let next = openings.min() { return (phase, "MaintenanceWindow", "waits for the maintenance window at \(next)") }
+    if let next = openings.min() {
+      return (phase, "MaintenanceWindow", "waiting for the maintenance window at \(next)")
+    }
     if isBehind { return (phase, "Loading", "it is being sent to its devices") }
     if best == nil { return (phase, "DevicesOffline", "its devices are offline") }
     if best == .stopped {

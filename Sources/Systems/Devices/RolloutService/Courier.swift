@@ -79,7 +79,7 @@ final class Courier: Sendable {
 
   private func carry(_ action: DeviceOrder.Action, _ device: ResourceKey) async -> DeviceOrder.Outcome {
     guard !Task.isCancelled, let instance = links.connection(of: device)?.instance else {
-      return .interrupted("it is away")
+      return .interrupted("it is offline")
     }
     do throws(APIError) {
       switch action {

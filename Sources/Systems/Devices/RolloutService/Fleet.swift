@@ -86,7 +86,7 @@ extension DeviceView {
       reason: firmware["reason"].string ?? "", securityCounter: firmware["securityCounter"].integer ?? 0,
       problems: connection.problems)
     if firmware.members == nil {
-      obstacle = connection.version == 1 ? "version 1 of the protocol has no updates" : "it takes no updates"
+      obstacle = connection.version == 1 ? "version 1 of the protocol has no updates" : "it accepts no updates"
     } else if firmware["trustsNoKey"].bool == true {
       obstacle = "it trusts no key for firmware; enrol it with --trust"
     }

@@ -72,7 +72,7 @@ enum RolloutKind {
       try requireUnchanged([.firmware, .device, .stages] + pinned, of: \.rolloutSpec, rollout, previous)
     },
     consequence: { rollout, previous in
-      rollout.rolloutSpec.aborted && !previous.rolloutSpec.aborted ? "its devices are brought back" : nil
+      rollout.rolloutSpec.aborted && !previous.rolloutSpec.aborted ? "its devices are rolled back" : nil
     })
 }
 

@@ -252,7 +252,7 @@ actor RolloutRunner {
     let core = RolloutCore(
       id: rollout.metadata.uid, spec, approval: approval(of: rollout), release, devices: devices, fleet, at: time)
     if core.tally[.skipped] == devices.count, let first = core.members.first {
-      return ("Failed", "NoDevices", "no device can take it; \(first.name): \(first.note)")
+      return ("Failed", "NoDevices", "no device can install it; \(first.name): \(first.note)")
     }
     queue.add(core, at: now)
     return nil

@@ -50,8 +50,8 @@ extension RolloutCore {
     if isWithdrawn {
       return head.cause + "; "
         + list([
-          "back on their earlier firmware": tally[.reverted], "still to be brought back": tally[.reverting],
-          "cannot be brought back": tally[.stranded],
+          "back on their earlier firmware": tally[.reverted], "still to be rolled back": tally[.reverting],
+          "cannot be rolled back": tally[.stranded],
         ])
     }
     let isRunning = head.phase == .running

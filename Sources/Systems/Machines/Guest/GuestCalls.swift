@@ -182,7 +182,7 @@ struct GuestCalls: Wire.GuestService {
       case .api:
         try await GuestDaemon.start()
         started = try SocketSession(api, loop: loop)
-      default: throw NodeError.invalid(field: "action", message: "accepted first are start and api")
+      default: throw NodeError.invalid(field: "action", message: "the first call must be start or api")
       }
     }
     guard let session = started else { return try await responses.send(.init(content: .started(report))) }

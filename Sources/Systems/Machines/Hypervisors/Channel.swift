@@ -26,7 +26,7 @@ public struct Sockets: Sendable {
       if let file = try? FileDescriptor.open("\(directory)/\(name)", Self.onlyPath | O_NOFOLLOW) {
         if clinux_connect(socket, "/proc/self/fd/\(file.raw)") == 0 { return channel }
       }
-      guard isAlive() else { throw MachineError("the hypervisor has ended") }
+      guard isAlive() else { throw MachineError("the hypervisor has exited") }
       guard .now < deadline else { throw MachineError("the hypervisor does not listen on its socket \(name)") }
       usleep(1000)
     }

@@ -21,7 +21,7 @@ final class Jail: Sendable {
   /// - Throws: unless a hypervisor runs in the cell.
   init(_ status: CellStatus) throws {
     guard let pid = status.processes.first(where: { $0.configuration.id == Jail.hypervisor })?.state.pid else {
-      throw MachineError("the hypervisor has ended")
+      throw MachineError("the hypervisor has exited")
     }
     self.pid = pid
     supervisorPid = status.supervisorPid
@@ -35,7 +35,7 @@ final class Jail: Sendable {
   func mountNamespace() throws -> FileDescriptor {
     let namespace = try FileDescriptor.open("/proc/\(pid)/ns/mnt")
     // Otherwise the number may be another process's by now.
-    guard isAlive else { throw MachineError("the hypervisor has ended") }
+    guard isAlive else { throw MachineError("the hypervisor has exited") }
     return namespace
   }
 

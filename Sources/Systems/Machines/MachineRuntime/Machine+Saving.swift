@@ -92,7 +92,8 @@ extension Machine {
       throw MachineError("it was saved with KVM, which this node does not use now")
     }
     guard volumeStamps == record.volumeStamps else {
-      throw MachineError("a file of spec.disks has changed while it slept; aether machine stop discards its memory")
+      throw MachineError(
+        "a file of spec.disks changed while it was hibernated; aether machine stop discards its memory")
     }
     try await launch(layout, restores: true) { [driver, folder] up in
       try await Thread.attempt(name: "machine") {

@@ -42,7 +42,7 @@ extension Machine {
   func demand(_ body: () async throws -> Void) async throws(NodeError) {
     let jail = try running().jail
     do { try await body() } catch {
-      if record.state == .running, !Task.isCancelled { lose(jail, "the guest did not end its work: \(error)") }
+      if record.state == .running, !Task.isCancelled { lose(jail, "the guest did not stop its workload: \(error)") }
       throw NodeError(error, step: "guest")
     }
   }

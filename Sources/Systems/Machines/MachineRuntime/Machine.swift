@@ -207,7 +207,7 @@ public actor Machine {
     // The event may be of an earlier jail.
     guard let jail = up?.jail, (try? await node.status(cell: id))?.processes.allSatisfy(\.state.isRunning) != true
     else { return }
-    lose(jail, "its file server or its jail has ended")
+    lose(jail, "its file server or its jail has exited")
   }
 
   /// Ends a machine that cannot go on, unless it has been stopped meanwhile.
@@ -234,7 +234,7 @@ public actor Machine {
     }
     try await tearDown()
     if record.isUp {
-      try noteStopped(loss: "the hypervisor ended while the daemon was away")
+      try noteStopped(loss: "the hypervisor exited while the daemon was down")
     } else if record.unsyncedIn == MachineFleet.bootID {
       syncLater()
     } else if !record.unsyncedIn.isEmpty {

@@ -142,7 +142,7 @@ struct MachineCore: WorkloadCore {
 extension MachineCommand.Step {
   fileprivate var progress: (phase: String, message: String) {
     switch self {
-    case .allocate: ("Creating", "making its disks")
+    case .allocate: ("Creating", "creating its disks")
     case .boot: ("Starting", "booting")
     case .wake, .resume: ("Starting", "waking")
     case .pause: ("Stopping", "pausing")

@@ -13,7 +13,7 @@ extension MachineService: DataKeeper {
       ("mounts", spec.mounts.contains { $0.source != nil }),
     ]
     if let (field, _) = uses.first(where: \.1) {
-      throw APIError(.failedPrecondition, "spec.\(field) names files of its node; copy them, and declare it anew")
+      throw APIError(.failedPrecondition, "spec.\(field) names files of its node; copy them, and declare it again")
     }
     try options.check(driver: resource.machineStatus.driver ?? options.driver)
   }

@@ -48,7 +48,7 @@ package enum Founding {
       let state = try await client.state()
       let problems = state.members.filter { $0.local && $0.height == nil }.map { "\($0.name): \($0.problem ?? "")" }
       guard problems.isEmpty else { throw APIError(.unavailable, problems.joined(separator: "; ")) }
-      return (state.quorum && state.height > 0, "the members have not found each other")
+      return (state.quorum && state.height > 0, "the members have not connected to each other")
     }
     try Output.write("fingerprint \(try await client.state().fingerprint)\n")
   }

@@ -72,7 +72,7 @@ package enum Keyring {
         .forbidden, "\(arguments.value("key") ?? folder) has no key of \(role) \(arguments.value("as") ?? names)")
     }
     guard let next = held.first(where: { !spoken.contains($0.name) }) ?? (held.count == 1 ? first : nil) else {
-      throw UsageError("all with a key here have spoken; --as NAME changes a ballot", path: arguments.path)
+      throw UsageError("everyone with a key here has already voted; --as NAME changes a ballot", path: arguments.path)
     }
     return next
   }

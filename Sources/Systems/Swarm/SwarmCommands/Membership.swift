@@ -100,7 +100,7 @@ enum Membership {
       guard
         options.isEmpty || options.contains(where: { arguments.isGiven($0.name) }) || arguments.operand("STAKE") != nil
       else {
-        throw UsageError("what to change is missing: STAKE, --capacity or --address", path: arguments.path)
+        throw UsageError("nothing to change: give STAKE, --capacity or --address", path: arguments.path)
       }
       try Output.write(Reports.line(try await propose(action ?? command, to: SwarmClient(arguments), arguments)))
       return 0
@@ -133,7 +133,7 @@ enum Membership {
       try await swarm.call(
         "POST", "control",
         .fields(["action": .string(action), "member": arguments.operand("MEMBER").map { .string($0) }]))
-      try Output.write("asked; aether swarm status \(swarm.name) shows how it goes\n")
+      try Output.write("asked; aether swarm status \(swarm.name) shows the progress\n")
       return 0
     }
   }

@@ -66,7 +66,7 @@ package enum Reports {
     var detail = answer.message
     if let initiative = try? Initiative(json), initiative.phase == .validating {
       let missing = initiative.validators.filter { name in !initiative.attestations.contains { $0.name == name } }
-      detail = "waits for " + missing.joined(separator: ", ")
+      detail = "waiting for " + missing.joined(separator: ", ")
     } else if answer.phase == "voting" {
       let tally = answer.tally ?? .empty
       let parts = [

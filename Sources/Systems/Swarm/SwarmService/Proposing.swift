@@ -96,7 +96,8 @@ extension LocalSwarm {
     )
     let access = try gateway().access
     guard access.lasts(json["tenure"]?.stringValue) else {
-      throw APIError(.forbidden, "the rights of its proposer \(caller.account) have changed or ended; propose it again")
+      throw APIError(
+        .forbidden, "the permissions of its proposer \(caller.account) have changed or ended; propose it again")
     }
     // Warrants of version 0.1.0 have no tenure.
     if let roles = access.roles(ofUser: caller.account), json["tenure"] == nil { caller.roles = roles }

@@ -100,7 +100,7 @@ package struct SwarmRoutes: Sendable {
     guard
       ballot.role != .validator
         || member.state.charter.validators.contains(where: { $0.name == ballot.name && $0.key != nil })
-    else { throw APIError(.forbidden, "\(ballot.name.prefix(63)) is no validator with a key") }
+    else { throw APIError(.forbidden, "\(ballot.name.prefix(63)) is not a validator with a key") }
     try await swarm.submit(.ballot, ["initiative": .count(id), "ballot": ballot.json], through: member)
     return try await initiative(id, of: swarm)
   }

@@ -557,7 +557,7 @@ def failures_of_a_model_are_told(client):
         client.stream_chat(user("Q"))
         raise AssertionError("two answers were joined")
     except openai.APIError as error:
-        assert "broken off" in error.message, error
+        assert "was cut off" in error.message, error
     same([event.type for event in client.raw_events(input="Q")[-2:]], ["error", "response.failed"])
     client.idle()
 

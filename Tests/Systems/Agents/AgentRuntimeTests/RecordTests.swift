@@ -39,7 +39,7 @@ import Testing
       let lines = entries.filter { $0["type"] == "text_delta" }.map { $0["text"].text }.joined().split(separator: "\n")
       #expect(lines.count == 3 && lines[0] == "one two" && lines[2] == "three four")
       #expect(entries.count { $0["type"] == "tool_start" } == 1 && entries.last?["type"] == "turn_complete")
-      #expect(try Record.verify(path).hasPrefix("sound"))
+      #expect(try Record.verify(path).hasPrefix("intact"))
     }
   }
 

@@ -293,7 +293,7 @@ def models_stream_retry_and_use_tools(node):
     _, call, result = json.loads(body)["messages"]
     assert (
         call["tool_calls"][0]["id"] == result["tool_call_id"] == "c1"
-        and "takes only POST" in result["content"]
+        and "accepts only POST" in result["content"]
     )
     answers[:] = [
         (400, {}, "maximum context length"),

@@ -235,7 +235,7 @@ def faulty_servers(ada):
     assert use("odd__huge", size=1 << 20).endswith(f"x\n[{(1 << 20) - (32 << 10)} bytes left out]")
     assert "more than 2 s" in use("slow__hang")
     same(use("slow__bare"), "bare -32601")
-    for line in ["odd: not MCP, on standard output: Odd server", "scalar is left out", "slow: starting anew"]:
+    for line in ["odd: not MCP, on standard output: Odd server", "scalar is left out", "slow: restarting:"]:
         assert line in ada.log("rough"), line
 
 

@@ -70,7 +70,7 @@ def an_agent_lives_in_a_machine(node):
     same(ask(node, "scout-2", alive), mark + "\nsleep")
     # One that has booted has memory of its own.
     node.sh("aether agent fork scout late")
-    assert "sound" in node.sh(
+    assert "intact" in node.sh(
         "aether agent exec late -- /run/aether/aether-agent verify /state/db/record.jsonl"
     )
 

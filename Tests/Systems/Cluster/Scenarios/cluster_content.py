@@ -314,7 +314,7 @@ def a_restore_deletes_no_data(cluster):
     leader.daemon.wait()
     restore()
     until(lambda: cluster.status("w1").get("phase") == "Cordoned")
-    cluster["w2"].refuses("aether node recover", "no control plane")
+    cluster["w2"].refuses("aether node recover", "is not a control plane")
     listed = [line.split()[2:] for line in leader.sh("aether node recover --dry-run").splitlines()[1:-1]]
     changes = {"files": "created", "again": "replaced", "moves": "moved", "new": "created"}
     same(listed, [[name, "w2", change, "yes", "-"] for name, change in changes.items()])
@@ -355,7 +355,7 @@ def deleting_makes_room_on_a_worker(cluster):
         until(lambda: worker.log().count("cannot store a resource") >= 2)
         time.sleep(8)
         same(worker.daemon.poll(), None)
-        assert "cannot save this node's place" not in worker.log()
+        assert "cannot save this node's cluster membership" not in worker.log()
         leader.sh("aether delete volume big --purge")
         assert not os.path.exists(folder)
     finally:

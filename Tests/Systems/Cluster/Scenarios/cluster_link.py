@@ -58,7 +58,7 @@ def machines_join_and_leave(cluster):
     leader.restart(cluster=section)
     cluster.wait_connected("c1")
     same(cluster.node_of("process old/main"), "c1")
-    leader.refuses("aether node remove c1", "leads the cluster")
+    leader.refuses("aether node remove c1", "is the cluster's leader")
     ada = (
         "AETHER_TOKEN="
         + leader.sh("aether user add ada >&2; aether user token ada")
@@ -85,7 +85,7 @@ def machines_join_and_leave(cluster):
     )
     for wrong, message in [
         (revoked, "been revoked"),
-        (token[:-9], "not a whole join token"),
+        (token[:-9], "not a complete join token"),
         (pack([addresses, authority, name, "AAAA", False]), "been revoked"),
         (pack([addresses, authority, name, secret, True]), "been revoked"),
         (
@@ -94,7 +94,7 @@ def machines_join_and_leave(cluster):
         ),
         (
             pack([[f"127.0.0.1:{free_port()}"], authority, name, secret, False]),
-            "no control plane",
+            "the leader could not be reached",
         ),
     ]:
         new.refuses("aether node join - --name w1", message, wrong)
@@ -135,7 +135,7 @@ def machines_join_and_leave(cluster):
     same(names(new, "volumes"), ["data"])
     new.sh("aether node leave --force")
     same(
-        (new.sh("aether node status"), names(new, "volumes")), ("a single machine", [])
+        (new.sh("aether node status"), names(new, "volumes")), ("a standalone node", [])
     )
 
     # The name is free for a machine with another key; the token is not.
@@ -271,7 +271,7 @@ def certificates_are_renewed_and_copies_refused(cluster):
     copy = cluster.machine("copy")
     shutil.copytree(worker.root + "/cluster", copy.root + "/cluster")
     copy.start()
-    until(lambda: "a second machine" in cluster.status("w1").get("refusal", ""))
+    until(lambda: "a second host" in cluster.status("w1").get("refusal", ""))
     copy.kill()
 
     leader.restart(

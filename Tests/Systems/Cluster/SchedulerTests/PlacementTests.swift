@@ -26,7 +26,7 @@ import Testing
     bench.apply("Cell/two", ["memory": 600])
     bench.run()
     #expect(
-      bench["Cell/two"]?.status["message"] == "no node fits: cordoned (c), taint gpu (b), too little memory (a)")
+      bench["Cell/two"]?.status["message"] == "no node fits: cordoned (c), taint gpu (b), insufficient memory (a)")
     bench.delete(Bench.key("Cell/one"))
     bench.run()
     #expect(bench.node(of: "Cell/two") == "a")
@@ -40,7 +40,7 @@ import Testing
     bench.node("a", ["capacity": ["cpu": 1]])
     bench.apply("Cell/big", ["cpu": 4000])
     bench.run()
-    #expect(bench["Cell/big"]?.status["message"] == "no node fits: too little cpu (a)")
+    #expect(bench["Cell/big"]?.status["message"] == "no node fits: insufficient cpu (a)")
     bench.node("b")
     bench.run()
     #expect(bench.node(of: "Cell/big") == "b")
@@ -87,7 +87,8 @@ import Testing
     bench.run()
     #expect(bench.counts("Cell") == ["a": 2, "none": 1])
     #expect(
-      bench["Cell/new"]?.status["message"] == "no node fits: too little memory (a); cell new must be with network shop")
+      bench["Cell/new"]?.status["message"]
+        == "no node fits: insufficient memory (a); cell new must be with network shop")
   }
 
   @Test func aReplicaThatIsDeletedBeforeItIsPlacedLeavesNothing() {

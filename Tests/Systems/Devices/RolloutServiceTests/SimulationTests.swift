@@ -128,7 +128,7 @@ import Testing
   @Test func someDevicesAreLeftAlone() throws {
     fleet.devices["d0"]?.view.image = "good"
     fleet.devices["d1"]?.view.approval = "swarm/s"
-    fleet.devices["d2"]?.view.obstacle = "it takes no updates"
+    fleet.devices["d2"]?.view.obstacle = "it accepts no updates"
     try fleet.start(good, ["stages": [1, 5]])
     fleet.run(for: .seconds(1000))
     let tally = fleet["good"].tally
@@ -157,7 +157,7 @@ import Testing
     try fleet.start(Simulation.release("sickens", counter: 2), ["stages": [1, "100%"]])
     fleet.run(for: .seconds(1000))
     let stranded = fleet["sickens"].members.filter { $0.state == .stranded }
-    #expect(stranded.map(\.message) == ["it is unhealthy: hot; it cannot be brought back: \(cause)"])
+    #expect(stranded.map(\.message) == ["it is unhealthy: hot; it cannot be rolled back: \(cause)"])
     #expect(fleet["sickens"].head.phase == .withdrawn)
   }
 

@@ -269,7 +269,7 @@ def requests_follow_the_description(node):
         "os",
     )
     node.sh("aether rollout status a-os-3")
-    assert "1 cannot be brought back" in node.sh("aether rollout abort a-os-3 --wait")
+    assert "1 cannot be rolled back" in node.sh("aether rollout abort a-os-3 --wait")
 
     fleet.declare("a", disabled=True)
     same(target.request()[0], 403)

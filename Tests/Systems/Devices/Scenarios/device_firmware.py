@@ -26,7 +26,7 @@ def files_are_signed_inspected_and_verified(node):
     assert "signed with theirs.pem" in node.sh("aether firmware verify d --base old.bin -k ours.pem.pub -k theirs.pem")
     node.sh("head -c 3000 old.bin >short")
     for command, message in [
-        ("keygen ours.pem", "exists already"),
+        ("keygen ours.pem", "already exists"),
         ("verify new.akfw -k ours.pem.pub", "is not signed with ours.pem.pub"),
         ("verify d -k theirs.pem", "--base FILE is required"),
         ("verify d --base new.akfw -k theirs.pem", "made from another image"),

@@ -104,7 +104,7 @@ def life_of_an_enrolled_device(node):
     token = node.sh("aether device token --prefix m- --label site=a")
     enrol = f"aether device enrol --once --server {fleet.servers['udp']} --name pump --token {token} --state "
     node.sh(enrol + "m-pump.device")
-    node.refuses(enrol + "thief.device", "does not take the token")
+    node.refuses(enrol + "thief.device", "rejected the token")
     same(fleet.call("GET", "/v1/device-tokens")["items"], [])
     same(node.get("device m-pump")["metadata"]["labels"], {"site": "a"})
     assert "with a key" in refusal(fleet, "m-pump")
@@ -158,7 +158,7 @@ def life_of_an_enrolled_device(node):
         assert token.split(".")[1].encode() not in content and b"set mark" not in content, path
     node.sh("aether delete device m-pump")
     fleet.declare("m-pump")
-    until(lambda: "not that of a device" in json.dumps(fleet.call("GET", "/v1/device-discoveries")))
+    until(lambda: "does not belong to any device" in json.dumps(fleet.call("GET", "/v1/device-discoveries")))
     fleet.wait("m-pump", "Pending", enrolled=False)
 
 

@@ -57,7 +57,7 @@ def a_computer_enrols_over_each_transport(node):
 
     token = fleet.token(name="local")
     same(node.sh("aether device enrol --once --state local --token -", token), "device local is online")
-    node.refuses(f"aether device enrol --once --state second --token {token}", "does not take the token")
+    node.refuses(f"aether device enrol --once --state second --token {token}", "rejected the token")
     node.refuses("aether device enrol --state second --token 123", "--token is not a token")
     node.refuses(f"aether device enrol --state second --token {token} --set log.level=x", "log.level must be")
     silent = f"--server udp://127.0.0.1:{free_port()} --timeout 100ms"

@@ -134,7 +134,7 @@ def updates_and_crashes(node):
     together(confirms, reverts, reports_crashes)
 
     # The flash persists, and belongs to one emulator.
-    node.refuses("aether device emulate --firmware firmware --state boards", "board-1 is running already")
+    node.refuses("aether device emulate --firmware firmware --state boards", "board-1 is already running")
     boards.stop()
     node.refuses("aether device emulate --firmware firmware --state others", "another device is named board-1")
     node.refuses("aether device emulate --firmware . --state others --name new", "`make firmware` builds it")

@@ -8,7 +8,7 @@ import Testing
     try withServer("real", answer: []) { sockets in
       try #require(symlink(sockets.directory + "/real", sockets.directory + "/link") == 0)
       _ = try sockets.connect("real")
-      #expect(throws: MachineError("the hypervisor has ended")) { _ = try sockets.connect("link") }
+      #expect(throws: MachineError("the hypervisor has exited")) { _ = try sockets.connect("link") }
     }
   }
 

@@ -130,7 +130,7 @@ def sizes_disks_console_and_power(node):
     node.apply("Machine", "big", None, **node.get("machine big")["spec"], network={"name": "lab"})
     until(lambda: status(node, "big").get("addresses"))
     node.sh("aether machine hibernate big; touch -r data.img stamp; touch data.img")
-    node.refuses("aether machine wake big", "has changed while it slept")
+    node.refuses("aether machine wake big", "changed while it was hibernated")
     node.sh("touch -r stamp data.img; aether machine stop big")
     same(glob.glob(node.root + "/machines/machines/*/files/memory"), [])
     node.sh("aether machine resize big --memory 128Mi; aether machine start big")

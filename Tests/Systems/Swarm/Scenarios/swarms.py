@@ -105,7 +105,7 @@ def people_apps_and_agents_validate(node):
     node.apply("App", "judge", source={"file": module}, capabilities=["ipc"], autostart=True)
     until(lambda: len(show(node, first)["attestations"]) == 2)
     text = node.sh(f"aether swarm show s {first}")
-    assert "from an app" in text and "too vague" in text and "waits for dora" in text, text
+    assert "from an app" in text and "too vague" in text and "waiting for dora" in text, text
     node.refuses(f"aether swarm vote s {first} approve", "too early")
     assert "is voting" in node.sh(f"aether swarm attest s {first} approve --feasibility 70")
 

@@ -86,7 +86,7 @@ class AsyncAgentHandle:
                     await close_websocket(socket, None if has_ended else cancel)
             failures += 1
             await sleep(min(failures / 10, 2))
-        raise unavailable("the connection to the agent keeps breaking")
+        raise unavailable("the connection to the agent keeps dropping")
 
     async def _open(self, *, again: bool) -> WebSocket | None:
         try:

@@ -85,7 +85,7 @@ struct CNINetwork: Sendable {
       let digits = text.prefix { $0.isNumber || $0 == "." }
       guard let number = Double(digits), let unit = units[text.dropFirst(digits.count)],
         (1e3...1e15).contains(number * unit)
-      else { throw .invalid("annotations.\(name)", "accepted are bits per second from 1k, such as 10M") }
+      else { throw .invalid("annotations.\(name)", "expected bits per second from 1k, such as 10M") }
       limits[direction + "Rate"] = .integer(Int64(number * unit))
       // A tenth of a second, and at least one large packet.
       limits[direction + "Burst"] = .integer(Int64(min(max(number * unit / 10, 0x1p20), 0x1p31)))

@@ -90,7 +90,7 @@ extension CRI.AuthConfig {
     if !username.isEmpty { return .init(user: username, password: password) }
     if !auth.isEmpty {
       guard let bytes = try? Base64.decode(auth), let colon = bytes.firstIndex(of: UInt8(ascii: ":")) else {
-        throw .invalid("auth.auth", "accepted is USER:PASSWORD in Base64")
+        throw .invalid("auth.auth", "expected USER:PASSWORD in Base64")
       }
       return .init(
         user: String(decoding: bytes[..<colon], as: UTF8.self),

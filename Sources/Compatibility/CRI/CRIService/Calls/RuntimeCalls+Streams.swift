@@ -31,7 +31,7 @@ extension RuntimeCalls {
       defer { group.cancelAll() }
       if case let response?? = try await group.next() { return response }
       do { try await session.kill() } catch { throw GRPCError(error) }
-      throw GRPCError(.deadlineExceeded, "the command has not ended within \(request.timeout) s, and was killed")
+      throw GRPCError(.deadlineExceeded, "the command did not finish within \(request.timeout) s, and was killed")
     }
   }
 
@@ -63,7 +63,7 @@ extension RuntimeCalls {
 
   func portForward(_ request: CRI.PortForwardRequest, _ context: GRPCContext) async throws -> CRI.PortForwardResponse {
     let ports = request.port.compactMap { $0 > 0 ? UInt16(exactly: $0) : nil }
-    guard ports.count == request.port.count else { throw GRPCError.invalid("port", "accepted is 1 to 65535") }
+    guard ports.count == request.port.count else { throw GRPCError.invalid("port", "expected 1 to 65535") }
     let sandbox = try await runtime.readySandbox(request.podSandboxId)
     runtime.audit("portForward", "PodSandbox", sandbox.name, detail: sandbox.id)
     return .init(
@@ -90,7 +90,7 @@ actor StreamURLs {
   func allow(on group: EventLoopGroup) { self.group = group }
 
   func url(for request: StreamRequest) async throws(GRPCError) -> String {
-    guard let group else { throw GRPCError(.unavailable, "the daemon is starting or ending") }
+    guard let group else { throw GRPCError(.unavailable, "the daemon is starting or stopping") }
     let starting = server ?? Task { try await StreamServer.start(on: group) }
     server = starting
     do { return try await starting.value.url(for: request) } catch {

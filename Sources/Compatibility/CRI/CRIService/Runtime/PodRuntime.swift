@@ -119,7 +119,7 @@ actor PodRuntime {
   func setRanges(_ text: String) throws(GRPCError) {
     let wanted = text.split(separator: ",").map(String.init)
     guard wanted.allSatisfy({ $0.contains("/") && IPNetwork($0) != nil }) else {
-      throw .invalid("pod_cidr", "accepted are networks such as 10.244.1.0/24, separated by commas")
+      throw .invalid("pod_cidr", "expected networks such as 10.244.1.0/24, separated by commas")
     }
     guard !wanted.isEmpty, wanted != ranges else { return }
     do {

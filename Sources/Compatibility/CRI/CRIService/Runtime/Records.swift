@@ -136,7 +136,7 @@ extension Kept.Container: Record {
     finishedAt = max(Int64(clamping: time), startedAt, 1)
     exitCode = exit?.exitCode ?? 255
     switch exit {
-    case nil: (reason, message) = ("Unknown", "it ended while the daemon was away, with its supervisor or the node")
+    case nil: (reason, message) = ("Unknown", "it exited while the daemon was down, with its supervisor or the node")
     case .code(0): reason = "Completed"
     case .code, .signal: reason = "Error"
     case .outOfMemory: reason = "OOMKilled"

@@ -8,7 +8,7 @@ extension ContainerPlan {
     try security.selinuxOptions?.refuse()
     let appArmor = security.apparmor.map { $0.profileType != .unconfined }
     if appArmor ?? !["", "unconfined"].contains(security.apparmorProfile) {
-      throw .invalid("apparmor", "this runtime applies no AppArmor profiles; accepted is Unconfined, or none")
+      throw .invalid("apparmor", "this runtime applies no AppArmor profiles; accepted: Unconfined, or none")
     }
     if security.privileged, sandbox.linux?.securityContext?.privileged != true {
       throw .invalid("privileged", "needs a privileged sandbox")
@@ -60,7 +60,7 @@ extension ContainerPlan {
     switch (security.seccomp?.profileType, security.seccompProfilePath) {
     case (.runtimeDefault, _), (nil, "runtime/default"), (nil, "docker/default"): .standard
     case (.unconfined, _), (nil, "unconfined"), (nil, ""): .unconfined
-    default: throw .invalid("seccomp", "profiles in files are not supported; accepted are RuntimeDefault, Unconfined")
+    default: throw .invalid("seccomp", "profiles in files are not supported; accepted: RuntimeDefault, Unconfined")
     }
   }
 
@@ -69,7 +69,7 @@ extension ContainerPlan {
     guard config.cDIDevices.isEmpty else { throw .invalid("CDI_devices", "are not supported; use devices") }
     for device in config.devices {
       guard device.permissions.isEmpty || device.permissions.contains("r") && device.permissions.contains("w") else {
-        throw .invalid("devices.permissions", "access to a device cannot be limited; accepted are rw and rwm")
+        throw .invalid("devices.permissions", "access to a device cannot be limited; accepted: rw and rwm")
       }
       cell.devices.append(CellDevice(source: device.hostPath, target: CleanPath.absolute(device.containerPath)))
     }

@@ -21,7 +21,7 @@ struct ContainerPlan: Sendable {
     on node: NodeTraits
   ) throws(GRPCError) {
     guard let name = config.metadata?.name, (1...1024).contains(name.utf8.count), !name.utf8.contains(0) else {
-      throw .invalid("metadata.name", "accepted are 1 to 1024 bytes without NUL")
+      throw .invalid("metadata.name", "expected 1 to 1024 bytes without NUL")
     }
     guard config.windows == nil else { throw .invalid("windows", "this node runs Linux") }
     self.config = config
@@ -105,13 +105,13 @@ struct ContainerPlan: Sendable {
     case .pod: cell.pidsOf = pod
     case .target where !modes.targetId.isEmpty: cell.pidsOf = modes.targetId
     case .node: break
-    default: throw .invalid("namespace_options.pid", "accepted are POD, CONTAINER, NODE, and TARGET with target_id")
+    default: throw .invalid("namespace_options.pid", "expected POD, CONTAINER, NODE, and TARGET with target_id")
     }
   }
 
   private mutating func chooseUser() throws(GRPCError) {
     func id(_ number: Int64, _ field: String) throws(GRPCError) -> UInt32 {
-      guard let id = UInt32(exactly: number), id != .max else { throw .invalid(field, "accepted is 0 to 4294967294") }
+      guard let id = UInt32(exactly: number), id != .max else { throw .invalid(field, "expected 0 to 4294967294") }
       return id
     }
     var user = security.runAsUsername.isEmpty ? nil : security.runAsUsername

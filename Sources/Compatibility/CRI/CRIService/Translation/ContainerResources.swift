@@ -10,13 +10,13 @@ struct ContainerResources: Sendable {
 
   init(_ resources: CRI.LinuxContainerResources, on node: NodeTraits) throws(GRPCError) {
     guard (-1000...1000).contains(resources.oomScoreAdj) else {
-      throw .invalid("oom_score_adj", "accepted is -1000 to 1000")
+      throw .invalid("oom_score_adj", "expected -1000 to 1000")
     }
     guard resources.cpuPeriod == 0 || (1000...1_000_000).contains(resources.cpuPeriod),
       resources.cpuQuota <= 0 || (1000...1 << 40).contains(resources.cpuQuota)
-    else { throw .invalid("cpu_quota", "accepted are at least 1000 microseconds, of a period up to 1000000") }
+    else { throw .invalid("cpu_quota", "expected at least 1000 microseconds, of a period up to 1000000") }
     for list in [resources.cpusetCpus, resources.cpusetMems] where !list.isEmpty && !CgroupLimits.isNumberList(list) {
-      throw .invalid("cpuset", "accepted are numbers and ranges such as 0-3,6")
+      throw .invalid("cpuset", "expected numbers and ranges such as 0-3,6")
     }
     // One core, 1024 shares, weighs as much as a group without a weight.
     if resources.cpuShares > 0 { limits.cpuWeight = UInt64(max(1, min(resources.cpuShares, 102_400) * 100 / 1024)) }
@@ -34,7 +34,7 @@ struct ContainerResources: Sendable {
     for pages in resources.hugepageLimits where node.hasHugePages || pages.limit > 0 {
       guard
         let size = (12...40).map({ UInt64(1) << $0 }).first(where: { CgroupLimits.hugePageName($0) == pages.pageSize })
-      else { throw .invalid("hugepage_limits.page_size", "accepted are sizes such as 2MB and 1GB") }
+      else { throw .invalid("hugepage_limits.page_size", "expected sizes such as 2MB and 1GB") }
       limits.hugePages[size] = min(pages.limit, Self.bytesMax)
     }
     for (file, value) in resources.unified { try set(file, to: value) }
@@ -43,7 +43,7 @@ struct ContainerResources: Sendable {
   private mutating func set(_ file: String, to text: String) throws(GRPCError) {
     let field = "unified.\(file.prefix(100))"
     guard let value = text == "max" ? Self.bytesMax : UInt64(text).map({ min($0, Self.bytesMax) }) else {
-      throw .invalid(field, "accepted are numbers and max")
+      throw .invalid(field, "expected a number or max")
     }
     switch file {
     case "memory.min": limits.memoryMin = value
@@ -53,7 +53,7 @@ struct ContainerResources: Sendable {
     case "memory.swap.max": limits.swapMax = value
     case "memory.oom.group": diesTogether = value != 0
     case "pids.max": limits.processesMax = min(value, 4_194_304)
-    default: throw .invalid(field, "accepted are memory.{min,low,high,max,swap.max,oom.group} and pids.max")
+    default: throw .invalid(field, "expected memory.{min,low,high,max,swap.max,oom.group} and pids.max")
     }
   }
 }

@@ -10,7 +10,7 @@ enum RuntimeHandler: String, CaseIterable {
   init(named name: String) throws(GRPCError) {
     guard let known = Self(rawValue: name) else {
       throw .invalid(
-        "runtime_handler", "\"\(name.prefix(100))\" is not known; accepted are aether-machine, aether and none")
+        "runtime_handler", "\"\(name.prefix(100))\" is not known; accepted: aether-machine, aether and none")
     }
     self = known
   }

@@ -14,7 +14,7 @@ struct SandboxPlan: Sendable {
     // CNI_ARGS is a list of NAME=VALUE;
     guard !(metadata.name + metadata.namespace + metadata.uid).utf8.contains(where: { "=;\0".utf8.contains($0) }),
       metadata.name.utf8.count <= 1024, metadata.namespace.utf8.count <= 1024
-    else { throw .invalid("metadata", "accepted are up to 1024 bytes without =, ; and NUL") }
+    else { throw .invalid("metadata", "expected up to 1024 bytes without =, ; and NUL") }
     guard config.windows == nil else { throw .invalid("windows", "this node runs Linux") }
     guard config.logDirectory.isEmpty || config.logDirectory.hasPrefix("/") else {
       throw .invalid("log_directory", "an absolute path is needed")
@@ -43,7 +43,7 @@ struct SandboxPlan: Sendable {
     ]
     for (name, mode, namespaces) in all where mode != .node {
       guard mode == .pod || mode == .container && name == "pid" else {
-        throw .invalid("namespace_options.\(name)", "accepted for a sandbox are POD, NODE, and CONTAINER for pid")
+        throw .invalid("namespace_options.\(name)", "a sandbox accepts POD, NODE, and CONTAINER for pid")
       }
       cell.namespaces.formUnion(namespaces)
     }
@@ -51,7 +51,7 @@ struct SandboxPlan: Sendable {
     guard let users = modes.usernsOptions else { return }
     let isMapped = !users.uids.isEmpty && !users.gids.isEmpty
     guard users.mode == .pod ? isMapped : users.mode == .node && users.uids.isEmpty && users.gids.isEmpty else {
-      throw .invalid("namespace_options.userns_options", "accepted are POD with uids and gids, and NODE without")
+      throw .invalid("namespace_options.userns_options", "expected POD with uids and gids, and NODE without")
     }
     guard isMapped else { return }
     cell.namespaces.insert(.user)
@@ -75,7 +75,7 @@ struct SandboxPlan: Sendable {
     for mapping in config.publishedPorts {
       guard (1...65535).contains(mapping.hostPort), (1...65535).contains(mapping.containerPort),
         mapping.hostIp.isEmpty || IPNetwork(mapping.hostIp) != nil, mapping.protocol.protobufName != nil
-      else { throw .invalid("port_mappings", "accepted are ports from 1 to 65535 and a literal address") }
+      else { throw .invalid("port_mappings", "expected ports from 1 to 65535 and a literal address") }
     }
     guard cell.namespaces.contains(.network), !node.usesCNI else { return }
     do throws(NodeError) {
@@ -107,7 +107,7 @@ extension CRI.DNSConfig {
   /// A configuration that is empty on purpose (`dnsPolicy: None`) gives an empty file.
   fileprivate func resolverFile() throws(GRPCError) -> String {
     for word in servers + searches + options where word.isEmpty || word.utf8.contains(where: { $0 <= 0x20 }) {
-      throw .invalid("dns_config", "accepted are words without white space, not \"\(word.prefix(100))\"")
+      throw .invalid("dns_config", "expected words without white space, not \"\(word.prefix(100))\"")
     }
     let lines =
       (searches.isEmpty ? [] : [["search"] + searches]) + servers.map { ["nameserver", $0] }

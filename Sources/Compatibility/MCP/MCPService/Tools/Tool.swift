@@ -87,7 +87,7 @@ struct Tool: Sendable {
     case .invalid: "Correct that and call again."
     case .notFound: "Check the name: get lists the resources of a kind, and read_file the entries of a directory."
     case .alreadyExists: "Use the one that exists, choose another name, or delete it first."
-    case .unauthenticated, .forbidden: "Calling again will not help. Tell the user, who may have the right granted."
+    case .unauthenticated, .forbidden: "Calling again will not help. Tell the user, who can ask for the permission."
     case .approvalPending: "It takes effect once it is approved. Tell the user, and do not repeat the call."
     case .rateLimited: "Wait \(error.retryAfterSeconds ?? 1) s, then call again."
     case .tooLarge: "Ask for less at once."

@@ -30,7 +30,7 @@ package actor ChatLink {
     let id = JSON.string("req-" + String(UInt64.random(in: 0 ... .max), radix: 36))
     let message: JSON = ["type": "prompt", "request_id": id, "key": id, "prompt": .string(text)]
     guard message.bytes().count <= 1 << 20 else {
-      throw .invalid("the message", "is too long", accepted: "1 MiB as JSON; aether agent files --put takes more")
+      throw .invalid("the message", "is too long", accepted: "1 MiB as JSON; aether agent files --put accepts more")
     }
     return message
   }
@@ -64,7 +64,7 @@ package actor ChatLink {
         }
       } catch let error as APIError where error.code == .unavailable && failures > 0 && failures < Self.attemptsMax {}
       failures += 1
-      if failures > Self.attemptsMax { throw APIError(.unavailable, "the connection to the agent keeps breaking") }
+      if failures > Self.attemptsMax { throw APIError(.unavailable, "the connection to the agent keeps dropping") }
       try await Task.sleep(for: .milliseconds(min(100 * failures, 2000)))
     }
   }

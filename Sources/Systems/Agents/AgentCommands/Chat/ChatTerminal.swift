@@ -31,7 +31,7 @@ struct ChatTerminal {
     let kind = try await client.client.kind("agent")
     let agents = try await client.client.list(kind, selector: nil).items
     guard let name = first ?? agents.first?.metadata.name else {
-      throw APIError(.notFound, "there are no agents; aether agent create makes one")
+      throw APIError(.notFound, "there are no agents; create one with aether agent create")
     }
     _ = try await client.client.call("GET", AgentCommands.resource(name))
     let mode = TerminalMode(farewell: leave) { cfmakeraw(&$0) }

@@ -27,7 +27,7 @@ struct FileCalls {
 
   func makeDirectory(_ request: JSON) throws -> JSON {
     let path = try path(request)
-    guard try account.makeDirectories(path) else { throw Failure(.alreadyExists, "directory \(path) exists already") }
+    guard try account.makeDirectories(path) else { throw Failure(.alreadyExists, "directory \(path) already exists") }
     return ["entry": try Accounts().entry(path)]
   }
 

@@ -49,7 +49,7 @@ public enum Sudo {
     let socket = stream.descriptor.raw
     var descriptors: [Int32] = [-1, -1, -1]
     guard try ready([(socket, POLLIN)], within: .seconds(300))[0], cagent_pass_descriptors(socket, &descriptors, false)
-    else { throw Failure("no descriptors have come") }
+    else { throw Failure("no file descriptors were received") }
     guard let child = try start(on: descriptors.map { Stream(owning: $0) }, line(from: stream)) else { return 0 }
     // The command ends with the sudo that asked for it.
     let process = child.process.descriptor.raw

@@ -161,7 +161,7 @@ final class ModelStep {
     if reply.isRefused { throw Failure("the provider has refused to answer", code: "refused") }
     if reply.isCut {
       throw Failure(
-        "the answer has ended at the limit of tokens; see spec.model.maxTokens", code: "model_error",
+        "the answer reached the token limit; see spec.model.maxTokens", code: "model_error",
         stopReason: "max_tokens")
     }
   }
@@ -220,7 +220,7 @@ final class ModelStep {
     guard response.message.response?.headers["content-type"]?.lowercased().hasPrefix("text/event-stream") == true else {
       try take(response.collect(upTo: Lines.bytesMax))
       guard dialect.reply.isComplete else {
-        throw Failure("the answer of \(url) is not a model's", code: "model_error")
+        throw Failure("the response of \(url) is not a model response", code: "model_error")
       }
       return dialect.reply
     }
@@ -231,7 +231,7 @@ final class ModelStep {
       }
     }
     guard dialect.reply.isComplete else {
-      throw Failure("the model's answer has broken off", code: "model_error", retryAfter: .zero)
+      throw Failure("the model's response was cut off", code: "model_error", retryAfter: .zero)
     }
     return dialect.reply
   }
@@ -245,7 +245,7 @@ final class ModelStep {
       || (status == 400 && ["context", "too long", "token count"].contains { reason.lowercased().contains($0) })
     let isClientsFault = turn.isApart && [400, 422].contains(status)
     return Failure(
-      "the model's endpoint answers \(reason)",
+      "the model's endpoint responded with status \(reason)",
       code: isTooLong
         ? "context_too_long" : status == 429 ? "rate_limited" : isClientsFault ? "bad_request" : "model_error",
       retryAfter: [408, 409, 429].contains(status) || status >= 500 ? .seconds(min(pause, 120)) : nil)

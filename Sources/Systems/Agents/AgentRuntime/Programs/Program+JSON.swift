@@ -35,6 +35,6 @@ extension Program {
         try agent.add(.object(entry))
       }
     }
-    throw Failure("the program has ended without turn_complete", code: "TURN_ERROR")
+    throw Failure("the program exited without turn_complete", code: "TURN_ERROR")
   }
 }

@@ -105,7 +105,7 @@ final class Program {
         return bytes
       case .exit(0): return nil
       case .exit(let status):
-        throw Failure("the program has ended with status \(status): \(errors.suffix(1000).text)", code: "TURN_ERROR")
+        throw Failure("the program exited with status \(status): \(errors.suffix(1000).text)", code: "TURN_ERROR")
       }
     }
   }

@@ -46,7 +46,7 @@ extension AgentAPI {
     let request = HTTPRequest(head: head, body: HTTPRequestBody(content: content.bytes()))
     guard let response = try await gateway.relay?.respond(to: request, context, route: path, about: agent.resource),
       response.status.isSuccess, case .bytes(let bytes) = response.body, let answer = try? JSON.parse(bytes)
-    else { throw APIError.unavailable("the node of agent \(agent.key.name) has given no valid answer") }
+    else { throw APIError.unavailable("the node of agent \(agent.key.name) sent no valid response") }
     return answer
   }
 }

@@ -110,7 +110,7 @@ extension Agent {
           if exchange(&saved, with: record) != record { try save { _ in } }
           try await checkDisk()
           try await sample()
-        } catch { warn("cannot look after an agent", error) }
+        } catch { warn("cannot supervise an agent", error) }
       }
     }
   }

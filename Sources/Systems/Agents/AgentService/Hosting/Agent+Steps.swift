@@ -215,7 +215,7 @@ extension Agent {
       let detail =
         agent.damage == nil
         ? "no processes; gone: " + (isRemote ? "its pod and its volume claim, " : "") + paths.joined(separator: " ")
-        : "its sandboxes are not known, and go at the daemon's next start"
+        : "its sandboxes are unknown, and are deleted at the daemon's next start"
       fleet.audit.record(
         .init(
           time: .now(), user: agent.key.owner, kind: V1.Agent.kind, name: agent.key.name, event: "erased",

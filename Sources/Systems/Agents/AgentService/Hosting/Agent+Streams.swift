@@ -15,7 +15,7 @@ struct StreamEnd: Equatable {
   static let deleted = StreamEnd(code: 1001, reason: "the agent is being deleted")
   static let rolledBack = StreamEnd(code: 1001, reason: "the agent has been rolled back")
   /// Not 1012, which wslay and other libraries take for a protocol error.
-  static let restart = StreamEnd(code: 4012, reason: "the agent or its daemon restarts; connect again")
+  static let restart = StreamEnd(code: 4012, reason: "the agent or its daemon is restarting; reconnect")
 }
 
 /// Keeps an agent awake for as long as it exists.
@@ -113,7 +113,7 @@ extension Agent {
       changed()
     }
     repeat {
-      if wish.goal == .hibernated, !wakes { throw APIError(.conflict, "agent \(key.name) hibernates") }
+      if wish.goal == .hibernated, !wakes { throw APIError(.conflict, "agent \(key.name) is hibernating") }
       if wish.goal == .hibernated { try await request(.wake) { agent, _ in agent.wish.goal == .hibernated } }
       try await until {
         if isLeaving { throw gone }

@@ -99,7 +99,7 @@ package actor Agent {
     loadSessions()
     await look()
     if facts.presence == .stopped, remote == nil, ["Running", "Idle"].contains(resource.phase) {
-      journal.add("its sandbox has ended while the daemon was away", level: "warn")
+      journal.add("its sandbox exited while the daemon was down", level: "warn")
     }
     changed()
     return damage == nil ? record.sandboxes : nil
@@ -201,7 +201,7 @@ package actor Agent {
       } catch StoreError.conflict { continue }
       return true
     }
-    throw APIError(.conflict, "the agent is being changed by others")
+    throw APIError(.conflict, "the agent is being modified concurrently")
   }
 
   // MARK: Observers

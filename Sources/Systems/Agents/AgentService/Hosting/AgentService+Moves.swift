@@ -115,7 +115,7 @@ extension AgentService: DataKeeper {
     let image = try await fleet.images.image(
       name.hasPrefix("sha256:") ? name : exact ?? name, owner: owner, pull: .missing)
     guard image.digest == digest else {
-      throw APIError(.failedPrecondition, "its sandbox was made from another image than \(name) is on that node")
+      throw APIError(.failedPrecondition, "its sandbox was made from an image that differs from \(name) on that node")
     }
     return image
   }

@@ -116,7 +116,7 @@ package struct RuntimeLink {
     guard reader.response.status.isSuccess else {
       throw APIError(
         .unavailable,
-        "the runtime answers \(reader.response.status) "
+        "the runtime responded with status \(reader.response.status) "
           + (json["error"]?["message"] ?? json["error"]).text.printable(300))
     }
     return json

@@ -68,7 +68,7 @@ extension Lifecycle {
     switch facts.step ?? step {
     case .kill: Self.silence
     case _ where state == .error: facts.fault?.message ?? Self.silence
-    case .create: "making its sandbox"
+    case .create: "creating its sandbox"
     case .start: "starting its runtime"
     case .hibernate: "saving its memory"
     case .stop: "ending its processes"

@@ -138,7 +138,7 @@ actor HTTPTransport: ToolTransport {
     let content = (try? await response.abortable { try await $0.collect(upTo: 64 << 10) }) ?? []
     // The specification says 404; many servers answer 400.
     if session != nil, status.code == 404 || (status.code == 400 && content.contains("ession".utf8)) {
-      throw ServerGone(description: "it has forgotten its session")
+      throw ServerGone(description: "its session has expired")
     }
     if ![401, 403].contains(status.code), let outcome = ServerMessages.parse(content).first?.outcome {
       _ = try outcome.result.get()
@@ -150,7 +150,7 @@ actor HTTPTransport: ToolTransport {
       case 300..<400: "; url must be where it has moved to"
       default: ": " + log.hide(String(decoding: content, as: UTF8.self)).printable(200)
       }
-    throw APIError(.unavailable, "it answers \(status)\(hint)")
+    throw APIError(.unavailable, "it responded with status \(status)\(hint)")
   }
 
   /// The path and query of a location on the same host.

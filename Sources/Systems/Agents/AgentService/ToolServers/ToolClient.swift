@@ -33,7 +33,7 @@ actor ToolClient {
       version = Self.statelessVersion
       guard
         (try? await request("server/discover", [:]))?["supportedVersions"].words.contains(Self.statelessVersion) == true
-      else { throw APIError(.unavailable, "it refuses to begin: \(refusal)") }
+      else { throw APIError(.unavailable, "it refused to initialize: \(refusal)") }
       return
     }
     let offered = result["protocolVersion"].text
@@ -76,7 +76,7 @@ actor ToolClient {
       let result = try await request("tools/call", parameters, headers)
       guard result["resultType"] == "input_required" else { return result }
       guard result["inputRequests"]?.objectValue?.isEmpty != false else {
-        throw APIError(.unavailable, "the tool asks for input from a user or a model, which agents do not offer")
+        throw APIError(.unavailable, "the tool asks for input from a user or a model, which agents do not support")
       }
       parameters = parameters.with(["requestState": result["requestState"]])
       try await Task.sleep(for: .milliseconds(100))

@@ -86,7 +86,7 @@ actor ToolServer {
         running = (client, list)
         return (client, list)
       } catch  where !Task.isCancelled {
-        client.log.add("starting anew: \(error.reason)", level: "warn")
+        client.log.add("restarting: \(error.reason)", level: "warn")
         running = nil
         await Task { await client.transport.close() }.value
       }
@@ -139,7 +139,7 @@ actor ToolServer {
         try await leavable { try await images.image(name, owner: owner, pull: .missing) }
       }
     } catch let error as APIError where error.code == .requestTimeout {
-      throw APIError(.unavailable, images.progress(of: name, owner: owner) ?? "its image is still on its way")
+      throw APIError(.unavailable, images.progress(of: name, owner: owner) ?? "its image is still being pulled")
     }
   }
 }

@@ -81,6 +81,6 @@ extension ToolServerLog: EgressDelegate {
   func note(_ call: String, isRefused: Bool) { agent.note("server \(name): \(hide(call))", isRefused: isRefused) }
 
   func answer(_ head: HTTPRequestHead, content: [UInt8]) throws -> (status: HTTPStatus, content: [UInt8]) {
-    throw APIError(.forbidden, "the node takes no requests from an MCP server")
+    throw APIError(.forbidden, "the node accepts no requests from an MCP server")
   }
 }

@@ -52,7 +52,7 @@ struct ToolServerSpec: Sendable {
         throw .invalid(path, "has no effect with spec.speaks, whose program brings its own tools")
       }
       if all.contains(where: { $0.name == item.name }) {
-        throw .invalid(path + ".name", "is that of an earlier server", accepted: "a name of its own")
+        throw .invalid(path + ".name", "is already used by an earlier server", accepted: "a name of its own")
       }
       let timeout = item.timeout?.inMilliseconds ?? standard
       guard timeouts.contains(timeout) else {

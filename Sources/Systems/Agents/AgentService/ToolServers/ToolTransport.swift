@@ -52,7 +52,7 @@ extension RPCMessage {
     case .request(let id, "ping", _): return .result(id: id, [:])
     case .request(let id, "roots/list", _): return .result(id: id, ["roots": []])
     case .request(let id, let method, _):
-      return .failure(id: id, RPCError(.unknownMethod, "agents do not offer \(method.prefix(80))"))
+      return .failure(id: id, RPCError(.unknownMethod, "agents do not support \(method.prefix(80))"))
     case .notification("notifications/message", let parameters):
       let data = parameters["data"] ?? ""
       log.add(output: data.stringValue.map { Array($0.utf8) } ?? data.bytes())

@@ -135,7 +135,7 @@ struct ProxyConnection {
     var head = reader.request
     (head.headers, head.authority) = (head.headers.endToEnd, destination.authority(without: isTLS ? 443 : 80))
     if let paths = rule.paths, head.method != .post || !paths.contains(head.path) {
-      throw APIError(.forbidden, "the node's model takes only POST \(paths.joined(separator: ", "))")
+      throw APIError(.forbidden, "the node's model accepts only POST \(paths.joined(separator: ", "))")
     }
     var secrets: [[UInt8]] = []
     if let credential = rule.credential {

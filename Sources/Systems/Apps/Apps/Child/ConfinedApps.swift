@@ -99,7 +99,7 @@ public final class ConfinedApps: AppRunner {
       if state.process?.child === child { state.process = nil }
       return state.runs.filter { $0.value.child === child }.keys.compactMap { state.runs.removeValue(forKey: $0) }
     }
-    for run in lost { run.end(.killed(.other("the process of its owner's apps has ended"))) }
+    for run in lost { run.end(.killed(.other("the process that runs its owner's apps has exited"))) }
   }
 
   // MARK: For the manager

@@ -101,7 +101,8 @@ public struct Conversion: Sendable, Equatable {
       if type == .integer, !isScaled, let whole = Int64(word) { return .integer(whole) }
       let isDecimal = word.utf8.allSatisfy("0123456789+-.eE".utf8.contains)
       guard let number = reading.boolValue.map({ $0 ? 1 : 0 }) ?? (isDecimal ? Double(word) : nil) else {
-        throw Misfit(reading, word.contains(",") ? "is not a number: the decimal sign is a point" : "is not a number")
+        throw Misfit(
+          reading, word.contains(",") ? "is not a number: the decimal separator is a point" : "is not a number")
       }
       let value = try scaled(number, of: reading)
       if type == .number { return .number(value) }

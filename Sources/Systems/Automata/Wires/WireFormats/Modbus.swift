@@ -127,7 +127,7 @@ public enum ModbusError: Error, Sendable, Equatable, CustomStringConvertible {
       1: "illegal function", 2: "illegal data address", 3: "illegal data value", 4: "device failure", 6: "device busy",
       10: "gateway path unavailable", 11: "the unit behind the gateway does not answer",
     ]
-    return "the device answers with exception \(code)" + (names[code].map { " (\($0))" } ?? "")
+    return "the device responded with exception \(code)" + (names[code].map { " (\($0))" } ?? "")
   }
 }
 

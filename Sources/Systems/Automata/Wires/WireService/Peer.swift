@@ -29,8 +29,8 @@ extension Peer {
   static var timeout: Duration { .seconds(10) }
 
   // The schema allows some peers at one end only.
-  func receive(into wire: Wire) async throws { throw APIError(.invalid, "spec.from gives no values") }
-  func send(_ value: JSON) async throws { throw APIError(.invalid, "spec.to takes no values") }
+  func receive(into wire: Wire) async throws { throw APIError(.invalid, "spec.from produces no values") }
+  func send(_ value: JSON) async throws { throw APIError(.invalid, "spec.to accepts no values") }
   func watch() async throws { try await untilCancelled() }
   func close() async {}
 }

@@ -68,7 +68,7 @@ struct WebPeer: Peer {
     let response = try await attempt.surroundings.http.send(
       HTTPClient.Request(target.method, base + path, headers: headers, body: body, options: options))
     guard response.isSuccess else {
-      throw APIError(.unavailable, "\(target.origin.authority) answers with status \(response.status)")
+      throw APIError(.unavailable, "\(target.origin.authority) responded with status \(response.status)")
     }
     return response
   }

@@ -207,7 +207,7 @@ final class Wire: Sendable {
     let (events, queue) = AsyncStream.makeStream(of: Event.self, bufferingPolicy: .bufferingNewest(Self.queueMax))
     let add: @Sendable (Event) -> Void = { event in
       guard case .dropped(.changed(let value)) = queue.yield(event) else { return }
-      self.refuse(Misfit(value, "was dropped: the output changes faster than the other end takes values"))
+      self.refuse(Misfit(value, "was dropped: the output changes faster than the other end accepts values"))
     }
     let tasks = [
       Task {

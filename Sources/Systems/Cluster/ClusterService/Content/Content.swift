@@ -63,7 +63,7 @@ struct Content: Sendable {
     links.handle(Library.comparing) { try await library.compare(with: $0, $1, Frames($2)) }
     for purpose in [NodeMoves.sending, NodeMoves.receiving] {
       links.handle(purpose) { peer, request, stream in
-        guard peer == .leader else { throw APIError(.forbidden, "only the leader moves work") }
+        guard peer == .leader else { throw APIError(.forbidden, "only the leader moves workloads") }
         try await moves.answer(purpose, request, Frames(stream))
       }
     }

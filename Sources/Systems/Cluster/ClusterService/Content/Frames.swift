@@ -24,7 +24,7 @@ final class Frames: Sendable {
 
   init(_ stream: any Tunnel) { self.stream = stream }
 
-  static let broken = APIError(.unavailable, "the transfer between the nodes has broken off")
+  static let broken = APIError(.unavailable, "the transfer between the nodes was interrupted")
 
   private func write(_ kind: Kind, _ contents: [UInt8]) async throws {
     let length = [24, 16, 8, 0].map { UInt8(truncatingIfNeeded: contents.count >> $0) }
@@ -100,7 +100,7 @@ final class Frames: Sendable {
       let (kind, contents) = try await self.read()
       guard kind == .bytes else {
         guard kind == .end, contents == hash.finish() else {
-          throw APIError(.unavailable, "what has arrived from the other node is damaged")
+          throw APIError(.unavailable, "the data received from the other node is damaged")
         }
         return nil
       }

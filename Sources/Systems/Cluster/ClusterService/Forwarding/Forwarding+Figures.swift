@@ -223,7 +223,7 @@ extension Forwarding: OtherNodes {
         ]
       }
     case .serving: items = Optional(content).words.filter { runtime?.clients.isServing($0) == true }.map(JSON.string)
-    case nil: throw APIError(.unimplemented, "node \(membership.node ?? "") is too old for this question")
+    case nil: throw APIError(.unimplemented, "node \(membership.node ?? "") is too old for this request")
     }
     try await stream.write(JSON.array(items).bytes())
     await stream.endOutput()

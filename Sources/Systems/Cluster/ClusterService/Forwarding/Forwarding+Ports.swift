@@ -50,7 +50,7 @@ extension Forwarding {
     try requireControlPlane(peer)
     guard let runtime, let port = UInt16(exactly: request["port"].whole),
       let client = runtime.clients.admit(to: request["cell"].text)
-    else { throw APIError(.unavailable, "the cell takes no clients") }
+    else { throw APIError(.unavailable, "the cell accepts no connections") }
     defer { withExtendedLifetime(client) {} }
     let target = try await TCPStream(toLoopbackPort: port, on: serving().group.next()) {
       try await runtime.openProxySocket(cell: client.cell, family: $0)

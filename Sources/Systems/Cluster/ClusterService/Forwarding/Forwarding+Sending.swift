@@ -29,7 +29,7 @@ extension Forwarding: Relay {
     }
     guard !membership.hosts(resource), let node = resource.metadata.node else { return nil }
     guard backend(of: node) == nil else {
-      throw APIError(.unimplemented, "\(request.method) \(pattern) is not possible for work on node \(node)")
+      throw APIError(.unimplemented, "\(request.method) \(pattern) is not possible for workloads on node \(node)")
     }
     return try await respond(to: request, context, on: peer(node), about: resource)
   }
@@ -60,7 +60,9 @@ extension Forwarding: Relay {
 
   /// A redirect would make the client repeat its request, with its credentials, for whatever the node chooses.
   static func distrusting(_ response: HTTPResponse, of peer: Peer) throws(APIError) -> HTTPResponse {
-    guard response.status.code / 100 != 3 else { throw APIError(.unavailable, "\(peer.title) answers with a redirect") }
+    guard response.status.code / 100 != 3 else {
+      throw APIError(.unavailable, "\(peer.title) responded with a redirect")
+    }
     var response = response
     for name in ["location", "refresh", "link", "access-control-allow-origin", "access-control-allow-credentials"] {
       response.headers.remove(name)
@@ -104,7 +106,7 @@ extension Forwarding: Relay {
       }
       return (stream, try await stream.readLine(bytesMax: RelayedHead.bytesMax))
     }
-    let invalid = APIError(.unavailable, "the answer of \(peer.title) is not complete, or not valid")
+    let invalid = APIError(.unavailable, "the response of \(peer.title) is incomplete or invalid")
     guard let line, let head = try RelayedHead(line: line), upgrades || head.content != .upgrade else { throw invalid }
     var response = HTTPResponse(status: head.status, headers: head.headers)
     switch head.content {

@@ -115,7 +115,7 @@ final class Forwarding: Sendable {
     }
     guard now.metadata.node == nil else { return now }
     let reason = now.commonStatus.message ?? "the scheduler has not placed it yet"
-    throw APIError(.failedPrecondition, "\(now.kind.lowercased()) \(now.metadata.name) is on no node: \(reason)")
+    throw APIError(.failedPrecondition, "\(now.kind.lowercased()) \(now.metadata.name) is not on any node: \(reason)")
   }
 
   /// Also waits for a new resource to start.

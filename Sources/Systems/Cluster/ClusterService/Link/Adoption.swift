@@ -35,8 +35,8 @@ enum Adoption {
     guard others.isEmpty else {
       throw APIError(
         .invalid,
-        "the store is that of a cluster, with the nodes \(others.prefix(5).joined(separator: ", ")); start with the "
-          + "section `cluster` or with --cluster-listen, and remove them first to be a single machine again")
+        "the store belongs to a cluster, with the nodes \(others.prefix(5).joined(separator: ", ")); start with the "
+          + "section `cluster` or with --cluster-listen, and remove them first to be a standalone node again")
     }
     guard saved != nil else { return }
     let all = try await store.all(kind: NodeRecord.kind, owner: NodeRecord.owner)
@@ -55,8 +55,8 @@ enum Adoption {
     for kind in kinds.placed where try await !context.store.list(kind: kind.kind, limit: 1).items.isEmpty {
       throw APIError(
         .failedPrecondition,
-        "etcd has the work of a single machine; first start the daemon on which `aetherd migrate` has run, while its "
-          + "state still has the folder store.migrated-…")
+        "etcd has the workloads of a standalone node; first start the daemon on which `aetherd migrate` has run, "
+          + "while its state still has the folder store.migrated-…")
     }
   }
 

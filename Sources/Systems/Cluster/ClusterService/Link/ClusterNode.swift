@@ -127,7 +127,7 @@ final class ClusterNode: Sendable {
     let task = dialling.update { $0.take() }
     task?.cancel()
     await task?.value
-    uplink.state.update { ($0.problem, $0.leader) = ("it does not dial", nil) }
+    uplink.state.update { ($0.problem, $0.leader) = ("it is not connecting", nil) }
   }
 
   /// For `GET /v1/cluster`.

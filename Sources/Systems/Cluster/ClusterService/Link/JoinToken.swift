@@ -36,7 +36,7 @@ extension JoinToken {
       let parts = (try? JSON.parse(bytes))?.arrayValue, parts.count >= 5, let authority = parts[1].stringValue,
       let id = parts[2].stringValue, let secret = try? Base64.decode(parts[3].stringValue ?? ""),
       case let addresses = Optional(parts[0]).words, !addresses.isEmpty
-    else { throw .invalid("token", "is not a whole join token", accepted: "what `aether node token` prints") }
+    else { throw .invalid("token", "is not a complete join token", accepted: "what `aether node token` prints") }
     try NodeNames.check(addresses: addresses, field: "token")
     self.init(
       addresses: addresses, authority: authority, id: id, secret: Secret(secret), isForControlPlane: parts[4] == true)

@@ -72,7 +72,7 @@ final class Joining: Sendable {
   /// One at a time. A request has the time to get its answer before the restart.
   private func changing<Value>(_ why: String, _ change: (EventLoopGroup) async throws -> Value) async throws -> Value {
     guard let group = group.value, !isBusy.exchange(true, ordering: .sequentiallyConsistent) else {
-      throw APIError(.conflict, "this machine is joining or leaving a cluster right now")
+      throw APIError(.conflict, "this host is joining or leaving a cluster right now")
     }
     do {
       let value = try await change(group)
@@ -126,7 +126,7 @@ final class Joining: Sendable {
       await node?.hangUp()
       saved.worker?.epoch = node?.uplink.state.value.saved.worker?.epoch ?? 0
       context.store.sendDeclarations { _ throws(StoreError) in
-        throw .refused(APIError(.unavailable, "this machine is joining a cluster", retryAfterSeconds: 1))
+        throw .refused(APIError(.unavailable, "this host is joining a cluster", retryAfterSeconds: 1))
       }
       do {
         // Something may have been declared during the call.
@@ -155,7 +155,7 @@ final class Joining: Sendable {
       // A worker may join its own cluster again, for a new certificate or address.
       guard try Certificate(pem: worker.authority).publicKey.fingerprint() == wish.token.authority, name == node.name,
         !wish.token.isForControlPlane
-      else { throw refuse("this machine is the worker \(node.name) of a cluster; first `aether node leave`") }
+      else { throw refuse("this host is the worker \(node.name) of a cluster; first `aether node leave`") }
     }
     if wish.token.isForControlPlane {
       guard wish.through.isEmpty else { throw APIError.invalid("through", "is only for workers") }
@@ -171,7 +171,7 @@ final class Joining: Sendable {
   private func requireFree(_ listen: String?, on group: EventLoopGroup) async throws {
     let address = try ClusterSettings.listenAddress(listen, field: "listen")
     do { try await HTTPServer.bind(address, group: group, streams: { _ in }).shutdown(grace: .zero) } catch {
-      throw APIError.invalid("listen", "is \(address), where this machine cannot listen: \(error)")
+      throw APIError.invalid("listen", "is \(address), where this host cannot listen: \(error)")
     }
   }
 
@@ -180,14 +180,16 @@ final class Joining: Sendable {
       guard let own = try await context.store.list(kind: kind.kind, limit: 1).items.first else { continue }
       throw APIError(
         .failedPrecondition,
-        "this machine has resources of its own, such as \(kind.singular) \(own.metadata.name) of \(own.metadata.owner), "
+        "this host has resources of its own, such as \(kind.singular) \(own.metadata.name) of \(own.metadata.owner), "
           + "and a node has only what the cluster places on it; delete them, and apply them to the cluster")
     }
   }
 
   /// The certificate that the token names. Nothing has been sent, and nothing is trusted, before it is found.
   private func authority(at address: String, _ token: JoinToken) async throws -> Certificate {
-    guard let (host, port) = NodeNames.hostAndPort(address) else { throw APIError.invalid(address, "is no address") }
+    guard let (host, port) = NodeNames.hostAndPort(address) else {
+      throw APIError.invalid(address, "is not a valid address")
+    }
     let served: [Certificate]
     do {
       served = try await Thread.attempt(name: "cluster") {
@@ -210,7 +212,7 @@ final class Joining: Sendable {
         problems.append("\(address): \(failure.message)")
       }
     }
-    throw APIError(.unavailable, "no control plane that leads was reached; \(problems.joined(separator: "; "))")
+    throw APIError(.unavailable, "the leader could not be reached; \(problems.joined(separator: "; "))")
   }
 
   private func prepareControlPlane(
@@ -220,7 +222,7 @@ final class Joining: Sendable {
     for field in ["ca", "certificate", "key"] {
       guard let path = etcd?[field]?.stringValue, !Files.exists(path) else { continue }
       throw APIError(
-        .failedPrecondition, "\(path) (store.etcd.\(field)) is missing on this machine; add it, and join again")
+        .failedPrecondition, "\(path) (store.etcd.\(field)) is missing on this host; add it, and join again")
     }
     guard let key = reply.files[Self.clusterKey] else { throw APIError(.internal, "the leader has no cluster key") }
     let path = Self.clusterKeyFile(gateway, context)
@@ -233,12 +235,12 @@ final class Joining: Sendable {
 
   /// - Returns: whether the cluster has removed the Node.
   func leave(isForced: Bool, _ gateway: Gateway) async throws -> Bool {
-    try await changing("as a single machine") { group in
+    try await changing("as a standalone node") { group in
       guard let node, node.plane == nil else {
         throw APIError(
           .failedPrecondition,
           node == nil
-            ? "this machine is in no cluster"
+            ? "this host is not in a cluster"
             : "this is a control plane; drain it, stop its daemon, and run `aether node remove` on another one")
       }
       guard settings.join == nil else {
@@ -249,8 +251,8 @@ final class Joining: Sendable {
         guard let placed = try await context.store.list(kind: kind.kind, limit: 1).items.first else { continue }
         throw APIError(
           .failedPrecondition,
-          "node \(node.name) has work, such as \(kind.singular) \(placed.metadata.name); move it with `aether node "
-            + "drain \(node.name)`, or end it and delete its data with --force")
+          "node \(node.name) has workloads, such as \(kind.singular) \(placed.metadata.name); move them with "
+            + "`aether node drain \(node.name)`, or stop them and delete their data with --force")
       }
       await node.hangUp()
       // A machine can leave a cluster that it does not reach.

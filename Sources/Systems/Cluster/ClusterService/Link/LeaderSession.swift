@@ -16,7 +16,9 @@ struct Dialler: Sendable {
   let group: EventLoopGroup
 
   func client(_ tls: TLSContext) throws -> GRPCClient {
-    guard let (host, port) = NodeNames.hostAndPort(address) else { throw APIError.invalid(address, "is no address") }
+    guard let (host, port) = NodeNames.hostAndPort(address) else {
+      throw APIError.invalid(address, "is not a valid address")
+    }
     var configuration = GRPCClientConfiguration()
     (configuration.connect.tls, configuration.connect.peerName) = (tls, .spiffeID(LinkAuthority.serverID))
     (configuration.connect.timeout, configuration.backoffMax) = (Self.connectTimeout, .milliseconds(1))

@@ -80,7 +80,7 @@ struct Holder: Sendable {
     switch try? WorkloadIdentity(SPIFFEID(of: certificate)) {
     case .node(let name): (peer, self.name) = (.worker(name), name)
     case .daemon(let name): (peer, self.name) = (.follower(name), name)
-    default: throw APIError(.unauthenticated, "the certificate is not that of a node")
+    default: throw APIError(.unauthenticated, "the certificate is not a node certificate")
     }
     key = certificate.publicKey
     fingerprint = try key.fingerprint()

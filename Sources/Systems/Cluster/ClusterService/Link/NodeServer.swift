@@ -44,7 +44,7 @@ struct NodeServer: Link.ClusterService {
   /// Runs a call on the leader.
   func leading<Value>(_ call: () async throws -> Value) async throws -> Value {
     guard context.membership.isLeader, roster.addresses.value != nil else {
-      throw GRPCError(.unavailable, "this control plane does not lead")
+      throw GRPCError(.unavailable, "this control plane is not the leader")
     }
     do { return try await call() } catch { throw APIError(link: error).status }
   }
@@ -107,7 +107,7 @@ struct NodeServer: Link.ClusterService {
             },
             {
               guard case .hello(let hello) = try await receive()?.body else {
-                throw APIError.invalid("the first message", "is no hello")
+                throw APIError.invalid("the first message", "is not a hello")
               }
               let (session, number) = try await admit(peer, node, hello, from: call.peer.address, outbox)
               defer { roster.remove(session) }
@@ -213,7 +213,7 @@ struct NodeServer: Link.ClusterService {
       // The node has ended its own session before. One that goes on belongs to the machine of which this is a copy.
       try await atMost(settings.timeout * 2) { try await roster.untilAbsent(node.metadata.name) }
       guard peer == .worker(node.metadata.name), roster[node.metadata.name] == nil else {
-        throw APIError(.alreadyExists, "another machine is connected as node \(node.metadata.name)")
+        throw APIError(.alreadyExists, "another host is connected as node \(node.metadata.name)")
       }
       try await context.store.delete(node.key, uid: node.metadata.uid)
       record("left", node.metadata.name, by: NodeRecord.owner, from: call)

@@ -41,14 +41,14 @@ final class Roster: Sendable {
   func add(_ session: NodeSession) async throws {
     let name = session.name
     if let earlier = self[name], earlier.hello.instance == session.hello.instance {
-      earlier.end(APIError(.unavailable, "the node has dialled again"))
+      earlier.end(APIError(.unavailable, "the node has reconnected"))
     }
     try await atMost(timeout * 2) { try await self.untilAbsent(name) }
     try state.update { state in
       guard name != self.name, state.sessions[name] == nil else {
         throw APIError(
           .alreadyExists,
-          "a second machine, at \(session.facts.address ?? ""), claims to be node \(name); if it is a copy, run "
+          "a second host, at \(session.facts.address ?? ""), claims to be node \(name); if it is a copy, run "
             + "`aether node leave --force` there, and join it under another name")
       }
       (state.sessions[name], state.refusals[name], state.isStale) = (session, nil, true)

@@ -129,7 +129,7 @@ final class Uplink: Sendable {
   private func endRemovedWork(_ kinds: KindRegistry) async {
     do {
       try await Mirror.discard(in: context.store, kinds) { kinds[$0.kind]?.needs(of: $0).keepsData != true }
-    } catch { logger.error("cannot end the work of a removed node", ["error": .init(error)]) }
+    } catch { logger.error("cannot stop the workloads of a removed node", ["error": .init(error)]) }
   }
 
   // MARK: One session
@@ -186,7 +186,7 @@ final class Uplink: Sendable {
     try change(&saved)
     state.update { $0.saved = saved }
     do { try await saved.write(in: context.folders.state) } catch {
-      logger.error("cannot save this node's place in the cluster", ["error": .init(error)])
+      logger.error("cannot save this node's cluster membership", ["error": .init(error)])
       return false
     }
     return true

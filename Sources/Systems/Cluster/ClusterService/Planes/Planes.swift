@@ -110,10 +110,10 @@ final class Planes: Sendable {
       try await files.synchronize()
       try await context.membership.prepareToLead()
       context.membership.lead()
-      logger.info("this control plane leads")
+      logger.info("this control plane is the leader")
     } catch {
       await Task { await won.resign() }.value
-      logger.error("cannot lead", ["error": .init(error)])
+      logger.error("cannot act as the leader", ["error": .init(error)])
       // Gives the others a start.
       guard (try? await Task.sleep(for: .seconds(1))) != nil else { return }
       context.restart("as a follower")
@@ -155,7 +155,7 @@ final class Planes: Sendable {
     guard request.path != "/healthz", request.path != "/metrics" else { return }
     do { try await context.store.catchUp() } catch { throw error.apiError }
     guard leadership.withLock({ $0?.isHeld }) != false else {
-      throw APIError(.unavailable, "this control plane no longer leads", retryAfterSeconds: 1)
+      throw APIError(.unavailable, "this control plane is no longer the leader", retryAfterSeconds: 1)
     }
     if !context.membership.isLeader { try await files.synchronize() }
   }

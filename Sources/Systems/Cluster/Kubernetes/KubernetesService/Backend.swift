@@ -140,7 +140,8 @@ final class Backend: Sendable {
         guard node?.metadata.uid == session.tenancy.installation,
           try await session.client.get(.configMap, Tenancy.name)?.objectUID == session.tenancy.anchor
         else { return }
-        try (reconciler.health ?? .failure(KubernetesError(reason: "Unreachable", "its lists do not arrive"))).get()
+        try (reconciler.health ?? .failure(KubernetesError(reason: "Unreachable", "its resources cannot be listed")))
+          .get()
         try await gateway.store.report(try await offer.fields(session), ofNode: settings.node)
         failures = 0
       } catch {

@@ -45,7 +45,7 @@ enum PortForwardCommand {
           // This machine has no IPv6.
         } catch {
           throw APIError(
-            .unavailable, "cannot listen on \(host.with(port: port)): \(error); :\(remote) takes any free port")
+            .unavailable, "cannot listen on \(host.with(port: port)): \(error); :\(remote) picks any free port")
         }
       }
     }

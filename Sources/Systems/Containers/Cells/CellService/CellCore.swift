@@ -186,7 +186,7 @@ struct CellCore: WorkloadCore {
     if let cell, case let progress = decideRecreation(cell, true, view, &plan), progress.phase == "Failed" {
       return progress
     }
-    return Progress(phase: "Stopping", reason: "Stopped", message: "waits for its processes to end", isUpdated: false)
+    return Progress(phase: "Stopping", reason: "Stopped", message: "waiting for its processes to end", isUpdated: false)
   }
 
   private func taken(_ holder: PortHolder, phase: String) -> Progress {
@@ -203,8 +203,8 @@ struct CellCore: WorkloadCore {
     var progress = Progress(
       phase: "Creating", reason: "Recreating",
       message: isLeaving
-        ? "the cell around it is being removed or created again"
-        : "namespaces, root, mounts or hostname changed: the cell is created again", isUpdated: false)
+        ? "its parent cell is being removed or recreated"
+        : "namespaces, root, mounts or hostname changed: the cell is recreated", isUpdated: false)
     if cell.isPaused {
       plan.command = CellCommand.setCellPaused(declared.workload, false)
     } else if running == 0 {
@@ -295,7 +295,7 @@ struct CellCore: WorkloadCore {
     } else if waiting == 0 {
       plan.command = CellCommand.removeCell(declared.workload)
     } else {
-      progress.message = "waits for \(waiting) processes and cells in it to end"
+      progress.message = "waiting for \(waiting) processes and cells in it to end"
     }
     return progress
   }

@@ -47,7 +47,7 @@ enum CellKind {
     return spec.root.image != nil && spec.root.mode != .readOnly && spec.autoRemove != true
   }
 
-  static let lossOfFiles = "; what it has written over its image moves to the trash"
+  static let lossOfFiles = "; its writable layer moves to the trash"
 
   /// No field is immutable: limits, ports and `paused` change in place, everything else by recreating the cell, which
   /// its status announces.

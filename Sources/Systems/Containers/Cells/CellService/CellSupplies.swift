@@ -93,7 +93,7 @@ public struct CellSupplies: Sendable {
   private static func missingFiles(_ advice: String) -> NodeFailure {
     NodeFailure(
       .node, code: DataLocation.missingReason,
-      message: "what it has written over its image is missing; put the folder images back into the daemon's state and "
+      message: "its writable layer is missing; put the folder images back into the daemon's state and "
         + "restart the daemon, or \(advice) to start empty")
   }
 

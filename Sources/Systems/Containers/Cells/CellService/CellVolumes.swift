@@ -18,8 +18,8 @@ extension CellSpec {
       }
       if access == .open { continue }
       let message =
-        access.map { "waits for the \($0) of volume \(mount.name)" }
-        ?? "waits for volume \(mount.name), which does not exist, is not ready or is being deleted"
+        access.map { "waiting for the \($0) of volume \(mount.name)" }
+        ?? "waiting for volume \(mount.name), which does not exist, is not ready or is being deleted"
       return Progress(phase: "Pending", reason: Self.noVolume, message: message, isUpdated: false)
     }
     return nil

@@ -73,7 +73,7 @@ extension ExitRecord {
     case .process, .cell:
       let amount = bytes.map { " of \($0) bytes" } ?? ""
       return "killed for reaching limits.memory\(amount) of the \(scope == .cell ? "cell" : "process")"
-    case .node: return "killed because the machine that it runs on ran out of memory"
+    case .node: return "killed because the host or machine that it runs on ran out of memory"
     }
   }
 }

@@ -247,7 +247,7 @@ struct ProcessCore: WorkloadCore {
       return Progress(phase: "Pending", reason: obstacle?.reason ?? "", message: obstacle?.message ?? "")
     }
     if let earlier = view.parent?.turn?.startsAfter, !hasRun(view), view.inFlight == nil {
-      return Progress(phase: "Pending", reason: "Waiting", message: "waits for container \(earlier)")
+      return Progress(phase: "Pending", reason: "Waiting", message: "waiting for container \(earlier)")
     }
     switch spec.references.version(in: view) {
     case .missing(let reference): return Progress(phase: "Pending", waitingFor: reference)

@@ -53,7 +53,7 @@ actor Build {
     try await place.untilTurn(isAlone: quota[.memory] != .max || quota[.cpu] != .max) {
       try await say("waiting for other builds")
     }
-    for name in request.arguments.unused(in: request.file) { try await say("no ARG takes the value for \(name)") }
+    for name in request.arguments.unused(in: request.file) { try await say("no ARG uses the value for \(name)") }
     let outcome: Result<Stage, any Error>
     do { outcome = .success(try await stage(request.target)) } catch { outcome = .failure(error) }
     // Also after a failure, so that the next attempt starts at the step that failed.
@@ -84,7 +84,7 @@ actor Build {
   private func stage(_ index: Int) async throws -> Stage {
     let written = request.file.stages[index]
     if let known = stages[index] {
-      guard let known else { throw APIError(.invalid, "the stage \(written.name ?? "\(index)") needs its own result") }
+      guard let known else { throw APIError(.invalid, "the stage \(written.name ?? "\(index)") depends on itself") }
       return known
     }
     stages[index] = .some(nil)
@@ -191,7 +191,7 @@ actor Build {
       return stage
     }
     guard stage.state.layers.count < Workspace.layersMax else {
-      throw APIError(.invalid, "an image has at most \(Workspace.layersMax) layers; join some steps")
+      throw APIError(.invalid, "an image has at most \(Workspace.layersMax) layers; combine some steps")
     }
     // Overlayfs refuses a layer that occurs twice. The lower one never shows.
     stage.layers = [name] + stage.layers.filter { $0 != name }

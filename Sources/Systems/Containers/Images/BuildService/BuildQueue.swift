@@ -68,7 +68,7 @@ final class BuildQueue: Sendable {
       return state.count
     }
     guard let id else {
-      throw APIError(.rateLimited, "\(Self.placesMax) builds of this owner are under way", retryAfterSeconds: 10)
+      throw APIError(.rateLimited, "\(Self.placesMax) builds of this owner are in progress", retryAfterSeconds: 10)
     }
     return Place(queue: self, id: id)
   }

@@ -55,7 +55,7 @@ extension ImageCommands {
   private static func secret(_ text: String, _ arguments: ParsedArguments) throws -> (id: String, value: [UInt8]) {
     let fields = Dictionary(text.split(separator: ",").map { assignment(String($0)) }.map { ($0, $1 ?? "") }) { $1 }
     guard let id = fields["id"], Set(fields.keys).isSubset(of: ["id", "src", "source", "env", "type"]) else {
-      throw UsageError("--secret takes id=ID,src=FILE or id=ID,env=VARIABLE", path: arguments.path)
+      throw UsageError("--secret accepts id=ID,src=FILE or id=ID,env=VARIABLE", path: arguments.path)
     }
     let source = fields["src"] ?? fields["source"]
     if let source, fields["type"] != "env" {

@@ -52,7 +52,7 @@ actor Scheduler {
       if job == nil { wakeAt.removeValue(forKey: key) } else { wakeAt.updateValue(time, forKey: key) }
       figures.note(job, key)
     } catch {
-      logger.error("cannot bring a job up to date", ["resource": .init(key), "error": .string("\(error)")])
+      logger.error("cannot reconcile a job", ["resource": .init(key), "error": .string("\(error)")])
       wakeAt.updateValue(.now() + Scheduler.retryDelay, forKey: key)
     }
   }

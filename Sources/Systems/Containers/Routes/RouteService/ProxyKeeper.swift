@@ -109,7 +109,7 @@ actor ProxyKeeper {
       return problems
     } catch {
       proxy.take()?.kill()
-      let message = "the proxy does not run, retrying: \(error)"
+      let message = "the proxy is not running, retrying: \(error)"
       return ListenerProblems(http: message, https: message)
     }
   }

@@ -126,7 +126,7 @@ actor RouteKeeper {
       try await save(reports, problems, releasing: routes.filter(\.isDeleting))
       return !routes.isEmpty
     } catch {
-      if !Task.isCancelled { logger.error("cannot bring routes up to date", ["error": .init(error)]) }
+      if !Task.isCancelled { logger.error("cannot reconcile routes", ["error": .init(error)]) }
       return true
     }
   }

@@ -36,7 +36,7 @@ struct RouteReport {
     if let problem = certificate == nil ? problems.http : problems.https { return ("Failed", "NotListening", problem) }
     if let certificate, !certificate.isValid(at: now) {
       guard let problem = certificate.problem(at: now) else {
-        return ("Pending", "NoCertificate", problems.http ?? "waits for its certificate")
+        return ("Pending", "NoCertificate", problems.http ?? "waiting for its certificate")
       }
       return ("Failed", "NoCertificate", problem)
     }

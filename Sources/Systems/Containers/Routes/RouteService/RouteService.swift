@@ -99,7 +99,7 @@ extension RouteSettings {
     }
     if spec.certificate == .acme, acme == nil {
       throw .invalid(
-        "spec.tls.issuer", "is acme, but the daemon's configuration names no authority in routes.acme", accepted: "node"
+        "spec.tls.issuer", "is acme, but the daemon's configuration names no CA in routes.acme", accepted: "node"
       )
     }
   }

@@ -69,7 +69,7 @@ public struct RouteSettings: ServiceSettings {
       throw .invalid(reader.path("directory"), "is \"\(directory.prefix(80))\"", accepted: "an https URL")
     }
     guard try reader.optionalBool("agreeToTerms") == true else {
-      throw .invalid(reader.path("agreeToTerms"), "is not true", accepted: "true, after reading the authority's terms")
+      throw .invalid(reader.path("agreeToTerms"), "is not true", accepted: "true, after reading the CA's terms")
     }
     let name = try reader.optionalString("challenge") ?? (http.isEmpty ? "tls-alpn-01" : "http-01")
     guard let challenge = ACME.Challenge(rawValue: name), challenge == .tlsALPN || !http.isEmpty else {

@@ -52,13 +52,14 @@ struct RouteSpec: Codable, Sendable, Equatable {
     idleTimeout = try Self.checked(spec.idleTimeout, "idleTimeout")
     redirects = spec.tls?.redirect == true
     guard host != "*.localhost" else {
-      throw .invalid("spec.host", "would take the names of all users", accepted: "NAME.localhost, *.NAME.localhost")
+      throw .invalid(
+        "spec.host", "would claim the host names of all users", accepted: "NAME.localhost, *.NAME.localhost")
     }
     if let tls = spec.tls { certificate = try Self.source(tls, host: host) }
     for (index, item) in spec.paths.enumerated() {
       let path = try Self.path(item, field: "spec.paths[\(index)]")
       if let earlier = paths.firstIndex(where: { $0.rule.coversTheSame(as: path.rule) }) {
-        throw .invalid("spec.paths[\(index)].path", "is that of spec.paths[\(earlier)]", accepted: "each path once")
+        throw .invalid("spec.paths[\(index)].path", "duplicates spec.paths[\(earlier)]", accepted: "each path once")
       }
       paths.append(path)
     }
@@ -100,7 +101,7 @@ struct RouteSpec: Codable, Sendable, Equatable {
     guard tls.issuer == .acme else { return .node }
     guard !host.hasPrefix("*") else {
       throw .invalid(
-        "spec.tls.issuer", "is acme, which proves a name with * only through DNS",
+        "spec.tls.issuer", "is acme, which validates wildcard names only through DNS",
         accepted: "node, or a certificate in secret or files")
     }
     return .acme

@@ -55,7 +55,7 @@ public final class SimulatedFleet: Sendable {
       if online > progress.online { progress = (online, .now) }
       let state = "\(online) of \(boards.count) devices are online"
       if online < started, online + tally.refused.load(ordering: .relaxed) >= started {
-        throw AgentError(.refused, "\(state); the server does not take the token: it is wrong, used up or has expired")
+        throw AgentError(.refused, "\(state); the server rejected the token: it is wrong, used up or has expired")
       }
       guard MonotonicInstant.now - progress.time < patience else {
         throw AgentError(.unreachable, "\(state); \(tally.lastFailure.withLock { $0 } ?? "the server does not answer")")

@@ -117,7 +117,8 @@ struct BoardFirmware {
     let key = try PrivateKey.generate(.ed25519)
     try key.store(path)
     try Output.write(
-      "Generated the development key \(path). These boards take only updates that it has signed.\n", to: STDERR_FILENO)
+      "Generated the development key \(path). These boards accept only updates that it has signed.\n", to: STDERR_FILENO
+    )
     return key
   }
 }

@@ -99,7 +99,7 @@ enum EmulateCommand {
       board.serialSocket = serialSocket(enrolment)
       let server = try enrolment.server(loopback: EmulatedBoard.hostAddress)
       guard server != "serial" || board.serialSocket != nil else {
-        throw APIError(.failedPrecondition, "--link serial needs a daemon on this machine, or one with devices.tcp")
+        throw APIError(.failedPrecondition, "--link serial needs a daemon on this host, or one with devices.tcp")
       }
       let settings = ["server": server, "smp.udp": board.management.map { _ in "on" }]
       try board.provision(flash, settings: settings.merging(needsToken ? ["token": enrolment.token] : [:]) { $1 })
@@ -134,7 +134,7 @@ enum EmulateCommand {
             }
           }
         }
-        do { end.yield(APIError(.unavailable, "QEMU of \(board.name) has ended: \(try result.get())")) } catch {
+        do { end.yield(APIError(.unavailable, "QEMU of \(board.name) has exited: \(try result.get())")) } catch {
           end.yield(error)
         }
       }

@@ -35,7 +35,7 @@ struct EmulatedBoard: Sendable {
     try Files.makeDirectories(folder, mode: 0o700)
     let lock = try FileDescriptor.directory(folder)
     guard flock(lock.raw, LOCK_EX | LOCK_NB) == 0 else {
-      throw APIError(.conflict, "\(name) is running already; choose other names with --name")
+      throw APIError(.conflict, "\(name) is already running; choose other names with --name")
     }
     _ = lock.release()
   }

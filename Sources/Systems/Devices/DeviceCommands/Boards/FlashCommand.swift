@@ -60,11 +60,11 @@ enum FlashCommand {
     let exclusions = [("no-enrol", ["name", "link", "label", "address"]), ("address", ["link"])]
     for (option, others) in exclusions where arguments.isGiven(option) {
       if let other = others.first(where: arguments.isGiven) {
-        throw UsageError("--\(option) and --\(other) exclude each other", path: arguments.path)
+        throw UsageError("--\(option) and --\(other) cannot be combined", path: arguments.path)
       }
     }
     if arguments.isGiven("firmware"), arguments.operand("IMAGE") != nil {
-      throw UsageError("--firmware and IMAGE exclude each other", path: arguments.path)
+      throw UsageError("--firmware and IMAGE cannot be combined", path: arguments.path)
     }
     if let address = arguments.value("address"), ServerAddress(Array(address.utf8)) == nil {
       throw UsageError("--address is \"\(address)\"; accepted: \(ServerAddress.accepted)", path: arguments.path)
@@ -132,7 +132,7 @@ enum FlashCommand {
       let next = try board.call(.upload, .map(members))["off"].integer.map { Int($0) } ?? -1
       if next <= offset { stalls += 1 }
       guard (0...bytes.count).contains(next), stalls < 100 else {
-        throw APIError(.failedPrecondition, "the board does not take the image beyond byte \(offset)")
+        throw APIError(.failedPrecondition, "the board does not accept the image beyond byte \(offset)")
       }
       offset = next
       let percent = offset * 100 / bytes.count

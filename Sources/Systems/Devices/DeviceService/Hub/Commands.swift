@@ -125,7 +125,8 @@ extension Hub {
         return
       }
       guard commands.count(where: \.isWaiting) < QueuedCommand.waitingMax else {
-        throw APIError(.failedPrecondition, "\(QueuedCommand.waitingMax) commands wait for device \(key.name) already")
+        throw APIError(
+          .failedPrecondition, "\(QueuedCommand.waitingMax) commands are already queued for device \(key.name)")
       }
       answer.0.id = (commands.last?.id ?? 0) + 1
       commands.append(answer.0)

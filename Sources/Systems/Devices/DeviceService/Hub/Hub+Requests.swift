@@ -38,7 +38,7 @@ extension Hub {
 
   /// - Returns: the id of the message.
   func send(_ message: Message, to peer: Peer) throws(APIError) -> UInt32 {
-    guard peer.isOpen else { throw APIError(.unavailable, "\(peer.name) has gone away") }
+    guard peer.isOpen else { throw APIError(.unavailable, "\(peer.name) has disconnected") }
     peer.lastID &+= 1
     let id = peer.lastID
     do throws(MessageError) {
@@ -49,7 +49,7 @@ extension Hub {
       case .coap: throw .needsVersion2
       }
     } catch .queueFull {
-      throw APIError(.unavailable, "too much waits for \(peer.name)", retryAfterSeconds: 1)
+      throw APIError(.unavailable, "too much data is queued for \(peer.name)", retryAfterSeconds: 1)
     } catch .needsVersion2 {
       throw APIError(.failedPrecondition, "\(peer.name) does not speak version 2 of the protocol")
     } catch {
@@ -62,7 +62,7 @@ extension Hub {
 
   private func openInbox(_ peer: Peer) throws(APIError) -> Inbox {
     guard peer.inboxes.count < Self.inboxesMax else {
-      throw APIError(.unavailable, "too much waits for \(peer.name)", retryAfterSeconds: 1)
+      throw APIError(.unavailable, "too much data is queued for \(peer.name)", retryAfterSeconds: 1)
     }
     let inbox = Inbox()
     peer.inboxes.append(inbox)
@@ -83,7 +83,7 @@ extension Hub {
     }
     guard !Task.isCancelled else { throw Self.cancelled }
     guard inbox.messages.isEmpty else { return inbox.messages.removeFirst() }
-    guard !inbox.isClosed else { throw APIError(.unavailable, "\(peer.name) has gone away without an answer") }
+    guard !inbox.isClosed else { throw APIError(.unavailable, "\(peer.name) has disconnected without an answer") }
     return nil
   }
 

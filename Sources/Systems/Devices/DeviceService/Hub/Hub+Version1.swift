@@ -49,7 +49,7 @@ extension Hub {
         _ = try? send(.pong(original: time, time: Self.wallTime, sequence: sequence), to: peer)
       }
       deliver(envelope.message, from: peer)
-      if case .goodbye = envelope.message { drop(peer, "it said goodbye") }
+      if case .goodbye = envelope.message { drop(peer, "it closed the session") }
     }
   }
 
@@ -137,7 +137,7 @@ extension Hub {
 
   func requireKeyless(_ device: Entry) throws(APIError) {
     guard device.credential == nil, !device.isPolled, !isReserved(device) else {
-      throw APIError(.forbidden, "its name is that of a device with a key")
+      throw APIError(.forbidden, "its name belongs to a device with a key")
     }
     guard !device.spec.isDisabled else { throw APIError(.forbidden, "it is disabled") }
   }

@@ -62,7 +62,8 @@ extension Hub {
       problem = peer.token.map { $0.problem(at: .now(), gateway?.access) } ?? "its token is unknown, revoked or used up"
     } else {
       peer.device = named[String(decoding: keyID, as: UTF8.self)]?.first { tries($0.credential?.keys ?? []) }
-      problem = peer.device.map { $0.spec.isDisabled ? "it is disabled" : nil } ?? "its key is not that of a device"
+      problem =
+        peer.device.map { $0.spec.isDisabled ? "it is disabled" : nil } ?? "its key does not belong to any device"
     }
     if let problem {
       noteStranger(on: link, name: keyID, problem, owner: peer.device?.key.owner ?? peer.token?.terms.owner)
@@ -111,7 +112,7 @@ extension Hub {
         deliver(envelope.message, from: peer)
       case .unreadable: figures.drop(.malformed)
       case .closed(.silence): end(peer, Self.silence(settings.timeout))
-      case .closed(.violation): drop(peer, "it broke the rules of the protocol")
+      case .closed(.violation): drop(peer, "it violated the protocol")
       case .closed: end(peer, "it ended its session")
       case .expired: drop(peer, "")
       }

@@ -103,7 +103,9 @@ final class Token: @unchecked Sendable {
   var json: JSON { terms.json(used: used) }
 
   func problem(at now: Timestamp, _ access: Access?) -> String? {
-    if access?.lasts(terms.tenure) == false { return "its token has ended with the rights of the user who made it" }
+    if access?.lasts(terms.tenure) == false {
+      return "its token is no longer valid: its creator's permissions have ended"
+    }
     return terms.expiresAt <= now
       ? "its token has expired" : isUsedUp && claims.isEmpty && beginning == 0 ? "its token is used up" : nil
   }

@@ -39,7 +39,7 @@ extension Member {
     } else if view.isOnline, view.image == release.identity, !view.isOnTrial {
       enter(.current, at: since)
     } else if view.isOnline, !release.isImage, !view.takesFiles {
-      enter(.skipped, "it takes only MCUboot images", at: since)
+      enter(.skipped, "it accepts only MCUboot images", at: since)
     }
   }
 
@@ -176,18 +176,18 @@ extension Member {
     if isLate {
       if command != nil { actions.append(.cancel) }
       attemptsToRevert += 1
-      (note, deadline, instance, isAccepted) = ("it did not go back by the deadline", nil, nil, false)
+      (note, deadline, instance, isAccepted) = ("it did not roll back by the deadline", nil, nil, false)
       return
     }
     guard deadline != nil, command == nil, !isAccepted, readyAt.map({ now >= $0 }) ?? true else { return }
     guard attemptsToRevert < Member.attemptsToRevertMax else {
-      return enter(.stranded, "it cannot be brought back: \(note.isEmpty ? "it keeps the firmware" : note)", at: now)
+      return enter(.stranded, "it cannot be rolled back: \(note.isEmpty ? "it keeps the firmware" : note)", at: now)
     }
     let earlier = surroundings.release(withIdentity: fromImage)
     if let earlier, earlier.securityCounter < view.securityCounter {
       return enter(
         .stranded,
-        "it cannot be brought back: its security counter is \(view.securityCounter), and that of \(earlier.version) is "
+        "it cannot be rolled back: its security counter is \(view.securityCounter), and that of \(earlier.version) is "
           + "\(earlier.securityCounter)", at: now)
     }
     if view.previous == fromImage, attemptsToRevert == 0 || earlier == nil && !view.isOnTrial {
@@ -199,7 +199,7 @@ extension Member {
       actions.append(.restore(earlier))
     } else {
       let what = fromVersion.isEmpty ? "what it ran before" : fromVersion
-      return enter(.stranded, "it cannot be brought back: neither it nor the server has \(what)", at: now)
+      return enter(.stranded, "it cannot be rolled back: neither it nor the server has \(what)", at: now)
     }
     instance = view.instance
   }

@@ -42,7 +42,7 @@ struct AlertSpec: Sendable {
     if restarts?.within == .zero { throw .invalid("spec.when.restarts.within", "is 0", accepted: "a time such as 10m") }
     phase = spec.when.phase.map { ($0.in.map { $0.lowercased() }, $0.for) }
     guard notReady != nil || failed || restarts != nil || outOfMemory || rolledBack || phase != nil else {
-      throw .invalid("spec.when", "turns no rule on", accepted: "the rules that apply; the others are off")
+      throw .invalid("spec.when", "enables no rule", accepted: "the rules that apply; the others are off")
     }
     groupWait = spec.groupWait
     repeatAfter = spec.repeat

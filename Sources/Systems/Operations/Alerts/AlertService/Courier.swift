@@ -78,7 +78,7 @@ final class Courier: Sendable {
     case .connectionFailed, .timeout(.connect): "cannot connect to the server"
     case .timeout: "no answer within \(timeout.components.seconds) seconds"
     case .connectionLost: "the server or outbound.proxy closed the connection"
-    case .protocolViolation: "the answer of the server is not of the expected protocol"
+    case .protocolViolation: "the server's response does not use the expected protocol"
     case .other(let code): "libcurl has failed with code \(code)"
     default: "the request has failed: \(kind)"
     }

@@ -73,7 +73,8 @@ actor Watcher {
         switch await courier.deliver(notice, of: key, present.spec, to: channel) {
         case .accepted(nil): break
         case .accepted(let refused?):
-          logger.warning("a notice missed a recipient", ["resource": .init(key), "error": .string(refused)])
+          logger.warning(
+            "a notice was not delivered to a recipient", ["resource": .init(key), "error": .string(refused)])
         case .failed(let message): error = message
         }
         core?.noteDelivery(of: notice, to: channel, error: error, at: .now())

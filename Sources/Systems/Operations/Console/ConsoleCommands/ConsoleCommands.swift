@@ -42,7 +42,7 @@ public enum ConsoleCommands {
         let place = url.split(separator: "/").dropFirst().first,
         let port = place.split(separator: ":").last
       {
-        advice += ". From your own machine, first: ssh -N -L \(port):\(place) HOST"
+        advice += ". From your own computer, first: ssh -N -L \(port):\(place) HOST"
       }
       Output.error(advice)
     }

@@ -100,7 +100,7 @@ public final class ConsoleService: Service {
           .unauthenticated, "the provider of this session is no longer configured, or admits other people now")
       }
       guard access.lasts(tenure) else {
-        throw APIError(.unauthenticated, "the rights of \(user) have changed; sign in again")
+        throw APIError(.unauthenticated, "the permissions of \(user) have changed; sign in again")
       }
       if !provider.namesAreAccounts {
         try access.checkName(

@@ -43,7 +43,7 @@ public struct ConsoleSettings: ServiceSettings {
       } else {
         throw .invalid(
           reader.path("listen"), "is \"\(text.prefix(80))\"",
-          accepted: "a loopback address such as 127.0.0.1:7480, or none; other machines use the TLS of `listen`")
+          accepted: "a loopback address such as 127.0.0.1:7480, or none; other hosts use the TLS of `listen`")
       }
     }
     folder = try reader.absolutePath("folder")

@@ -187,7 +187,7 @@ final class Provider: Sendable {
       throw APIError(.unavailable, "the provider cannot be reached: \(error.message)")
     }
     guard let json = try? JSON.parse(response.body), response.isSuccess || request.method == "POST" else {
-      throw APIError(.unavailable, "\(request.url) answers with status \(response.status) and no usable JSON")
+      throw APIError(.unavailable, "\(request.url) responded with status \(response.status) and no usable JSON")
     }
     return json
   }

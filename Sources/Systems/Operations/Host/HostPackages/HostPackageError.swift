@@ -25,7 +25,7 @@ public enum HostPackageError: Error, Sendable, Equatable, CustomStringConvertibl
     case .manifest(let reason): "the manifest: \(reason)"
     case .otherProduct(let name): "it is for \"\(name)\", not for \(HostManifest.product)"
     case .otherArchitecture(let name):
-      "it is for \(name); this machine is \(HostArchitecture.current?.rawValue ?? "another one")"
+      "it is for \(name); this host is \(HostArchitecture.current?.rawValue ?? "another one")"
     case .trust(let error): error.description
     case .digest(let path): "\(path) does not match its digest in the manifest"
     case .truncated: "the package is truncated"

@@ -36,7 +36,7 @@ public struct Manifest: Sendable {
 
   init(_ json: JSON) throws {
     guard json["format"] == 1 else {
-      throw APIError(.failedPrecondition, "a later version has made this backup; upgrade aetherd")
+      throw APIError(.failedPrecondition, "this backup was made by a newer version; upgrade aetherd")
     }
     snapshots = json["snapshots"].words
     folders = json["folders"].items.map { item in

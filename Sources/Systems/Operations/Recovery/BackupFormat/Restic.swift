@@ -72,7 +72,7 @@ public struct Restic: Sendable {
       tell("\(activity): \(status["bytes_done"].whole >> 20) of \(status["total_bytes"].whole >> 20) MiB")
     }
     guard let summary = lines.last(where: { $0["snapshot_id"] != nil }) else {
-      throw APIError(.unavailable, "restic has made no snapshot")
+      throw APIError(.unavailable, "restic created no snapshot")
     }
     return (summary, lines.filter { $0["message_type"] == "error" }.map { $0["item"].text })
   }

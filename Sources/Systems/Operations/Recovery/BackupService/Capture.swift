@@ -144,7 +144,7 @@ struct Capture: Sendable {
       do {
         let (folders, isStable) = try await copyOnce(group, as: names, without: inner)
         guard isStable || attempt == Self.attemptsMax else { continue }
-        if !isStable { manifest.warnings.append("the files of \(group.title) kept changing, and may not fit together") }
+        if !isStable { manifest.warnings.append("the files of \(group.title) kept changing, and may be inconsistent") }
         manifest.folders += folders
         break
       } catch {

@@ -39,7 +39,7 @@ struct Hook: Sendable {
       let ended: Void? = try await withTaskExecutorPreference(loop) {
         try await atMost(timeout) { try await exec(command, owner: owner ?? backup.metadata.owner, gateway, loop) }
       }
-      if ended == nil { throw APIError(.requestTimeout, "it did not end within \(timeout)") }
+      if ended == nil { throw APIError(.requestTimeout, "it did not finish within \(timeout)") }
     } catch { throw APIError(.failedPrecondition, "hook \(command[0]) in \(target): \(error.message)") }
   }
 

@@ -76,7 +76,8 @@ actor NodeBackups {
       let spec = try BackupSpec(request["spec"] ?? .null)
       let plan = request["plan"].text
       guard DiskSpace(at: layout.state)?.isFull != true else {
-        throw APIError(.failedPrecondition, "the disk of the state is full, and a backup needs room for its copies")
+        throw APIError(
+          .failedPrecondition, "the disk of the state directory is full, and a backup needs room for its copies")
       }
       tell("opening the repository")
       let used = try mark("used-by-" + plan, restic)

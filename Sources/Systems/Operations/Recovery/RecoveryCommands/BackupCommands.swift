@@ -34,7 +34,7 @@ enum BackupCommands {
       shownAt = .now
       try Output.write(clear.map { $0 + text.prefix(79) } ?? text + "\n", to: STDERR_FILENO)
     }
-    guard let result else { throw APIError(.unavailable, "the daemon has ended before it was done") }
+    guard let result else { throw APIError(.unavailable, "the daemon exited before it was done") }
     return result
   }
 

@@ -83,7 +83,7 @@ public actor Trash {
       resource.machineSpec.autoRemove != true, kinds[resource.kind]?.keepsData(resource) == true,
       !membership.wouldRepresent(resource)
     else { return entries[uid] != nil }
-    guard busy.insert(uid).inserted else { throw APIError(.conflict, "it is being put back") }
+    guard busy.insert(uid).inserted else { throw APIError(.conflict, "it is being restored") }
     defer { busy.remove(uid) }
     try await owner.retire(resource)
     let files = try await owner.files(of: resource).filter { Files.exists($0.value) }
@@ -276,7 +276,7 @@ public actor Trash {
       try await owner.release(uid, hasLeft: false)
     } catch {
       var hold = Hold.trash
-      hold.message = "its data cannot be put back yet: \((error as? APIError)?.message ?? "\(error)")"
+      hold.message = "its data cannot be restored yet: \((error as? APIError)?.message ?? "\(error)")"
       await controller?.hold([uid: hold])
       throw error
     }

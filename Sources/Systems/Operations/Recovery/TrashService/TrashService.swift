@@ -100,7 +100,7 @@ public final class TrashService: Service, DataTrash {
       do { _ = try await gateway.create(part, by: caller) } catch {
         let cause = APIError(wrapping: error)
         throw APIError(
-          cause.code, "\(name) is back with its files, but without \(part.metadata.name): \(cause.message)")
+          cause.code, "\(name) was restored with its files, but without \(part.metadata.name): \(cause.message)")
       }
     }
     return declared

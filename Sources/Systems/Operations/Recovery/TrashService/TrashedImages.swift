@@ -45,7 +45,7 @@ struct TrashedImages: Sendable {
     guard let image = image(of: entry) else { throw APIError(.notFound, "the image has been pruned") }
     let names = try (name.map { [$0] } ?? entry.resource.spec["names"].words).map { text in
       guard let reference = try? ImageReference(text) else {
-        throw APIError.invalid("name", "is no name of an image", accepted: "such as web:1.2")
+        throw APIError.invalid("name", "is not a valid image name", accepted: "such as web:1.2")
       }
       if let other = try? store.image(text, owner: image.owner), other.digest != image.digest {
         throw APIError(.alreadyExists, "another image is called \(reference.familiar); remove it, or use --as NAME")

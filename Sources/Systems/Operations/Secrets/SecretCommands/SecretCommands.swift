@@ -59,7 +59,7 @@ public enum SecretCommands {
     var words = arguments.allOperands("KEY=VALUE")
     if let username = arguments.value("username") { words.append("username=\(username)") }
     guard arguments.isGiven("registry") == arguments.isGiven("username") else {
-      throw UsageError("--registry HOST and --username NAME belong together", path: arguments.path)
+      throw UsageError("--registry HOST and --username NAME must be given together", path: arguments.path)
     }
     guard !words.isEmpty else {
       throw UsageError("a value is missing: KEY=VALUE, KEY=@FILE or KEY=-", path: arguments.path)

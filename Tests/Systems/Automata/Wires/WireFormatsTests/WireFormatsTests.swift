@@ -27,7 +27,7 @@ import Wiring
     #expect(try input(#"{"a":[0,{"b":"ON"}]}"#, .bool, ["field": "a.1.b"]) == "true")
     #expect(try input("shut", .bool, ["words": ["on": "open", "off": "shut"]]) == "false")
     #expect(try input("007", .text) == #""007""#)
-    #expect(try input("21,5", .number).hasSuffix("the decimal sign is a point"))
+    #expect(try input("21,5", .number).hasSuffix("the decimal separator is a point"))
     #expect(try input("21.5", .integer).hasSuffix("is not a whole number"))
     #expect(try input("1e999", .number).hasSuffix("is too large"))
     #expect(try input("2\u{0}1\u{0}", .number).hasSuffix("is not text in UTF-8"))

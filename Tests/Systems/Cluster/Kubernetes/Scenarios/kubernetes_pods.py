@@ -290,7 +290,7 @@ def commands_and_jobs_run_once(node):
         k8s.delete("pods", ended["kubernetes"]["pod"])
         node.apply("Process", "box/once", **serving(restart={"policy": "never"}))
         node.apply("Process", "box/next", wait=None, **serving("echo next; sleep 1000"))
-        explains(node, "process box/next", "waits for box/once to end")
+        explains(node, "process box/next", "waiting for box/once to end")
         follower = Collected(
             node.spawn("aether logs -f box/next", stdout=subprocess.PIPE).stdout
         )

@@ -181,7 +181,8 @@ def no_request_fails(node):
     assert fetch(port).startswith("two web-v2")
     bad = web(port, "three", "exit 3")
     bad["containers"][0]["restart"] = {"limit": 0}
-    node.refuses("aether apply --wait -f -", "rolled back to 2: web/v3-1 did not get ready: container server", document("web", **bad))
+    refusal = "rolled back to 2: web/v3-1 did not become ready: container server"
+    node.refuses("aether apply --wait -f -", refusal, document("web", **bad))
     assert re.search(r"3 .* RolledBack +changed server.command", node.sh("aether rollout history pod/web"))
     assert "runs revision 4" in node.sh("aether rollout undo web --to 1")
     write(node.folder + "/done", "")
@@ -228,7 +229,7 @@ def pods_that_end(node):
     node.refuses("aether apply --wait -f -", "container first: ", failing)
     node.refuses("aether wait pod once --for phase=Completed", "exited with code 3")
     same(status(node, "pod once")["replicas"]["cells"], ["once/v3-1"])
-    until(lambda: status(node, "process once/v3-1/a/main").get("message") == "waits for container first")
+    until(lambda: status(node, "process once/v3-1/a/main").get("message") == "waiting for container first")
 
 
 @scenario

@@ -102,7 +102,7 @@ def no_request_fails(node):
 
     broken = web(port, command=["/bin/sh", "-c", "exit 3"])
     node.apply("Deployment", "web", wait=None, replicas=2, rollout=rollout | {"timeout": "1s"}, **broken)
-    node.refuses("aether rollout status web", "revision 4 was rolled back to 3: web/v4-1 did not get ready")
+    node.refuses("aether rollout status web", "revision 4 was rolled back to 3: web/v4-1 did not become ready")
     assert "returns to revision 3" in node.sh("aether rollout undo web")
     same(status(node, "deployment web")["replicas"]["cells"], ["web/v3-1", "web/v3-2"])
     history = node.sh("aether rollout history web")

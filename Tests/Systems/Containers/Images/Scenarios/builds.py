@@ -167,11 +167,11 @@ HEALTHCHECK --interval=1m30s --retries=2 CMD true
     same((configuration["volumes"], configuration["healthCheck"]["intervalMilliseconds"]), (["/data"], 90000))
     fails(node, "FROM box\nCOPY out /", "-:2: out is not in the context")
     fails(node, "FROM box\nCOPY ../token /", "is not in the context")
-    fails(node, "FROM box\nRUN ln -s loop /loop\nCOPY in /loop/", "-:3: /loop leads through more than 40")
+    fails(node, "FROM box\nRUN ln -s loop /loop\nCOPY in /loop/", "-:3: /loop passes through more than 40")
     fails(node, "FROM box\n\nRUN echo why; exit 7", "why\naether: -:3: RUN failed")
     fails(node, "FROM box\nRUN touch /.wh.x", "start with .wh.")
     fails(node, "FROM box\nRUN --mount=type=secret,id=x,required true", "--secret id=x")
-    fails(node, "FROM box AS a\nCOPY --from=a / /", "needs its own result")
+    fails(node, "FROM box AS a\nCOPY --from=a / /", "depends on itself")
     fails(node, "FROM box AS a", "accepted: a", "--target b")
     nothing_is_left(node)
 

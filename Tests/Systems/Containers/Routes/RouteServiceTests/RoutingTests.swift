@@ -88,7 +88,7 @@ import Testing
       problem: ["type": "urn:ietf:params:acme:error:rateLimited", "detail": "too\nmany"], otherwise: "",
       retryAfter: ACMEFailure.retryAfter("Fri, 02 Jan 1970 00:00:00 GMT", now: now))
     #expect(limited.delay(afterFailures: 1) == .seconds(86_400))
-    #expect(limited.message == "the ACME authority says: too many (rateLimited)")
+    #expect(limited.message == "the ACME server says: too many (rateLimited)")
     #expect(ACMEFailure.retryAfter("-5", now: now) == .zero)
     #expect(ACMEFailure.retryAfter("9223372036854775807", now: now) == .seconds(7 * 86_400))
   }

@@ -91,9 +91,9 @@ def filled_once_from_the_image(node):
         for n in range(4)
     ]
     node.sh("aether apply -f -", "\n---\n".join(map(json.dumps, cells)))
-    until(lambda: "waits for volume site" in status(node, "cell c0").get("message", ""))
+    until(lambda: "waiting for volume site" in status(node, "cell c0").get("message", ""))
     for command in ["exec c0 -- true", "cp c0:/www out"]:
-        node.refuses(f"aether {command}", "cell c0 is not running: waits for volume site")
+        node.refuses(f"aether {command}", "cell c0 is not running: waiting for volume site")
     node.sh("aether volume create site --shared; aether wait cells c0 c1 c2 c3")
     same(
         inside(node, "cd /www; find . | sort | xargs", "c3"),

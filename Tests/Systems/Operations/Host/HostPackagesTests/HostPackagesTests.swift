@@ -174,7 +174,7 @@ private final class Folder {
     }
     #expect(problem { _ in } == "")
     #expect(problem { $0["product"] = "toaster" } == "it is for \"toaster\", not for aether")
-    #expect(problem { $0["architecture"] = "m68k" }.hasPrefix("it is for m68k; this machine is "))
+    #expect(problem { $0["architecture"] = "m68k" }.hasPrefix("it is for m68k; this host is "))
     #expect(problem { $0["version"] = "1.0" } == "the manifest: version is not MAJOR.MINOR.PATCH")
     #expect(problem { $0["files"] = [file("lib/a")] } == "the manifest: files has no executable bin/aetherd")
     for path in ["/bin/x", "../x", "a//b", "a/../b", ".hidden", "a/.b", "", "a b", "manifest.json", "bin/aetherd"] {

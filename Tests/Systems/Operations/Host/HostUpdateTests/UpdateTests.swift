@@ -50,7 +50,7 @@ import Testing
     #expect(try await update.check(stranger) == false)
     let foreign = try site.serve("1.0.2", machine: Site.machine == 62 ? 183 : 62)
     let machine = await problem { try await update.apply(foreign) }
-    #expect(machine?.kind == .invalidPackage && machine?.reason.contains("this machine is") == true)
+    #expect(machine?.kind == .invalidPackage && machine?.reason.contains("this host is") == true)
     #expect(try await update.check(foreign) == false)
     let older = await problem { try await update.apply(try site.serve("0.9.9")) }
     #expect(older == HostUpdateProblem(.invalidPackage, "0.9.9 is older than 1.0.0, which is running"))

@@ -44,7 +44,7 @@ final class ACPConnection {
         errors = (errors + bytes).suffix(1000)
         for line in bytes.split(separator: 10) { agent.log(line.text) }
       case .exit(let status):
-        throw Failure("the program has ended with status \(status): \(errors.text)", code: "TURN_ERROR")
+        throw Failure("the program exited with status \(status): \(errors.text)", code: "TURN_ERROR")
       }
     }
   }

@@ -75,7 +75,7 @@ final class ACPServices {
 
   private func terminal(_ request: JSON) throws -> ACPTerminal {
     guard let terminal = terminals[request["terminalId"].text] else {
-      throw RPCError(.notFound, "terminalId is not that of a terminal, or it has been released")
+      throw RPCError(.notFound, "terminalId does not identify a terminal, or it has been released")
     }
     return terminal
   }

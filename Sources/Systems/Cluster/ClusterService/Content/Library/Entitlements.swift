@@ -54,7 +54,7 @@ final class Entitlements: Sendable {
         next = page.continue
       } while next != nil
     }
-    throw APIError(.forbidden, "no work of its owner on node \(node) names the \(field) \(name.prefix(300))")
+    throw APIError(.forbidden, "no workload of its owner on node \(node) references the \(field) \(name.prefix(300))")
   }
 
   /// An agent keeps the image that it was made from, when its tag has gone to another one.

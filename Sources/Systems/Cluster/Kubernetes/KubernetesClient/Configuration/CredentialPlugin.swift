@@ -20,7 +20,7 @@ struct CredentialPlugin: Sendable {
   func run() throws(KubernetesError) -> (credentials: Credentials, expiry: Timestamp?) {
     let result: (exit: Pidfd.Exit?, output: [UInt8], errors: [UInt8])
     do { result = try execute() } catch { throw failure("\(error). \(installHint)".trimmed) }
-    guard result.exit != nil else { throw failure("it did not end within \(Self.timeoutSeconds) s") }
+    guard result.exit != nil else { throw failure("it did not finish within \(Self.timeoutSeconds) s") }
     guard result.exit == .code(0) else {
       throw failure("it failed: " + String(decoding: result.errors.suffix(1000), as: UTF8.self).trimmed)
     }

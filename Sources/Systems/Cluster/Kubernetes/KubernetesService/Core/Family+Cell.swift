@@ -40,7 +40,7 @@ extension Family {
   private mutating func run(_ cell: Resource, _ reports: inout Reports) throws(Refusal) {
     guard cell.metadata.labels["aether/container"] == nil else {
       // Its pod arrives with a later change.
-      return reports.obstacle = Progress(pending: CellWait.reason, "waits for the cell around it")
+      return reports.obstacle = Progress(pending: CellWait.reason, "waiting for its parent cell")
     }
     try cell.checkCell()
     var networks: [String: JSON] = [:]
@@ -84,7 +84,7 @@ extension Family {
       guard let inner = core.resources[cell.sibling(V1.Cell.kind, "\(key.name)/\(name)")], !inner.isDeleting,
         let process = core.resources[cell.sibling(V1.Process.kind, "\(key.name)/\(name)/main")], !process.isDeleting
       else {
-        reports.obstacle = Progress(pending: "Waiting", "waits for container \(name)")
+        reports.obstacle = Progress(pending: "Waiting", "waiting for container \(name)")
         return nil
       }
       try inner.checkCell()
@@ -163,7 +163,7 @@ extension Family {
   func departure(of key: ObjectKey) -> String {
     guard let pod = core.ledger.objects[key] else { return "" }
     let waits = pod.annotation(PodManifest.patienceAnnotation).flatMap { Int32($0) } == nil
-    return refusal(of: key, phase: "")?.message ?? "waits for \(key) to end"
+    return refusal(of: key, phase: "")?.message ?? "waiting for \(key) to end"
       + (waits && pod.isOnLostNode ? "; its node does not answer, and it may still write to its volumes" : "")
   }
 }

@@ -21,7 +21,7 @@ extension Family {
       }
       remove(name)
       if core.ledger.isGone(name) { return release(volume) }
-      let message = refusal(of: name, phase: "")?.message ?? "waits for Kubernetes to remove \(name)"
+      let message = refusal(of: name, phase: "")?.message ?? "waiting for Kubernetes to remove \(name)"
       return report(volume, Progress(phase: "Terminating", reason: "Deleted", message: message), members: members)
     }
     if claim == nil ? uid != nil : claim?["status"]?["phase"] == "Lost" {
@@ -35,7 +35,7 @@ extension Family {
     // The kind lets a size be taken back for this reason.
     if claim == nil, progress?.phase == "Failed" { progress?.reason = "NotCreated" }
     guard let claim else {
-      return report(volume, progress ?? Progress(pending: "Preparing", "waits for \(name)"), members: members)
+      return report(volume, progress ?? Progress(pending: "Preparing", "waiting for \(name)"), members: members)
     }
     // Most storage classes bind a claim only when a pod uses it.
     let warning = claim["status"]?["phase"] == "Bound" ? nil : core.warnings[name]?["message"]

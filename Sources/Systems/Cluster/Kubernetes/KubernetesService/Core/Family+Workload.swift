@@ -52,7 +52,8 @@ extension Family {
       guard try !run(workload, networking, services: services, mayStart: other == nil, &reports), let other else {
         return
       }
-      let message = "waits for \(other.key.name) to end: on Kubernetes a cell runs one process at a time, unlike a Pod"
+      let message =
+        "waiting for \(other.key.name) to end: on Kubernetes a cell runs one process at a time, unlike a Pod"
       reportAll { _ in Progress(pending: "Waiting", message) }
     } catch {
       reportAll { _ in Progress(error) }
@@ -166,7 +167,7 @@ extension Family {
           guard volume.map({ $0.isDeleting || !["Ready", "Degraded"].contains($0.phase) }) ?? true else { continue }
           needs.missing = Progress(
             pending: "NoVolume",
-            "waits for volume \(source.name), which does not exist, is not ready or is being deleted")
+            "waiting for volume \(source.name), which does not exist, is not ready or is being deleted")
           continue
         }
         add(source)

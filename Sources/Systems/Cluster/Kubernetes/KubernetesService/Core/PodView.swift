@@ -51,7 +51,7 @@ struct PodView {
     if isSameRun, container.hasEnded, isLost || record.uid ?? "" == pod?.objectUID {
       return ProcessReport(ended: container)
     }
-    var report = ProcessReport(container, obstacle ?? starting("waits for its pod"))
+    var report = ProcessReport(container, obstacle ?? starting("waiting for its pod"))
     var new = V1.KubernetesPlace(
       pod: workload.key.name, container: container.name, run: run, fingerprint: container.fingerprint)
     new[.turn] = record[.turn]
@@ -205,7 +205,7 @@ extension JSON {
   /// It is not a failure: a cluster may be about to grow.
   var schedulingProblem: Progress? {
     guard let condition = condition("PodScheduled"), condition["status"] == "False" else { return nil }
-    return Progress(pending: "Unschedulable", "no node of Kubernetes takes it yet: \(condition["message"].text)")
+    return Progress(pending: "Unschedulable", "Kubernetes has not scheduled it yet: \(condition["message"].text)")
   }
 
   /// Whether nothing more is to come of it, although its processes have not ended for good.

@@ -45,7 +45,7 @@ struct SandboxPod {
     guard hasEnded else { return nil }
     let end = states.compactMap { $0["terminated"] }.last
     return (main?["terminated"] == nil ? "the init container, from kubernetes.image," : "the runtime")
-      + " has ended with exit code \((end?["exitCode"]).whole) \((end?["message"] ?? end?["reason"]).text)"
+      + " exited with code \((end?["exitCode"]).whole) \((end?["message"] ?? end?["reason"]).text)"
   }
 
   var progress: String {

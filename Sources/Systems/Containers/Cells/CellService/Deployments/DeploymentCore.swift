@@ -90,7 +90,7 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     if declared.isDeleting {
       plan.command = removal(of: replicas.filter { !$0.isDeleting })
       plan.isReleased = replicas.isEmpty && view.inFlight == nil
-      return Progress(phase: "Terminating", reason: "Deleted", message: "waits for \(replicas.count) replicas to end")
+      return Progress(phase: "Terminating", reason: "Deleted", message: "waiting for \(replicas.count) replicas to end")
     }
     guard let spec = declared.spec else { return declared.invalid }
     let missing = noteRevision(spec, hasEnded: !replicas.isEmpty && replicas.allSatisfy { $0.end != nil }, view)
@@ -160,7 +160,7 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     var troubles = new.filter { $0.readySince == nil && $0.end != .completed }.map {
       (
         since: stays[$0.uid]?.since ?? $0.createdAt, isFinal: $0.hasFailed,
-        text: "\($0.key.name) did not get ready: \($0.problem)"
+        text: "\($0.key.name) did not become ready: \($0.problem)"
       )
     }
     if let failure = view.failure {
@@ -252,9 +252,9 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
   private func progress(_ replicas: [Replica], _ wanted: Int, _ view: WorkloadView) -> Progress {
     guard wanted > 0, let latest = revisions.latest, let target = revisions.target else {
       return replicas.isEmpty
-        ? Progress(phase: "Stopped", reason: "Stopped", message: "no replica is wanted")
+        ? Progress(phase: "Stopped", reason: "Stopped", message: "scaled to 0 replicas")
         : Progress(
-          phase: "Progressing", reason: "Stopping", message: "waits for \(replicas.count) replicas to end",
+          phase: "Progressing", reason: "Stopping", message: "waiting for \(replicas.count) replicas to end",
           isUpdated: false)
     }
     if latest.outcome == .rolledBack {

@@ -87,7 +87,7 @@ final class WritableLayers: Sendable {
   /// At the start, for layers without a record: those of earlier versions, and those that have lost it.
   func record(running: [CellConfiguration], declared: [Resource]) async {
     for cell in running {
-      await attempt("the files of cell \(cell.name) will not outlast a reboot") { try await keep(cell) }
+      await attempt("the files of cell \(cell.name) will not survive a reboot") { try await keep(cell) }
     }
     for cell in declared {
       await attempt("cannot record the files of cell \(cell.metadata.name)") { try await recover(cell) }

@@ -122,7 +122,7 @@ actor NetworkReconciler: NetworkSource {
         return true
       }
       let list = users.prefix(3).joined(separator: ", ") + (users.count > 3 ? " and \(users.count - 3) more" : "")
-      (phase, message) = ("Terminating", users.isEmpty ? "waits for its members to end" : "is in use by \(list)")
+      (phase, message) = ("Terminating", users.isEmpty ? "waiting for its members to end" : "is in use by \(list)")
     }
     // Each node chooses its own ranges, and only those of the node with the members mean something.
     let local = networks.status(of: key).flatMap { membership.node == nil || !$0.members.isEmpty ? $0 : nil }

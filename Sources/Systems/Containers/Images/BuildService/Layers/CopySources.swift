@@ -39,7 +39,7 @@ struct CopySources: Sendable {
       guard all.count <= Self.countMax else { throw Self.tooMany }
       // A pattern may match nothing, which is how files are made optional.
       guard all.count == before, parts(ofPath: source).allSatisfy({ Wildcard($0).literal != nil }) else { continue }
-      let place = step.from ?? "the context, or is ignored, or is a link that leads out of it"
+      let place = step.from ?? "the context, or is ignored, or is a link that points outside it"
       throw APIError(.invalid, "\(String(showing: source.utf8)) is not in \(place)")
     }
     all.removeAll { $0.file.kind != .folder && exclusions.top.entering(Array($0.path.name)).isIgnored }

@@ -130,7 +130,7 @@ struct LayerFile: Sendable {
       }
       links += 1
       guard links <= linksMax else {
-        throw APIError(.invalid, "\(String(showing: path)) leads through more than \(linksMax) symbolic links")
+        throw APIError(.invalid, "\(String(showing: path)) passes through more than \(linksMax) symbolic links")
       }
       if link.first == 0x2F { resolved = .top }
       rest += link.split(separator: 0x2F).reversed()

@@ -23,7 +23,7 @@ struct ACMEFailure: Error, Equatable {
     let detail = (problem?["detail"]?.stringValue ?? otherwise).unicodeScalars.prefix(400).map {
       $0.properties.generalCategory == .control ? " " : Character($0)
     }
-    message = "the ACME authority says: \(String(detail))" + (type.isEmpty ? "" : " (\(type))")
+    message = "the ACME server says: \(String(detail))" + (type.isEmpty ? "" : " (\(type))")
     self.retryAfter = retryAfter
   }
 

@@ -66,7 +66,7 @@ actor ACMEIssuer {
     let type = settings.challenge
     guard let challenge = authorization["challenges"].items.first(where: { $0["type"] == .string(type.rawValue) }),
       let token = challenge["token"]?.stringValue
-    else { throw ACMEFailure("the ACME authority does not offer the challenge \(type.rawValue) for \(host)") }
+    else { throw ACMEFailure("the ACME server does not offer the challenge \(type.rawValue) for \(host)") }
     try await proxy.show(
       ChallengeAnswer(type, of: host, token: token, authorization: session.keyAuthorization(token)), for: host)
     defer { proxy.removeChallenge(of: host) }

@@ -47,7 +47,7 @@ struct ACMESession {
       }
       account = try await post(url, .object(request)).location
     }
-    guard account != nil else { throw ACMEFailure("the ACME authority did not name the account") }
+    guard account != nil else { throw ACMEFailure("the ACME server did not name the account") }
   }
 
   private var webKey: JSON {
@@ -58,7 +58,7 @@ struct ACMESession {
 
   static func url(_ json: JSON?) throws(ACMEFailure) -> String {
     guard let url = json?.stringValue, url.hasPrefix("https://") else {
-      throw ACMEFailure("an answer of the ACME authority lacks an https URL; is routes.acme.directory right?")
+      throw ACMEFailure("an answer of the ACME server lacks an https URL; is routes.acme.directory right?")
     }
     return url
   }
@@ -72,7 +72,7 @@ struct ACMESession {
     var attempts = 0
     while true {
       if nonce == nil { _ = try await send(HTTPClient.Request("HEAD", Self.url(directory["newNonce"]))) }
-      guard let nonce = nonce.take() else { throw ACMEFailure("the ACME authority gave no nonce") }
+      guard let nonce = nonce.take() else { throw ACMEFailure("the ACME server gave no nonce") }
       var header: JSONObject = ["alg": "ES256", "nonce": .string(nonce), "url": .string(url)]
       if let account { header["kid"] = .string(account) } else { header["jwk"] = try webKey }
       let body = try Self.signed(.object(header), payload?.bytes() ?? []) { [key] in try key.sign($0) }
@@ -90,7 +90,7 @@ struct ACMESession {
   private mutating func send(_ request: HTTPClient.Request) async throws(ACMEFailure) -> Answer {
     let response: HTTPClient.CompleteResponse
     do { response = try await client.fetch(client.outbound(request), bodyMax: 1 << 20) } catch {
-      throw ACMEFailure("cannot reach the ACME authority: \(error)", isUnreached: account == nil)
+      throw ACMEFailure("cannot reach the ACME server: \(error)", isUnreached: account == nil)
     }
     nonce = response.headers["replay-nonce"]
     // A chain of certificates is not JSON, nor is every error page.

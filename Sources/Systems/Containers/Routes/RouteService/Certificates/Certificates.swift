@@ -166,12 +166,12 @@ actor Certificates {
     let now = Timestamp.now()
     switch result {
     case .success(let served):
-      logger.info("got a certificate", ["host": .string(state.host), "notAfter": .string("\(served.notAfter)")])
+      logger.info("obtained a certificate", ["host": .string(state.host), "notAfter": .string("\(served.notAfter)")])
       (state.served, state.failure, state.failures, state.retryAt) = (served, nil, 0, nil)
       // One that is due as it arrives must not be ordered without end.
       if state.isDue(at: now) { state.retryAt = now + .seconds(3600) }
     case .failure(let failure):
-      logger.warning("got no certificate", ["host": .string(state.host), "error": .string(failure.message)])
+      logger.warning("cannot obtain a certificate", ["host": .string(state.host), "error": .string(failure.message)])
       state.failures += 1
       if failure.isUnreached, let index = recentOrders.lastIndex(where: { $0.owner == entries[uid]?.owner }) {
         recentOrders.remove(at: index)

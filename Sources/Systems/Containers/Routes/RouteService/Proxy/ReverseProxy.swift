@@ -52,7 +52,7 @@ final class ReverseProxy: Sendable {
       site.figures.count(failure.status)
       stream.fail(failure)
     }
-    guard request.method != .connect else { return refuse(HTTPFailure(.notImplemented, "CONNECT is not passed on")) }
+    guard request.method != .connect else { return refuse(HTTPFailure(.notImplemented, "CONNECT is not forwarded")) }
     guard Forwarding.hasValidLine(request) else { return refuse(HTTPFailure(.badRequest, "invalid method or target")) }
     if stream.peer.isSecure {
       // A client may reuse the connection of another host whose certificate has this name, too.
